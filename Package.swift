@@ -6,6 +6,11 @@ import PackageDescription
 /// Swift 6 language mode for all; a warning is an error.
 let strict: [SwiftSetting] = [.treatAllWarnings(as: .error)]
 
+/// One object file for a target instead of one for each source file, which saves a fifth of the optimizer's time.
+let oneObject: [SwiftSetting] = [
+  .unsafeFlags(["-Xfrontend", "-enable-single-module-llvm-emission"], .when(configuration: .release))
+]
+
 /// The simulator runs on one thread; its tests have the checks that accesses do not overlap, which cost a tenth of its time.
 let unchecked: [SwiftSetting] = [
   .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))
@@ -27,7 +32,7 @@ let linking: [LinkerSetting] = [
 func target(
   _ name: String, _ dependencies: [Target.Dependency] = [], _ settings: [SwiftSetting] = []
 ) -> Target {
-  .target(name: name, dependencies: dependencies, swiftSettings: strict + settings)
+  .target(name: name, dependencies: dependencies, swiftSettings: strict + oneObject + settings)
 }
 
 /// The tests of a target.
@@ -240,7 +245,7 @@ let package = Package(
           "Simulator",
           "StorageNode", "StorageWire", arguments, logging,
         ],
-        swiftSettings: strict + unoptimized, linkerSettings: linking),
+        swiftSettings: strict + oneObject + unoptimized, linkerSettings: linking),
       tests("SimulatorTests", ["SegmentedLog", "Simulator"]),
     ],
   ].flatMap { $0 },

@@ -17,7 +17,7 @@ from .clusters import end_with_parent, find_kunlog
 from .common import Failure, bar, check_choices, command_line, machine, now, percentile, progress, require_disk, run
 from .libpq import Connection
 from .sharded import Kunlog, MariaDBServer, quick_start, require_mariadb
-from .sql import Database
+from .postgresql import Database
 from .watch import ROOT, commit
 
 PEERS = ("mysqldump",)

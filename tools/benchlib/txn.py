@@ -16,7 +16,7 @@ from .clusters import end_with_parent, find_kunlog
 from .common import Failure, bar, check_choices, command_line, machine, now, percentile, progress, require_disk, run
 from .libpq import Connection
 from .sharded import Kunlog, PostgreSQL, START_BALANCE, quick_start, require_mariadb, spider
-from .sql import Database, newest_postgresql, scratch_postgresql
+from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .watch import ROOT, commit
 
 SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "txn.lua")

@@ -22,7 +22,7 @@ from pathlib import Path
 from benchlib.clusters import find_kunlog
 from benchlib.common import Failure
 from benchlib.sharded import quick_start
-from benchlib.sql import newest_postgresql, scratch_postgresql
+from benchlib.postgresql import newest_postgresql, scratch_postgresql
 
 from .comparison import KINDS, failure
 from .connection import Connection, Lost

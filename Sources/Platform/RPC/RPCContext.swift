@@ -52,6 +52,12 @@ package struct RPCContext: Sendable {
     call.onCancel(body)
   }
 
+  /// Drops the closures given to `onCancel`, for a call that serves one request after another.
+  @LoopActor
+  package func forgetCancelHandlers() {
+    call.forgetCancelHandlers()
+  }
+
   /// Adds metadata to send before the first message.
   @LoopActor
   package func addInitialMetadata(_ metadata: RPCMetadata) {

@@ -217,6 +217,22 @@ extension RPCServer {
       ended: { call in (call.state as? RPCReader<Request>)?.finish(nil) })
   }
 
+  /// Registers a bidirectional streaming method in callback form, without a task. The closure is called when a call opens,
+  /// and returns what receives its messages. The call ends with the client's last message, or by `RPCStreamEnd`.
+  package func handleMessages<Request, Response>(
+    _ method: RPCMethod<Request, Response>,
+    _ open: @escaping @LoopActor (RPCWriter<Response>, RPCContext, RPCStreamEnd) -> @LoopActor (Request) -> Void
+  ) {
+    handlers[method.path] = ServerHandler(
+      statistics: MethodStatistics(path: method.path, isUnary: false),
+      open: { call in
+        let receive = open(RPCWriter<Response>(call), RPCContext(call), RPCStreamEnd(call: call))
+        call.state = MessageReceiver { bytes throws(RPCError) in receive(try decodeMessage(Request.self, bytes)) }
+      },
+      message: { call, bytes throws(RPCError) in try (call.state as? MessageReceiver)?.receive(bytes) },
+      ended: { call in call.finish(nil) })
+  }
+
   private static func run(_ call: ServerCall, _ body: @escaping @LoopActor () async throws -> Void) {
     call.task = LoopActor.start {
       do {
@@ -228,6 +244,13 @@ extension RPCServer {
       call.task = nil
     }
   }
+}
+
+/// Where the messages of one call go.
+private final class MessageReceiver {
+  let receive: @LoopActor (UnsafeRawBufferPointer) throws(RPCError) -> Void
+
+  init(_ receive: @escaping @LoopActor (UnsafeRawBufferPointer) throws(RPCError) -> Void) { self.receive = receive }
 }
 
 extension RPCWriter {

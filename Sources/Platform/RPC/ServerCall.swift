@@ -276,6 +276,8 @@ final class ServerCall: RPCStream {
     cancelHandlers.append(body)
   }
 
+  func forgetCancelHandlers() { cancelHandlers = [] }
+
   private func deadlineExpired() {
     cancel()
     finish(RPCError(.deadlineExceeded, "the deadline has passed"))

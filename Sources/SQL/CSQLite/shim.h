@@ -21,6 +21,9 @@ static inline int kunlog_sqlite3_db_config_lookaside(sqlite3 *db, int size, int 
   return sqlite3_db_config(db, SQLITE_DBCONFIG_LOOKASIDE, (void *)0, size, count);
 }
 
+// The statistics take a global mutex for each allocation.
+static inline int kunlog_sqlite3_disable_memory_statistics(void) { return sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); }
+
 // glibc declares it for _GNU_SOURCE only.
 extern ssize_t preadv2(int, const struct iovec *, int, off_t, int);
 

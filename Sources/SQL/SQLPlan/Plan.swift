@@ -53,7 +53,8 @@ package struct OutputColumn: Sendable, Hashable {
   }
 }
 
-package enum Plan: Sendable {
+/// Indirect, because each execution copies it.
+package indirect enum Plan: Sendable {
   case query(QueryPlan)
   case write(WritePlan)
 }
@@ -260,7 +261,7 @@ package struct RelationAccess: Sendable {
 }
 
 /// Tiers 2 and 3.
-package enum DistributedPlan: Sendable {
+package indirect enum DistributedPlan: Sendable {
   /// Rows of all tablets of one relation, merged in order on the compute node.
   case merge(MergePlan)
   case local(LocalPlan)
@@ -374,7 +375,7 @@ package struct BoundInput: Sendable {
 }
 
 /// A statement that changes rows.
-package enum WritePlan: Sendable {
+package indirect enum WritePlan: Sendable {
   case insert(InsertPlan)
   /// UPDATE or DELETE that each tablet runs on its own.
   case modify(ModifyPlan)

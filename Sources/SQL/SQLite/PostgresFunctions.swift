@@ -22,10 +22,11 @@ package enum PostgresFunctions {
   /// their bytes.
   static let collations: [Collation] =
     [
-      collation("PG_NUMERIC") { text throws(SQLError) in
-        try NumericValue(stored: text)
-      } order: {
-        $0.compare($1)
+      Collation(numeric.name) { left, right in
+        guard let first = SmallDecimal(left), let second = SmallDecimal(right) else {
+          return numeric.compare(left, right)
+        }
+        return first.compare(second)
       },
       // Columns and indexes use them, so their order must never change.
       collation("PG_JSONB") { text throws(SQLError) in
@@ -51,6 +52,12 @@ package enum PostgresFunctions {
         return left < right ? -1 : left > right ? 1 : 0
       },
     ] + arrays
+
+  private static let numeric = collation("PG_NUMERIC") { text throws(SQLError) in
+    try NumericValue(stored: text)
+  } order: {
+    $0.compare($1)
+  }
 
   /// Arrays compare by their elements.
   private static let arrays = SQLType.orderedArrays.map { type in

@@ -58,11 +58,16 @@ package final class SQLiteDatabase {
   }
 
   let handle: SQLiteHandle
+  let options: Options
   private var cache: StatementCache
   private var progressHandler: ProgressHandler?
 
+  /// Settings of the library, made before its first use.
+  private static let isConfigured = kunlog_sqlite3_disable_memory_statistics() == SQLITE_OK
+
   /// Opens the database; creates it if there is none.
   package init(_ location: Location, options: Options = Options()) throws(SQLiteError) {
+    _ = Self.isConfigured
     var pointer: OpaquePointer?
     let path: String
     switch location {
@@ -70,9 +75,11 @@ package final class SQLiteDatabase {
     case .file(let file): path = file
     }
     let access = options.isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
-    let result = sqlite3_open_v2(path, &pointer, access | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, nil)
+    // With unix-excl the process locks a file once, instead of with several system calls for each statement.
+    let result = sqlite3_open_v2(path, &pointer, access | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, "unix-excl")
     guard let pointer else { throw SQLiteError(handle: nil, result: result) }
     handle = SQLiteHandle(pointer)
+    self.options = options
     cache = StatementCache(capacity: options.statementCacheSize)
     guard result == SQLITE_OK else { throw SQLiteError(handle: pointer, result: result) }
     sqlite3_busy_timeout(pointer, Int32(clamping: options.busyTimeoutMilliseconds))

@@ -26,6 +26,12 @@ package struct SQLiteArguments {
   /// An argument, converted to text.
   package func text(_ index: Int) -> String { StoredValue.text(values![index]!) }
 
+  /// The bytes of an argument's text.
+  func utf8(_ index: Int) -> UnsafeRawBufferPointer {
+    let text = sqlite3_value_text(values![index])
+    return UnsafeRawBufferPointer(start: text, count: Int(sqlite3_value_bytes(values![index])))
+  }
+
   /// An argument, converted to bytes.
   package func blob(_ index: Int) -> [UInt8] { StoredValue.blob(values![index]!) }
 
@@ -51,6 +57,8 @@ package final class ScalarFunction: Sendable {
   package let isDeterministic: Bool
   /// What it computes.
   package let body: Body
+  /// Whether brief work may call it.
+  let isBrief: Bool
 
   /// Creates a function, by default strict and deterministic.
   package init(
@@ -61,6 +69,7 @@ package final class ScalarFunction: Sendable {
     self.isStrict = isStrict
     self.isDeterministic = isDeterministic
     self.body = body
+    isBrief = Self.briefPrefixes.contains(where: name.hasPrefix)
   }
 }
 
@@ -139,6 +148,9 @@ extension SQLiteDatabase {
         let registered = Registered<ScalarFunction>.from(sqlite3_user_data(context))
         let arguments = SQLiteArguments(values: values, count: Int(count))
         if registered.function.isStrict, arguments.hasNull { return sqlite3_result_null(context) }
+        if registered.context.isBrief, !registered.function.isBrief {
+          return fail(context, SQLError(.programLimitExceeded, "the function may take long"))
+        }
         do throws(SQLError) {
           try registered.function.body(arguments, registered.context).setResult(of: context!)
         } catch {

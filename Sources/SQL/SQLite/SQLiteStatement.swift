@@ -9,16 +9,8 @@ package final class SQLiteStatement {
   /// Whether the text contains more than this statement.
   package let hasRemainder: Bool
   private let database: SQLiteHandle
-  /// Whether it may take long. Texts with function calls may, because a single step can then take any time; `(` after a
-  /// name shows them. Of the others only a try can tell.
-  package lazy var mayTakeLong: Bool = {
-    var wasName = false
-    for byte in sql.utf8 {
-      if wasName, byte == UInt8(ascii: "(") { return true }
-      wasName = byte | 0x20 >= 0x61 && byte | 0x20 <= 0x7a || byte == 0x5f || byte >= 0x30 && byte <= 0x39
-    }
-    return false
-  }()
+  /// How many runs to leave out before it is tried as brief work again, see `SQLiteDatabase.briefly`.
+  package var runsUntilBrief = 0
   /// Whether it has been started and neither finished nor reset.
   package private(set) var isRunning = false
 

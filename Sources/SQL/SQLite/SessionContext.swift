@@ -30,6 +30,9 @@ package final class SessionContext {
   /// The state after `setseed`; nil: `random()` uses the system's generator.
   package var randomState: UInt64?
 
+  /// Whether functions that may take long fail, see `SQLiteDatabase.briefly`.
+  var isBrief = false
+
   /// How elements of arrays are stored.
   var elements: ConversionContext { conversion.forElements }
 

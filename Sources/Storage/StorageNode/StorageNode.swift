@@ -157,6 +157,8 @@ package final class StorageNode {
     // Longer than for meta nodes, because the loop also serves statements and may be delayed by them.
     replica.raft.electionTimeoutMilliseconds = 400
     replica.raft.announcesCommits = false
+    replica.raft.leaseMilliseconds = 40
+    replica.applyDelayMilliseconds = 20
     configuration.tune(&replica)
     return replica
   }

@@ -6,6 +6,10 @@ package enum StorageMethods {
   package static let service = "kunlog.storage.v1.Storage"
   package static let execute = RPCMethod<Kunlog_Storage_V1_ExecuteRequest, Kunlog_Storage_V1_ExecuteResponse>(
     service: service, method: "Execute")
+  package static let executeSeries = RPCMethod<Kunlog_Storage_V1_SeriesRequest, Kunlog_Storage_V1_ExecuteResponse>(
+    service: service, method: "ExecuteSeries")
+  /// Most plans that a call of `ExecuteSeries` keeps.
+  package static let seriesPlans = 64
   package static let commit = RPCMethod<Kunlog_Storage_V1_CommitRequest, Kunlog_Storage_V1_CommitResponse>(
     service: service, method: "Commit")
   package static let prepare = RPCMethod<Kunlog_Storage_V1_PrepareRequest, Kunlog_Storage_V1_PrepareResponse>(

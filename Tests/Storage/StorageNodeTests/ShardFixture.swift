@@ -151,8 +151,7 @@ final class ShardFixture {
       },
       dataDirectory: "\(directory)/\(place)", host: "127.0.0.1", port: ports[place])
     configuration.tune = { [snapshotLogBytes] replica in
-      replica.raft.leaseMilliseconds = 40
-      replica.applyDelayMilliseconds = 10
+
       replica.seed = UInt64(place)
       replica.snapshotLogBytes = snapshotLogBytes
       replica.keptEntries = 10

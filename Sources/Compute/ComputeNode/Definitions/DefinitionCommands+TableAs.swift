@@ -86,10 +86,9 @@ extension DefinitionCommands {
     let tree = Statement.insert(insert)
     let types = query.parameterTypes.map(\.oid)
     let analyzed = try await session.plans.plan(tree, text: query.text, declaredTypes: types)
-    var command = PreparedCommand(
+    let command = PreparedCommand(
       text: query.text, tree: tree, declaredTypes: types, parameterTypes: analyzed.parameterTypes,
-      analyzed: analyzed, searchPath: session.info.searchPath)
-    command.isInner = true
+      analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
     session.transactions.beginImplicitly()
     let result = try await session.runPlanned(command, tree, parameters, scope, endsTransaction: false)
     guard case .done(.inserted(let rows, _)) = result else {

@@ -25,8 +25,6 @@ package final class PostgresListener {
     /// How long a client may leave results unread before its connection is closed; 0 for no limit. TCP detects clients
     /// that are gone.
     package var stallTimeoutMilliseconds = 0
-    /// Whether messages are handled, and short queries run, without the session's task. Off until it has been measured.
-    package var answersWithoutTask = false
     /// Maximum sizes of messages.
     package var limits = FrontendDecoder.Limits()
 

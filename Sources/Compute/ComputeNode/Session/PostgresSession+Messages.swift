@@ -60,7 +60,7 @@ extension PostgresSession {
 
   /// Starts a query without the task, if the backend can; `resume` goes on when it has its rows.
   private func lookUp(_ request: SessionMachine.ExecuteRequest) -> Bool {
-    guard listener.configuration.answersWithoutTask, request.rowLimit == 0, decoder.nextIsSync, let backend,
+    guard request.rowLimit == 0, decoder.nextIsSync, let backend,
       let statement = statements[request.statement]
     else {
       return false

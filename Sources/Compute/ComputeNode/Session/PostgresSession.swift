@@ -102,7 +102,7 @@ final class PostgresSession: SessionClient {
     decoder.append(bytes)
     if inputWaiter != nil, !isLookingUp {
       // An idle session's timeout starts anew with each message, which the task sees to.
-      if listener.configuration.answersWithoutTask, isServing, idleTimer == nil, !isReadingPaused {
+      if isServing, idleTimer == nil, !isReadingPaused {
         resume(at: proceed())
       } else {
         wakeInputWaiter()

@@ -17,7 +17,8 @@ struct SessionSettings {
 
   /// The value; nil if there is no such setting.
   func value(_ name: String) -> String? {
-    let key = name.lowercased()
+    // Every statement asks for some settings, by names that are in lower case already.
+    let key = name.utf8.allSatisfy { (0x5f...0x7a).contains($0) } ? name : name.lowercased()
     return local[key] ?? values[key] ?? defaults[key] ?? SettingTable.definitions[key]?.standard
   }
 

@@ -4,7 +4,7 @@ import SQLTypes
 import SessionModel
 
 /// A parsed statement.
-struct PreparedCommand: ParsedStatement {
+final class PreparedCommand: ParsedStatement {
   let text: String
   /// nil if the text has only blanks and comments.
   let tree: Statement?
@@ -19,12 +19,12 @@ struct PreparedCommand: ParsedStatement {
   /// The literals of `text`, if `tree` and `analyzed` have parameters in their place.
   let literals: [StoredValue]?
   /// Whether `text` is that of a statement around it, such as PREPARE. The plan cache must not find it by that text.
-  var isInner = false
+  let isInner: Bool
 
   init(
     text: String, tree: Statement?, declaredTypes: [UInt32] = [], parameterTypes: [SQLType] = [],
     columns: [ResultColumn]? = nil, analyzed: AnalyzedStatement? = nil,
-    searchPath: [String] = [], literals: [StoredValue]? = nil
+    searchPath: [String] = [], literals: [StoredValue]? = nil, isInner: Bool = false
   ) {
     self.text = text
     self.tree = tree
@@ -34,6 +34,7 @@ struct PreparedCommand: ParsedStatement {
     self.analyzed = analyzed
     self.searchPath = searchPath
     self.literals = literals
+    self.isInner = isInner
   }
 }
 

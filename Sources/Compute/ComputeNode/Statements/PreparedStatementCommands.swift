@@ -49,10 +49,9 @@ struct PreparedStatementCommands {
       oids.append(resolved.oid == SQLType.unknown.oid ? 0 : resolved.oid)
     }
     let analyzed = try await session.plans.plan(inner, text: text, declaredTypes: oids)
-    var command = PreparedCommand(
+    let command = PreparedCommand(
       text: text, tree: inner, declaredTypes: oids, parameterTypes: analyzed.parameterTypes,
-      columns: analyzed.resultColumns, analyzed: analyzed, searchPath: session.info.searchPath)
-    command.isInner = true
+      columns: analyzed.resultColumns, analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
     session.prepared[name] = command
   }
 

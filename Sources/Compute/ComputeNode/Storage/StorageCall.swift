@@ -10,13 +10,12 @@ import StorageWire
 final class StorageCall: ShardCall {
   private enum State {
     case created
-    case open(RPCReader<Kunlog_Storage_V1_ExecuteResponse>, NodeID)
+    case open(StorageLink.Answers, NodeID)
     case ended
   }
 
   private let client: StorageClient
   private let request: ShardRequest
-  private let message: Kunlog_Storage_V1_ExecuteRequest
   private let search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds)
   private var state = State.created
   /// Received answers that have not been taken.
@@ -30,10 +29,9 @@ final class StorageCall: ShardCall {
   private let startedAt = Loop.now
   private var isCounted = false
 
-  init(client: StorageClient, request: ShardRequest, message: Kunlog_Storage_V1_ExecuteRequest) {
+  init(client: StorageClient, request: ShardRequest) {
     self.client = client
     self.request = request
-    self.message = message
   }
 
   func next() async throws(ShardFailure) -> ShardAnswer? {
@@ -76,7 +74,7 @@ final class StorageCall: ShardCall {
     guard !isCancelled else { return }
     isCancelled = true
     // The transaction stays open on the shard until the session ends it.
-    if case .open(let reader, _) = state { reader.cancel() }
+    if case .open(let answers, _) = state { answers.reader.cancel() }
   }
 
   /// Sends the request at once, so that the requests of a statement run in parallel. If no leader can be found, `next`
@@ -86,10 +84,10 @@ final class StorageCall: ShardCall {
   }
 
   private func send() -> Bool {
-    guard let node = client.leader(of: request.shardID, search), let channel = client.channel(to: node) else {
+    guard let node = client.leader(of: request.shardID, search), let link = client.link(to: node) else {
       return false
     }
-    state = .open(channel.serverStream(StorageMethods.execute, message), node)
+    state = .open(link.send(request), node)
     if !request.commits { client.remember(request.transactionID, on: request.shardID, at: node) }
     return true
   }
@@ -98,14 +96,16 @@ final class StorageCall: ShardCall {
   private func advance() async throws(ShardFailure) {
     switch state {
     case .created: guard send() else { throw .unavailable(search.reason) }
-    case .open(let reader, let node):
+    case .open(let answers, let node):
       do throws(RPCError) {
-        guard let response = try await reader.next() else {
-          finish(.success(()))
-          return
+        guard let response = try await answers.reader.next() else { return finish(.success(())) }
+        if response.isLast {
+          state = .ended
+          answers.finish()
         }
-        try await take(response, from: node)
+        await take(response, from: node)
       } catch {
+        answers.reader.cancel()
         try await failed(error, node)
       }
     case .ended:
@@ -113,7 +113,7 @@ final class StorageCall: ShardCall {
     }
   }
 
-  private func take(_ response: Kunlog_Storage_V1_ExecuteResponse, from node: NodeID) async throws(RPCError) {
+  private func take(_ response: Kunlog_Storage_V1_ExecuteResponse, from node: NodeID) async {
     if response.hasNotLeader {
       do throws(ShardFailure) {
         try await redirected(response.notLeader, node)
@@ -124,11 +124,9 @@ final class StorageCall: ShardCall {
     }
     client.isLeading(node, request.shardID)
     pending += StorageMessages.answers(response)
-    if let refusal = StorageMessages.refusal(response) {
-      finish(.failure(refusal))
-    } else if response.hasCommitted {
-      pending.append(.committed)
-    }
+    if let refusal = StorageMessages.refusal(response) { return finish(.failure(refusal)) }
+    if response.hasCommitted { pending.append(.committed) }
+    if response.isLast { finish(.success(())) }
   }
 
   private func finish(_ result: Result<Void, ShardFailure>) {

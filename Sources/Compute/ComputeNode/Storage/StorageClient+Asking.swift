@@ -10,23 +10,14 @@ extension StorageClient {
   package func ask(
     _ request: ShardRequest, then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>) -> Void
   ) -> (@LoopActor () -> Void)? {
-    guard let node = knownLeader(of: request.shardID), let channel = channel(to: node) else { return nil }
+    guard let node = knownLeader(of: request.shardID), let link = link(to: node) else { return nil }
     let startedAt = Loop.now
     let shard = request.shardID
-    let reader = channel.serverStream(StorageMethods.execute, message(request))
+    let call = link.send(request)
     var answers: [ShardAnswer] = []
     var failure: ShardFailure?
     var bytes = 0
-    reader.onMessage = { [unowned reader] response in
-      answers += StorageMessages.answers(response)
-      bytes += response.rows.reduce(0) { $0 + $1.values.count }
-      if response.hasNotLeader { failure = .unavailable("node \(node) does not lead") }
-      if let refusal = StorageMessages.refusal(response) { failure = refusal }
-      guard bytes > Self.askedBytes else { return }
-      failure = .unavailable("there are too many rows to take them at once")
-      reader.cancel()
-    }
-    reader.onEnd = { [self] error in
+    func end(_ error: RPCError?) {
       if error != nil, failure == nil {
         lost(node, shard)
         failure = .interrupted("node \(node) has not answered")
@@ -34,6 +25,20 @@ extension StorageClient {
       statistics.ended(shard, isGood: failure == nil, startedAt: startedAt)
       then(failure.map { .failure($0) } ?? .success(answers))
     }
-    return { reader.cancel() }
+    call.reader.onMessage = { response in
+      answers += StorageMessages.answers(response)
+      bytes += response.rows.reduce(0) { $0 + $1.values.count }
+      if response.hasNotLeader { failure = .unavailable("node \(node) does not lead") }
+      if let refusal = StorageMessages.refusal(response) { failure = refusal }
+      if response.isLast {
+        call.finish()
+        end(nil)
+      } else if bytes > Self.askedBytes {
+        failure = .unavailable("there are too many rows to take them at once")
+        call.reader.cancel()
+      }
+    }
+    call.reader.onEnd = { end($0) }
+    return { call.reader.cancel() }
   }
 }

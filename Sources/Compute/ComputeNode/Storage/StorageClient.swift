@@ -30,7 +30,7 @@ package final class StorageClient: ShardAccess {
   private let clusterID: ClusterID
   private let tls: TLSConfiguration?
   private let image: @LoopActor () -> Image
-  private var channels: [NodeID: (host: String, port: Int, channel: RPCChannel)] = [:]
+  private var links: [NodeID: StorageLink] = [:]
   /// The last known leader of each shard.
   private var leaders: [ShardID: NodeID] = [:]
   /// Open transactions by shard, with the node where they run.
@@ -49,24 +49,24 @@ package final class StorageClient: ShardAccess {
     self.image = image
     keepAliveTimer = LoopTimer(
       afterMilliseconds: Self.keepAliveMilliseconds, repeatMilliseconds: Self.keepAliveMilliseconds
-    ) { [weak self] in self?.sendKeepAlive() }
+    ) { [weak self] in
+      guard let self else { return }
+      sendKeepAlive()
+      for link in links.values { link.closeIdle() }
+    }
   }
 
   /// Closes all connections; running requests fail.
   package func close() {
     keepAliveTimer?.cancel()
-    for entry in channels.values { entry.channel.close() }
-    channels = [:]
+    for link in links.values { link.channel.close() }
+    links = [:]
   }
 
   package func execute(_ request: ShardRequest) -> any ShardCall {
-    let call = StorageCall(client: self, request: request, message: message(request))
+    let call = StorageCall(client: self, request: request)
     call.start()
     return call
-  }
-
-  func message(_ request: ShardRequest) -> Kunlog_Storage_V1_ExecuteRequest {
-    StorageMessages.execute(request, clusterID)
   }
 
   package func commit(_ transactionID: [UInt8], on shardID: ShardID) async throws(ShardFailure) {
@@ -283,7 +283,7 @@ package final class StorageClient: ShardAccess {
   /// The node to ask next: the known leader, else the replicas in turn.
   func leader(of shardID: ShardID, _ search: LeaderSearch) -> NodeID? {
     // A new node may be named as leader before the metadata about it have arrived here.
-    if let known = leaders[shardID], image().nodes[known] != nil || channels[known] != nil { return known }
+    if let known = leaders[shardID], links[known] != nil || image().nodes[known] != nil { return known }
     guard let shard = image().shards[shardID], !shard.replicas.isEmpty else {
       search.reason = "shard \(shardID) has no replicas"
       return nil
@@ -315,19 +315,20 @@ package final class StorageClient: ShardAccess {
     guard await search.pause() else { throw .unavailable(search.reason) }
   }
 
+  private func channel(to node: NodeID) -> RPCChannel? { link(to: node)?.channel }
+
   /// The connection to a node; nil if the metadata do not know it.
-  func channel(to node: NodeID) -> RPCChannel? {
+  func link(to node: NodeID) -> StorageLink? {
     guard let definition = image().nodes[node] else {
       leaders = leaders.filter { $0.value != node }
-      return channels[node]?.channel
+      return links[node]
     }
-    if let open = channels[node] {
-      if open.host == definition.host, open.port == definition.port { return open.channel }
+    if let open = links[node] {
+      if open.host == definition.host, open.port == definition.port { return open }
       open.channel.close()
     }
-    let channel = RPCChannel(host: definition.host, port: definition.port, tls: tls)
-    channels[node] = (definition.host, definition.port, channel)
-    return channel
+    links[node] = StorageLink(host: definition.host, port: definition.port, tls: tls, clusterID: clusterID)
+    return links[node]
   }
 
   // MARK: Open transactions

@@ -121,6 +121,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case exchange = "kunlog.raft.v1.Raft/Exchange"
   case installSnapshot = "kunlog.raft.v1.Raft/InstallSnapshot"
   case execute = "kunlog.storage.v1.Storage/Execute"
+  case executeSeries = "kunlog.storage.v1.Storage/ExecuteSeries"
   case commit = "kunlog.storage.v1.Storage/Commit"
   case prepare = "kunlog.storage.v1.Storage/Prepare"
   case finish = "kunlog.storage.v1.Storage/Finish"
@@ -150,7 +151,7 @@ extension AccessPolicy {
     case .changeMembers: [.manager, .admin, .operator]
     case .transferLeadership: [.admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)
-    case .execute, .commit, .prepare, .finish, .hold, .rollback, .keepAlive: .compute
+    case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive: .compute
     case .moveStep: [.manager, .admin]
     case .readMovedRows, .readMovedChanges: .storage
     case .transactions: [.compute, .manager, .admin, .operator, .reader]

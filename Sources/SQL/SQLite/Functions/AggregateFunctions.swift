@@ -34,7 +34,9 @@ enum AggregateFunctions {
     _ type: String, _ make: @escaping @Sendable () -> any Moments
   ) -> [AggregateFunction] {
     var list = [
-      AggregateFunction("pg_moments_\(type)", 1) { _ in MomentsState(make(), combines: false) { $0.encoded } }
+      AggregateFunction("pg_moments_\(type)", 1) { _ in
+        MomentsState(make(), combines: false) { moments throws(SQLError) in try moments.encoded }
+      }
     ]
     let results: [(String, @Sendable (any Moments) throws(SQLError) -> StoredValue)] = [
       ("avg", { moments throws(SQLError) in try moments.average() }),

@@ -5,7 +5,7 @@ protocol Moments {
   mutating func add(_ arguments: SQLiteArguments, sign: Int) throws(SQLError)
   /// Adds partial results that ``encoded`` has returned.
   mutating func combine(_ text: String) throws(SQLError)
-  var encoded: StoredValue { get }
+  var encoded: StoredValue { get throws(SQLError) }
   func average() throws(SQLError) -> StoredValue
   func variance(isSample: Bool) throws(SQLError) -> StoredValue
   func deviation(isSample: Bool) throws(SQLError) -> StoredValue
@@ -48,8 +48,11 @@ struct NumericMoments: Moments {
   private var count: Int { sum.count + combinedCount }
 
   mutating func add(_ arguments: SQLiteArguments, sign: Int) throws(SQLError) {
+    try sum.add(arguments, sign: sign)
+    if let small = SmallDecimal(arguments.utf8(0)) {
+      return try squares.add(units: Int128(small.units) * Int128(small.units), scale: 2 * small.scale, sign: sign)
+    }
     let value = try arguments.numeric(0)
-    try sum.add(value, sign: sign)
     try squares.add(value.multiplied(by: value), sign: sign)
   }
 
@@ -64,7 +67,10 @@ struct NumericMoments: Moments {
   }
 
   var encoded: StoredValue {
-    count == 0 ? .null : .text("\(count)|\(sum.total.text)|\(squares.total.text)")
+    get throws(SQLError) {
+      let (sum, squares) = try (sum.total, squares.total)
+      return count == 0 ? .null : .text("\(count)|\(sum.text)|\(squares.text)")
+    }
   }
 
   func average() throws(SQLError) -> StoredValue {
@@ -84,7 +90,7 @@ struct NumericMoments: Moments {
   }
 
   private func value(isSample: Bool) throws(SQLError) -> NumericValue {
-    guard sum.total.isFinite, squares.total.isFinite else { return .notANumber }
+    guard try sum.total.isFinite, try squares.total.isFinite else { return .notANumber }
     let n = NumericValue(Int64(count))
     let numerator = try n.multiplied(by: squares.total).subtracting(sum.total.multiplied(by: sum.total))
     if numerator.signum <= 0 { return .zero }

@@ -40,6 +40,37 @@ struct NumericTotal {
   private var infinities = 0
   private var negativeInfinities = 0
 
+  /// The part of the sum that came from small values, in units of 10^-scale; nil if none has.
+  private var small: (units: Int128, scale: Int)?
+
+  /// Adds the first argument, which is not NULL.
+  mutating func add(_ arguments: SQLiteArguments, sign: Int) throws(SQLError) {
+    guard let value = SmallDecimal(arguments.utf8(0)) else { return try add(arguments.numeric(0), sign: sign) }
+    let scale = max(value.scale, small?.scale ?? 0)
+    try add(units: value.units(atScale: scale), scale: scale, sign: sign)
+  }
+
+  /// Adds `units` / 10^`scale`, of at most 36 digits.
+  mutating func add(units: Int128, scale: Int, sign: Int) throws(SQLError) {
+    if let present = small, present.scale != scale || present.units.magnitude >> 126 != 0 {
+      sum = try finite
+      small = nil
+    }
+    count += sign
+    small = ((small?.units ?? 0) + (sign > 0 ? units : -units), scale)
+  }
+
+  private var finite: NumericValue {
+    get throws(SQLError) {
+      guard let small else { return sum }
+      let digits = String(small.units.magnitude)
+      let padded = String(repeating: "0", count: max(0, small.scale + 1 - digits.count)) + digits
+      let fraction = small.scale > 0 ? ".\(padded.suffix(small.scale))" : ""
+      return try sum.adding(
+        NumericValue(stored: "\(small.units < 0 ? "-" : "")\(padded.dropLast(small.scale))\(fraction)"))
+    }
+  }
+
   mutating func add(_ value: NumericValue, sign: Int) throws(SQLError) {
     count += sign
     switch value.kind {
@@ -51,8 +82,10 @@ struct NumericTotal {
   }
 
   var total: NumericValue {
-    if nans > 0 || (infinities > 0 && negativeInfinities > 0) { return .notANumber }
-    return infinities > 0 ? .infinity : negativeInfinities > 0 ? .negativeInfinity : sum
+    get throws(SQLError) {
+      if nans > 0 || (infinities > 0 && negativeInfinities > 0) { return .notANumber }
+      return infinities > 0 ? .infinity : negativeInfinities > 0 ? .negativeInfinity : try finite
+    }
   }
 }
 
@@ -61,14 +94,14 @@ final class NumericSum: AggregateState {
   private var state = NumericTotal()
 
   func step(_ arguments: SQLiteArguments) throws(SQLError) {
-    if !arguments.isNull(0) { try state.add(arguments.numeric(0), sign: 1) }
+    if !arguments.isNull(0) { try state.add(arguments, sign: 1) }
   }
 
   func inverse(_ arguments: SQLiteArguments) throws(SQLError) {
-    if !arguments.isNull(0) { try state.add(arguments.numeric(0), sign: -1) }
+    if !arguments.isNull(0) { try state.add(arguments, sign: -1) }
   }
 
-  func value() -> StoredValue { state.count == 0 ? .null : .numeric(state.total) }
+  func value() throws(SQLError) -> StoredValue { state.count == 0 ? .null : .numeric(try state.total) }
 }
 
 /// `sum` of floats, added in order like PostgreSQL. Once a row leaves a window frame, an exact expansion is used
@@ -115,16 +148,20 @@ struct ExactFloatSum {
       return
     }
     var x = sign > 0 ? value : -value
-    var kept: [Double] = []
-    for part in parts {
+    var kept = 0
+    for place in parts.indices {
+      let part = parts[place]
       let (big, small) = abs(x) >= abs(part) ? (x, part) : (part, x)
       let high = big + small
       let low = small - (high - big)
-      if low != 0 { kept.append(low) }
+      if low != 0 {
+        parts[kept] = low
+        kept += 1
+      }
       x = high
     }
-    kept.append(x)
-    parts = kept
+    parts.removeLast(parts.count - kept)
+    parts.append(x)
   }
 
   var total: Double {

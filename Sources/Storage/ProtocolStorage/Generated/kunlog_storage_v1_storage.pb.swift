@@ -390,6 +390,35 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
   fileprivate var _storage = _StorageClass.defaultInstance
 }
 
+/// A request of `ExecuteSeries`: a plan, and what differs from one use of it to the next. The next request may be sent
+/// after the answer with `is_last`.
+package nonisolated struct Kunlog_Storage_V1_SeriesRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The plan's number in this call, below 64.
+  package var plan: UInt32 = 0
+
+  /// A serialized `ExecuteRequest` with one fragment, which the number stands for from now on; empty: as before.
+  package var definition: Data = Data()
+
+  /// These replace the fields of the same names in the plan, its fragment and its session.
+  package var metadataIndex: UInt64 = 0
+
+  package var transactionID: Data = Data()
+
+  package var parameters: Data = Data()
+
+  package var transactionTimeMicroseconds: Int64 = 0
+
+  package var statementTimeMicroseconds: Int64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
 package nonisolated struct Kunlog_Storage_V1_SnapshotPoint: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -491,6 +520,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
   package var hasCommitted: Bool {_storage._committed != nil}
   /// Clears the value of `committed`. Subsequent reads from it will return its default value.
   package mutating func clearCommitted() {_uniqueStorage()._committed = nil}
+
+  /// In `ExecuteSeries`: this message ends the answer to a request.
+  package var isLast: Bool {
+    get {_storage._isLast}
+    set {_uniqueStorage()._isLast = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1563,6 +1598,66 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
   }
 }
 
+nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SeriesRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.plan) }()
+      case 2: try { try decoder.decodeSingularBytesField(value: &self.definition) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 4: try { try decoder.decodeSingularBytesField(value: &self.transactionID) }()
+      case 5: try { try decoder.decodeSingularBytesField(value: &self.parameters) }()
+      case 6: try { try decoder.decodeSingularInt64Field(value: &self.transactionTimeMicroseconds) }()
+      case 7: try { try decoder.decodeSingularInt64Field(value: &self.statementTimeMicroseconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.plan != 0 {
+      try visitor.visitSingularUInt32Field(value: self.plan, fieldNumber: 1)
+    }
+    if !self.definition.isEmpty {
+      try visitor.visitSingularBytesField(value: self.definition, fieldNumber: 2)
+    }
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 3)
+    }
+    if !self.transactionID.isEmpty {
+      try visitor.visitSingularBytesField(value: self.transactionID, fieldNumber: 4)
+    }
+    if !self.parameters.isEmpty {
+      try visitor.visitSingularBytesField(value: self.parameters, fieldNumber: 5)
+    }
+    if self.transactionTimeMicroseconds != 0 {
+      try visitor.visitSingularInt64Field(value: self.transactionTimeMicroseconds, fieldNumber: 6)
+    }
+    if self.statementTimeMicroseconds != 0 {
+      try visitor.visitSingularInt64Field(value: self.statementTimeMicroseconds, fieldNumber: 7)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_SeriesRequest, rhs: Kunlog_Storage_V1_SeriesRequest) -> Bool {
+    if lhs.plan != rhs.plan {return false}
+    if lhs.definition != rhs.definition {return false}
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.transactionID != rhs.transactionID {return false}
+    if lhs.parameters != rhs.parameters {return false}
+    if lhs.transactionTimeMicroseconds != rhs.transactionTimeMicroseconds {return false}
+    if lhs.statementTimeMicroseconds != rhs.statementTimeMicroseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension Kunlog_Storage_V1_SnapshotPoint: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotPoint"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}hold\0\u{3}decision_index\0\u{1}tablets\0")
@@ -1675,7 +1770,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -1684,6 +1779,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _notLeader: Kunlog_Storage_V1_NotLeader? = nil
     var _staleRoute: Kunlog_Storage_V1_StaleRoute? = nil
     var _committed: Kunlog_Storage_V1_CommitResponse? = nil
+    var _isLast: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1700,6 +1796,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _notLeader = source._notLeader
       _staleRoute = source._staleRoute
       _committed = source._committed
+      _isLast = source._isLast
     }
   }
 
@@ -1724,6 +1821,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 4: try { try decoder.decodeSingularMessageField(value: &_storage._notLeader) }()
         case 5: try { try decoder.decodeSingularMessageField(value: &_storage._staleRoute) }()
         case 6: try { try decoder.decodeSingularMessageField(value: &_storage._committed) }()
+        case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isLast) }()
         default: break
         }
       }
@@ -1754,6 +1852,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       try { if let v = _storage._committed {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
       } }()
+      if _storage._isLast != false {
+        try visitor.visitSingularBoolField(value: _storage._isLast, fieldNumber: 7)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1769,6 +1870,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._notLeader != rhs_storage._notLeader {return false}
         if _storage._staleRoute != rhs_storage._staleRoute {return false}
         if _storage._committed != rhs_storage._committed {return false}
+        if _storage._isLast != rhs_storage._isLast {return false}
         return true
       }
       if !storagesAreEqual {return false}

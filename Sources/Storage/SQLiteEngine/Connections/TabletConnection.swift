@@ -49,6 +49,8 @@ final class TabletConnection: @unchecked Sendable {
   /// The tablets' `life` in the pool when it was opened. After a drop or replacement the connection is not reused. Used
   /// on the loop only.
   var life: UInt64 = 0
+  /// Commits on the loop since the last one on a worker. Used on the loop only.
+  var briefCommits = 0
 
   /// Most files that can be attached to a connection (SQLITE_MAX_ATTACHED in Debian's library).
   static let maximumAttached = 10
@@ -211,6 +213,13 @@ final class TabletConnection: @unchecked Sendable {
       onReached()
       return true
     }
+  }
+
+  /// Runs the body within the limits of brief work; nil if the connection is closed.
+  func briefly<Result>(steps: Int, _ body: () -> Result?) -> Result? {
+    var result: Result?
+    openDatabase?.briefly(steps: steps, context: functions?.context) { result = body() }
+    return result
   }
 
   /// Rows changed by the last INSERT, UPDATE or DELETE.

@@ -9,7 +9,7 @@ import StorageModel
 ///
 /// Confined like its connection.
 final class TabletFunctions {
-  private let context: SessionContext
+  let context: SessionContext
   private var session: ShardSession?
 
   init(_ database: SQLiteDatabase) throws(SQLiteError) {
@@ -32,9 +32,11 @@ final class TabletFunctions {
     if session.timeZone != self.session?.timeZone {
       context.conversion.timeZone = context.conversion.zone(named: session.timeZone) ?? .utc
     }
-    context.conversion.setFormats(
-      dateStyle: session.formats.dateStyle, intervalStyle: session.formats.intervalStyle,
-      byteaOutput: session.formats.byteaOutput, extraFloatDigits: session.formats.extraFloatDigits)
+    if session.formats != self.session?.formats {
+      context.conversion.setFormats(
+        dateStyle: session.formats.dateStyle, intervalStyle: session.formats.intervalStyle,
+        byteaOutput: session.formats.byteaOutput, extraFloatDigits: session.formats.extraFloatDigits)
+    }
     context.user = session.user
     context.sessionUser = session.user
     context.database = session.database

@@ -21,6 +21,10 @@ extension SQLiteEngine {
   func applyAll(_ entries: [EngineEntry], _ acceptance: UInt64) async throws(SQLError) {
     var place = 0
     while place < entries.count {
+      if commitBriefly(entries[place]) {
+        place += 1
+        continue
+      }
       if case .schema(let changes, let index) = entries[place] {
         for change in changes { try await apply(change, at: index, acceptance) }
         highestIndex = max(highestIndex, index)

@@ -18,6 +18,8 @@ final class EngineTransaction {
   var locked: Set<TabletID> = []
   /// It was prepared under another leader: its changes are in the log only.
   var isAdopted = false
+  /// It consists of writes to one tablet that ran on the loop.
+  var isBrief = false
   /// Open savepoints, outermost first. They are set on a connection before its next write.
   var savepoints: [UInt32] = []
   /// REPEATABLE READ: connections with an open read transaction, by the tablets that they read together.

@@ -37,6 +37,12 @@ extension SQLiteEngine {
       let connection = try await writer(of: tablet, transaction)
       // The table may have been altered while they waited for the lock.
       let refusals = statements.map { redefinition(of: $0.fragment, transaction) }
+      if transaction.doom == nil, refusals.allSatisfy({ $0 == nil }),
+        let outcomes = writeBriefly(statements, on: connection)
+      {
+        transaction.isBrief = true
+        return outcomes.map { .success($0) }
+      }
       let outcomes: [Result<EngineOutcome, EngineFailure>] = await job(transaction, connection) {
         StatementBatch.run(statements, refusals, on: connection)
       }
@@ -401,7 +407,8 @@ enum StatementBatch {
     }
   }
 
-  private static func run(
+  /// Runs one of them, in the open transaction.
+  static func run(
     _ statement: EngineStatement, on connection: TabletConnection
   ) throws(EngineFailure) -> EngineOutcome {
     guard connection.isInTransaction else {

@@ -69,23 +69,17 @@ final class StorageService {
   func register(on server: RPCServer) {
     moves.register(on: server)
     server.handleStream(StorageMethods.execute) { [unowned self] request, writer, context, end in
-      do throws(RPCError) { try check(request.clusterID, request.shardID) } catch { return end(error) }
-      guard requestsAtWork < Self.maximumRequests else {
-        return end(RPCError(.resourceExhausted, "the shard has too much to do"))
+      do throws(RPCError) {
+        try check(request.clusterID, request.shardID)
+        let call = ExecuteCall(
+          service: self, DecodedRequest(request), writer: writer, context: context, isInSeries: false)
+        try start(call) { end() }
+      } catch {
+        end(error)
       }
-      let call = ExecuteCall(service: self, request: request, writer: writer, context: context)
-      if call.answersAtOnce() {
-        ended(call)
-        return end()
-      }
-      requestsAtWork += 1
-      let task = LoopActor.start { [unowned self] in
-        await call.run()
-        requestsAtWork -= 1
-        ended(call)
-        end()
-      }
-      context.onCancel { task.cancel() }
+    }
+    server.handleMessages(StorageMethods.executeSeries) { [unowned self] writer, context, end in
+      SeriesCall(service: self, writer: writer, context: context, end: end).receive
     }
     server.handle(StorageMethods.commit) { [unowned self] request, _ in
       try check(request.clusterID, request.shardID)
@@ -131,9 +125,28 @@ final class StorageService {
     }
   }
 
+  /// Serves a request, and calls `then` when it has ended.
+  func start(_ call: ExecuteCall, then: @escaping @LoopActor () -> Void) throws(RPCError) {
+    guard requestsAtWork < Self.maximumRequests else {
+      throw RPCError(.resourceExhausted, "the shard has too much to do")
+    }
+    if call.answersAtOnce() {
+      ended(call)
+      return then()
+    }
+    requestsAtWork += 1
+    let task = LoopActor.start { [unowned self] in
+      await call.run()
+      requestsAtWork -= 1
+      ended(call)
+      then()
+    }
+    call.context.onCancel { task.cancel() }
+  }
+
   private func ended(_ call: ExecuteCall) {
     statistics.ended(
-      isWrite: call.fragments.contains(where: \.isWrite), call.result, startedAt: call.context.startedAt)
+      isWrite: call.fragments.contains(where: \.isWrite), call.result, startedAt: call.startedAt)
     if call.result == .ok { statistics.used(call.fragments) }
   }
 
@@ -168,7 +181,7 @@ final class StorageService {
     }
   }
 
-  private func check(_ clusterID: Data, _ shardID: UInt32) throws(RPCError) {
+  func check(_ clusterID: Data, _ shardID: UInt32) throws(RPCError) {
     guard Array(clusterID) == configuration.clusterID.rawValue else {
       throw RPCError(.failedPrecondition, "this node belongs to another cluster")
     }

@@ -9,7 +9,7 @@ import StorageEngine
 import StorageModel
 import StorageWire
 
-/// Serves one call of `Execute`.
+/// Serves one request of `Execute` or `ExecuteSeries`.
 @LoopActor
 final class ExecuteCall {
   /// Why a call ends without success.
@@ -38,26 +38,33 @@ final class ExecuteCall {
   /// The result, for the metrics.
   private(set) var result = ExecuteStatistics.Result.ok
 
+  private let metadataIndex: UInt64
+  private let isInSeries: Bool
+  let startedAt = Loop.now
+
   init(
-    service: StorageService, request: Kunlog_Storage_V1_ExecuteRequest,
-    writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: RPCContext
+    service: StorageService, _ decoded: DecodedRequest,
+    writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: RPCContext, isInSeries: Bool
   ) {
     self.service = service
-    self.request = request
     self.writer = writer
     self.context = context
-    id = TransactionID(bytes: Array(request.transactionID))
-    session = ShardSession(wire: request.session)
-    fragments = request.fragments.map { ShardFragment(wire: $0) }
+    self.isInSeries = isInSeries
+    request = decoded.options
+    metadataIndex = decoded.metadataIndex
+    id = decoded.transaction
+    session = decoded.session
+    fragments = decoded.fragments
   }
 
   /// Answers a read at once, without a task, if nothing is in its way. False: nothing was done, and `run` has to answer.
   func answersAtOnce() -> Bool {
     guard id.bytes.isEmpty, fragments.count == 1, !request.hasSnapshot, !request.repeatableRead,
-      let rows = service.readAtOnce(fragments[0], session, metadataIndex: request.metadataIndex)
+      let rows = service.readAtOnce(fragments[0], session, metadataIndex: metadataIndex)
     else { return false }
     if rows.count > 0 { add(rows, fragment: 0) }
     add(done: 0, affected: 0)
+    pending.isLast = isInSeries
     if !writer.trySend(pending) { result = .gone }
     return true
   }
@@ -100,7 +107,8 @@ final class ExecuteCall {
     }
     // A retry may be answered before the changes of the original request are visible to readers.
     if pending.hasCommitted { await service.machine.waitUntilEffective(pending.committed.committedIndex) }
-    try? await writer.send(pending)
+    pending.isLast = isInSeries
+    do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
   }
 
   // MARK: Before
@@ -128,7 +136,7 @@ final class ExecuteCall {
   private func catchUp() async throws(Stop) {
     let patience = min(context.remainingMilliseconds ?? .max, StorageService.patienceMilliseconds)
     // Nor may this node use metadata older than its tablets.
-    let index = max(request.metadataIndex, request.snapshot.decisionIndex, service.machine.state.metadataIndex)
+    let index = max(metadataIndex, request.snapshot.decisionIndex, service.machine.state.metadataIndex)
     if !service.reconciler.hasReached(index) {
       switch await service.reconciler.catchUp(to: index, neededTablets, timeoutMilliseconds: patience) {
       case .done: break

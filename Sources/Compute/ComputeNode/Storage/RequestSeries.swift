@@ -1,0 +1,49 @@
+import EventLoop
+import Metadata
+import ProtocolStorage
+import RPC
+import StorageWire
+
+/// An open call of `ExecuteSeries`. It carries one request at a time, so that cancelling and flow control work as for a
+/// call of its own.
+@LoopActor
+final class RequestSeries {
+  let reader: RPCReader<Kunlog_Storage_V1_ExecuteResponse>
+  private let writer: RPCWriter<Kunlog_Storage_V1_SeriesRequest>
+  /// The plans that the node knows, by their numbers: requests without what differs from one use to the next.
+  private var plans: [ShardRequest] = []
+  /// The numbers by SQL text.
+  private var numbers: [String: [Int]] = [:]
+  /// When its last request ended, on the loop's clock.
+  var idleSince: UInt64 = 0
+
+  init(_ channel: RPCChannel) { (writer, reader) = channel.bidirectional(StorageMethods.executeSeries) }
+
+  /// Whether a request is small, and likely to come again.
+  static func suits(_ request: ShardRequest) -> Bool {
+    guard request.fragments.count == 1, request.snapshot == nil else { return false }
+    return request.fragments[0].sql.utf8.count <= 4 << 10 && request.fragments[0].parameters.count <= 64 << 10
+  }
+
+  /// Sends a request that `suits`; false if the call has ended.
+  func send(_ request: ShardRequest, _ clusterID: ClusterID) -> Bool {
+    var use = Kunlog_Storage_V1_SeriesRequest()
+    var plan = request
+    swap(&use.metadataIndex, &plan.metadataIndex)
+    swap(&use.transactionTimeMicroseconds, &plan.session.transactionTimeMicroseconds)
+    swap(&use.statementTimeMicroseconds, &plan.session.statementTimeMicroseconds)
+    (use.transactionID, plan.transactionID) = (.init(plan.transactionID), [])
+    (use.parameters, plan.fragments[0].parameters) = (.init(plan.fragments[0].parameters), [])
+    let sql = plan.fragments[0].sql
+    if let number = numbers[sql]?.first(where: { plans[$0] == plan }) {
+      use.plan = UInt32(number)
+      return writer.trySend(use)
+    }
+    do { use.definition = try StorageMessages.execute(plan, clusterID).serializedBytes() } catch { return false }
+    if plans.count == StorageMethods.seriesPlans { (plans, numbers) = ([], [:]) }
+    use.plan = UInt32(plans.count)
+    numbers[sql, default: []].append(plans.count)
+    plans.append(plan)
+    return writer.trySend(use)
+  }
+}

@@ -1,0 +1,31 @@
+import ProtocolStorage
+import StorageEngine
+import StorageModel
+import StorageWire
+
+/// A request to run fragments, in the engine's terms.
+struct DecodedRequest {
+  /// The message, for the fields that have no property here.
+  let options: Kunlog_Storage_V1_ExecuteRequest
+  var metadataIndex: UInt64
+  var transaction: TransactionID
+  var session: ShardSession
+  var fragments: [ShardFragment]
+
+  init(_ message: Kunlog_Storage_V1_ExecuteRequest) {
+    options = message
+    metadataIndex = message.metadataIndex
+    transaction = TransactionID(bytes: Array(message.transactionID))
+    session = ShardSession(wire: message.session)
+    fragments = message.fragments.map { ShardFragment(wire: $0) }
+  }
+
+  /// Fills a plan, which has one fragment, with the values of one use.
+  mutating func fill(with use: Kunlog_Storage_V1_SeriesRequest) {
+    metadataIndex = use.metadataIndex
+    transaction = TransactionID(bytes: Array(use.transactionID))
+    session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
+    session.statementTimeMicroseconds = use.statementTimeMicroseconds
+    fragments[0].parameters = Array(use.parameters)
+  }
+}

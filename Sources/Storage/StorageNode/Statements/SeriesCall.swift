@@ -1,0 +1,54 @@
+import EventLoop
+import ProtocolStorage
+import RPC
+import StorageWire
+
+/// Serves one call of `ExecuteSeries`: keeps its plans, and starts an `ExecuteCall` for each request.
+@LoopActor
+final class SeriesCall {
+  private unowned let service: StorageService
+  private let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
+  private let context: RPCContext
+  private let end: RPCStreamEnd
+  private var plans: [UInt32: DecodedRequest] = [:]
+  private var isBusy = false
+
+  init(
+    service: StorageService, writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>, context: RPCContext,
+    end: RPCStreamEnd
+  ) {
+    self.service = service
+    self.writer = writer
+    self.context = context
+    self.end = end
+    _ = writer.trySend(Kunlog_Storage_V1_ExecuteResponse())
+  }
+
+  func receive(_ use: Kunlog_Storage_V1_SeriesRequest) {
+    do throws(RPCError) {
+      guard !isBusy else { throw RPCError(.failedPrecondition, "the previous request has not been answered") }
+      if !use.definition.isEmpty { try define(use) }
+      guard var request = plans[use.plan] else { throw RPCError(.invalidArgument, "plan \(use.plan) is not defined") }
+      request.fill(with: use)
+      let call = ExecuteCall(service: service, request, writer: writer, context: context, isInSeries: true)
+      isBusy = true
+      try service.start(call) { [self] in
+        isBusy = false
+        context.forgetCancelHandlers()
+        if call.result == .gone { end(RPCError(.aborted, "the request ended without an answer")) }
+      }
+    } catch {
+      end(error)
+    }
+  }
+
+  private func define(_ use: Kunlog_Storage_V1_SeriesRequest) throws(RPCError) {
+    guard use.plan < StorageMethods.seriesPlans,
+      let message = try? Kunlog_Storage_V1_ExecuteRequest(serializedBytes: use.definition), message.fragments.count == 1
+    else {
+      throw RPCError(.invalidArgument, "a plan needs a number below \(StorageMethods.seriesPlans) and one fragment")
+    }
+    try service.check(message.clusterID, message.shardID)
+    plans[use.plan] = DecodedRequest(message)
+  }
+}
