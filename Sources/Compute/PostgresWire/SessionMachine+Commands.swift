@@ -98,10 +98,8 @@ extension SessionMachine {
       state = .executing(portal: name)
       return Step(
         effect: .execute(
-          ExecuteRequest(
-            portal: portal.id, statement: portal.statement.id, parameters: portal.parameters,
-            resultFormats: portal.resultFormats, rowLimit: rowLimit)))
-    case .suspended where status == .failed:
+          portal.request(rowLimit: rowLimit)))
+    case .suspended where status == .failed, .done where status == .failed:
       return failPipeline(
         SQLError(
           .inFailedSQLTransaction,
@@ -114,6 +112,22 @@ extension SessionMachine {
       return failPipeline(SQLError(.objectNotInPrerequisiteState, "portal \"\(name)\" cannot be run"))
     }
   }
+
+  /// Lets MOVE skip rows of a portal. Returns what continues the portal, `.execute` or `.resume`; it counts as suspended
+  /// from then on. nil if there is no portal of that name with rows left.
+  package mutating func suspendPortal(_ name: String) -> Effect? {
+    guard let portal = portals[name], portal.statement.columns != nil, status == .inTransaction else { return nil }
+    switch portal.progress {
+    case .new:
+      portals[name]?.progress = .suspended
+      return .execute(portal.request(rowLimit: 0))
+    case .suspended: return .resume(portal: portal.id, rowLimit: 0)
+    case .exhausted, .done: return nil
+    }
+  }
+
+  /// The work of `suspendPortal` has reached the portal's last row.
+  package mutating func portalEnded(_ name: String) { portals[name]?.progress = .exhausted(tag: "SELECT 0") }
 
   mutating func receiveClose(_ object: PreparedObject) -> Step {
     // Closing something that does not exist is not an error.

@@ -61,6 +61,11 @@ package struct SessionMachine: Sendable {
     let resultFormats: [FormatCode]
     var progress = Progress.new
 
+    func request(rowLimit: Int) -> ExecuteRequest {
+      ExecuteRequest(
+        portal: id, statement: statement.id, parameters: parameters, resultFormats: resultFormats, rowLimit: rowLimit)
+    }
+
     enum Progress: Sendable, Equatable {
       /// Has not run.
       case new
@@ -205,6 +210,9 @@ package struct SessionMachine: Sendable {
 
   /// Whether there is a statement of a name.
   package func hasStatement(_ name: String) -> Bool { statements[name] != nil }
+
+  /// The number of the prepared statement with this name.
+  package func statementNumber(_ name: String) -> Int? { statements[name]?.id }
 
   private mutating func receiveReady(_ message: FrontendMessage) -> Step {
     switch message {

@@ -126,9 +126,8 @@ extension TreeBuilder {
     try checkTablespace(body.optionalString("tableSpace"))
     let parts = try all(body.list("indexParams")) { (value) throws(SQLError) -> CreateIndexStatement.Part in
       let element = value["IndexElem"] ?? value
-      if let collation = element.names("collation").last, !["C", "POSIX", "default"].contains(collation) {
-        throw self.unsupported("COLLATE of an index column")
-      }
+      // Indexes are ordered by code point, whatever it says.
+      if let collation = element.names("collation").last { _ = try TextCollation(named: collation) }
       let key: CreateIndexStatement.Key
       if let name = element.optionalString("name") {
         key = .column(name)

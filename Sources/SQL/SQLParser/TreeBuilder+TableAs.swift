@@ -94,6 +94,8 @@ extension TreeBuilder {
       case "column": .column(relation(names.dropLast()), name: last)
       case "tabconstraint": .constraint(relation(names.dropLast()), name: last)
       case "schema": .schema(last)
+      case "type", "domain": .type(relation(names))
+      case "extension": .installedExtension(last)
       case "database": .database(last)
       case "role": .role(last)
       default: .other(kind.split(separator: "_").joined(separator: " "), name: names.joined(separator: "."))

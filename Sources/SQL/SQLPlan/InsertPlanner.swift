@@ -22,7 +22,8 @@ struct InsertPlanner {
     var given: [Int] = []
     for target in statement.columns {
       let index = try analyzer.targetColumn(target, table)
-      guard !given.contains(index) else {
+      let earlier = zip(given, statement.columns).filter { $0.0 == index }.map(\.1)
+      guard earlier.isEmpty || (earlier + [target]).allSatisfy({ !$0.indirection.isEmpty }) else {
         throw analyzer.failure(
           .duplicateColumn, "column \"\(target.column)\" specified more than once", at: target.location)
       }
@@ -107,7 +108,8 @@ struct InsertPlanner {
           typed.append(defaults[index] ?? .constant(.null, .unknown))
           continue
         }
-        typed.append(try value(row[place], index, place, scope))
+        let isInParts = place < statement.columns.count && !statement.columns[place].indirection.isEmpty
+        typed.append(try isInParts ? valueOfParts(row, index, scope) : value(row[place], index, scope))
       }
       var parameters: [PlanParameter] = []
       for (index, item) in typed.enumerated() {
@@ -151,7 +153,7 @@ struct InsertPlanner {
   }
 
   private func value(
-    _ source: Expression, _ index: Int, _ place: Int, _ scope: Scope
+    _ source: Expression, _ index: Int, _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
     if case .defaultValue = source { return try analyzer.defaultValue(column) }
@@ -159,13 +161,22 @@ struct InsertPlanner {
     try checkGenerated(column, at: analyzer.location(source))
     try checkIdentity(column, at: analyzer.location(source))
     let typed = try analyzer.analyze(source, scope)
-    if place < statement.columns.count, !statement.columns[place].indirection.isEmpty {
-      return try analyzer.assignment(
-        of: typed, to: statement.columns[place].indirection[...], of: .constant(.null, column.type.withoutDomain),
-        column.type, column: column.name, scope, at: analyzer.location(source))
-    }
+
     return try analyzer.coerceForAssignment(
       typed, to: column.type, column: column.name, at: analyzer.location(source))
+  }
+
+  /// The value of a column of which the statement names parts: `(a[1], a[2])`.
+  private func valueOfParts(_ row: [Expression], _ index: Int, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    let column = table.columns[index]
+    try checkGenerated(column, at: -1)
+    var value = TypedExpression.constant(.null, column.type.withoutDomain)
+    for place in row.indices where given[place] == index {
+      value = try analyzer.assignment(
+        of: analyzer.analyze(row[place], scope), to: statement.columns[place].indirection[...], of: value, column.type,
+        column: column.name, scope, at: analyzer.location(row[place]))
+    }
+    return try analyzer.coerce(value, to: column.type, .assignment)
   }
 
   private func checkGenerated(_ column: ColumnDefinition, at location: SourceLocation) throws(SQLError) {
@@ -186,6 +197,9 @@ struct InsertPlanner {
   private func query(
     _ select: SelectStatement, _ scope: Scope, _ common: [CommonTableQuery]
   ) throws(SQLError) -> InsertPlan.Source {
+    if let part = statement.columns.first(where: { !$0.indirection.isEmpty }) {
+      throw analyzer.unsupported("inserting the rows of a query into parts of a column", at: part.location)
+    }
     var query = try analyzer.analyzeQuery(select, parent: scope, keepsUnknown: true)
     query.commonTables = common + query.commonTables
     var place: SourceLocation = -1
@@ -266,7 +280,8 @@ struct InsertPlanner {
     }
     // COPY gives values as they are read: those of domains are checked here.
     if case .rows = source {
-      for (index, column) in table.columns.enumerated() where column.type.withoutDomain != column.type {
+      for (index, column) in table.columns.enumerated()
+      where column.type.withoutDomain != column.type || column.type.hasConstraints {
         let value = try analyzer.coerce(analyzer.column(index, of: id), to: column.type, .assignment)
         places[index] = try generatedPlace(value, places, id, writer)
       }

@@ -194,6 +194,10 @@ struct PruningBuilder {
 
   private func comparison(_ call: TypedExpression.Call) -> [[PartitionPruning.Condition]]? {
     guard call.arguments.count == 2, call.signature.kind == .infixOperator else { return nil }
+    // Partition bounds are ordered by code point.
+    guard call.signature.name == "=" || call.arguments.allSatisfy({ $0.type.collation?.locale == nil }) else {
+      return nil
+    }
     let mirrored = ["=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="]
     var name = call.signature.name
     var (left, right) = (call.arguments[0], call.arguments[1])

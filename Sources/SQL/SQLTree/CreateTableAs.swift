@@ -57,6 +57,7 @@ package struct CommentStatement: Sendable, Hashable {
     case column(RelationName, name: String)
     case constraint(RelationName, name: String)
     case schema(String), database(String), role(String)
+    case type(RelationName), installedExtension(String)
     /// Another kind of object, in lower case.
     case other(String, name: String)
   }

@@ -42,6 +42,8 @@ extension SQLType {
   /// The collation for stored values in ORDER BY, `<` and similar operators, nil for SQLite's own order. It differs
   /// from ``sqliteCollation`` if the columns and indexes of stored tables have another order, but the same equality.
   package var sqliteOrderCollation: String? {
+    if let collation, collation.locale != nil { return "\(Self.localeCollationPrefix)\(collation.oid)" }
+    if definition?.composite != nil { return Self.recordCollationPrefix + argument.dropFirst(2).dropLast() }
     let stored = stored
     switch stored.oid {
     case SQLType.jsonb.oid: return "PG_JSONB_ORDER"
@@ -49,6 +51,11 @@ extension SQLType {
     default: return SQLType.arrayCollations[stored.oid] ?? sqliteCollation
     }
   }
+
+  /// Names of collations that are made when a statement needs them. A `TextCollation`'s oid follows the first, a type's
+  /// `argument` the second.
+  package static let localeCollationPrefix = "PG_LOCALE_"
+  package static let recordCollationPrefix = "PG_RECORD_"
 
   /// The array types whose literals are not ordered like the arrays: all of them.
   package static let orderedArrays: [SQLType] = [
@@ -72,7 +79,7 @@ extension SQLType {
       return true
     // Arrays of the types with a form of their own.
     case 651, 775, 1040, 1041, 3905, 3907, 3909, 3911, 3913, 3927: return true
-    default: return oid >= SQLType.firstUserOID
+    default: return oid >= SQLType.firstUserOID || definition != nil
     }
   }
 

@@ -6,19 +6,29 @@ package struct SQLType: Hashable, Sendable {
   package var modifier: Int32
   /// What users have defined: set for their types and the arrays of these, if the catalog was at hand.
   package let definition: UserType?
+  /// How texts are ordered; nil if no COLLATE has said it. Types that differ only in this are equal.
+  package var collation: TextCollation?
 
   /// A type from its oid and modifier.
-  package init(oid: UInt32, modifier: Int32 = -1, definition: UserType? = nil) {
+  package init(oid: UInt32, modifier: Int32 = -1, definition: UserType? = nil, collation: TextCollation? = nil) {
+    self.collation = collation
     self.oid = oid
     self.modifier = modifier
     self.definition = definition
   }
 
-  /// The same type without modifier.
+  /// The same type without modifier and collation.
   package var base: SQLType { SQLType(oid: oid, definition: definition) }
 
   /// The same type with another modifier.
-  package func with(modifier: Int32) -> SQLType { SQLType(oid: oid, modifier: modifier, definition: definition) }
+  package func with(modifier: Int32) -> SQLType {
+    SQLType(oid: oid, modifier: modifier, definition: definition, collation: collation)
+  }
+
+  /// The same type with another collation.
+  package func with(collation: TextCollation?) -> SQLType {
+    SQLType(oid: oid, modifier: modifier, definition: definition, collation: collation)
+  }
 
   /// Oid and modifier identify a type: its definition can change.
   package static func == (left: SQLType, right: SQLType) -> Bool {

@@ -7,6 +7,7 @@ package enum PostgresFunctions {
     for function in scalars + TranslationFunctions.scalars { try database.register(function, context: context) }
     for aggregate in aggregates + DistinctAggregates.aggregates { try database.register(aggregate, context: context) }
     for collation in collations { try database.register(collation) }
+    NeededCollations.install(on: database)
   }
 
   static let scalars: [ScalarFunction] =

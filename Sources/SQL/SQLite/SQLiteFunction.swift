@@ -189,9 +189,17 @@ extension SQLiteDatabase {
 
   /// Makes a collation usable in the connection's statements and schemas.
   package func register(_ collation: Collation) throws(SQLiteError) {
-    let box = Unmanaged.passRetained(CollationBox(collation))
-    let result = sqlite3_create_collation_v2(
-      handle.pointer, collation.name, SQLITE_UTF8, box.toOpaque(),
+    let result = collation.register(at: handle.pointer)
+    guard result == SQLITE_OK else { throw SQLiteError(handle: handle.pointer, result: result) }
+  }
+}
+
+extension Collation {
+  /// Returns SQLite's result code.
+  func register(at handle: OpaquePointer) -> Int32 {
+    let box = Unmanaged.passRetained(CollationBox(self))
+    return sqlite3_create_collation_v2(
+      handle, name, SQLITE_UTF8, box.toOpaque(),
       { context, leftCount, left, rightCount, right in
         let collation = Unmanaged<CollationBox>.fromOpaque(context!).takeUnretainedValue().collation
         return Int32(
@@ -199,7 +207,6 @@ extension SQLiteDatabase {
             UnsafeRawBufferPointer(start: left, count: Int(leftCount)),
             UnsafeRawBufferPointer(start: right, count: Int(rightCount))))
       }, { Unmanaged<CollationBox>.fromOpaque($0!).release() })
-    guard result == SQLITE_OK else { throw SQLiteError(handle: handle.pointer, result: result) }
   }
 }
 

@@ -203,12 +203,12 @@ import Testing
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(5)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(6)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 4, not 5",
+            .featureNotSupported, "the leader understands feature level 5, not 6",
             hint: "Run a newer version of kunlog.")))
   }
 

@@ -228,7 +228,6 @@ final class TableAlteration {
     session.transaction = nil
     defer { session.transaction = outer }
     session.transactions.beginImplicitly()
-    session.transaction?.definitions = outer?.definitions
     do {
       let result = try await body()
       if let transaction = session.transaction { session.transactions.rollback(transaction) }

@@ -57,6 +57,17 @@ extension DefinitionCommands {
         throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
       }
       return (role.id, .object)
+    case .type(let name): return (try TypeCommands(session: session).owned(name).id, .object)
+    case .installedExtension(let name):
+      guard
+        let installed = session.image.extensions.values.first(where: {
+          $0.name == name && session.image.schemas[$0.schemaID] != nil
+        })
+      else {
+        throw SQLError(.undefinedObject, "extension \"\(name)\" does not exist")
+      }
+      try session.catalog.checkOwner(installed.ownerID, "extension", name)
+      return (installed.id, .object)
     case .other(let kind, let name):
       throw SQLError(.undefinedObject, "\(kind) \"\(name)\" does not exist")
     }

@@ -85,7 +85,7 @@ extension DefinitionCommands {
 extension ComputeSession {
   /// Runs definitions as one: in the running transaction block, or in one of their own.
   func atomically(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
-    guard transaction?.isBlock != true, services.metadata.image.featureLevel >= FeatureLevel.transactionalDefinitions
+    guard !isInBlock, services.metadata.image.featureLevel >= FeatureLevel.transactionalDefinitions
     else { return try await body() }
     _ = try await transactions.run(TransactionStatement(kind: .begin))
     do {

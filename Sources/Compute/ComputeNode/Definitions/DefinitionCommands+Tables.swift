@@ -193,12 +193,7 @@ extension DefinitionCommands {
   func column(
     _ declaration: ColumnDeclaration, _ draft: inout TableDraft, parent: TableDefinition?, text: String
   ) throws(SQLError) -> ColumnDraft {
-    if let collation = declaration.collation, collation.last != "C", collation.last != "default" {
-      throw SQLError(
-        .featureNotSupported, "collation \"\(collation.joined(separator: "."))\" is not supported",
-        hint: "Text is ordered by its bytes, as under collation \"C\".",
-        position: text.characterPosition(of: declaration.location))
-    }
+
     var column: ColumnDraft
     if let name = declaration.type {
       if name.name.count == 1, name.arrayDimensions == 0, let type = Self.serialTypes[name.name[0]] {
@@ -212,6 +207,7 @@ extension DefinitionCommands {
       let type = parent?.columns.first { $0.name == declaration.name }?.type ?? .text
       column = ColumnDraft(name: declaration.name, type: type)
     }
+    column.type = try collated(column.type, by: declaration.collation)
     var isNull = false
     for constraint in declaration.constraints {
       switch constraint.kind {
@@ -237,6 +233,17 @@ extension DefinitionCommands {
         column: column)
     }
     return type
+  }
+
+  /// The type of a column or domain with what its COLLATE says, if it has one.
+  func collated(_ type: SQLType, by name: QualifiedName?) throws(SQLError) -> SQLType {
+    guard let name = name?.last else { return type }
+    let collated = try type.collated(by: name)
+    guard session.image.featureLevel < FeatureLevel.collations else { return collated }
+    guard collated.collation?.locale != nil else { return type }
+    throw SQLError(
+      .featureNotSupported, "collation \"\(name)\" needs feature level \(FeatureLevel.collations)",
+      hint: "Once all nodes run this version: kunlog cluster upgrade")
   }
 
   private func apply(
@@ -369,6 +376,13 @@ extension DefinitionCommands {
           .invalidObjectDefinition, "cannot use generated column in partition key",
           detail: "Column \"\(name)\" is a generated column.", position: text.characterPosition(of: clause.location))
       }
+      if clause.strategy == .range,
+        draft.columns.contains(where: { $0.name == name && $0.type.withoutDomain.collation?.locale != nil })
+      {
+        throw SQLError(
+          .featureNotSupported, "range partitions in the order of a language are not supported",
+          hint: "Give column \"\(name)\" the collation \"C\".", position: text.characterPosition(of: clause.location))
+      }
       if let column = draft.columns.first(where: { $0.name == name }), column.type.isArray {
         throw SQLError(
           .featureNotSupported, "partition keys of type \(column.type.displayName) are not supported",
@@ -445,8 +459,7 @@ extension SQLType {
       .bool, .int2, .int4, .int8, .float4, .float8, .numeric, .text, .varchar, .bpchar, .name, .bytea, .date, .time,
       .timetz, .timestamp, .timestamptz, .interval, .uuid, .jsonb, .json, .oid, .citext,
     ]
-    // Nothing checks the elements of an array yet.
-    if let domain = elementType?.definition?.domain, domain.isNotNull || !domain.constraints.isEmpty { return false }
+    guard (elementType ?? self).oid != SQLType.record.oid else { return false }
     let stored = (self.stored.elementType ?? self).stored
     return storable.contains { $0.oid == stored.oid }
   }

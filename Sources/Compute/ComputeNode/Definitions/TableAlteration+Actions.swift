@@ -222,13 +222,9 @@ extension TableAlteration {
   private func setType(
     _ name: String, _ typeName: TypeName, _ collation: QualifiedName?, _ using: Expression?
   ) async throws(SQLError) {
-    if let collation, collation.last != "C", collation.last != "default" {
-      throw SQLError(
-        .featureNotSupported, "collation \"\(collation.joined(separator: "."))\" is not supported",
-        hint: "Text is ordered by its bytes, as under collation \"C\".")
-    }
+
     _ = try column(name)
-    let type = try definitions.columnType(typeName, name, text: text)
+    let type = try definitions.collated(definitions.columnType(typeName, name, text: text), by: collation)
     if let dependent = generatedColumns(from: name).first {
       throw SQLError(
         .featureNotSupported, "cannot alter type of a column used by a generated column",

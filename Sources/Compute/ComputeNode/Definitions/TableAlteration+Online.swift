@@ -112,7 +112,7 @@ extension DefinitionCommands {
     _ draft: IndexDraft, on table: TableDefinition, text: String, _ scope: StatementScope
   ) async throws(SQLError) {
     let (command, relation) = (Command.createIndex(draft), draft.name ?? table.name)
-    guard session.transaction?.isBlock != true,
+    guard !session.isInBlock,
       case .success(let events) = decide(AppendRequest(principal: session.user, commands: [command]), session.image)
     else {
       try await appendTried([command], relation: relation)

@@ -12,10 +12,8 @@ extension TypeCommands {
     _ name: RelationName, _ declaration: ColumnDeclaration, text: String
   ) async throws(SQLError) {
     guard let written = declaration.type else { throw SQLError(.syntaxError, "a domain needs a type") }
-    if let collation = declaration.collation?.last, !["C", "POSIX", "default"].contains(collation) {
-      throw SQLError(.featureNotSupported, "collation \"\(collation)\" is not supported")
-    }
-    var domain = TypeDefinition.Domain(base: try storable(written, text: text))
+    var domain = TypeDefinition.Domain(
+      base: try session.definitions.collated(storable(written, text: text), by: declaration.collation))
     for constraint in declaration.constraints {
       switch constraint.kind {
       case .defaultValue(let expression):
@@ -89,6 +87,7 @@ extension TypeCommands {
       guard case .domain(var domain) = type.kind else {
         throw SQLError(.wrongObjectType, "\(type.name) is not a domain")
       }
+      domain.base = session.image.described(domain.base)
       switch change {
       case .defaultValue(let expression):
         domain.defaultExpression = try expression.map { (expression) throws(SQLError) in
@@ -136,7 +135,8 @@ extension TypeCommands {
   ) async throws(SQLError) {
     guard let scope = session.scope else { return }
     for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) where table.partition == nil {
-      for column in table.columns where column.type.oid == type.id.rawValue {
+      for column in table.columns where column.type.uses(type.id.rawValue) {
+        guard !column.type.withoutDomain.uses(type.id.rawValue) else { throw Self.inUse(type, table, column) }
         let alteration = TableAlteration(session.definitions, table.id, text: "", scope)
         let test = condition.replacing("{}", with: TabletSchema.quoted(column.name))
         let row = try await alteration.firstRow("SELECT 1 FROM \(alteration.rows) WHERE \(test) LIMIT 1")
@@ -196,11 +196,22 @@ extension TypeCommands {
   /// Stored values have their fields by place.
   private func checkIsUnused(_ type: TypeDefinition) throws(SQLError) {
     for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) {
-      for column in table.columns where [type.id.rawValue, type.arrayID.rawValue].contains(column.type.oid) {
-        throw SQLError(
-          .featureNotSupported,
-          "cannot alter type \"\(type.name)\" because column \"\(table.name).\(column.name)\" uses it")
-      }
+      for column in table.columns where column.type.uses(type.id.rawValue) { throw Self.inUse(type, table, column) }
     }
+  }
+
+  private static func inUse(_ type: TypeDefinition, _ table: TableDefinition, _ column: ColumnDefinition) -> SQLError {
+    SQLError(
+      .featureNotSupported, "cannot alter type \"\(type.name)\" because column \"\(table.name).\(column.name)\" uses it"
+    )
+  }
+}
+
+extension SQLType {
+  /// Whether it is that type, or is made of it.
+  fileprivate func uses(_ other: UInt32) -> Bool {
+    guard let definition else { return false }
+    let parts = definition.domain.map { [$0.base] } ?? definition.composite?.attributes.map(\.type) ?? []
+    return definition.type.oid == other || parts.contains { $0.uses(other) }
   }
 }

@@ -70,7 +70,7 @@ struct TypeCommands {
     return nil
   }
 
-  private func owned(_ name: RelationName) throws(SQLError) -> TypeDefinition {
+  func owned(_ name: RelationName) throws(SQLError) -> TypeDefinition {
     guard let type = try found(name) else {
       let written = (name.schema.map { $0 + "." } ?? "") + name.name
       if SQLType.named(name.name) != nil {
@@ -153,8 +153,17 @@ struct TypeCommands {
           throw SQLError(.undefinedObject, "role \"\(role)\" does not exist")
         }
         type.ownerID = owner.id
-      case .columnName, .constraintName:
-        throw SQLError(.featureNotSupported, "renaming a constraint of a domain is not supported")
+      case .constraintName(let old, let new):
+        guard case .domain(var domain) = type.kind, let place = domain.constraints.firstIndex(where: { $0.name == old })
+        else {
+          throw SQLError(.undefinedObject, "constraint \"\(old)\" for domain \(type.name) does not exist")
+        }
+        guard !domain.constraints.contains(where: { $0.name == new }) else {
+          throw SQLError(.duplicateObject, "constraint \"\(new)\" for domain \(type.name) already exists")
+        }
+        domain.constraints[place].name = new
+        type.kind = .domain(domain)
+      case .columnName: throw SQLError(.wrongObjectType, "\"\(type.name)\" is not a table")
       }
     }
   }

@@ -48,6 +48,7 @@ struct StatementPlans {
   func command(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError) -> PreparedCommand {
     switch tree {
     case .select, .insert, .update, .delete:
+      let tree = LockingSubqueries.movedToWith(tree)
       if tree.writesInWith {
         return try await WritesInWith(session: session).command(tree, text: text, declaredTypes: declaredTypes)
       }

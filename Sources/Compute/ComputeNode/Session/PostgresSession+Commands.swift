@@ -74,7 +74,10 @@ extension PostgresSession {
       kind = statement.kind
       // A simple query cannot bind parameters.
       guard statement.parameterTypes.isEmpty else { throw Self.noParameter(in: text.text) }
-      let result = try await backend.execute(statement, parameters: [], endsTransaction: endsTransaction)
+      let result =
+        if let moved = try await movePortal(statement, backend) { moved } else {
+          try await backend.execute(statement, parameters: [], endsTransaction: endsTransaction)
+        }
       let step = try await deliver(result, formats: [], rowLimit: 0, portal: nil, backend)
       listener.statistics.ended(kind, nil, startedAt: startedAt)
       return step
@@ -85,6 +88,40 @@ extension PostgresSession {
       if let position = error.position { error.position = position + text.characterOffset }
       throw error
     }
+  }
+
+  /// Runs MOVE FORWARD on a portal, as drivers with cursors send it; nil for other statements.
+  private func movePortal(_ statement: any ParsedStatement, _ backend: any SessionBackend) async throws(SQLError)
+    -> StatementResult?
+  {
+    guard let move = statement.forwardMove else { return nil }
+    let portal: Int
+    switch machine.suspendPortal(move.cursor) {
+    case .resume(let id, _)?: portal = id
+    case .execute(let request)?:
+      guard let query = statements[request.statement],
+        case .rows(let source) = try await backend.execute(
+          query, parameters: request.parameters, endsTransaction: false)
+      else { return nil }
+      portal = request.portal
+      cursors[portal] = RowCursor(source, formats: request.resultFormats, context: backend.conversionContext)
+    default: return nil
+    }
+    guard let cursor = cursors.removeValue(forKey: portal) else { return nil }
+    var moved = 0
+    do {
+      while moved < move.rows,
+        let batch = try await cursor.source.nextBatch(maximumRows: min(RowCursor.batchRows, move.rows - moved))
+      {
+        moved += batch.rowCount
+      }
+      if moved == move.rows { try cursor.source.pause() }
+    } catch {
+      cursor.close()
+      throw error
+    }
+    if moved == move.rows { cursors[portal] = cursor } else { machine.portalEnded(move.cursor) }
+    return .done(.command("MOVE \(moved)"))
   }
 
   private static func noParameter(in text: String) -> SQLError {

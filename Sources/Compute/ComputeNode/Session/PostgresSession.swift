@@ -272,6 +272,10 @@ final class PostgresSession: SessionClient {
     return isThere
   }
 
+  func preparedStatement(named name: String) -> (any ParsedStatement)? {
+    machine.statementNumber(name).flatMap { statements[$0] }
+  }
+
   func user(ofSession processID: Int32) -> String? { listener.session(processID)?.user }
 
   func stopSession(_ processID: Int32, ends: Bool) {

@@ -251,7 +251,8 @@ final class ComputeSession: SessionBackend {
       case .write(let plan):
         if !temporary.onCommit.isEmpty { temporary.writes(analyzed.dependencies.tables.keys) }
         let written = try await writes.write(
-          analyzed, plan, parameters, scope, mayCommit: endsTransaction && transaction?.isBlock != true)
+          analyzed, plan, parameters, scope,
+          mayCommit: endsTransaction && transaction?.isBlock != true && !hasOwnCatalog)
         let outcome = analyzed.outcome(rows: written.affected, firstID: sequences.firstOfStatement)
         guard let rows = written.rows else { return .done(outcome) }
         return .rows(self.rows(columns, StaticSource(rows), scope) { _ in outcome })

@@ -39,6 +39,11 @@ final class PreparedCommand: ParsedStatement {
 }
 
 extension PreparedCommand {
+  var forwardMove: (cursor: String, rows: Int)? {
+    guard case .cursor(.fetch(let name, .forward(let rows), isMove: true))? = tree, rows > 0 else { return nil }
+    return (name, Int(rows))
+  }
+
   var kind: StatementKind {
     switch tree {
     case .select: .select

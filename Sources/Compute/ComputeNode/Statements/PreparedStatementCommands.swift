@@ -10,6 +10,9 @@ struct PreparedStatementCommands {
   let session: ComputeSession
 
   func command(_ name: String) throws(SQLError) -> PreparedCommand {
+    if let command = session.client?.preparedStatement(named: name) as? PreparedCommand, command.analyzed != nil {
+      return command
+    }
     guard let command = session.prepared[name] else {
       throw SQLError(.invalidSQLStatementName, "prepared statement \"\(name)\" does not exist")
     }

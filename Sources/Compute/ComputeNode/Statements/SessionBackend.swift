@@ -142,6 +142,9 @@ package protocol SessionClient: AnyObject {
   ///   none.
   func deallocatePreparedStatement(named name: String?) -> Bool
 
+  /// For `EXECUTE`: a statement that the client prepared by message.
+  func preparedStatement(named name: String) -> (any ParsedStatement)?
+
   /// The user of a session of this node; nil if there is none with this process ID.
   func user(ofSession processID: Int32) -> String?
 
@@ -150,6 +153,7 @@ package protocol SessionClient: AnyObject {
 }
 
 extension SessionClient {
+  package func preparedStatement(named name: String) -> (any ParsedStatement)? { nil }
   package func user(ofSession processID: Int32) -> String? { nil }
   package func stopSession(_ processID: Int32, ends: Bool) {}
 }

@@ -24,10 +24,13 @@ package protocol ParsedStatement: Sendable {
   var columns: [ResultColumn]? { get }
   /// The kind, for statistics.
   var kind: StatementKind { get }
+  /// For MOVE FORWARD: the cursor, which may be a portal of the protocol, and the number of rows.
+  var forwardMove: (cursor: String, rows: Int)? { get }
 }
 
 extension ParsedStatement {
   package var kind: StatementKind { .other }
+  package var forwardMove: (cursor: String, rows: Int)? { nil }
 }
 
 /// Kinds of statements in the statistics.

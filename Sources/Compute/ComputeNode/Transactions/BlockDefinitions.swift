@@ -25,9 +25,9 @@ final class BlockDefinitions {
 }
 
 extension ComputeSession {
-  /// Whether definitions take effect with the commit of the running transaction block.
+  /// Whether definitions take effect with the commit of the running block, or of the query of several statements.
   var definesInBlock: Bool {
-    transaction?.isBlock == true && services.metadata.image.featureLevel >= FeatureLevel.transactionalDefinitions
+    isInBlock && services.metadata.image.featureLevel >= FeatureLevel.transactionalDefinitions
   }
 
   /// Records definitions, in this role's name. In a transaction block they take effect with its commit, except those of

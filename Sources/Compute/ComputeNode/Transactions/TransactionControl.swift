@@ -223,6 +223,9 @@ struct TransactionControl {
     } else {
       session.transaction = nil
       settingsAfterTransaction(isCommitted: false)
+      if let abandoning = failed.abandoning {
+        try? await session.waiting { () throws(SQLError) in await abandoning.value }
+      }
       try? await session.usedAdvisoryLocks?.transactionEnded()
     }
   }
@@ -300,7 +303,7 @@ struct TransactionControl {
 
   /// The id of the definitions that take effect with the commit; nil if there are none.
   private func lastingDefinitions(of transaction: SessionTransaction) -> GlobalTransactionID? {
-    guard transaction.isBlock, let definitions = transaction.definitions else { return nil }
+    guard let definitions = transaction.definitions else { return nil }
     transaction.definitions = nil
     if definitions.isRecorded { return definitions.id }
     session.services.coordinator.abandon(definitions.id)
@@ -312,7 +315,7 @@ struct TransactionControl {
   @discardableResult
   func rollback(_ transaction: SessionTransaction) -> Task<Void, Never>? {
     rollBackRows(transaction)
-    guard transaction.isBlock, let definitions = transaction.definitions else { return nil }
+    guard let definitions = transaction.definitions else { return nil }
     transaction.definitions = nil
     transaction.abandoning = session.services.coordinator.abandon(definitions.id)
     return transaction.abandoning

@@ -5,7 +5,8 @@ import SQLTree
 import SQLTypes
 import SessionModel
 
-/// Statements with INSERT, UPDATE or DELETE in WITH. Each of these runs first; then its rows take its place as constants.
+/// Statements with INSERT, UPDATE, DELETE or a locking query in WITH. Each of these runs first; then its rows take its
+/// place as constants.
 ///
 /// In PostgreSQL, all parts see the rows from before the statement. So a part must not read a table that an earlier one
 /// has changed.
@@ -34,10 +35,17 @@ struct WritesInWith {
       var changed: Set<ObjectID> = []
       try await self.replaceAttempt(&main, text: command.text, &types) { (analyzed) throws(AttemptFailure) in
         try failing { () throws(SQLError) in try check(analyzed, changed) }
-        guard case .write(let plan) = analyzed.plan else { return nil }
-        let written = try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false)
-        if let table = analyzed.writtenTable { changed.insert(table) }
-        return written.rows
+        switch analyzed.plan {
+        case .query(let plan):
+          let source = try await session.queries.openLocking(plan, parameters, scope)
+          return try await failingAsync { () throws(SQLError) in
+            try await session.queries.drain(source, analyzed.columns.count, scope)
+          }
+        case .write(let plan):
+          let written = try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false)
+          if let table = analyzed.writtenTable { changed.insert(table) }
+          return written.rows
+        }
       }
       let text = command.text
       let analyzed = try await failingAsync { () throws(SQLError) in
@@ -108,7 +116,7 @@ struct WritesInWith {
       with.tables[index].columnNames = names + analyzed.columns.dropFirst(names.count).map(\.name)
       with.tables[index].statement = .select(
         try failing { () throws(SQLError) in
-          try Self.constants(rows ?? RowBatch(columnCount: analyzed.columns.count), analyzed.columns)
+          try constants(rows ?? RowBatch(columnCount: analyzed.columns.count), analyzed.columns)
         })
     }
     tree.with = with
@@ -140,13 +148,18 @@ struct WritesInWith {
   }
 
   /// Rows as a query of constants.
-  private static func constants(_ rows: RowBatch, _ columns: [OutputColumn]) throws(SQLError) -> SelectStatement {
+  private func constants(_ rows: RowBatch, _ columns: [OutputColumn]) throws(SQLError) -> SelectStatement {
     func constant(_ value: StoredValue, _ type: SQLType) throws(SQLError) -> Expression {
       let element = type.elementType ?? type
       guard let name = element.base.entry?.name else {
         throw SQLError(.featureNotSupported, "type \(type.displayName) in RETURNING of WITH is not supported")
       }
-      let typeName = TypeName(name: ["pg_catalog", name], arrayDimensions: type.isArray ? 1 : 0)
+      let image = session.image
+      let schemaID =
+        image.types[ObjectID(rawValue: element.oid)]?.schemaID
+        ?? image.extensions.values.first { $0.name == name }?.schemaID
+      let schema = schemaID.flatMap { image.schemas[$0]?.name } ?? "pg_catalog"
+      let typeName = TypeName(name: [schema, name], arrayDimensions: type.isArray ? 1 : 0)
       let literal = TypeOutput.text(value, as: type.base).map { Constant.string($0) } ?? .null
       return .cast(.constant(literal, location: -1), typeName, location: -1)
     }
@@ -167,10 +180,10 @@ struct WritesInWith {
 }
 
 extension Statement {
-  /// Whether WITH contains an INSERT, UPDATE or DELETE.
+  /// Whether WITH contains an INSERT, UPDATE, DELETE or a query that locks rows.
   var writesInWith: Bool { with?.tables.contains(where: \.isWrite) == true }
 
-  fileprivate var with: WithClause? {
+  var with: WithClause? {
     get {
       switch self {
       case .select(let statement): statement.with
@@ -204,6 +217,7 @@ extension CommonTable {
   fileprivate var isWrite: Bool {
     switch statement {
     case .insert, .update, .delete: true
+    case .select(let query): !query.locking.isEmpty
     default: false
     }
   }

@@ -37,7 +37,8 @@ extension Image {
   /// The type with the definition that the catalog has of it; as it is if there is none.
   package func described(_ type: SQLType) -> SQLType {
     guard type.oid >= SQLType.firstUserOID else { return type }
-    return describedTypes[ObjectID(rawValue: type.oid)]?.with(modifier: type.modifier) ?? type
+    return describedTypes[ObjectID(rawValue: type.oid)]?.with(modifier: type.modifier).with(collation: type.collation)
+      ?? type
   }
 
   /// The user's type of that name.

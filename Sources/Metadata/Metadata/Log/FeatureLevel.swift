@@ -1,7 +1,7 @@
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 4
+  package static let newest: UInt32 = 5
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -35,6 +35,8 @@ package enum FeatureLevel {
   package static let alterations: UInt32 = 4
   /// Types that users define, and extensions (`TypeEvent`).
   package static let userTypes: UInt32 = 4
+  /// Collations of columns and domains (`TextCollation`).
+  package static let collations: UInt32 = 5
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).

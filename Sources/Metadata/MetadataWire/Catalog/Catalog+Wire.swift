@@ -44,11 +44,15 @@ extension SQLType {
     .with {
       $0.oid = oid
       $0.modifier = modifier
+      $0.collation = UInt32(collation?.oid ?? 0)
     }
   }
 
   /// Converts from protobuf.
-  package init(wire: Kunlog_Metadata_V1_DataType) { self.init(oid: wire.oid, modifier: wire.modifier) }
+  package init(wire: Kunlog_Metadata_V1_DataType) {
+    self.init(oid: wire.oid, modifier: wire.modifier)
+    if wire.collation != 0 { collation = TextCollation(oid: UInt16(clamping: wire.collation)) }
+  }
 }
 
 extension ColumnDefinition.Identity {

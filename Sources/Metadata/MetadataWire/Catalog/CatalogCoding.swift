@@ -122,6 +122,7 @@ extension ColumnDefinition {
     writer.nested(2) {
       $0.integer(1, UInt64(type.oid))
       $0.integer(2, UInt64(UInt32(bitPattern: type.modifier << 1 ^ type.modifier >> 31)))
+      if let collation = type.collation { $0.integer(3, UInt64(collation.oid)) }
     }
     writer.integer(3, isNotNull ? 1 : 0)
     if let defaultExpression { writer.nested(4) { $0.append(defaultExpression) } }

@@ -297,6 +297,9 @@ package nonisolated struct Kunlog_Metadata_V1_DataType: Sendable {
 
   package var modifier: Int32 = 0
 
+  /// The oid in pg_collation; 0: none was named. Since feature level 5.
+  package var collation: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -931,64 +934,102 @@ package nonisolated struct Kunlog_Metadata_V1_Index: Sendable {
   fileprivate var _options: Kunlog_Metadata_V1_IndexOptions? = nil
 }
 
-package nonisolated struct Kunlog_Metadata_V1_Sequence: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_Sequence: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var id: UInt32 = 0
+  package var id: UInt32 {
+    get {_storage._id}
+    set {_uniqueStorage()._id = newValue}
+  }
 
-  package var schemaID: UInt32 = 0
+  package var schemaID: UInt32 {
+    get {_storage._schemaID}
+    set {_uniqueStorage()._schemaID = newValue}
+  }
 
-  package var name: String = String()
+  package var name: String {
+    get {_storage._name}
+    set {_uniqueStorage()._name = newValue}
+  }
 
-  package var ownerID: UInt32 = 0
+  package var ownerID: UInt32 {
+    get {_storage._ownerID}
+    set {_uniqueStorage()._ownerID = newValue}
+  }
 
   package var type: Kunlog_Metadata_V1_DataType {
-    get {_type ?? Kunlog_Metadata_V1_DataType()}
-    set {_type = newValue}
+    get {_storage._type ?? Kunlog_Metadata_V1_DataType()}
+    set {_uniqueStorage()._type = newValue}
   }
   /// Returns true if `type` has been explicitly set.
-  package var hasType: Bool {self._type != nil}
+  package var hasType: Bool {_storage._type != nil}
   /// Clears the value of `type`. Subsequent reads from it will return its default value.
-  package mutating func clearType() {self._type = nil}
+  package mutating func clearType() {_uniqueStorage()._type = nil}
 
-  package var start: Int64 = 0
+  package var start: Int64 {
+    get {_storage._start}
+    set {_uniqueStorage()._start = newValue}
+  }
 
-  package var increment: Int64 = 0
+  package var increment: Int64 {
+    get {_storage._increment}
+    set {_uniqueStorage()._increment = newValue}
+  }
 
-  package var minimum: Int64 = 0
+  package var minimum: Int64 {
+    get {_storage._minimum}
+    set {_uniqueStorage()._minimum = newValue}
+  }
 
-  package var maximum: Int64 = 0
+  package var maximum: Int64 {
+    get {_storage._maximum}
+    set {_uniqueStorage()._maximum = newValue}
+  }
 
-  package var cache: Int64 = 0
+  package var cache: Int64 {
+    get {_storage._cache}
+    set {_uniqueStorage()._cache = newValue}
+  }
 
-  package var cycle: Bool = false
+  package var cycle: Bool {
+    get {_storage._cycle}
+    set {_uniqueStorage()._cycle = newValue}
+  }
 
   /// The table and the column (from 1) that it feeds and with which it is dropped; 0: none.
-  package var ownerTableID: UInt32 = 0
+  package var ownerTableID: UInt32 {
+    get {_storage._ownerTableID}
+    set {_uniqueStorage()._ownerTableID = newValue}
+  }
 
-  package var ownerColumn: UInt32 = 0
+  package var ownerColumn: UInt32 {
+    get {_storage._ownerColumn}
+    set {_uniqueStorage()._ownerColumn = newValue}
+  }
 
   /// The last value that some compute node has reserved.
   package var lastReserved: Int64 {
-    get {_lastReserved ?? 0}
-    set {_lastReserved = newValue}
+    get {_storage._lastReserved ?? 0}
+    set {_uniqueStorage()._lastReserved = newValue}
   }
   /// Returns true if `lastReserved` has been explicitly set.
-  package var hasLastReserved: Bool {self._lastReserved != nil}
+  package var hasLastReserved: Bool {_storage._lastReserved != nil}
   /// Clears the value of `lastReserved`. Subsequent reads from it will return its default value.
-  package mutating func clearLastReserved() {self._lastReserved = nil}
+  package mutating func clearLastReserved() {_uniqueStorage()._lastReserved = nil}
 
   /// What comes first while `last_reserved` is not set.
-  package var resumesAt: Int64 = 0
+  package var resumesAt: Int64 {
+    get {_storage._resumesAt}
+    set {_uniqueStorage()._resumesAt = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _type: Kunlog_Metadata_V1_DataType? = nil
-  fileprivate var _lastReserved: Int64? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Metadata_V1_ViewColumn: Sendable {
@@ -1282,7 +1323,7 @@ nonisolated extension Kunlog_Metadata_V1_Comment: SwiftProtobuf.Message, SwiftPr
 
 nonisolated extension Kunlog_Metadata_V1_DataType: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".DataType"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}oid\0\u{1}modifier\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}oid\0\u{1}modifier\0\u{1}collation\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1292,6 +1333,7 @@ nonisolated extension Kunlog_Metadata_V1_DataType: SwiftProtobuf.Message, SwiftP
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self.oid) }()
       case 2: try { try decoder.decodeSingularSInt32Field(value: &self.modifier) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.collation) }()
       default: break
       }
     }
@@ -1304,12 +1346,16 @@ nonisolated extension Kunlog_Metadata_V1_DataType: SwiftProtobuf.Message, SwiftP
     if self.modifier != 0 {
       try visitor.visitSingularSInt32Field(value: self.modifier, fieldNumber: 2)
     }
+    if self.collation != 0 {
+      try visitor.visitSingularUInt32Field(value: self.collation, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_DataType, rhs: Kunlog_Metadata_V1_DataType) -> Bool {
     if lhs.oid != rhs.oid {return false}
     if lhs.modifier != rhs.modifier {return false}
+    if lhs.collation != rhs.collation {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2383,101 +2429,165 @@ nonisolated extension Kunlog_Metadata_V1_Sequence: SwiftProtobuf.Message, SwiftP
   package static let protoMessageName: String = _protobuf_package + ".Sequence"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}type\0\u{1}start\0\u{1}increment\0\u{1}minimum\0\u{1}maximum\0\u{1}cache\0\u{1}cycle\0\u{3}owner_table_id\0\u{3}owner_column\0\u{3}last_reserved\0\u{3}resumes_at\0")
 
+  fileprivate class _StorageClass {
+    var _id: UInt32 = 0
+    var _schemaID: UInt32 = 0
+    var _name: String = String()
+    var _ownerID: UInt32 = 0
+    var _type: Kunlog_Metadata_V1_DataType? = nil
+    var _start: Int64 = 0
+    var _increment: Int64 = 0
+    var _minimum: Int64 = 0
+    var _maximum: Int64 = 0
+    var _cache: Int64 = 0
+    var _cycle: Bool = false
+    var _ownerTableID: UInt32 = 0
+    var _ownerColumn: UInt32 = 0
+    var _lastReserved: Int64? = nil
+    var _resumesAt: Int64 = 0
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _id = source._id
+      _schemaID = source._schemaID
+      _name = source._name
+      _ownerID = source._ownerID
+      _type = source._type
+      _start = source._start
+      _increment = source._increment
+      _minimum = source._minimum
+      _maximum = source._maximum
+      _cache = source._cache
+      _cycle = source._cycle
+      _ownerTableID = source._ownerTableID
+      _ownerColumn = source._ownerColumn
+      _lastReserved = source._lastReserved
+      _resumesAt = source._resumesAt
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.id) }()
-      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.schemaID) }()
-      case 3: try { try decoder.decodeSingularStringField(value: &self.name) }()
-      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.ownerID) }()
-      case 5: try { try decoder.decodeSingularMessageField(value: &self._type) }()
-      case 6: try { try decoder.decodeSingularSInt64Field(value: &self.start) }()
-      case 7: try { try decoder.decodeSingularSInt64Field(value: &self.increment) }()
-      case 8: try { try decoder.decodeSingularSInt64Field(value: &self.minimum) }()
-      case 9: try { try decoder.decodeSingularSInt64Field(value: &self.maximum) }()
-      case 10: try { try decoder.decodeSingularSInt64Field(value: &self.cache) }()
-      case 11: try { try decoder.decodeSingularBoolField(value: &self.cycle) }()
-      case 12: try { try decoder.decodeSingularUInt32Field(value: &self.ownerTableID) }()
-      case 13: try { try decoder.decodeSingularUInt32Field(value: &self.ownerColumn) }()
-      case 14: try { try decoder.decodeSingularSInt64Field(value: &self._lastReserved) }()
-      case 15: try { try decoder.decodeSingularSInt64Field(value: &self.resumesAt) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt32Field(value: &_storage._id) }()
+        case 2: try { try decoder.decodeSingularUInt32Field(value: &_storage._schemaID) }()
+        case 3: try { try decoder.decodeSingularStringField(value: &_storage._name) }()
+        case 4: try { try decoder.decodeSingularUInt32Field(value: &_storage._ownerID) }()
+        case 5: try { try decoder.decodeSingularMessageField(value: &_storage._type) }()
+        case 6: try { try decoder.decodeSingularSInt64Field(value: &_storage._start) }()
+        case 7: try { try decoder.decodeSingularSInt64Field(value: &_storage._increment) }()
+        case 8: try { try decoder.decodeSingularSInt64Field(value: &_storage._minimum) }()
+        case 9: try { try decoder.decodeSingularSInt64Field(value: &_storage._maximum) }()
+        case 10: try { try decoder.decodeSingularSInt64Field(value: &_storage._cache) }()
+        case 11: try { try decoder.decodeSingularBoolField(value: &_storage._cycle) }()
+        case 12: try { try decoder.decodeSingularUInt32Field(value: &_storage._ownerTableID) }()
+        case 13: try { try decoder.decodeSingularUInt32Field(value: &_storage._ownerColumn) }()
+        case 14: try { try decoder.decodeSingularSInt64Field(value: &_storage._lastReserved) }()
+        case 15: try { try decoder.decodeSingularSInt64Field(value: &_storage._resumesAt) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.id != 0 {
-      try visitor.visitSingularUInt32Field(value: self.id, fieldNumber: 1)
-    }
-    if self.schemaID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.schemaID, fieldNumber: 2)
-    }
-    if !self.name.isEmpty {
-      try visitor.visitSingularStringField(value: self.name, fieldNumber: 3)
-    }
-    if self.ownerID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.ownerID, fieldNumber: 4)
-    }
-    try { if let v = self._type {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-    } }()
-    if self.start != 0 {
-      try visitor.visitSingularSInt64Field(value: self.start, fieldNumber: 6)
-    }
-    if self.increment != 0 {
-      try visitor.visitSingularSInt64Field(value: self.increment, fieldNumber: 7)
-    }
-    if self.minimum != 0 {
-      try visitor.visitSingularSInt64Field(value: self.minimum, fieldNumber: 8)
-    }
-    if self.maximum != 0 {
-      try visitor.visitSingularSInt64Field(value: self.maximum, fieldNumber: 9)
-    }
-    if self.cache != 0 {
-      try visitor.visitSingularSInt64Field(value: self.cache, fieldNumber: 10)
-    }
-    if self.cycle != false {
-      try visitor.visitSingularBoolField(value: self.cycle, fieldNumber: 11)
-    }
-    if self.ownerTableID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.ownerTableID, fieldNumber: 12)
-    }
-    if self.ownerColumn != 0 {
-      try visitor.visitSingularUInt32Field(value: self.ownerColumn, fieldNumber: 13)
-    }
-    try { if let v = self._lastReserved {
-      try visitor.visitSingularSInt64Field(value: v, fieldNumber: 14)
-    } }()
-    if self.resumesAt != 0 {
-      try visitor.visitSingularSInt64Field(value: self.resumesAt, fieldNumber: 15)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._id != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._id, fieldNumber: 1)
+      }
+      if _storage._schemaID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._schemaID, fieldNumber: 2)
+      }
+      if !_storage._name.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._name, fieldNumber: 3)
+      }
+      if _storage._ownerID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._ownerID, fieldNumber: 4)
+      }
+      try { if let v = _storage._type {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      } }()
+      if _storage._start != 0 {
+        try visitor.visitSingularSInt64Field(value: _storage._start, fieldNumber: 6)
+      }
+      if _storage._increment != 0 {
+        try visitor.visitSingularSInt64Field(value: _storage._increment, fieldNumber: 7)
+      }
+      if _storage._minimum != 0 {
+        try visitor.visitSingularSInt64Field(value: _storage._minimum, fieldNumber: 8)
+      }
+      if _storage._maximum != 0 {
+        try visitor.visitSingularSInt64Field(value: _storage._maximum, fieldNumber: 9)
+      }
+      if _storage._cache != 0 {
+        try visitor.visitSingularSInt64Field(value: _storage._cache, fieldNumber: 10)
+      }
+      if _storage._cycle != false {
+        try visitor.visitSingularBoolField(value: _storage._cycle, fieldNumber: 11)
+      }
+      if _storage._ownerTableID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._ownerTableID, fieldNumber: 12)
+      }
+      if _storage._ownerColumn != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._ownerColumn, fieldNumber: 13)
+      }
+      try { if let v = _storage._lastReserved {
+        try visitor.visitSingularSInt64Field(value: v, fieldNumber: 14)
+      } }()
+      if _storage._resumesAt != 0 {
+        try visitor.visitSingularSInt64Field(value: _storage._resumesAt, fieldNumber: 15)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_Sequence, rhs: Kunlog_Metadata_V1_Sequence) -> Bool {
-    if lhs.id != rhs.id {return false}
-    if lhs.schemaID != rhs.schemaID {return false}
-    if lhs.name != rhs.name {return false}
-    if lhs.ownerID != rhs.ownerID {return false}
-    if lhs._type != rhs._type {return false}
-    if lhs.start != rhs.start {return false}
-    if lhs.increment != rhs.increment {return false}
-    if lhs.minimum != rhs.minimum {return false}
-    if lhs.maximum != rhs.maximum {return false}
-    if lhs.cache != rhs.cache {return false}
-    if lhs.cycle != rhs.cycle {return false}
-    if lhs.ownerTableID != rhs.ownerTableID {return false}
-    if lhs.ownerColumn != rhs.ownerColumn {return false}
-    if lhs._lastReserved != rhs._lastReserved {return false}
-    if lhs.resumesAt != rhs.resumesAt {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._id != rhs_storage._id {return false}
+        if _storage._schemaID != rhs_storage._schemaID {return false}
+        if _storage._name != rhs_storage._name {return false}
+        if _storage._ownerID != rhs_storage._ownerID {return false}
+        if _storage._type != rhs_storage._type {return false}
+        if _storage._start != rhs_storage._start {return false}
+        if _storage._increment != rhs_storage._increment {return false}
+        if _storage._minimum != rhs_storage._minimum {return false}
+        if _storage._maximum != rhs_storage._maximum {return false}
+        if _storage._cache != rhs_storage._cache {return false}
+        if _storage._cycle != rhs_storage._cycle {return false}
+        if _storage._ownerTableID != rhs_storage._ownerTableID {return false}
+        if _storage._ownerColumn != rhs_storage._ownerColumn {return false}
+        if _storage._lastReserved != rhs_storage._lastReserved {return false}
+        if _storage._resumesAt != rhs_storage._resumesAt {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -88,25 +88,27 @@ extension Analyzer {
   func indirection(
     _ value: Expression, _ steps: [Indirection], _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let operand = try analyze(value, scope)
-    if let field = try recordField(operand, steps, at: location) { return field }
-    // Fields come first, or after all subscripts.
-    if case .field(let name)? = steps.first {
-      let field = try self.field(name, of: operand, at: location)
-      return steps.count == 1 ? field : try indirection(field, value, Array(steps.dropFirst()), scope, at: location)
+    var result = try analyze(value, scope)
+    var rest = steps[...]
+    while let first = rest.first {
+      if case .field(let name) = first {
+        result = try field(name, of: result, at: location)
+        rest.removeFirst()
+      } else {
+        let subscripts = Array(rest.prefix { if case .field = $0 { false } else { true } })
+        result = try subscripted(result, subscripts, scope, at: self.location(value, location))
+        rest.removeFirst(subscripts.count)
+      }
     }
-    if case .field(let name)? = steps.last {
-      let element = try indirection(operand, value, steps.dropLast(), scope, at: location)
-      return try field(name, of: element, at: location)
-    }
-    return try indirection(operand, value, steps, scope, at: location)
+    return result
   }
 
-  private func indirection(
-    _ typed: TypedExpression, _ value: Expression, _ steps: [Indirection], _ scope: Scope, at location: SourceLocation
+  /// An element or slice of an array, or a part of a document.
+  func subscripted(
+    _ typed: TypedExpression, _ steps: [Indirection], _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
     if steps.contains(where: { if case .slice = $0 { true } else { false } }), typed.type.oid != SQLType.jsonb.oid {
-      return try slice(typed, steps, scope, at: self.location(value, location))
+      return try slice(typed, steps, scope, at: location)
     }
     var subscripts: [TypedExpression] = []
     for step in steps {
@@ -116,8 +118,7 @@ extension Analyzer {
         subscripts.append(
           try coerce(analyze(index, scope), to: .int4, .assignment, at: self.location(index, location)))
       case .slice: throw unsupported("an array slice", at: location)
-      case .field(let name): throw unsupported("selecting field \"\(name)\" of a composite value", at: location)
-      case .star: throw unsupported("expanding a composite value", at: location)
+      case .field, .star: throw unsupported("expanding a composite value", at: location)
       }
     }
     if typed.type.oid == SQLType.jsonb.oid { return try jsonPath(typed, steps, scope, at: location) }
@@ -128,11 +129,11 @@ extension Analyzer {
       return .call(TypedExpression.Call(signature: signature, arguments: [typed] + subscripts, type: .char))
     }
     let operand = try arrayOfVector(typed, at: location)
-    guard let element = operand.type.elementType else {
+    guard let element = operand.type.elementType?.withoutDomain else {
       throw failure(
         .datatypeMismatch,
         "cannot subscript type \(operand.type.displayName) because it does not support subscripting",
-        at: self.location(value, location))
+        at: location)
     }
     guard subscripts.count <= 6 else {
       throw failure(

@@ -22,7 +22,7 @@ extension Analyzer {
       }
       return try function(positional, scope)
     }
-    if let call = try withRowAsJSON(call, scope) { return try function(call, scope) }
+    if let record = try populatedRecord(call, scope) { return record }
     if name == "overlaps", call.arguments.count == 4 { return try overlaps(call, scope) }
     let signatures = catalog.functions(named: name)
     if signatures.contains(where: { $0.kind == .aggregate }) { return try aggregate(name, signatures, call, scope) }
@@ -178,7 +178,8 @@ extension Analyzer {
       case .one(let candidate) = choose(
         candidates(signatures, count: arguments.count), arguments.map { $0.type.oid == 1043 ? .text : $0.type })
     else { throw noFunction(call, arguments.map(\.type)) }
-    let typed = try makeCall(candidate, arguments, at: call.location)
+    var typed = try makeCall(candidate, arguments, at: call.location)
+    if typed.type.isArray { typed.signature = typed.signature.ordered(as: typed.type) }
     // ORDER BY can only refer to the arguments as written, before the conversions for the call.
     var written: [TypedExpression] = []
     for argument in arguments { written.append(try resolveUnknown(argument)) }
@@ -208,7 +209,7 @@ extension Analyzer {
     }
     return .aggregate(
       TypedExpression.AggregateCall(
-        signature: candidate.signature, arguments: typed.arguments, isStar: call.isStar, isDistinct: call.isDistinct,
+        signature: typed.signature, arguments: typed.arguments, isStar: call.isStar, isDistinct: call.isDistinct,
         orderBy: orderBy, filter: filter, type: typed.type))
   }
 

@@ -11,9 +11,9 @@ extension Analyzer {
     if isArrayPolymorphic(target) { return source.isArray }
     if target.oid == SQLType.anyenum.oid { return source.category == .enumeration }
     if isElementPolymorphic(target) { return target.oid != SQLType.anynonarray.oid || !source.isArray }
-    if source.oid == SQLType.record.oid, target.definition?.composite != nil { return !target.isArray }
-    if source.oid == SQLType.record.oid || target.oid == SQLType.record.oid { return false }
-    guard let cast = catalog.cast(from: source, to: target) else { return false }
+    if source.oid == SQLType.record.oid, target.composite != nil { return true }
+    if target.oid == SQLType.record.oid { return source.composite != nil }
+    guard let cast = catalog.cast(from: source.ofBaseElements, to: target.ofBaseElements) else { return false }
     return cast.context <= context
   }
 
@@ -39,11 +39,20 @@ extension Analyzer {
     if let domain = target.definition?.domain, target.withoutDomain != target {
       return try domainValue(expression, domain, context, at: location)
     }
-    if case .row(let items) = expression, let form = target.definition?.composite, !target.isArray {
-      return try compositeValue(items, target, form, context, at: location)
+    let source = expression.type
+    if source.composite != nil, source.oid == SQLType.record.oid || target.oid == SQLType.record.oid {
+      if target.oid == SQLType.record.oid, target.definition == nil || target.hasFields(of: source) {
+        return expression
+      }
+      if let form = target.composite { return try compositeValue(expression, target, form, context, at: location) }
     }
-    let value = try coerceBase(expression, to: target, context, at: location)
-    return try coerceModifier(value, to: target, context, at: location)
+    if source.oid == SQLType.recordArray.oid, target.oid == source.oid, !target.hasFields(of: source) {
+      throw failure(.datatypeMismatch, "arrays of records with different fields cannot be matched", at: location)
+    }
+    let converted = try collated(coerceBase(expression, to: target, context, at: location))
+    let value = try collated(coerceModifier(converted, to: target, context, at: location))
+    return target.hasConstraints && (source.oid != target.oid || context != .implicit)
+      ? try checkingParts(of: value) : value
   }
 
   /// The expression as boolean, or 42804: `argument of WHERE must be type boolean, not type …`.
@@ -70,7 +79,9 @@ extension Analyzer {
       return try foldLiteral(literal, to: target, at: location)
     case .parameter(let number, let type) where type.oid == SQLType.unknown.oid:
       return .parameter(number, try resolveParameter(number, to: target.base, at: location))
-    case .collate(let inner): return try coerceBase(inner, to: target, context, at: location)
+    case .collate(let inner, let collation):
+      let value = try coerceBase(inner, to: target, context, at: location)
+      return target.category == .string ? .collate(value, collation) : value
     case .array(let elements, _) where target.elementType != nil && elements.isEmpty: return .array([], target.base)
     case .array(let elements, _) where target.elementType != nil && context == .explicit:
       let element = target.elementType ?? .text
@@ -80,7 +91,8 @@ extension Analyzer {
         }, target.base)
     default: break
     }
-    guard let cast = catalog.cast(from: source, to: target), cast.context <= context else {
+    guard let cast = catalog.cast(from: source.ofBaseElements, to: target.ofBaseElements), cast.context <= context
+    else {
       throw failure(
         .cannotCoerce, "cannot cast type \(source.displayName) to \(target.base.displayName)", at: location)
     }
@@ -199,8 +211,9 @@ extension Analyzer {
   ) throws(SQLError) -> SQLType {
     let types = expressions.map(\.type)
     guard let first = types.first else { return .text }
+    let collation = try collations(of: expressions).first
     if types.allSatisfy({ $0.oid == first.oid }), first.oid != SQLType.unknown.oid {
-      return types.allSatisfy { $0 == first } ? first : first.base
+      return (types.allSatisfy { $0 == first } ? first : first.base).with(collation: collation)
     }
     var chosen = SQLType.unknown
     for type in types where type.oid != SQLType.unknown.oid && type.oid != chosen.oid {
@@ -214,7 +227,7 @@ extension Analyzer {
         chosen = type.base
       }
     }
-    return chosen.oid == SQLType.unknown.oid ? .text : chosen
+    return chosen.oid == SQLType.unknown.oid ? .text : chosen.with(collation: collation)
   }
 
   /// A branch converted to the common type; 42846 if there is no implicit cast.

@@ -64,17 +64,8 @@ extension Analyzer {
       }
       level = current.parent
     }
-    if isRelation(name, scope) { throw unsupported("a whole-row reference", at: location) }
+    if let item = item(name, schema: nil, scope) { return Scope.Column(name: name, expression: try wholeRow(item)) }
     throw noColumn(name, relation: nil, scope, at: location)
-  }
-
-  func isRelation(_ name: String, _ scope: Scope) -> Bool {
-    var level: Scope? = scope
-    while let current = level {
-      if current.items.contains(where: { $0.hasName && $0.isRelationVisible && $0.name == name }) { return true }
-      level = current.parent
-    }
-    return false
   }
 
   private func item(_ relation: String, schema: String?, _ scope: Scope) -> Scope.Item? {
@@ -168,16 +159,19 @@ extension Analyzer {
   func starColumns(
     _ name: QualifiedName, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> [Scope.Column] {
-    guard let relation = name.last else {
-      guard !scope.items.isEmpty else {
-        throw failure(.syntaxError, "SELECT * with no tables specified is not valid", at: location)
-      }
-      return scope.items.flatMap(\.visibleColumns)
+    guard name.isEmpty else { return try starItem(name, scope, at: location).columns }
+    guard !scope.items.isEmpty else {
+      throw failure(.syntaxError, "SELECT * with no tables specified is not valid", at: location)
     }
-    let schema = name.count > 1 ? name[name.count - 2] : nil
-    guard let item = item(relation, schema: schema, scope) else {
+    return scope.items.flatMap(\.visibleColumns)
+  }
+
+  /// The entry of FROM that `t.*` names.
+  func starItem(_ name: QualifiedName, _ scope: Scope, at location: SourceLocation) throws(SQLError) -> Scope.Item {
+    guard let relation = name.last else { throw failure(.syntaxError, "* is not allowed here", at: location) }
+    guard let item = item(relation, schema: name.count > 1 ? name[name.count - 2] : nil, scope) else {
       throw missingRelation(name.joined(separator: "."), relation, scope, at: location)
     }
-    return item.columns
+    return item
   }
 }

@@ -5,9 +5,13 @@ import SQLTypes
 extension Analyzer {
   /// Resolves an expression in a scope.
   func analyze(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    try collated(resolve(expression, scope))
+  }
+
+  private func resolve(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
     switch expression {
     case .column(let name, let isStar, let location):
-      guard !isStar else { throw failure(.syntaxError, "* is not allowed here", at: location) }
+      if isStar { return try wholeRow(starItem(name, scope, at: location)) }
       let value = try column(name, scope, at: location).expression
       if clause != .aggregateArgument { columnLocations[value] = columnLocations[value] ?? location }
       return value
@@ -48,7 +52,7 @@ extension Analyzer {
       return .extreme(isGreatest: false, values, type)
     case .subquery(let subquery): return try self.subquery(subquery, scope)
     case .array(let items, let location): return try array(items, scope, at: location)
-    case .row(let items, _): return .row(try all(items, scope))
+    case .row(let items, _): return try row(items, scope)
     case .collate(let value, let collation, let location): return try collate(value, collation, scope, at: location)
     case .sqlValue(let keyword, let precision, let location):
       return try sqlValue(keyword, precision, at: location)
@@ -130,8 +134,9 @@ extension Analyzer {
     _ value: Expression, _ typeName: TypeName, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
     let target = try type(typeName)
-    if case .array(let items, let arrayLocation) = value, let element = target.elementType {
-      return try array(items, of: element.base, target.base, scope, at: arrayLocation)
+    if case .array(let items, let arrayLocation) = value, let element = target.withoutDomain.elementType {
+      let array = try array(items, of: element.base, target.withoutDomain.base, scope, at: arrayLocation)
+      return target.elementType == nil ? try cast(array, to: target, at: location) : array
     }
     let operand = try analyze(value, scope)
     if operand.type.oid == SQLType.unknown.oid {
@@ -177,7 +182,7 @@ extension Analyzer {
       array = try coerce(array, to: element.arrayType ?? .textArray, .implicit, at: self.location(right, location))
     }
     array = try arrayOfVector(array, at: location)
-    guard let element = array.type.elementType else {
+    guard let element = array.type.elementType?.withoutDomain else {
       throw failure(
         .wrongObjectType, "op ANY/ALL (array) requires array on right side", at: location)
     }
@@ -190,7 +195,8 @@ extension Analyzer {
     if candidate.types[1].oid != element.oid, let wanted = candidate.types[1].arrayType {
       array = try coerce(array, to: wanted, .implicit, at: location)
     }
-    return .quantified(candidate.signature, isAll: isAll, left, array: array)
+    return .quantified(
+      try collated(candidate.signature, [left], at: location) ?? candidate.signature, isAll: isAll, left, array: array)
   }
 
   /// `= ANY (ARRAY[…])` as IN, `<> ALL (ARRAY[…])` as NOT IN; nil for other operators.
@@ -208,9 +214,11 @@ extension Analyzer {
   private func equality(
     _ left: TypedExpression, _ right: TypedExpression, at location: SourceLocation
   ) throws(SQLError) -> (FunctionSignature, TypedExpression, TypedExpression) {
-    let candidate = try operatorCandidate("=", left.type, right.type, at: location)
-    let call = try makeCall(candidate, [left, right], at: location)
-    return (candidate.signature, call.arguments[0], call.arguments[1])
+    let call =
+      if let call = try compositeComparison("=", left, right, at: location) { call } else {
+        try makeCall(operatorCandidate("=", left.type, right.type, at: location), [left, right], at: location)
+      }
+    return (call.signature, call.arguments[0], call.arguments[1])
   }
 
   private func distinct(
@@ -244,9 +252,7 @@ extension Analyzer {
   ) throws(SQLError) -> TypedExpression {
     let operand = try analyze(value, scope)
     let typed = try all(items, scope)
-    var isRow = false
-    if case .row = operand { isRow = true }
-    if !isRow, let type = try? commonType([operand] + typed, context: "IN", at: location),
+    if operand.type.composite == nil, let type = try? commonType([operand] + typed, context: "IN", at: location),
       canCoerce(operand.type, type, .implicit), typed.allSatisfy({ canCoerce($0.type, type, .implicit) })
     {
       _ = try operatorCandidate("=", type, type, at: location)
@@ -311,7 +317,7 @@ extension Analyzer {
 
   private func isNull(_ value: Expression, _ isNegated: Bool, _ scope: Scope) throws(SQLError) -> TypedExpression {
     let operand = try analyze(value, scope)
-    guard case .row(let items) = operand else {
+    guard let items = fields(of: operand) else {
       return .isNull(try resolveUnknown(operand), isNegated: isNegated)
     }
     return conjunction(
@@ -364,18 +370,12 @@ extension Analyzer {
   private func collate(
     _ value: Expression, _ collation: QualifiedName, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    let name = collation.last ?? ""
-    let operand = try analyze(value, scope)
-    guard operand.type.category == .string || operand.type.oid == SQLType.unknown.oid else {
-      throw failure(
-        .datatypeMismatch, "collations are not supported by type \(operand.type.displayName)", at: location)
+    let operand = try resolveUnknown(analyze(value, scope))
+    do {
+      return .collate(operand, try operand.type.collated(by: collation.last ?? "").collation ?? .standard)
+    } catch {
+      throw error.at(position(location))
     }
-    guard ["C", "POSIX", "default", "ucs_basic"].contains(name) else {
-      throw failure(
-        .featureNotSupported, "collation \"\(name)\" is not supported", at: location,
-        hint: "Text is ordered by code point: \"C\" and \"default\".")
-    }
-    return .collate(try resolveUnknown(operand))
   }
 
   // MARK: - SQL value functions

@@ -82,13 +82,18 @@ extension Analyzer {
     _ id: Int, _ name: String, _ alias: TableAlias?, schema: String? = nil, at location: SourceLocation
   ) throws(SQLError) -> Scope.Item {
     let names = alias?.columnNames ?? []
-    let count = rangeTable[id].columns.count
+    var columns = scopeColumns(id)
+    // The fields of a function's records are its columns.
+    if case .setFunction = rangeTable[id].source, let fields = self.columns(of: columns[0].expression) {
+      columns.replaceSubrange(0...0, with: fields)
+    }
+    let count = columns.count
     guard names.count <= count else {
       throw failure(
         .invalidColumnReference,
         "table \"\(name)\" has \(count) columns available but \(names.count) columns specified", at: location)
     }
-    let columns = scopeColumns(id, renamed: names)
+    for (place, name) in names.enumerated() { columns[place].name = name }
     if let alias { aliases[id] = alias.name }
     return Scope.Item(name: alias?.name ?? name, schema: schema, columns: columns, visibleColumns: columns)
   }
@@ -159,11 +164,9 @@ extension Analyzer {
     let outerClause = clause
     clause = .from
     defer { clause = outerClause }
-    if !typedColumns.isEmpty {
-      guard calls.count == 1,
-        let id = try recordsOfJSON(calls[0], typedColumns, hasOrdinality: hasOrdinality, scope)
-      else { throw unsupported("a column definition list", at: location) }
-      return (.relation(id), [try scopeItem(id, calls[0].name.last ?? "", alias, at: location)])
+    let jsonRecords = calls.count == 1 ? try recordsOfJSON(calls[0], typedColumns, scope) : nil
+    guard typedColumns.isEmpty || jsonRecords != nil else {
+      throw unsupported("a column definition list", at: location)
     }
     // `unnest(a, b)` means ROWS FROM (unnest(a), unnest(b)).
     let calls = calls.flatMap { (call) -> [FunctionCall] in
@@ -180,11 +183,9 @@ extension Analyzer {
     let id: Int
     if name == "pg_partition_ancestors" {
       id = try partitionAncestors(call, scope, hasOrdinality: hasOrdinality)
-    } else if let records = try recordsInFrom(call, hasOrdinality: hasOrdinality, scope) {
-      id = records
-    } else if let each = try eachMember(call, hasOrdinality: hasOrdinality, scope) {
-      id = each
-    } else if let function = try setFunction(call, scope) {
+    } else if !hasOrdinality, let relation = catalogRelation(call) {
+      id = relation
+    } else if let function = try jsonRecords == nil ? setFunction(call, scope) : jsonRecords {
       let own = name.contains("_array_elements") ? "value" : alias?.name ?? name
       var columns = [RangeTable.Column(name: own, type: function.type)]
       if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }
@@ -286,7 +287,7 @@ extension Analyzer {
     case "unnest":
       guard call.arguments.count < 2 else { throw noFunction(call, try all(call.arguments, scope).map(\.type)) }
       let array = try arrayArgument(call, scope)
-      return setFunction(.elements(array), of: array.type.elementType?.base ?? .text)
+      return setFunction(.elements(array), of: array.type.elementType?.withoutDomain.base ?? .text)
     case "generate_subscripts":
       let array = try arrayArgument(call, scope)
       if call.arguments.count > 1 {
@@ -306,6 +307,8 @@ extension Analyzer {
       let element = try operatorCandidate(name.hasSuffix("text") ? "->>" : "->", type, .int4, at: call.location)
         .signature
       return setFunction(.jsonElements(document, element), of: element.resultType)
+    case "jsonb_each", "jsonb_each_text", "json_each", "json_each_text": return try members(call, scope)
+    case "jsonb_populate_recordset", "json_populate_recordset": return try recordsOfJSON(call, [], scope)
     default: return try elementsFunction(call, scope)
     }
   }
@@ -404,7 +407,12 @@ extension Analyzer {
       condition = try coerceToBoolean(typed, clause: "JOIN/ON", at: location(written, join.location))
     }
     var items = leftItems + rightItems
-    for index in items.indices { items[index].visibleColumns = [] }
+    for index in items.indices {
+      items[index].visibleColumns = []
+      if join.kind == .full || join.kind == (index < leftItems.count ? .right : .left) {
+        items[index].mayBeMissing = true
+      }
+    }
     let visible =
       merged + leftColumns.filter { !using.contains($0.name) } + rightColumns.filter { !using.contains($0.name) }
     let node = FromNode.join(join.kind, left, right, condition: condition)

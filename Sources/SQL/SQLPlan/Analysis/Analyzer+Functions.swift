@@ -176,11 +176,15 @@ extension Analyzer {
     places: [SourceLocation] = []
   ) throws(SQLError) -> TypedExpression {
     let symbol = try operatorSymbol(name, at: location)
-    if let left, let rows = try rowOperands(left, right, at: location) {
-      return try rowComparison(symbol, rows.left, rows.right, at: location)
+    if case .row(let leftFields)? = left, case .row(let rightFields) = right {
+      return try rowComparison(symbol, leftFields, rightFields, at: location)
     }
+    if let left, let call = try compositeComparison(symbol, left, right, at: location) { return .call(call) }
     let candidate = try operatorCandidate(symbol, left?.type, right.type, at: location)
     let call = try makeCall(candidate, [left, right].compactMap { $0 }, at: location, places: places)
+    if let signature = try collated(call.signature, call.arguments, at: location) {
+      return .call(TypedExpression.Call(signature: signature, arguments: call.arguments, type: .bool))
+    }
     if let folded = try foldOperator(symbol, call, at: location) { return folded }
     return .call(call)
   }

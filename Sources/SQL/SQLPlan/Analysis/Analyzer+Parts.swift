@@ -67,8 +67,9 @@ extension Analyzer {
     guard let first = steps.first else {
       return try coerceForAssignment(source, to: type, column: column, at: location)
     }
+    let type = type.withoutDomain
     if case .field(let name) = first {
-      guard let form = type.definition?.composite, !type.isArray else {
+      guard let form = type.composite else {
         throw failure(
           .datatypeMismatch,
           "cannot assign to field \"\(name)\" of column \"\(column)\" because its type \(type.displayName) is not a "
@@ -98,16 +99,22 @@ extension Analyzer {
         .datatypeMismatch, "cannot subscript type \(type.displayName) because it does not support subscripting",
         at: location)
     }
-    guard subscripts.count == steps.count else { throw unsupported("assigning a field of an element", at: location) }
+    var source = source
+    if subscripts.count < steps.count {
+      source = try assignment(
+        of: source, to: steps.dropFirst(subscripts.count), of: subscripted(old, subscripts, scope, at: location),
+        element,
+        column: column, scope, at: location)
+    }
     let isSlice = subscripts.contains { if case .slice = $0 { true } else { false } }
-    let wanted = isSlice ? type.base : element.base
+    let wanted = isSlice ? type.base : element.withoutDomain.base
     guard canCoerce(source.type, wanted, .assignment) else {
       throw failure(
         .datatypeMismatch,
         "subscripted assignment to \"\(column)\" requires type \(wanted.displayName) but expression is of type "
           + source.type.displayName, at: location, hint: "You will need to rewrite or cast the expression.")
     }
-    let value = try coerce(source, to: isSlice ? type.base : element, .assignment, at: location)
+    let value = try coerce(source, to: isSlice ? type.base : element.withoutDomain, .assignment, at: location)
     if isSlice {
       return call(
         "array_set", [old, value] + (try bounds(subscripts, scope, at: location)), type.base,

@@ -289,7 +289,8 @@ extension Analyzer {
       guard query.columns.count == 1 else {
         throw failure(.syntaxError, "subquery must return only one column", at: subquery.location)
       }
-      guard let type = query.columns[0].type.base.arrayType else {
+      let element = query.columns[0].type.base
+      guard let type = element.isArray ? element : element.arrayType else {
         throw failure(
           .undefinedObject, "could not find array type for data type \(query.columns[0].type.displayName)",
           at: subquery.location)
@@ -322,7 +323,9 @@ extension Analyzer {
     var types: [SQLType] = []
     for (value, column) in zip(tests, query.columns) {
       let candidate = try operatorCandidate(symbol, value.type, column.type, at: subquery.location)
-      operators.append(candidate.signature)
+      operators.append(
+        try collated(candidate.signature, [value, .constant(.null, column.type)], at: subquery.location)
+          ?? candidate.signature)
       values.append(try coerce(value, to: candidate.types[0], .implicit, at: subquery.location))
       types.append(isArrayPolymorphic(candidate.types[1]) ? column.type : candidate.types[1])
     }

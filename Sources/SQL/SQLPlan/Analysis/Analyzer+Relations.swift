@@ -103,12 +103,11 @@ extension Analyzer {
   }
 
   /// The columns of an entry, for name resolution.
-  func scopeColumns(_ id: Int, renamed names: [String] = []) -> [Scope.Column] {
+  func scopeColumns(_ id: Int) -> [Scope.Column] {
     let entry = rangeTable[id]
     return entry.columns.enumerated().map { index, column in
       var found = Scope.Column(
-        name: index < names.count ? names[index] : column.name,
-        expression: .column(relation: id, index: index, column.type), isNotNull: column.isNotNull)
+        name: column.name, expression: .column(relation: id, index: index, column.type), isNotNull: column.isNotNull)
       switch entry.source {
       case .table(let table):
         found.tableOID = table.id.rawValue

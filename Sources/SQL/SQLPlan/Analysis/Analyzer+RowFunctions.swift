@@ -52,58 +52,76 @@ extension Analyzer {
       .elements(.call(TypedExpression.Call(signature: signature, arguments: arguments, type: .textArray))), of: type)
   }
 
-  /// `jsonb_each` and its kin, as an entry of FROM with columns `key` and `value`; nil if it is another function.
-  func eachMember(_ call: FunctionCall, hasOrdinality: Bool, _ scope: Scope) throws(SQLError) -> Int? {
+  /// `jsonb_each` and its kin.
+  func members(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> RangeTable.SetFunction {
     let name = call.name.last ?? ""
-    guard ["jsonb_each", "jsonb_each_text", "json_each", "json_each_text"].contains(name) else { return nil }
-    let prefix = name.hasPrefix("jsonb") ? "jsonb" : "json"
-    let type = name.hasSuffix("text") ? SQLType.text : prefix == "jsonb" ? .jsonb : .json
-    let document = try self.document(call, prefix == "jsonb" ? .jsonb : .json, scope)
-    let values = "pg_\(prefix)_\(name.hasSuffix("text") ? "value_texts" : "values")"
-    return addRecords(
-      name,
-      [
-        ("key", elements("pg_\(prefix)_keys", [document], of: .text)),
-        ("value", elements(values, [document], of: type)),
-      ],
-      hasOrdinality: hasOrdinality)
+    let document = try jsonArguments(call, count: 1, scope)[0]
+    let type = SQLType.record(of: [
+      .init(name: "key", type: .text), .init(name: "value", type: name.hasSuffix("text") ? .text : document.type),
+    ])
+    return elements("pg_json_members", [document, .constant(.text(name), .text)], of: type)
   }
 
-  /// `jsonb_to_recordset(…) AS t(a integer, b text)` and its kin.
-  func recordsOfJSON(
-    _ call: FunctionCall, _ columns: [ColumnTypeAlias], hasOrdinality: Bool, _ scope: Scope
-  ) throws(SQLError) -> Int? {
-    let name = call.name.last ?? ""
-    guard ["jsonb_to_recordset", "jsonb_to_record", "json_to_recordset", "json_to_record"].contains(name) else {
-      return nil
-    }
-    let document = try self.document(call, name.hasPrefix("jsonb") ? .jsonb : .json, scope)
-    var functions: [(String, RangeTable.SetFunction)] = []
-    for column in columns {
-      let type = try type(column.type)
-      let isDocument = type.oid == SQLType.json.oid || type.oid == SQLType.jsonb.oid
-      let key = TypedExpression.constant(.text(column.name), .text)
-      functions.append(
-        (column.name, elements(isDocument ? "pg_json_column" : "pg_json_column_texts", [document, key], of: type)))
-    }
-    return addRecords(name, functions, hasOrdinality: hasOrdinality)
+  /// `json_populate_record(base, object)` in an expression; nil for other functions.
+  func populatedRecord(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    call.name.last?.hasSuffix("_record") == true ? try population(call, [], scope) : nil
   }
 
-  private func document(_ call: FunctionCall, _ type: SQLType, _ scope: Scope) throws(SQLError) -> TypedExpression {
-    let arguments = try all(call.arguments, scope)
-    guard arguments.count == 1, canCoerce(arguments[0].type, type, .implicit) else {
+  /// The rows of `jsonb_to_recordset(…) AS t(a integer, b text)` and its kin; nil for other functions.
+  func recordsOfJSON(_ call: FunctionCall, _ columns: [ColumnTypeAlias], _ scope: Scope) throws(SQLError) -> RangeTable
+    .SetFunction?
+  {
+    guard let value = try population(call, columns, scope) else { return nil }
+    if let element = value.type.elementType { return setFunction(.elements(value), of: element) }
+    return setFunction(.elements(.array([value], .textArray)), of: value.type)
+  }
+
+  private static let populating: Set<String> = [
+    "json_populate_record", "json_populate_recordset", "json_to_record", "json_to_recordset", "jsonb_populate_record",
+    "jsonb_populate_recordset", "jsonb_to_record", "jsonb_to_recordset",
+  ]
+
+  /// The record, or array of records, that such a function makes.
+  private func population(_ call: FunctionCall, _ columns: [ColumnTypeAlias], _ scope: Scope) throws(SQLError)
+    -> TypedExpression?
+  {
+    guard let name = call.name.last, Self.populating.contains(name) else { return nil }
+    var arguments = try jsonArguments(call, count: name.contains("populate") ? 2 : 1, scope)
+    if arguments.count == 1 { arguments.insert(.constant(.null, .record), at: 0) }
+    var type = arguments[0].type
+    if !columns.isEmpty {
+      let listed = SQLType.record(
+        of: try columns.map { (column) throws(SQLError) in .init(name: column.name, type: try self.type(column.type)) })
+      guard listed.hasFields(of: type) else {
+        throw failure(
+          .datatypeMismatch, "function return row and query-specified return row do not match", at: call.location)
+      }
+      type = listed
+    }
+    guard type.composite != nil, let arrayType = type.arrayType else {
+      throw failure(
+        type.oid == SQLType.record.oid ? .featureNotSupported : .datatypeMismatch,
+        "could not determine row type for result of \(name)", at: call.location,
+        hint: "Pass a value of a composite type, or call the function in FROM with a list of columns.")
+    }
+    let isSet = name.hasSuffix("set")
+    let signature = FunctionSignature(
+      kind: .function, name: name, argumentTypes: arguments.map(\.type), resultType: isSet ? arrayType : type,
+      isStrict: false, volatility: .stable,
+      implementation: .inline("\(isSet ? "pg_json_records" : "pg_json_record")(\(type.argument), $1, $2)"))
+    return try checkingParts(
+      of: .call(TypedExpression.Call(signature: signature, arguments: arguments, type: signature.resultType)))
+  }
+
+  /// The arguments of a call. The last one is json or jsonb, as the function's name says.
+  private func jsonArguments(_ call: FunctionCall, count: Int, _ scope: Scope) throws(SQLError) -> [TypedExpression] {
+    let type: SQLType = call.name.last?.hasPrefix("jsonb") == true ? .jsonb : .json
+    var arguments = try all(call.arguments, scope)
+    guard arguments.count == count, canCoerce(arguments[count - 1].type, type, .implicit) else {
       throw noFunction(call, arguments.map(\.type))
     }
-    return try coerce(arguments[0], to: type, .implicit, at: location(call.arguments[0], call.location))
-  }
-
-  /// An entry of FROM with a function per column.
-  func addRecords(
-    _ name: String, _ functions: [(name: String, function: RangeTable.SetFunction)], hasOrdinality: Bool
-  ) -> Int {
-    var columns = functions.map { RangeTable.Column(name: $0.name, type: $0.function.type) }
-    if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }
-    return rangeTable.add(
-      RangeTable.Entry(name: name, columns: columns, source: .lockstep(functions.map(\.function))))
+    arguments[count - 1] = try coerce(
+      arguments[count - 1], to: type, .implicit, at: location(call.arguments[count - 1], call.location))
+    return arguments
   }
 }

@@ -113,8 +113,9 @@ extension Analyzer {
     var typed: [TypedExpression] = []
     var columns: [Query.Column] = []
     for target in targets {
-      if case .column(let name, true, let location) = target.expression {
-        for column in try starColumns(name, scope, at: location) {
+      if let all = try expanded(target.expression, scope) {
+        let location = location(target.expression)
+        for column in all {
           typed.append(column.expression)
           columnLocations[column.expression] = columnLocations[column.expression] ?? location
           columns.append(
@@ -134,7 +135,7 @@ extension Analyzer {
         output.columnNumber = column.columnNumber
       } else {
         value = try analyze(target.expression, scope)
-        if case .row = value { throw unsupported("a row as an output column", at: location(target.expression)) }
+
       }
       output.type = value.type
       typed.append(value)

@@ -8,6 +8,7 @@ extension Analyzer {
   func type(_ name: TypeName) throws(SQLError) -> SQLType {
     let words = name.name
     if let type = try userType(name) { return type }
+    if let type = try rowType(name) { return type }
     guard let last = words.last, words.count == 1 || words[0] == "pg_catalog" else {
       throw failure(
         .undefinedObject, "type \"\(words.joined(separator: "."))\" does not exist", at: name.location)
@@ -27,6 +28,17 @@ extension Analyzer {
       throw failure(.undefinedObject, "type \"\(last)[]\" does not exist", at: name.location)
     }
     return array
+  }
+
+  /// The type of a table's rows, for `NULL::orders`; nil if there is no such table.
+  private func rowType(_ name: TypeName) throws(SQLError) -> SQLType? {
+    guard let last = name.name.last, SQLType.named(last) == nil,
+      case .relation(.table(let table))? = try findRelation(
+        RelationName(schema: name.name.dropLast().last, name: last, location: name.location))
+    else { return nil }
+    use(table)
+    let type = SQLType.record(of: table.columns.map { .init(name: $0.name, type: $0.type) })
+    return name.arrayDimensions > 0 ? type.arrayType : type
   }
 
   /// A type that users have defined, or the array type `_name`; nil if there is none of that name.
@@ -64,7 +76,7 @@ extension Analyzer {
 
   /// Records that the plan depends on a user's type.
   func use(_ type: SQLType) {
-    guard type.definition != nil else { return }
+    guard type.definition != nil, type.oid >= SQLType.firstUserOID else { return }
     let id = ObjectID(rawValue: (type.isArray ? type.elementType ?? type : type).oid)
     dependencies.types[id] = planner.image.versions[id]
   }
@@ -165,6 +177,7 @@ extension Analyzer {
       guard let type = known ?? view.userType(named: literal) else {
         throw failure(.undefinedObject, "type \"\(literal)\" does not exist", at: location)
       }
+      use(type)
       return oid(type.oid)
     case SQLType.regnamespace.oid:
       let name = try qualifiedName(literal, at: location)[0]

@@ -134,6 +134,7 @@ extension Analyzer {
     clause = .updateSource
     defer { clause = outer }
     var values: [Int: TypedExpression] = [:]
+    var inParts: Set<Int> = []
     for item in items {
       var sources = [item.value]
       if item.targets.count > 1 {
@@ -162,6 +163,7 @@ extension Analyzer {
           values[index] = try assignment(
             of: analyze(source, scope), to: target.indirection[...], of: values[index] ?? own, column.type,
             column: column.name, scope, at: target.location)
+          inParts.insert(index)
           continue
         }
         guard values[index] == nil else {
@@ -170,6 +172,10 @@ extension Analyzer {
         }
         values[index] = try assignedValue(source, table.columns[index], scope, at: target.location)
       }
+    }
+    // Domains are checked when all parts are assigned.
+    for (index, value) in values where inParts.contains(index) {
+      values[index] = try coerce(value, to: table.columns[index].type, .assignment)
     }
     try addGenerated(to: &values, table, scope)
     return values.keys.sorted().map { ($0, values[$0] ?? .constant(.null, .unknown)) }

@@ -17,6 +17,10 @@ enum ArgumentNames {
     ],
     "jsonb_set": [("jsonb_in", nil), ("path", nil), ("replacement", nil), ("create_if_missing", .boolean(true))],
     "jsonb_insert": [("jsonb_in", nil), ("path", nil), ("replacement", nil), ("insert_after", .boolean(false))],
+    "jsonb_set_lax": [
+      ("jsonb_in", nil), ("path", nil), ("replacement", nil), ("create_if_missing", .boolean(true)),
+      ("null_value_treatment", .string("use_json_null")),
+    ],
     "parse_ident": [("str", nil), ("strict", .boolean(true))],
   ]
 

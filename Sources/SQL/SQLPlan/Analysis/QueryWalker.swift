@@ -96,7 +96,7 @@ extension TypedExpression {
     switch self {
     case .call(let call) where call.signature.implementation == .inline("$1") && call.arguments.count == 1:
       return call.arguments[0].unwrapped
-    case .collate(let value): return value.unwrapped
+    case .collate(let value, _): return value.unwrapped
     default: return self
     }
   }

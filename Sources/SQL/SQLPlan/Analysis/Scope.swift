@@ -22,6 +22,8 @@ final class Scope {
     var visibleColumns: [Column]
     /// False if the item has no name, such as a join without an alias.
     var hasName = true
+    /// Whether an outer join may put nulls in the place of its row.
+    var mayBeMissing = false
   }
 
   let parent: Scope?
@@ -29,8 +31,6 @@ final class Scope {
   /// Common tables by name, innermost last.
   var commonTables: [(name: String, id: Int)] = []
   var windows: [WindowDefinition] = []
-  /// Whether a later FROM entry sees the columns of an earlier one.
-  var isLateralVisible = true
 
   init(parent: Scope?) { self.parent = parent }
 

@@ -15,7 +15,7 @@ extension TypedExpression {
     case .and(let items), .or(let items), .coalesce(let items, _), .extreme(_, let items, _), .array(let items, _),
       .row(let items):
       return items
-    case .not(let value), .isNull(let value, _), .booleanTest(let value, _), .collate(let value): return [value]
+    case .not(let value), .isNull(let value, _), .booleanTest(let value, _), .collate(let value, _): return [value]
     case .distinct(let left, let right, _, _), .nullIf(let left, let right, _): return [left, right]
     case .caseWhen(let branches, let otherwise, _):
       return branches.flatMap { [$0.condition, $0.result] } + (otherwise.map { [$0] } ?? [])
@@ -58,7 +58,7 @@ extension TypedExpression {
     case .not(let value): return .not(body(value))
     case .isNull(let value, let isNegated): return .isNull(body(value), isNegated: isNegated)
     case .booleanTest(let value, let test): return .booleanTest(body(value), test)
-    case .collate(let value): return .collate(body(value))
+    case .collate(let value, let collation): return .collate(body(value), collation)
     case .distinct(let left, let right, let isNegated, let equality):
       return .distinct(body(left), body(right), isNegated: isNegated, equality: equality)
     case .nullIf(let left, let right, let equality): return .nullIf(body(left), body(right), equality: equality)

@@ -31,8 +31,8 @@ indirect enum TypedExpression: Hashable {
   case row([TypedExpression])
   /// The n-th element (from 1) of an array.
   case element(TypedExpression, index: TypedExpression, SQLType)
-  /// `COLLATE "C"`: the same value.
-  case collate(TypedExpression)
+  /// The same value in another order.
+  case collate(TypedExpression, TextCollation)
   /// `nextval('…')` of a known sequence.
   case nextValue(sequenceID: UInt32)
 
@@ -82,8 +82,8 @@ indirect enum TypedExpression: Hashable {
     case .caseWhen(_, _, let type), .coalesce(_, let type), .extreme(_, _, let type), .array(_, let type): return type
     case .element(_, _, let type): return type
     case .subquery(let subquery): return subquery.type
-    case .row: return .record
-    case .collate(let value): return value.type
+    case .row(let items): return .record(of: items.enumerated().map { .init(name: "f\($0 + 1)", type: $1.type) })
+    case .collate(let value, let collation): return value.type.with(collation: collation)
     case .nextValue: return .int8
     }
   }

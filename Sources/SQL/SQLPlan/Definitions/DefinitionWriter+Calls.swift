@@ -43,8 +43,8 @@ extension DefinitionWriter {
       return close()
     default: break
     }
-    if let source = castSource(call) { return try cast(source, to: call.type) }
     guard !Self.ofThePlanner.contains(call.signature.name) else { throw Self.unwritable }
+    if let source = castSource(call) { return try cast(source, to: call.type) }
     if call.arguments.isEmpty, Self.keywords.contains(call.signature.name) {
       text += call.signature.name.uppercased()
       return
@@ -66,7 +66,7 @@ extension DefinitionWriter {
   }
 
   /// Functions that the planner makes of other syntax.
-  private static let ofThePlanner: Set<String> = ["array_subscript", "name_subscript"]
+  private static let ofThePlanner: Set<String> = ["array_subscript", "name_subscript", Analyzer.rowFunction]
   private static let keywords: Set<String> = [
     "current_date", "current_time", "current_timestamp", "localtime", "localtimestamp", "current_user", "session_user",
     "user", "current_role", "current_catalog", "current_schema",

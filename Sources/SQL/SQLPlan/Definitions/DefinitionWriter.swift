@@ -100,10 +100,10 @@ struct DefinitionWriter {
       text += isPlain ? "[" : ")["
       try write(index)
       text += "]"
-    case .collate(let value):
+    case .collate(let value, let collation):
       open()
       try operand(value, .other)
-      text += " COLLATE \"C\""
+      text += " COLLATE \"\(collation.name)\""
       close()
     case .nextValue(let sequence):
       text += "nextval(\(CatalogView.literal(catalog.displayName(sequence) ?? String(sequence)))::regclass)"

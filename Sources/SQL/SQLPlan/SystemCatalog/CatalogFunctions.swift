@@ -27,13 +27,13 @@ package enum CatalogFunctions {
   private static let table = """
     pg_get_userbyid oid => name stable pg_catalog_get_userbyid
     acldefault char oid => aclitem[] stable pg_catalog_acldefault
-    pg_catalog_records int4 int4 any => text[] stable pg_catalog_records
-    pg_catalog_record_field record int4 int4 => text stable pg_catalog_record_field
+    pg_catalog_records int4 any => text[] stable pg_catalog_records
     pg_table_is_visible oid => bool stable pg_catalog_table_is_visible
     pg_type_is_visible oid => bool stable 1
     pg_function_is_visible oid => bool stable 1
     pg_operator_is_visible oid => bool stable 1
     pg_collation_is_visible oid => bool stable 1
+    oidvectortypes oidvector => text stable pg_catalog_vector_types
     pg_relation_is_publishable regclass => bool stable 0
     pg_get_expr pg_node_tree oid => text stable pg_catalog_get_expr
     pg_get_expr pg_node_tree oid bool => text stable pg_catalog_get_expr
@@ -123,6 +123,10 @@ package enum CatalogFunctions {
   private static func text(_ value: String?) -> StoredValue { value.map { .text($0) } ?? .null }
 
   private static let implementations: [String: Implementation] = [
+    "pg_catalog_vector_types": { view, arguments in
+      let oids = arguments.first?.textValue?.split(separator: " ").compactMap { UInt32($0) }
+      return text(oids?.map { view.image.described(SQLType(oid: $0)).displayName }.joined(separator: ", "))
+    },
     "pg_catalog_get_userbyid": { view, arguments in text(oid(arguments).map(view.roleName)) },
     "pg_catalog_table_is_visible": { view, arguments in
       oid(arguments).map { view.relationName($0) == nil ? .null : .boolean(view.isVisible($0)) } ?? .null
@@ -140,7 +144,7 @@ package enum CatalogFunctions {
       return try Privileges.standard(kind, owner: owner, view)
     },
     "pg_catalog_records": { view, arguments throws(SQLError) in try RecordFunction.values(view, arguments) },
-    "pg_catalog_record_field": { _, arguments throws(SQLError) in try RecordFunction.field(arguments) },
+
     "pg_catalog_get_expr": { view, arguments in
       text(arguments.first?.textValue.map { view.expression($0, of: oid(arguments, 1)) })
     },

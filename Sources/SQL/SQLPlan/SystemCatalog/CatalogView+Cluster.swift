@@ -54,18 +54,18 @@ extension CatalogView {
   }
 
   func collations() -> [CatalogRow] {
-    func row(_ oid: UInt32, _ name: String, provider: String, locale: StoredValue) -> CatalogRow {
-      [
-        "oid": .oid(oid), "collname": .name(name), "collnamespace": .oid(Self.catalogSchemaOID),
+    TextCollation.all.map { collation in
+      let provider = collation == .standard ? "d" : collation.locale == nil ? "c" : "i"
+      let locale: StoredValue = provider == "c" ? .text(collation.name) : .null
+      return [
+        "oid": .oid(UInt32(collation.oid)), "collname": .name(collation.name),
+        "collnamespace": .oid(Self.catalogSchemaOID),
         "collowner": .oid(Self.bootstrapOwnerOID), "collprovider": .text(provider),
         "collisdeterministic": .boolean(true),
         "collencoding": .integer(-1), "collcollate": locale, "collctype": locale,
+        "colliculocale": collation.locale.map { .text($0) } ?? .null,
       ]
     }
-    return [
-      row(100, "default", provider: "d", locale: .null), row(950, "C", provider: "c", locale: .text("C")),
-      row(951, "POSIX", provider: "c", locale: .text("POSIX")),
-    ]
   }
 
   func languages() -> [CatalogRow] {

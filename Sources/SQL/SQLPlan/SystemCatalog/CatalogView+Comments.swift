@@ -10,10 +10,13 @@ extension CatalogView {
   private static let constraintCatalog: UInt32 = 2606
   private static let databaseCatalog: UInt32 = 1262
   private static let roleCatalog: UInt32 = 1260
+  private static let typeCatalog: UInt32 = 1247
+  private static let extensionCatalog: UInt32 = 3079
 
   private static let catalogs: [String: UInt32] = [
     "pg_class": relationCatalog, "pg_namespace": schemaCatalog, "pg_proc": functionCatalog,
     "pg_constraint": constraintCatalog, "pg_database": databaseCatalog, "pg_authid": roleCatalog,
+    "pg_type": typeCatalog, "pg_extension": extensionCatalog,
   ]
 
   private struct Description {
@@ -40,16 +43,17 @@ extension CatalogView {
       return Description(oid: id.rawValue, catalog: Self.relationCatalog, column: number, text: text)
     case .constraint(let name):
       return constraintOID(name, of: id).map { Description(oid: $0, catalog: Self.constraintCatalog, text: text) }
-    case .object:
-      let catalog =
-        image.relation(id) != nil
-        ? Self.relationCatalog
-        : image.schemas[id] != nil
-          ? Self.schemaCatalog
-          : image.databases[id] != nil
-            ? Self.databaseCatalog : image.roles[id] != nil ? Self.roleCatalog : Self.functionCatalog
-      return Description(oid: id.rawValue, catalog: catalog, text: text)
+    case .object: return Description(oid: id.rawValue, catalog: catalog(of: id), text: text)
     }
+  }
+
+  private func catalog(of id: ObjectID) -> UInt32 {
+    if image.relation(id) != nil { return Self.relationCatalog }
+    if image.schemas[id] != nil { return Self.schemaCatalog }
+    if image.databases[id] != nil { return Self.databaseCatalog }
+    if image.roles[id] != nil { return Self.roleCatalog }
+    if image.types[id] != nil { return Self.typeCatalog }
+    return image.extensions[id] != nil ? Self.extensionCatalog : Self.functionCatalog
   }
 
   private func constraintOID(_ name: String, of id: ObjectID) -> UInt32? {

@@ -79,6 +79,7 @@ extension CatalogView {
       "ordinal_position": .number(position), "is_nullable": Self.yes(isNullable),
       "data_type": .text(entry?.category == .array ? "ARRAY" : entry?.displayName ?? "unknown"), "udt_catalog": catalog,
       "udt_schema": .name("pg_catalog"), "udt_name": .name(entry?.name ?? "unknown"), "is_identity": .text("NO"),
+      "collation_name": type.withoutDomain.collation.map { .name($0.name) } ?? .null,
       "is_generated": .text("NEVER"), "is_updatable": .text("NO"), "is_self_referencing": .text("NO"),
       "dtd_identifier": .name(String(position)),
       "character_maximum_length": type.characterLength.map { .number($0) } ?? .null, "character_octet_length": .null,

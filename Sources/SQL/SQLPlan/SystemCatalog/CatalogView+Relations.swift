@@ -175,9 +175,11 @@ extension CatalogView {
     return type.lengthBytes == -1 ? "x" : "p"
   }
 
-  /// `default` for text, `C` for names, none for other types.
+  /// Unless the type has one: `default` for text, `C` for names, none for other types.
   static func collation(of type: SQLType) -> UInt32 {
-    switch type.oid {
+    let type = type.withoutDomain
+    if let collation = type.collation { return UInt32(collation.oid) }
+    return switch (type.elementType ?? type).oid {
     case SQLType.name.oid: 950
     case SQLType.text.oid, SQLType.varchar.oid, SQLType.bpchar.oid: 100
     default: 0

@@ -80,3 +80,11 @@ extension CatalogView {
     }
   }
 }
+
+extension CatalogView {
+  func ranges() -> [CatalogRow] {
+    TypeTable.entries.compactMap { entry in
+      (entry.form as? RangeForm).map { ["rngtypid": .oid(entry.oid), "rngsubtype": .oid($0.subtype.oid)] }
+    }
+  }
+}

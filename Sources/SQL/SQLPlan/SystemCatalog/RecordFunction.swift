@@ -2,9 +2,7 @@ import SQLTypes
 
 /// A function of the catalog that returns rows of several columns: `aclexplode(acl)`.
 ///
-/// A row as one value has the type `record`, whose modifier says which function's columns it has. In SQLite,
-/// `pg_catalog_records(function, column, arguments…)` returns an array with an element per row: the value of a column,
-/// or the whole row for column 0.
+/// In SQLite, `pg_catalog_records(function, argument)` returns an array of its records.
 struct RecordFunction: Sendable {
   var schema: String
   var name: String
@@ -13,7 +11,7 @@ struct RecordFunction: Sendable {
   /// Its place in `all`.
   var number: Int
 
-  var rowType: SQLType { SQLType(oid: SQLType.record.oid, modifier: Int32(number)) }
+  var rowType: SQLType { .record(of: columns.map { .init(name: $0.name, type: $0.type) }) }
 
   static let all: [RecordFunction] = table.split(separator: "\n").enumerated().map { number, line in
     let words = line.split(separator: " ")
@@ -23,11 +21,6 @@ struct RecordFunction: Sendable {
         let parts = word.split(separator: ":")
         return VirtualRelation.Column(String(parts[0]), SQLType.named(String(parts[1])) ?? .text)
       }, number: number)
-  }
-
-  /// The function of a row's type; nil if it has none.
-  static func of(_ type: SQLType) -> RecordFunction? {
-    type.oid == SQLType.record.oid && all.indices.contains(Int(type.modifier)) ? all[Int(type.modifier)] : nil
   }
 
   private static let table = """
@@ -49,11 +42,11 @@ struct RecordFunction: Sendable {
 
   /// `pg_catalog_records`.
   static func values(_ view: CatalogView, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
-    guard arguments.count == 3, let number = arguments[0].integerValue, let column = arguments[1].integerValue,
-      all.indices.contains(Int(number)), let text = arguments[2].textValue
+    guard arguments.count == 2, let number = arguments[0].integerValue, all.indices.contains(Int(number)),
+      let text = arguments[1].textValue
     else { return .null }
     let rows = try all[Int(number)].rows(try ArrayText.parse(text).texts, view)
-    return .text(ArrayText.text(rows.map { column == 0 ? RecordText.text($0) : $0[Int(column) - 1] }))
+    return .text(ArrayText.text(rows.map(RecordText.text)))
   }
 
   private func rows(_ elements: [String?], _ view: CatalogView) throws(SQLError) -> [[String?]] {
@@ -68,13 +61,4 @@ struct RecordFunction: Sendable {
     }
   }
 
-  /// `pg_catalog_record_field(row, column from 1, type)`.
-  static func field(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
-    guard arguments.count == 3, let text = arguments[0].textValue, let column = arguments[1].integerValue,
-      let type = arguments[2].integerValue
-    else { return .null }
-    let fields = try RecordText.parse(text)
-    guard fields.indices.contains(Int(column) - 1), let field = fields[Int(column) - 1] else { return .null }
-    return try TypeInput.parse(field, as: SQLType(oid: UInt32(truncatingIfNeeded: type)))
-  }
 }

@@ -67,6 +67,7 @@ package enum SystemCatalog {
       "pg_shadow": { $0.users() },
       "pg_am": { $0.accessMethods() },
       "pg_collation": { $0.collations() },
+      "pg_range": { $0.ranges() },
       "pg_language": { $0.languages() },
       "pg_tablespace": { $0.tablespaces() },
       "pg_proc": { $0.procedures() },

@@ -42,7 +42,7 @@ extension SQLWriter {
   ) throws(SQLError) -> String {
     let left = try expression(value)
     let type = array.type.elementType ?? .text
-    if inlinesConstants {
+    if inlinesConstants, value.type.collation?.locale == nil || isNative(signature) {
       // A check must not contain a subquery.
       let name = isAll ? "pg_all" : "pg_any"
       return

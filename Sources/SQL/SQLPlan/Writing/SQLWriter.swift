@@ -208,10 +208,19 @@ struct SQLWriter {
       return "pg_array_build(\(element), \(try list(items).joined(separator: ", ")))"
     case .element(let array, let index, let type):
       return "pg_in(\(type.stored.oid), pg_array_get(\(try self.expression(array)), \(try self.expression(index))), -1)"
-    case .row: throw SQLError(.featureNotSupported, "a row value in this place is not supported")
-    case .collate(let value): return try self.expression(value)
+    case .row(let items): return try record(items)
+    case .collate(let value, _): return try self.expression(value)
     case .nextValue(let id): return "pg_nextval(\(id))"
     }
+  }
+
+  /// A record is made in parts, because a function of SQLite takes at most 127 arguments.
+  private mutating func record(_ items: [TypedExpression]) throws(SQLError) -> String {
+    let fields = zip(items, try list(items)).map { "\($0.type.argument), \($1)" }
+    let parts = stride(from: 0, to: fields.count, by: 60).map {
+      "pg_record_make(\(fields[$0...].prefix(60).joined(separator: ", ")))"
+    }
+    return parts.count == 1 ? parts[0] : "pg_record_join(\(parts.joined(separator: ", ")))"
   }
 
   mutating func list(_ items: [TypedExpression]) throws(SQLError) -> [String] {
@@ -380,9 +389,10 @@ struct SQLWriter {
       return "(SELECT CASE WHEN count(*) > 1 THEN pg_raise('21000', "
         + "'more than one row returned by a subquery used as an expression') ELSE max(c1) END "
         + "FROM (SELECT c1 FROM (\(try query(subquery.query))) LIMIT 2))"
-    case .array(let type):
-      let element = type.elementType?.oid ?? 25
-      return "(SELECT coalesce(pg_array_agg(\(element), c1), '{}') FROM (\(try query(subquery.query))))"
+    case .array:
+      let element = subquery.query.columns[0].type
+      let aggregate = element.isArray ? "pg_array_agg_array" : "pg_array_agg"
+      return "(SELECT coalesce(\(aggregate)(\(element.argument), c1), '{}') FROM (\(try query(subquery.query))))"
     case .compare(let tests, let operators, let isAll):
       return try compare(tests, operators, isAll, subquery.query)
     }

@@ -46,6 +46,8 @@ enum AggregateTable {
     max float4 => float4 max ~ max($1) ~ max
     max float8 => float8 max ~ max($1) ~ max
     max text => text max ~ max($1) ~ max
+    min anyarray => anyarray min ~ min($1) ~ min
+    max anyarray => anyarray max ~ max($1) ~ max
     max bpchar => bpchar max ~ max($1) ~ max
     max date => date max ~ max($1) ~ max
     max time => time max ~ max($1) ~ max
@@ -84,7 +86,6 @@ enum AggregateTable {
     corr float8 float8 => float8 pg_corr
     jsonb_agg anyelement => jsonb typed pg_jsonb_agg
     json_agg anyelement => json typed pg_json_agg
-    pg_catalog_json_agg json => json typed pg_json_agg_rows
     jsonb_object_agg any any => jsonb typed pg_jsonb_object_agg
     json_object_agg any any => json typed pg_json_object_agg
     stddev int2 => numeric pg_stddev_samp_numeric ~ pg_moments_numeric ~ pg_combine_stddev_samp_numeric

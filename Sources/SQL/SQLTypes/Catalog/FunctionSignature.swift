@@ -105,6 +105,11 @@ package struct AggregateParts: Sendable, Hashable {
   package let partial: FunctionImplementation
   /// The aggregate over the shards' results, which are its only argument.
   package let combine: FunctionImplementation
+
+  package init(partial: FunctionImplementation, combine: FunctionImplementation) {
+    self.partial = partial
+    self.combine = combine
+  }
 }
 
 /// Where a cast is applied automatically (`pg_cast.castcontext`), from the widest to the narrowest.

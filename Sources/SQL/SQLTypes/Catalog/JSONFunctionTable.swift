@@ -9,7 +9,8 @@ enum JSONFunctionTable {
     jsonb_build_array any... => jsonb stable nonstrict typed pg_jsonb_build_array
     json_build_object => json '{}'
     json_build_object any... => json stable nonstrict typed pg_json_build_object
-    pg_catalog_json_row any... => json stable nonstrict typed pg_json_row
+    row_to_json record => json stable typed pg_array_to_json
+    row_to_json record bool => json stable typed pg_array_to_json
     json_build_array => json '[]'
     json_build_array any... => json stable nonstrict typed pg_json_build_array
     jsonb_object text[] => jsonb pg_jsonb_object

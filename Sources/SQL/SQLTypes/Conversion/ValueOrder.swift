@@ -25,6 +25,7 @@ package enum ValueOrder {
   }
 
   private static func compare(_ left: String, _ right: String, _ type: SQLType) -> Int {
+    if let form = type.composite { return form.compare(.text(left), .text(right)) }
     if type.oid == SQLType.numeric.oid, let a = try? NumericValue(stored: left),
       let b = try? NumericValue(stored: right)
     {

@@ -1,4 +1,4 @@
-/// A composite type. A value is stored as a record literal with its fields' stored texts, like the elements of an array.
+/// A composite type, or the type of a record. A value is stored as a record literal with its fields' stored texts, like the elements of an array.
 package struct CompositeForm: TypeForm {
   package struct Attribute: Sendable, Hashable {
     package var name: String
@@ -47,8 +47,18 @@ package struct CompositeForm: TypeForm {
     let texts = (try? RecordText.parse(value.textValue ?? "()")) ?? []
     return attributes.enumerated().map { place, attribute in
       guard place < texts.count, let text = texts[place] else { return .null }
+      if attribute.type.oid == SQLType.void.oid { return .text(text) }
       return (try? TypeInput.parse(text, as: attribute.type, context: storing)) ?? .null
     }
+  }
+
+  /// Compares two stored values field by field; null fields are equal, and come last.
+  func compare(_ left: StoredValue, _ right: StoredValue) -> Int {
+    for (attribute, (left, right)) in zip(attributes, zip(fields(left), fields(right))) {
+      let order = ValueOrder.compare(left, right, as: attribute.type)
+      if order != 0 { return order }
+    }
+    return 0
   }
 
   /// The number of fields, then for each its type's oid, its length and its bytes.
@@ -56,42 +66,29 @@ package struct CompositeForm: TypeForm {
     var bytes = BinaryFormat.bigEndian(Int32(attributes.count))
     for (field, attribute) in zip(fields(value), attributes) {
       bytes += BinaryFormat.bigEndian(attribute.type.oid)
-      guard let encoded = try BinaryFormat.encode(field, as: attribute.type, context: context) else {
-        bytes += BinaryFormat.bigEndian(Int32(-1))
-        continue
-      }
-      bytes += BinaryFormat.bigEndian(Int32(encoded.count)) + encoded
+      bytes += BinaryFields.counted(try BinaryFormat.encode(field, as: attribute.type, context: context))
     }
     return bytes
   }
 
   package func decode(_ bytes: [UInt8], _ context: ConversionContext) throws(SQLError) -> StoredValue {
-    var rest = bytes[...]
-    func word() throws(SQLError) -> Int {
-      guard rest.count >= 4 else { throw BinaryFormat.invalid }
-      let word = rest.prefix(4).reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
-      rest = rest.dropFirst(4)
-      return Int(Int32(bitPattern: word))
-    }
-    let count = try word()
+    var reader = BinaryFields(rest: bytes[...])
+    let count = try reader.word()
     guard count == attributes.count else {
       throw SQLError(
         .datatypeMismatch, "wrong number of columns: \(count), expected \(attributes.count)")
     }
     var texts: [String?] = []
     for attribute in attributes {
-      _ = try word()
-      let length = try word()
-      guard length >= 0 else {
+      _ = try reader.word()
+      guard let field = try reader.counted() else {
         texts.append(nil)
         continue
       }
-      guard rest.count >= length else { throw BinaryFormat.invalid }
-      let value = try BinaryFormat.decode(Array(rest.prefix(length)), as: attribute.type, context: context)
-      rest = rest.dropFirst(length)
+      let value = try BinaryFormat.decode(field, as: attribute.type, context: context)
       texts.append(TypeOutput.text(value, as: attribute.type, context: context.forElements))
     }
-    guard rest.isEmpty else { throw BinaryFormat.invalid }
+    guard reader.rest.isEmpty else { throw BinaryFormat.invalid }
     return .text(RecordText.text(texts))
   }
 }
@@ -125,4 +122,17 @@ package enum RecordText {
   static func malformed(_ text: String, _ detail: String) -> SQLError {
     SQLError(.invalidTextRepresentation, "malformed record literal: \"\(text)\"", detail: detail)
   }
+}
+
+extension SQLType {
+  /// The type `record` of rows with these fields.
+  package static func record(of attributes: [CompositeForm.Attribute]) -> SQLType {
+    UserType(
+      oid: record.oid, arrayOID: recordArray.oid, name: "record", displayName: "record", category: .composite,
+      form: CompositeForm(attributes: attributes)
+    ).type
+  }
+
+  /// The form of a composite type or record; nil for other types, and for arrays.
+  package var composite: CompositeForm? { definition == nil || isArray ? nil : definition?.composite }
 }

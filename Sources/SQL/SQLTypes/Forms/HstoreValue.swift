@@ -94,4 +94,25 @@ struct HstoreForm: TypeForm {
   }
 
   func text(_ value: StoredValue, _ context: ConversionContext) -> String { value.textValue ?? "" }
+
+  /// The number of pairs, then keys and values with their lengths.
+  func encode(_ value: StoredValue, _ context: ConversionContext) throws(SQLError) -> [UInt8] {
+    let pairs = try HstoreValue(parsing: value.textValue ?? "").pairs
+    var bytes = BinaryFormat.bigEndian(Int32(pairs.count))
+    for text in pairs.flatMap({ [$0.key, $0.value] }) { bytes += BinaryFields.counted(text.map { Array($0.utf8) }) }
+    return bytes
+  }
+
+  func decode(_ bytes: [UInt8], _ context: ConversionContext) throws(SQLError) -> StoredValue {
+    var reader = BinaryFields(rest: bytes[...])
+    var pairs: [HstoreValue.Pair] = []
+    for _ in 0..<max(0, try reader.word()) {
+      guard let key = try reader.counted() else {
+        throw SQLError(.nullValueNotAllowed, "null value not allowed for hstore key")
+      }
+      pairs.append(try HstoreValue.Pair(key: BinaryFormat.text(key), value: reader.counted().map(BinaryFormat.text)))
+    }
+    guard reader.rest.isEmpty else { throw BinaryFormat.invalid }
+    return .text(HstoreValue(pairs).text)
+  }
 }

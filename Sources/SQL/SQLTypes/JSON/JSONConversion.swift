@@ -10,6 +10,7 @@ package enum JSONConversion {
     }
     if type.oid == SQLType.bool.oid { return .boolean(value.integerValue != 0) }
     if let number = number(value, type) { return .number(try NumericValue(parsing: number)) }
+    if type.composite != nil { return try JSONParser.parse(jsonText(value, type, context)) }
     if let element = type.elementType, case .text(let text) = value {
       let elements = try self.elements(text, type)
       var values: [JSONValue] = []
@@ -29,6 +30,13 @@ package enum JSONConversion {
     if case .text(let text) = value, type.oid == SQLType.json.oid || type.oid == SQLType.jsonb.oid { return text }
     if type.oid == SQLType.bool.oid { return value.integerValue != 0 ? "true" : "false" }
     if let number = number(value, type) { return number }
+    if let form = type.composite {
+      var members: [String] = []
+      for (field, attribute) in zip(form.fields(value), form.attributes) {
+        members.append(try JSONValue.quoted(attribute.name) + ":" + jsonText(field, attribute.type, context))
+      }
+      return "{" + members.joined(separator: breaksLines ? ",\n " : ",") + "}"
+    }
     if let element = type.elementType, case .text(let text) = value {
       let elements = try self.elements(text, type)
       var texts: [String] = []

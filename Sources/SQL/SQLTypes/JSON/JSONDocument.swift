@@ -27,6 +27,9 @@ package struct JSONDocument: Sendable {
     return parts.indices.contains(place) ? try JSONDocument(parts[place]) : nil
   }
 
+  /// The elements of an array, or the values of an object's members.
+  package func children() throws(SQLError) -> [JSONDocument] { try parts.map(JSONDocument.init) }
+
   /// The value at a path of keys and indexes; nil if there is none.
   package func value(at path: [String]) throws(SQLError) -> JSONDocument? {
     var current = self

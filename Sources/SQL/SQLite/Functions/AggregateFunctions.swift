@@ -72,7 +72,7 @@ enum AggregateFunctions {
         .text("[" + $0.map { $0 ?? "null" }.joined(separator: ", ") + "]")
       }
     },
-    jsonList("pg_json_agg") { $0.isArray }, jsonList("pg_json_agg_rows") { _ in true },
+    jsonList("pg_json_agg") { $0.isArray || $0.composite != nil },
     AggregateFunction("pg_jsonb_object_agg", 4) { context in ObjectAggregate(context, isBinary: true) },
     AggregateFunction("pg_json_object_agg", 4) { context in ObjectAggregate(context, isBinary: false) },
   ]

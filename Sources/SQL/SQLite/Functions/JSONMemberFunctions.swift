@@ -1,65 +1,45 @@
 import SQLTypes
 
-/// Members of JSON documents as arrays, for set-returning functions such as `jsonb_each`.
+/// Members of JSON documents as records and arrays, for `jsonb_each`, `json_populate_record` and their kin. The text of a
+/// jsonb value is a json value with the same members.
 enum JSONMemberFunctions {
   static let all: [ScalarFunction] = [
-    ScalarFunction("pg_jsonb_keys", 1) { a, _ throws(SQLError) in
-      array(try members(a.json(0), "jsonb").map(\.key))
+    ScalarFunction("pg_jsonb_keys", 1) { a, _ throws(SQLError) in array(try keys(a.json(0), "jsonb_object_keys")) },
+    ScalarFunction("pg_json_keys", 1) { a, _ throws(SQLError) in
+      array(try keys(JSONDocument(a.text(0)).value, "json_object_keys"))
     },
-    ScalarFunction("pg_jsonb_values", 1) { a, _ throws(SQLError) in
-      array(try members(a.json(0), "jsonb").map(\.value.text))
+    // (document, the function's name): records of key and value.
+    ScalarFunction("pg_json_members", 2) { a, _ throws(SQLError) in
+      let (document, name) = (try JSONDocument(a.text(0)), a.text(1))
+      let members = try zip(keys(document.value, name), document.children())
+      return array(members.map { RecordText.text([$0, name.hasSuffix("text") ? $1.unquotedText : $1.text]) })
     },
-    ScalarFunction("pg_jsonb_value_texts", 1) { a, _ throws(SQLError) in
-      array(try members(a.json(0), "jsonb").map(\.value.unquotedText))
+    // (type, base, object): a record.
+    ScalarFunction("pg_json_record", 3, isStrict: false) { a, context throws(SQLError) in
+      guard !a.isNull(2), let form = a.type(0).composite else { return a[1] }
+      return try JSONPopulation.record(JSONDocument(a.text(2)), form, base: a[1], context.conversion)
     },
-    ScalarFunction("pg_json_keys", 1) { a, _ throws(SQLError) in array(try keys(a.text(0))) },
-    ScalarFunction("pg_json_values", 1) { a, _ throws(SQLError) in
-      array(try values(a.text(0)) { $0.text })
-    },
-    ScalarFunction("pg_json_value_texts", 1) { a, _ throws(SQLError) in
-      array(try values(a.text(0)) { $0.unquotedText })
-    },
-    // The members with one name in an array of objects, or in a single object.
-    ScalarFunction("pg_json_column", 2) { a, _ throws(SQLError) in
-      array(try column(a.json(0), a.text(1)).map { $0?.text })
-    },
-    ScalarFunction("pg_json_column_texts", 2) { a, _ throws(SQLError) in
-      array(try column(a.json(0), a.text(1)).map { $0?.unquotedText })
+    // (type, base, array of objects): an array of records.
+    ScalarFunction("pg_json_records", 3, isStrict: false) { a, context throws(SQLError) in
+      guard !a.isNull(2), let form = a.type(0).composite else { return .null }
+      let document = try JSONDocument(a.text(2))
+      guard case .array = document.value else {
+        throw SQLError(.invalidParameterValue, "cannot make records of a JSON value that is not an array")
+      }
+      return array(
+        try document.children().map { (object) throws(SQLError) in
+          try JSONPopulation.record(object, form, base: a[1], context.conversion).textValue
+        })
     },
   ]
 
   private static func array(_ texts: [String?]) -> StoredValue { .text(ArrayText.text(texts)) }
 
-  private static func members(_ value: JSONValue, _ type: String) throws(SQLError) -> [JSONValue.Member] {
+  private static func keys(_ value: JSONValue, _ function: String) throws(SQLError) -> [String] {
     guard case .object(let members) = value else {
       let kind = if case .array = value { "an array" } else { "a scalar" }
-      throw SQLError(.invalidParameterValue, "cannot call \(type)_object_keys on \(kind)")
+      throw SQLError(.invalidParameterValue, "cannot call \(function) on \(kind)")
     }
-    return members
-  }
-
-  private static func keys(_ text: String) throws(SQLError) -> [String] {
-    try members(JSONDocument(text).value, "json").map(\.key)
-  }
-
-  private static func values(
-    _ text: String, _ body: (JSONDocument) -> String?
-  ) throws(SQLError) -> [String?] {
-    let document = try JSONDocument(text)
-    var values: [String?] = []
-    for member in try members(document.value, "json") {
-      values.append(try document.member(member.key).flatMap(body))
-    }
-    return values
-  }
-
-  private static func column(_ value: JSONValue, _ name: String) throws(SQLError) -> [JSONValue?] {
-    guard case .array(let elements) = value else { return [value.member(name)] }
-    for element in elements {
-      guard case .object = element else {
-        throw SQLError(.invalidParameterValue, "argument of jsonb_to_recordset must be an array of objects")
-      }
-    }
-    return elements.map { $0.member(name) }
+    return members.map(\.key)
   }
 }

@@ -22,6 +22,11 @@ enum RecordFunctions {
       let storing = context.elements
       return .text(RecordText.text(a.typed().map { TypeOutput.text($0.value, as: $0.type, context: storing) }))
     },
+    // One record with the fields of several.
+    ScalarFunction("pg_record_join", -1) { a, _ in
+      let parts = (0..<a.count).map { String(a.text($0).unicodeScalars.dropFirst().dropLast()) }
+      return .text("(" + parts.joined(separator: ",") + ")")
+    },
     // (record, place from 0): the field's stored text.
     ScalarFunction("pg_record_field", 2) { a, _ throws(SQLError) in
       let fields = try RecordText.parse(a.text(0))

@@ -1,0 +1,61 @@
+/// An order of texts that COLLATE names: by code point, or as ICU orders a language.
+///
+/// All are deterministic: only the same bytes are equal. So keys and indexes do not depend on them, nor on ICU's version.
+package struct TextCollation: Sendable, Hashable {
+  /// The oid in `pg_collation`. The metadata log stores it.
+  package let oid: UInt16
+
+  package init(oid: UInt16) { self.oid = oid }
+
+  /// The database's.
+  package static let standard = TextCollation(oid: 100)
+  package static let all = names.keys.sorted().map(TextCollation.init(oid:))
+
+  /// - Throws: 42704 for an unknown name.
+  package init(named name: String) throws(SQLError) {
+    guard let found = Self.names.first(where: { $0.value == name }) else {
+      throw SQLError(
+        .undefinedObject, "collation \"\(name)\" for encoding \"UTF8\" does not exist",
+        hint: "SELECT collname FROM pg_collation lists the collations, such as \"en-US-x-icu\".")
+    }
+    oid = found.key
+  }
+
+  package var name: String { Self.names[oid] ?? "default" }
+
+  /// ICU's locale; nil if it orders by code point.
+  package var locale: String? {
+    let place = Int(oid) - Self.firstLocaleOID
+    return Self.locales.indices.contains(place) ? Self.locales[place] : nil
+  }
+
+  private static let firstLocaleOID = 12_400
+  private static let names: [UInt16: String] = locales.enumerated().reduce(
+    into: [100: "default", 950: "C", 951: "POSIX", 12_340: "ucs_basic", 12_341: "C.utf8"]
+  ) { $0[UInt16(firstLocaleOID + $1.offset)] = $1.element + "-x-icu" }
+
+  /// Their places give the oids: add new ones at the end.
+  private static let locales = """
+    und af am ar as az be bg bn bo br bs ca cs cy da de dz el en eo es et eu fa fi fil fo fr ga gl gu ha he hi hr hu hy id
+    ig is it ja ka kk kl km kn ko ky lb ln lo lt lv mk ml mn mr ms mt my nb ne nl nn or pa pl ps pt ro ru se si sk sl sq
+    sr sv sw ta te th tk tr ug uk ur uz vi yi yo zh zu sr-Latn zh-Hans zh-Hant zh-Hans-CN zh-Hant-TW cs-CZ da-DK de-AT
+    de-CH de-DE el-GR en-AU en-CA en-GB en-IN en-US es-ES es-MX fi-FI fr-BE fr-CA fr-CH fr-FR he-IL hu-HU it-IT ja-JP
+    ko-KR nb-NO nl-BE nl-NL pl-PL pt-BR pt-PT ro-RO ru-RU sv-SE th-TH tr-TR uk-UA vi-VN
+    """.split(whereSeparator: \.isWhitespace).map(String.init)
+}
+
+extension SQLType {
+  /// The type with the collation that COLLATE names.
+  ///
+  /// - Throws: 42704 for an unknown name, 42804 for a type that is no text.
+  package func collated(by name: String) throws(SQLError) -> SQLType {
+    let collation = try TextCollation(named: name)
+    guard (elementType ?? self).category == .string else {
+      throw SQLError(.datatypeMismatch, "collations are not supported by type \(displayName)")
+    }
+    guard collation.locale == nil || !isArray && stored.oid != SQLType.citext.oid else {
+      throw SQLError(.featureNotSupported, "collation \"\(name)\" for type \(displayName) is not supported")
+    }
+    return with(collation: collation)
+  }
+}

@@ -1,0 +1,14 @@
+-- Subqueries that lock rows, as job queues write them.
+CREATE TYPE job_state AS ENUM ('new', 'taken');
+CREATE TABLE jobs (id int PRIMARY KEY, state job_state DEFAULT 'new');
+INSERT INTO jobs SELECT generate_series(1, 9);
+UPDATE jobs SET state = 'taken' WHERE id = (SELECT id FROM jobs WHERE state = 'new' ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING *;
+DELETE FROM jobs WHERE id > 0 AND id IN (SELECT id FROM jobs WHERE state = 'new' ORDER BY id LIMIT 2 FOR UPDATE SKIP LOCKED) RETURNING id;
+WITH next AS (SELECT * FROM jobs WHERE state = 'new' ORDER BY id LIMIT 2 FOR NO KEY UPDATE SKIP LOCKED) UPDATE jobs SET state = 'taken' FROM next WHERE jobs.id = next.id RETURNING jobs.id;
+UPDATE jobs SET state = 'taken' FROM (SELECT id FROM jobs ORDER BY id DESC LIMIT 1 FOR UPDATE NOWAIT) j WHERE jobs.id = j.id;
+WITH gone AS (DELETE FROM jobs WHERE id = ANY (ARRAY(SELECT id FROM jobs WHERE id = 8 FOR UPDATE)) RETURNING *) SELECT * FROM gone;
+DELETE FROM jobs WHERE id = (SELECT id FROM jobs WHERE id < 0 FOR UPDATE);
+SELECT count(*) FROM (SELECT 1 FROM jobs FOR SHARE) locked;
+SELECT * FROM jobs ORDER BY id;
+DROP TABLE jobs;
+DROP TYPE job_state;
