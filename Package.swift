@@ -6,14 +6,10 @@ import PackageDescription
 /// Swift 6 language mode for all; a warning is an error.
 let strict: [SwiftSetting] = [.treatAllWarnings(as: .error)]
 
-/// One object file for a target instead of one for each source file, which saves a fifth of the optimizer's time.
-let oneObject: [SwiftSetting] = [
-  .unsafeFlags(["-Xfrontend", "-enable-single-module-llvm-emission"], .when(configuration: .release))
-]
-
-/// The simulator runs on one thread; its tests have the checks that accesses do not overlap, which cost a tenth of its time.
+/// Debug builds, and so the tests, check at run time that accesses do not overlap and that closures run on their actor.
+/// That costs a tenth of the time.
 let unchecked: [SwiftSetting] = [
-  .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))
+  .unsafeFlags(["-enforce-exclusivity=unchecked", "-disable-dynamic-actor-isolation"], .when(configuration: .release))
 ]
 
 /// What runs seldom, such as commands, is built without the optimizer, which would need a minute for it.
@@ -32,7 +28,7 @@ let linking: [LinkerSetting] = [
 func target(
   _ name: String, _ dependencies: [Target.Dependency] = [], _ settings: [SwiftSetting] = []
 ) -> Target {
-  .target(name: name, dependencies: dependencies, swiftSettings: strict + oneObject + settings)
+  .target(name: name, dependencies: dependencies, swiftSettings: strict + unchecked + settings)
 }
 
 /// The tests of a target.
@@ -69,7 +65,7 @@ let package = Package(
         target("BinaryCoding"),
         target("EventLoop", ["CLibUV", "COpenSSL", logging]),
         target("RPC", ["BinaryCoding", "EventLoop", "CNGHTTP2", "Metrics", "ProtocolGRPC", protobuf, logging]),
-        target("ProtocolGRPC", [protobuf]),
+        target("ProtocolGRPC", [protobuf], unoptimized),
         target("Metrics"),
         target("Monitoring", ["EventLoop", "Metrics", logging]),
         target("AccessControl", ["EventLoop", "Metadata", "RPC", logging]),
@@ -223,7 +219,7 @@ let package = Package(
           [
             "AccessControl", "Coordination", "Metadata", "MetadataClient", "Metrics", "EventLoop", "RPC", "StorageWire",
             logging,
-          ]),
+          ], unoptimized),
         target("Coordination", ["Metadata", "SQLTypes"]),
         tests("ClusterTests", ["kunlog"], exclude: ["Clients", "Releases"]),
         tests("CoordinationTests", ["Coordination", "Metadata", "SQLTypes"]),
@@ -231,8 +227,7 @@ let package = Package(
     [
       target(
         "Simulator",
-        ["Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes", hashTrees],
-        unchecked),
+        ["Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes", hashTrees]),
       .executableTarget(
         name: "kunlog",
         dependencies: [
@@ -246,7 +241,7 @@ let package = Package(
           "Simulator",
           "StorageNode", "StorageWire", arguments, logging,
         ],
-        swiftSettings: strict + oneObject + unoptimized, linkerSettings: linking),
+        swiftSettings: strict + unchecked + unoptimized, linkerSettings: linking),
       tests("SimulatorTests", ["SegmentedLog", "Simulator"]),
     ],
   ].flatMap { $0 },

@@ -135,7 +135,7 @@ package struct CopyDecoder: Sendable {
     let bytes = lines.buffer[line]
     guard bytes.contains(where: { $0 >= 0x80 || $0 == 0 }) else { return }
     do {
-      _ = try UTF8Text.decode(encoding.decode(bytes))
+      _ = try UTF8Text.decode(encoding.decode(bytes)[...])
     } catch {
       var error = error
       error.context = "COPY \(tableName), line \(lines.lineNumber)"

@@ -29,6 +29,7 @@ struct CopyFieldSplitter: Sendable {
   }
 
   private mutating func splitText(_ line: ArraySlice<UInt8>) {
+    let delimiter = options.delimiter
     var index = line.startIndex
     while true {
       let start = index
@@ -37,8 +38,9 @@ struct CopyFieldSplitter: Sendable {
         if line[index] == UInt8(ascii: "\\"), index + 1 < line.endIndex {
           index = appendEscape(line, at: index + 1)
         } else {
-          bytes.append(line[index])
-          index += 1
+          let end = line[(index + 1)...].firstIndex { $0 == delimiter || $0 == UInt8(ascii: "\\") } ?? line.endIndex
+          bytes.append(contentsOf: line[index..<end])
+          index = end
         }
       }
       // The null string is compared before escapes are resolved.

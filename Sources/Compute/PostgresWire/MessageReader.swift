@@ -80,7 +80,7 @@ struct MessageReader {
     }
     offset += length + 1
     let text = UnsafeRawBufferPointer(rebasing: rest[..<length])
-    return encoding.isConverted ? try UTF8Text.decode(encoding.decode(text)) : try UTF8Text.decode(text)
+    return encoding.isConverted ? try UTF8Text.decode(encoding.decode(text)[...]) : try UTF8Text.decode(text)
   }
 
   /// Copies the next bytes. The caller must have checked that they exist.

@@ -3,10 +3,16 @@ import SQLTypes
 /// Checks text from outside.
 package enum UTF8Text {
   /// Decodes text. Throws 22021 with the invalid bytes, as PostgreSQL prints them.
-  package static func decode(_ bytes: some Collection<UInt8>) throws(SQLError) -> String {
+  package static func decode(_ bytes: UnsafeRawBufferPointer) throws(SQLError) -> String {
     // PostgreSQL's text cannot contain zero bytes.
-    if let text = String(validating: bytes, as: UTF8.self), !text.utf8.contains(0) { return text }
+    if bytes.allSatisfy({ $0 &- 1 < 0x7f }) { return String(decoding: bytes, as: UTF8.self) }
+    if !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) { return text }
     throw invalidSequence(in: Array(bytes))
+  }
+
+  /// The same for a part of an array.
+  package static func decode(_ bytes: ArraySlice<UInt8>) throws(SQLError) -> String {
+    try bytes.withUnsafeBytes { bytes in Result { () throws(SQLError) in try decode(bytes) } }.get()
   }
 
   /// The error for the first invalid sequence.

@@ -18,6 +18,9 @@ package struct Options: Sendable, Equatable {
   package var leaseMilliseconds: UInt64 = 0
   /// Whether heartbeats renew the lease even without reads.
   package var keepsIdleLeases = false
+  /// A follower that a quorum does not need gets small entries at most this often, and so writes many at once; 0: it gets
+  /// each at once. If a faster member stalls, a commit takes this much longer.
+  package var spareIntervalMilliseconds: UInt64 = 0
   /// Most bytes of entries in one message.
   package var maximumAppendBytes = 256 * 1024
   /// Most unacknowledged messages with entries per follower.

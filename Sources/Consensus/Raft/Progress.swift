@@ -35,6 +35,8 @@ package struct Progress: Sendable, Equatable {
   package var leaseEnd: UInt64 = 0
   /// The commit index that was last sent.
   package var sentCommitIndex: UInt64 = 0
+  /// When it was last sent entries up to the end of the log.
+  var suppliedMilliseconds: UInt64 = 0
   /// Unacknowledged messages with entries.
   package var inflight = InflightWindow()
 

@@ -29,6 +29,7 @@ extension Raft {
   }
 
   mutating func tickLeader() {
+    if now >= spareDeadline { (spareDeadline, isReplicationDue) = (.max, true) }
     let isReckless = options.mutants.contains(.leadsWithHungDisk)
     if isDiskStalled, !isReckless { return handOver() }
     if now >= quorumCheckDeadline + options.heartbeatMilliseconds, !isLateTickExcused {
@@ -88,7 +89,10 @@ extension Raft {
     guard role == .leader else { return }
     writeUnflushed()
     isReplicationDue = false
-    for slot in progress.indices { replicate(to: slot) }
+    spareDeadline = .max
+    for slot in progress.indices {
+      if let time = spareTime(of: slot) { spareDeadline = min(spareDeadline, time) } else { replicate(to: slot) }
+    }
     recent.trim(notAfter: flushedIndex)
     if reads.wantsRound || lease.isRoundDue { startRound() }
   }

@@ -27,6 +27,20 @@ extension Raft {
     }
   }
 
+  /// Until when new entries are kept from a member, because others that are further make a quorum; nil if they are due.
+  func spareTime(of slot: Int) -> UInt64? {
+    let time = progress[slot].suppliedMilliseconds + options.spareIntervalMilliseconds
+    guard now < time, progress[slot].mode == .replicating, progress[slot].nextIndex <= terms.lastIndex, transfer == nil,
+      uncommitted.sizeBytes < options.maximumAppendBytes / 8
+    else { return nil }
+    let isSpare = configuration.hasQuorum { member in
+      guard let other = self.slot(of: member) else { return member == id }
+      return progress[other].isConnected && progress[other].mode == .replicating
+        && (progress[other].matchIndex, slot) > (progress[slot].matchIndex, other)
+    }
+    return isSpare ? time : nil
+  }
+
   /// Probes again where the member's log matches: after its match index, or backwards from the end if that is 0.
   mutating func probe(_ slot: Int) {
     let matchIndex = progress[slot].matchIndex
@@ -51,6 +65,7 @@ extension Raft {
       progress[slot].isProbeOut = true
     } else if let last = entries.last {
       progress[slot].nextIndex = last.index + 1
+      if last.index == terms.lastIndex { progress[slot].suppliedMilliseconds = now }
       progress[slot].inflight.add(lastIndex: last.index, sizeBytes: entries.reduce(0) { $0 + $1.sizeBytes })
     }
     send(.appendRequest(request), to: progress[slot].id)

@@ -88,6 +88,8 @@ package struct Raft: Sendable, ~Copyable {
   var firstIndexOfTerm: UInt64 = 0
   var flushedIndex: UInt64 = 0
   var isReplicationDue = false
+  /// When entries are due that a spare follower has not been sent.
+  var spareDeadline = UInt64.max
   var uncommitted = UncommittedBytes()
   var transfer: Transfer?
   var reads = PendingReads()
@@ -213,7 +215,7 @@ package struct Raft: Sendable, ~Copyable {
   /// When the next tick is due, in milliseconds; `.max` if none is.
   package var nextDeadline: UInt64 {
     guard role == .leader else { return mayCampaign ? electionDeadline : .max }
-    return min(heartbeatDeadline, quorumCheckDeadline, transfer?.deadline ?? .max)
+    return min(heartbeatDeadline, quorumCheckDeadline, spareDeadline, transfer?.deadline ?? .max)
   }
 
   /// Whether a flush would send or write something.

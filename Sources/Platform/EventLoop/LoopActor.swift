@@ -17,6 +17,7 @@ package actor LoopActor {
 
   /// Runs the closure with the actor's isolation, for C callbacks that arrive on the loop's thread. Traps on any other
   /// thread.
+  @inlinable
   nonisolated package static func assumeIsolated<T>(_ body: @LoopActor () throws -> T) rethrows -> T {
     precondition(isCurrent, "not on the event loop's thread")
     return try withoutActuallyEscaping(body) { (isolated: @escaping @LoopActor () throws -> T) throws -> T in

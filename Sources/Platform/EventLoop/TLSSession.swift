@@ -80,16 +80,20 @@ final class TLSSession {
     return outcome(result, "handshake failed")
   }
 
+  /// Looking at OpenSSL's queue of errors is much cheaper than clearing it.
+  private func clearErrors() { if ERR_peek_error() != 0 { ERR_clear_error() } }
+
   /// Reads decrypted bytes.
   func read(into buffer: UnsafeMutableRawBufferPointer) -> Outcome {
-    ERR_clear_error()
+    guard hasInput else { return .wantsMore }
+    clearErrors()
     let result = SSL_read(ssl, buffer.baseAddress, Int32(buffer.count))
     return result > 0 ? .done(Int(result)) : outcome(result, "cannot read")
   }
 
   /// Encrypts all bytes; returns nil or an error text.
   func write(_ bytes: UnsafeRawBufferPointer) -> String? {
-    ERR_clear_error()
+    clearErrors()
     var rest = bytes
     while !rest.isEmpty {
       let result = SSL_write(ssl, rest.baseAddress, Int32(min(rest.count, 1 << 24)))

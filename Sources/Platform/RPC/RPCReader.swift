@@ -122,6 +122,7 @@ package final class RPCReader<Element: Message & Sendable> {
   }
 
   private func deliver() {
+    guard first < queue.count || end != nil else { return }
     while !isPaused, let onMessage, let element = takeFirst() { onMessage(element) }
     guard !isPaused, first == queue.count, let end, let onEnd, !isEndDelivered else { return }
     isEndDelivered = true

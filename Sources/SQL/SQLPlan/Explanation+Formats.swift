@@ -93,6 +93,7 @@ extension Explanation.Node {
       switch property.value {
       case .text(let value): (property.name, value, false)
       case .number(let value): (property.name, String(value), true)
+      case .decimal(let value): (property.name, value, true)
       }
     }
     return [("Node Type", type, false)] + own + details.map { ($0.name, $0.value, false) }

@@ -18,12 +18,20 @@ package struct Explanation: Sendable {
   enum Value: Sendable {
     case text(String)
     case number(Int)
+    case decimal(String)
   }
 
   package var root: Node
 
   package init(_ statement: AnalyzedStatement, parameters: [StoredValue]) {
     root = Builder(parameters: parameters).node(statement)
+  }
+
+  /// Adds what EXPLAIN ANALYZE has measured to the first node, where tools look for it.
+  package mutating func measured(rows: Int, milliseconds: String) {
+    root.properties += [
+      ("Actual Total Time", .decimal(milliseconds)), ("Actual Rows", .number(rows)), ("Actual Loops", .number(1)),
+    ]
   }
 
   /// The text format, line by line.
@@ -98,6 +106,9 @@ private struct Builder {
         properties: inputs.isEmpty ? [] : [("Tier", .number(3))], details: [("Local SQL", sql)])
       guard case .local(let local) = plan.distributed else { return node }
       node.children = zip(inputs, local.inputs).compactMap { input($0, $1, plan) }
+      if node.children.count == 1 {
+        node.properties += node.children[0].properties.filter { $0.name == "Relation Name" }
+      }
       return node
     }
   }

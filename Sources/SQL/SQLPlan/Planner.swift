@@ -112,3 +112,24 @@ extension Analyzer {
     }
   }
 }
+
+extension Planner {
+  /// Plans the WHERE of COPY FROM, with $1, $2 … for the table's columns.
+  package func copyCondition(_ condition: Expression, of table: RelationName, text: String) throws(SQLError)
+    -> PlanParameter
+  {
+    let analyzer = Analyzer(planner: self, text: text)
+    analyzer.clause = .whereClause
+    let columns = try analyzer.writtenTable(table).columns.enumerated().filter { !$1.isGenerated }.map {
+      Scope.Column(name: $1.name, expression: .parameter($0 + 1, $1.type.withoutDomain))
+    }
+    let scope = Scope(parent: nil)
+    scope.items = [Scope.Item(name: table.name, columns: columns, visibleColumns: columns)]
+    let place = analyzer.location(condition)
+    let typed = try analyzer.coerceToBoolean(analyzer.analyze(condition, scope), clause: "WHERE", at: place)
+    guard analyzer.parameterTypes.isEmpty, let test = try analyzer.rowParameter(typed) else {
+      throw analyzer.unsupported("a parameter or subquery in the condition of COPY FROM", at: place)
+    }
+    return test
+  }
+}

@@ -10,6 +10,9 @@ package final class UserType: Sendable {
   /// The composite type; nil for another kind of type.
   package var composite: CompositeForm? { element.form as? CompositeForm }
 
+  /// The types that it is made of.
+  package var parts: [SQLType] { domain.map { [$0.base] } ?? composite?.attributes.map(\.type) ?? [] }
+
   /// - Parameter displayName: as printed, with its schema if needed.
   package init(
     oid: UInt32, arrayOID: UInt32, name: String, displayName: String, category: TypeCategory, form: any TypeForm

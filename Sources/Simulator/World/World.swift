@@ -226,6 +226,7 @@ struct WorldSettings {
       replica.raft.keepsIdleLeases = leases.below(2) == 0
     }
     if options.seed > 1_000, leases.below(3) == 0 { replica.applyDelayMilliseconds = leases.between(5, 100) }
+    if options.seed > 1_000, leases.below(2) == 0 { replica.raft.spareIntervalMilliseconds = leases.between(2, 20) }
     options.mutant?.turnOn(&self)
     let cycle = (options.cycleSeconds ?? min(options.seconds, 600)) * 1_000_000
     calmMicroseconds = min(90_000_000, cycle * 2 / 5)

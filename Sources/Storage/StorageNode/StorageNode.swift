@@ -158,7 +158,8 @@ package final class StorageNode {
     replica.raft.electionTimeoutMilliseconds = 400
     replica.raft.announcesCommits = false
     replica.raft.leaseMilliseconds = 40
-    replica.applyDelayMilliseconds = 20
+    replica.raft.spareIntervalMilliseconds = 10
+    replica.applyDelayMilliseconds = 40
     configuration.tune(&replica)
     return replica
   }

@@ -39,6 +39,23 @@ struct CoreClusterTests {
     #expect(cluster.leader != nil)
   }
 
+  @Test("A follower that the quorum does not need gets entries together, and commits do not wait for it")
+  func spareFollower() throws {
+    var options = ReplicaOptions()
+    options.raft.spareIntervalMilliseconds = 10
+    var cluster = CoreCluster(1, 2, 3, options: options)
+    let leader = cluster.elect()
+    cluster.pass(milliseconds: 200)
+    for token: UInt64 in 1...3 {
+      try cluster.propose(leader, token: token)
+      cluster.settle()
+    }
+    #expect(cluster.nodes[leader]?.appliedEntries == [1, 2, 3, 4])
+    #expect(cluster.ids.map { cluster[$0].raft.lastIndex }.sorted() == [2, 4, 4])
+    cluster.pass(milliseconds: 11)
+    #expect(cluster.ids.map { cluster[$0].raft.lastIndex } == [4, 4, 4])
+  }
+
   @Test("A follower that collects entries applies them together, and at once if a read waits")
   func applyDelay() throws {
     var options = ReplicaOptions()

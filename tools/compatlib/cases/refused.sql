@@ -20,9 +20,6 @@ INSERT INTO t VALUES (1) ON CONFLICT (id) DO UPDATE SET a = (SELECT max(id) FROM
 INSERT INTO t VALUES (9) RETURNING (SELECT count(*) FROM t);
 SELECT count(*) FROM t TABLESAMPLE bernoulli (100);
 SELECT id FROM t ORDER BY id FOR UPDATE SKIP LOCKED;
-SELECT t FROM t;
-SELECT (t).a FROM t;
-SELECT ROW(1, 2);
 SELECT to_json(t) FROM t;
 SELECT DISTINCT interval '1 day' FROM t;
 SELECT jsonb_path_query_array('[1, 2, 3]', '$[*] ? (@ > 1)');

@@ -95,3 +95,12 @@ WITH a AS (INSERT INTO archive VALUES (7, 'x')) SELECT 1;
 SELECT * FROM jobs ORDER BY id;
 SELECT * FROM archive ORDER BY id;
 DROP TABLE jobs, archive;
+CREATE TABLE copied (id int PRIMARY KEY, name text, n int DEFAULT 5);
+COPY copied (id, name) FROM STDIN WHERE id + n > 6 AND name <> 'c';
+1	a
+2	b
+3	c
+4	\N
+\.
+SELECT * FROM copied;
+DROP TABLE copied;

@@ -61,7 +61,7 @@ extension DefinitionCommands {
     case .installedExtension(let name):
       guard
         let installed = session.image.extensions.values.first(where: {
-          $0.name == name && session.image.schemas[$0.schemaID] != nil
+          $0.name == name
         })
       else {
         throw SQLError(.undefinedObject, "extension \"\(name)\" does not exist")

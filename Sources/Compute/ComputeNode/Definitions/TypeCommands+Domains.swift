@@ -211,7 +211,6 @@ extension SQLType {
   /// Whether it is that type, or is made of it.
   fileprivate func uses(_ other: UInt32) -> Bool {
     guard let definition else { return false }
-    let parts = definition.domain.map { [$0.base] } ?? definition.composite?.attributes.map(\.type) ?? []
-    return definition.type.oid == other || parts.contains { $0.uses(other) }
+    return definition.type.oid == other || definition.parts.contains { $0.uses(other) }
   }
 }

@@ -62,7 +62,8 @@ extension TypeCommands {
   private func checkIsUnused(_ installed: ExtensionDefinition) throws(SQLError) {
     guard let type = SQLType.named(installed.name), type.isOfExtension else { return }
     var users: [String] = []
-    for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) {
+    for table in session.image.tables.values.sorted(by: { $0.id < $1.id })
+    where session.image.schemas[table.schemaID] != nil {
       for column in table.columns where column.type.oid == type.oid || column.type.elementType?.oid == type.oid {
         users.append("column \(column.name) of table \(table.name) depends on type \(installed.name)")
       }

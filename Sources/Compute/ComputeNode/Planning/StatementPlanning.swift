@@ -11,6 +11,8 @@ package protocol StatementPlanning: Sendable {
   func planCopyFrom(
     _ table: RelationName, columns: [String], text: String
   ) throws(SQLError) -> (plan: InsertPlan, columns: [OutputColumn], dependencies: PlanDependencies)
+  /// Plans the WHERE of COPY FROM, with $1, $2 … for the table's columns.
+  func copyCondition(_ condition: Expression, of table: RelationName, text: String) throws(SQLError) -> PlanParameter
   /// Resolves a type name.
   func resolve(_ type: TypeName, text: String) throws(SQLError) -> SQLType
   /// Checks a column's default against its type and returns the text that the catalog keeps.

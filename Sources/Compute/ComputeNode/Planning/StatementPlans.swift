@@ -177,9 +177,10 @@ struct StatementPlans {
 
   /// The command's own plan if it is still valid.
   func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
-    guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath,
-      analyzed.isCurrent(in: session.image)
-    else { return nil }
+    guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath else { return nil }
+    let index = session.hasOwnCatalog ? nil : session.services.metadata.image.index
+    guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
+    command.validAtIndex = index
     return analyzed
   }
 

@@ -25,7 +25,7 @@ extension ComputeSession {
   ) -> Bool {
     guard let command = statement as? PreparedCommand, let columns = command.columns, transaction == nil,
       statementsLeft == 0, !settings.belongToTransaction,
-      settings.known("default_transaction_isolation") != "serializable",
+      statementSettings.isolation != "serializable",
       let analyzed = plans.valid(command), case .query(let plan) = analyzed.plan,
       plan.pushdown != nil, plan.locks == nil, plan.rowLocks == nil, plan.rowCounts.isEmpty
     else { return false }

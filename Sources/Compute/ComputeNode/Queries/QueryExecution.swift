@@ -181,7 +181,7 @@ struct QueryExecution {
   func request(_ shard: ShardID, _ fragments: [ShardFragment]) -> ShardRequest {
     var request = ShardRequest(
       shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: fragments, isReadOnly: true,
-      session: session.shardSession, lockTimeoutMilliseconds: session.settings.milliseconds("lock_timeout"))
+      session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
     let locks = fragments.contains { !$0.rowLocks.isEmpty }
     if let transaction = session.transaction, locks || transaction.mustJoin(shard) {
       request.transactionID = transaction.id

@@ -17,8 +17,7 @@ struct SessionSettings {
 
   /// The value; nil if there is no such setting.
   func value(_ name: String) -> String? {
-    // Every statement asks for some settings, by names that are in lower case already.
-    let key = name.utf8.allSatisfy { (0x5f...0x7a).contains($0) } ? name : name.lowercased()
+    let key = name.lowercased()
     return local[key] ?? values[key] ?? defaults[key] ?? SettingTable.definitions[key]?.standard
   }
 
@@ -30,8 +29,7 @@ struct SessionSettings {
   /// A time in milliseconds.
   func milliseconds(_ name: String) -> Int {
     let value = known(name)
-    // Most are 0, and every statement reads some.
-    return value == "0" ? 0 : Int(SettingDefinition.scaled(value, .milliseconds) ?? 0)
+    return Int(SettingDefinition.scaled(value, .milliseconds) ?? 0)
   }
 
   /// Memory in bytes.
@@ -155,5 +153,24 @@ struct SessionSettings {
     }
     finish()
     return names
+  }
+}
+
+/// The settings that every statement asks for, read once.
+struct StatementSettings {
+  let timeoutMilliseconds: Int
+  let lockTimeoutMilliseconds: Int
+  let idleMilliseconds: Int
+  let idleInTransactionMilliseconds: Int
+  let isolation: String
+  let isReadOnly: Bool
+
+  init(_ settings: SessionSettings) {
+    timeoutMilliseconds = settings.milliseconds("statement_timeout")
+    lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
+    idleMilliseconds = settings.milliseconds("idle_session_timeout")
+    idleInTransactionMilliseconds = settings.milliseconds("idle_in_transaction_session_timeout")
+    isolation = settings.known("default_transaction_isolation")
+    isReadOnly = settings.flag("default_transaction_read_only")
   }
 }

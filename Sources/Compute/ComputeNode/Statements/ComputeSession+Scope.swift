@@ -6,7 +6,7 @@ import SQLTypes
 extension ComputeSession {
   /// A scope for a new statement.
   func newScope() -> StatementScope {
-    StatementScope(timeoutMilliseconds: settings.milliseconds("statement_timeout"), counter: services.counter)
+    StatementScope(timeoutMilliseconds: statementSettings.timeoutMilliseconds, counter: services.counter)
   }
 
   /// Runs the body in the scope of the running statement. Between statements (such as for a commit at the end of a

@@ -38,9 +38,11 @@ final class ComputeSession: SessionBackend {
     didSet {
       cachedInfo = nil
       cachedFormats = nil
+      statementSettings = StatementSettings(settings)
       cachedConversion = nil
     }
   }
+  private(set) var statementSettings = StatementSettings(SessionSettings())
   private var cachedInfo: SessionInfo?
   private var cachedFormats: ValueFormats?
   /// With the index of the log's image that it knows.
@@ -370,7 +372,7 @@ extension ComputeSession {
   /// How long the client may be silent now, and the error when that time is over.
   var idleLimit: (milliseconds: Int, error: SQLError)? {
     let isOpen = transactionStatus != .idle
-    let limit = settings.milliseconds(isOpen ? "idle_in_transaction_session_timeout" : "idle_session_timeout")
+    let limit = isOpen ? statementSettings.idleInTransactionMilliseconds : statementSettings.idleMilliseconds
     guard limit > 0 else { return nil }
     return (
       limit,

@@ -56,7 +56,7 @@ struct ExplainCommand {
       return .rows(explanation([format.utilityStatement], format, scope))
     }
     try session.catalog.checkAccess(analyzed.dependencies)
-    let explanation = session.planner().explain(analyzed, parameters: parameters)
+    var explanation = session.planner().explain(analyzed, parameters: parameters)
     let run = isAnalyze ? try await analyzeRun(analyzed, parameters, scope) : nil
     guard format != .text else {
       var lines = explanation.lines
@@ -64,6 +64,7 @@ struct ExplainCommand {
       if let run { lines += ["Rows: \(run.rowCount)", "Execution Time: \(run.milliseconds) ms"] }
       return .rows(self.explanation(lines, .text, scope))
     }
+    if let run { explanation.measured(rows: run.rowCount, milliseconds: run.milliseconds) }
     let measured = run.map { [("Actual Rows", "\($0.rowCount)"), ("Execution Time", $0.milliseconds)] } ?? []
     return .rows(self.explanation([explanation.text(format, measured)], format, scope))
   }

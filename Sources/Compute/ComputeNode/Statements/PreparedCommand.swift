@@ -1,3 +1,4 @@
+import EventLoop
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -20,6 +21,8 @@ final class PreparedCommand: ParsedStatement {
   let literals: [StoredValue]?
   /// Whether `text` is that of a statement around it, such as PREPARE. The plan cache must not find it by that text.
   let isInner: Bool
+  /// The last metadata index at which `analyzed` was found to be valid.
+  @LoopActor var validAtIndex: UInt64?
 
   init(
     text: String, tree: Statement?, declaredTypes: [UInt32] = [], parameterTypes: [SQLType] = [],

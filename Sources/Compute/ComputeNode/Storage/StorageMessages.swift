@@ -32,7 +32,12 @@ enum StorageMessages {
 
   /// The rows and counts of a response.
   static func answers(_ response: Kunlog_Storage_V1_ExecuteResponse) -> [ShardAnswer] {
-    response.rows.map { .rows(fragment: Int($0.fragment), rowCount: Int($0.rowCount), values: Array($0.values)) }
+    if response.hasAllRowCount {
+      let done = ShardAnswer.done(fragment: 0, affected: 0)
+      guard response.allRowCount > 0 else { return [done] }
+      return [.rows(fragment: 0, rowCount: Int(response.allRowCount), values: Array(response.allValues)), done]
+    }
+    return response.rows.map { .rows(fragment: Int($0.fragment), rowCount: Int($0.rowCount), values: Array($0.values)) }
       + response.done.map { .done(fragment: Int($0.fragment), affected: Int($0.affected)) }
   }
 

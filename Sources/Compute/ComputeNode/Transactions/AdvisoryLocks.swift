@@ -195,7 +195,7 @@ final class AdvisoryLocks {
     let request = ShardRequest(
       shardID: home ?? ShardID(rawValue: 0), metadataIndex: session.services.metadata.schemaIndex, transactionID: owner,
       isContinuation: isKnown, fragments: fragments, session: session.shardSession,
-      lockTimeoutMilliseconds: session.settings.milliseconds("lock_timeout"))
+      lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
     return ShardReader(
       request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
   }

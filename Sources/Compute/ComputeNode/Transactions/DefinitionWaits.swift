@@ -69,7 +69,7 @@ extension ComputeSession {
     let own = transaction?.definitions.flatMap { $0.isRecorded ? $0.id : nil }
     if let own, let holder, !services.definitionWaits.begin(own, for: holder) { throw deadlock() }
     defer { if let own { services.definitionWaits.end(own) } }
-    let timeout = UInt64(settings.milliseconds("lock_timeout"))
+    let timeout = UInt64(statementSettings.lockTimeoutMilliseconds)
     repeat {
       try scope.check()
       let waited = (Loop.now - startedAt) / 1_000_000

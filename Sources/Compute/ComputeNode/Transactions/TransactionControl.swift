@@ -27,11 +27,11 @@ struct TransactionControl {
   }
 
   private func makeTransaction(isBlock: Bool) -> SessionTransaction {
-    let isolation = session.settings.known("default_transaction_isolation")
+    let isolation = session.statementSettings.isolation
     let transaction = SessionTransaction(
       id: session.transactionName(), isBlock: isBlock,
       isRepeatableRead: isolation == "repeatable read" || isolation == "serializable",
-      isReadOnly: session.settings.flag("default_transaction_read_only"), startMicroseconds: session.services.now,
+      isReadOnly: session.statementSettings.isReadOnly, startMicroseconds: session.services.now,
       number: session.services.names.nextNumber(atMicroseconds: session.services.now))
     transaction.isSerializable = isolation == "serializable"
     transaction.isReadUncommitted = isolation == "read uncommitted"

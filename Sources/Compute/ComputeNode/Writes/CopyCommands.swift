@@ -99,7 +99,7 @@ struct CopyCommands {
   private func copyIn(
     _ statement: CopyStatement, _ options: CopyOptions, text: String, _ scope: StatementScope, endsTransaction: Bool
   ) throws(SQLError) -> StatementResult {
-    guard statement.condition == nil else { throw SQLError(.featureNotSupported, "COPY FROM … WHERE is not supported") }
+
     guard case .table(let name, let names) = statement.source else {
       throw SQLError(.syntaxError, "COPY FROM needs a table")
     }
@@ -116,9 +116,13 @@ struct CopyCommands {
     guard case .rows(let slots) = plan.source else {
       throw SQLError(.internalError, "a plan of COPY without slots")
     }
+    let condition = try statement.condition.map { (condition) throws(SQLError) in
+      try session.planner().copyCondition(condition, of: name, text: text)
+    }
     return .copyIn(
       TableCopySink(
-        session: session, scope: scope, plan: plan, slots: slots, options: options, tableName: name.name,
+        session: session, scope: scope, plan: plan, slots: slots, condition: condition, options: options,
+        tableName: name.name,
         columns: columns.map { CopyColumn(name: $0.name, type: $0.type) }, endsTransaction: endsTransaction))
   }
 }
@@ -139,21 +143,30 @@ final class TableCopySink: CopySink {
   private let plan: InsertPlan
   /// The source of each value of a complete row.
   private let slots: [InsertSlot]
+  /// WHERE, with a complete row as its parameters.
+  private let condition: PlanParameter?
+  /// Whether the client sends complete rows.
+  private lazy var isComplete = slots.elementsEqual(columns.indices) { $0 == .source($1) }
   private let endsTransaction: Bool
   private var pending: [[StoredValue]] = []
+  /// Sends the last batch while the next one is read.
+  private var sending: Task<AttemptFailure?, Never>?
+  private var hasFailed = false
   private var pendingBytes = 0
   private var count = 0
   /// Collects what foreign keys have to check.
   private var outcome: WriteOutcome
 
   init(
-    session: ComputeSession, scope: StatementScope, plan: InsertPlan, slots: [InsertSlot], options: CopyOptions,
+    session: ComputeSession, scope: StatementScope, plan: InsertPlan, slots: [InsertSlot], condition: PlanParameter?,
+    options: CopyOptions,
     tableName: String, columns: [CopyColumn], endsTransaction: Bool
   ) {
     self.session = session
     self.scope = scope
     self.plan = plan
     self.slots = slots
+    self.condition = condition
     self.options = options
     self.tableName = tableName
     self.columns = columns
@@ -172,6 +185,7 @@ final class TableCopySink: CopySink {
 
   func finish() async throws(SQLError) -> StatementOutcome {
     try await flush()
+    try await reporting { try await awaitSending() }
     if let keys = outcome.keys { try await session.foreignKeyChecks.check(keys, scope) }
     // Commits before the client is told that the rows are stored.
     if endsTransaction { try await session.commitImplicitTransaction() }
@@ -180,29 +194,59 @@ final class TableCopySink: CopySink {
   }
 
   func fail() {
+    hasFailed = true
+    scope.cancel()
     pending = []
     session.finish(scope)
   }
 
   private func flush() async throws(SQLError) {
-    do {
-      try scope.check()
-    }
+    try scope.check()
     guard !pending.isEmpty else { return }
     let batch = pending
     pending = []
     pendingBytes = 0
-    do {
-      let rows = try await session.writes.completed(batch.map { values in slots.map { $0.parameter(values[...], []) } })
+    try await reporting {
+      try await awaitSending()
+      var rows =
+        isComplete
+        ? batch
+        : try await session.writes.completed(batch.map { values in slots.map { $0.parameter(values[...], []) } })
+      if let condition {
+        let tests = try await session.expressions.evaluate(rows.map(condition.bound))
+        rows = zip(rows, tests).filter { $0.1 == .boolean(true) }.map(\.0)
+      }
       try await session.writes.lockMirror(plan, scope)
       let fragments = try await session.writes.routed(plan, rows, [])
-      // Moved out, because the keys must not be copied.
-      var outcome = self.outcome
-      self.outcome = WriteOutcome(columnCount: 0)
+      count += rows.count
+      sending = LoopActor.start { await self.send(fragments) }
+      await session.writes.nextTurn()
+    }
+  }
+
+  private func send(_ fragments: [WriteFragment]) async -> AttemptFailure? {
+    guard !hasFailed else { return nil }
+    // Moved out, because the keys must not be copied.
+    var outcome = self.outcome
+    self.outcome = WriteOutcome(columnCount: 0)
+    do {
       try await session.writes.send(fragments, &outcome, scope, mayCommit: false)
       try await session.writes.checkLarge(&outcome, scope)
-      self.outcome = outcome
-      count += batch.count
+    } catch {
+      return error
+    }
+    self.outcome = outcome
+    return nil
+  }
+
+  private func awaitSending() async throws {
+    if let failure = await sending?.value { throw failure }
+  }
+
+  /// Words the body's errors for the client.
+  private func reporting(_ body: () async throws -> Void) async throws(SQLError) {
+    do {
+      try await body()
     } catch let failure as AttemptFailure {
       switch failure {
       case .failed(let error): throw scope.failure ?? error

@@ -227,7 +227,7 @@ struct WriteExecution {
     for shard in byShard.keys.sorted() {
       try await send(
         byShard[shard]!, to: shard, &outcome, scope, mayCommit: mayCommit && byShard.count == 1, isFirst: isFirst,
-        lockTimeoutMilliseconds ?? session.settings.milliseconds("lock_timeout"))
+        lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
       isFirst = false
     }
     try failing { () throws(SQLError) in try outcome.checkCopies() }

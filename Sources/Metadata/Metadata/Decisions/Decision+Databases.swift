@@ -84,6 +84,9 @@ extension Image {
   package func seen(from database: ObjectID, temporarySchema: ObjectID?) -> Image {
     var seen = self
     for schema in schemas.values where !schema.isVisible(from: database) { seen.schemas[schema.id] = nil }
+    for installed in extensions.values where seen.schemas[installed.schemaID] == nil {
+      seen.extensions[installed.id] = nil
+    }
     seen.schemaNames = [:]
     for schema in seen.schemas.values { seen.schemaNames[schema.name] = schema.id }
     if let temporarySchema, schemas[temporarySchema] != nil { seen.schemaNames["pg_temp"] = temporarySchema }

@@ -67,6 +67,9 @@ extension Decision {
     if !independent.isEmpty { try drop(independent.map(\.id), true) }
     for function in functions { emit(.function(.dropped(function.id))) }
     if !types.isEmpty { try dropTypes(types.map(\.id), true) }
+    for installed in image.extensions.values.sorted(by: { $0.id < $1.id }) where installed.schemaID == id {
+      emit(.type(.extensionDropped(installed.id)))
+    }
     endSchemaChange(of: id)
     emit(.schemaDropped(id))
   }

@@ -17,7 +17,12 @@ extension Decision {
     case .createExtension(var installed):
       try checkName(installed.name)
       try checkRole(installed.ownerID)
-      guard !image.extensions.values.contains(where: { $0.name == installed.name }) else {
+      let database = image.schemas[installed.schemaID]?.databaseID ?? WellKnown.firstDatabase
+      guard
+        !image.seen(from: database, temporarySchema: nil).extensions.values.contains(where: {
+          $0.name == installed.name
+        })
+      else {
         throw Rejection(.duplicateObject, "extension \"\(installed.name)\" already exists")
       }
       installed.id = nextID

@@ -41,7 +41,8 @@ extension Analyzer {
         .wrongObjectType, "\(what) specified, but \(name) is not an aggregate function", at: call.location)
     }
     if clause == .select, let relation = try setReturning(call, scope) { return relation }
-    let arguments = try all(call.arguments, scope)
+    // JDBC passes parameters of type void in the places of a function's results.
+    let arguments = try all(call.arguments, scope).filter { if case .parameter(_, .void) = $0 { false } else { true } }
     if name == "nextval", let sequence = try sequenceArgument(arguments) { return sequence }
     return try plainCall(name, signatures, arguments, call)
   }

@@ -37,7 +37,7 @@ extension Analyzer {
     _ expression: TypedExpression, to target: SQLType, _ context: CastContext, at location: SourceLocation = -1
   ) throws(SQLError) -> TypedExpression {
     if let domain = target.definition?.domain, target.withoutDomain != target {
-      return try domainValue(expression, domain, context, at: location)
+      return try domainValue(expression, target, domain, context, at: location)
     }
     let source = expression.type
     if source.composite != nil, source.oid == SQLType.record.oid || target.oid == SQLType.record.oid {
@@ -48,6 +48,10 @@ extension Analyzer {
     }
     if source.oid == SQLType.recordArray.oid, target.oid == source.oid, !target.hasFields(of: source) {
       throw failure(.datatypeMismatch, "arrays of records with different fields cannot be matched", at: location)
+    }
+    if target.modifier < 0, target.ofBaseElements.modifier >= 0, source.oid != target.oid {
+      return try checkingParts(
+        of: retyped(coerce(expression, to: target.ofBaseElements, context, at: location), target))
     }
     let converted = try collated(coerceBase(expression, to: target, context, at: location))
     let value = try collated(coerceModifier(converted, to: target, context, at: location))
@@ -195,7 +199,7 @@ extension Analyzer {
     let known = parameterTypes[number - 1]
     if known.oid == SQLType.unknown.oid {
       parameterTypes[number - 1] = type
-    } else if known.oid != type.oid {
+    } else if known.withoutDomain.oid != type.oid {
       throw failure(
         .ambiguousParameter, "inconsistent types deduced for parameter $\(number)", at: location,
         detail: "\(known.displayName) versus \(type.displayName)")

@@ -6,9 +6,14 @@ import SQLTypes
 extension Analyzer {
   /// The value as one of a domain. It has the base type: only what becomes a value of the domain is checked.
   func domainValue(
-    _ expression: TypedExpression, _ domain: DomainForm, _ context: CastContext, at location: SourceLocation
+    _ expression: TypedExpression, _ target: SQLType, _ domain: DomainForm, _ context: CastContext,
+    at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
+    var openParameter: Int?
+    if case .parameter(let number, _) = expression, parameterTypes[number - 1] == .unknown { openParameter = number }
     let value = try coerce(expression, to: domain.base, context, at: location)
+    // Clients are told that the parameter has the domain.
+    if let openParameter { parameterTypes[openParameter - 1] = target.base }
     guard domain.isNotNull || !domain.constraints.isEmpty else { return value }
     let scope = Scope(parent: nil)
     let column = Scope.Column(name: "value", expression: value)

@@ -127,7 +127,7 @@ extension Analyzer {
       throw failure(.undefinedParameter, "there is no parameter $\(number)", at: location)
     }
     while parameterTypes.count < number { parameterTypes.append(.unknown) }
-    return .parameter(number, parameterTypes[number - 1])
+    return .parameter(number, parameterTypes[number - 1].withoutDomain.base)
   }
 
   private func castExpression(

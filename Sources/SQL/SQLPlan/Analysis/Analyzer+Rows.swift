@@ -96,8 +96,9 @@ extension Analyzer {
     if case .row(let items) = value { return items }
     return value.type.composite?.attributes.enumerated().map { place, attribute in
       let type = attribute.type.oid == SQLType.unknown.oid ? .text : attribute.type.withoutDomain
+      let text = "pg_record_field($1, \(place))"
       return call(
-        Self.rowFunction, [value], type, .inline("pg_in(\(type.stored.oid), pg_record_field($1, \(place)), -1)"))
+        Self.rowFunction, [value], type, .inline(type.isArray ? text : "pg_in(\(type.stored.oid), \(text), -1)"))
     }
   }
 
@@ -113,7 +114,8 @@ extension Analyzer {
   func compositeComparison(
     _ symbol: String, _ left: TypedExpression, _ right: TypedExpression, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression.Call? {
-    let type = left.isRowConstructor || left.type.composite == nil ? right.type : left.type
+    let type =
+      left.type.composite == nil || left.isRowConstructor && right.type.composite != nil ? right.type : left.type
     guard type.composite != nil, ["=", "<>", "<", "<=", ">", ">="].contains(symbol),
       canCoerce(left.type, type, .implicit), canCoerce(right.type, type, .implicit)
     else { return nil }

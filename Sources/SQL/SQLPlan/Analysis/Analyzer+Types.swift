@@ -19,7 +19,8 @@ extension Analyzer {
     }
     if last == "bit" || last == "varbit" { throw unsupported("type \(last)", at: name.location) }
     type.modifier = try modifier(type, name)
-    if type.category == .pseudo, ![SQLType.record.oid, SQLType.void.oid].contains(type.oid) || name.arrayDimensions > 0
+    if type.category == .pseudo,
+      ![SQLType.record.oid, SQLType.void.oid, SQLType.anyarray.oid].contains(type.oid) || name.arrayDimensions > 0
     {
       throw failure(.undefinedObject, "type \"\(last)\" cannot be used here", at: name.location)
     }

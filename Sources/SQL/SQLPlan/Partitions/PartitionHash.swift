@@ -19,7 +19,7 @@ package enum PartitionHash {
   }
 
   private static func hash(_ value: StoredValue, _ type: SQLType) -> UInt64 {
-    switch KeyOrder.normalized(value, type) {
+    switch type.oid == SQLType.int4.oid || type.oid == SQLType.int8.oid ? value : KeyOrder.normalized(value, type) {
     case .null: return 0
     case .integer(let integer): return mix(UInt64(bitPattern: integer))
     case .real(let real): return mix((real == 0 ? 0.0 : real).bitPattern)

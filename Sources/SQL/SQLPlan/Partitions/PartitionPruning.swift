@@ -31,12 +31,22 @@ package struct PartitionPruning: Sendable {
 
   /// Indexes of the leaves that may hold matching rows, ascending. `parameters` are the values of $1, $2 …
   package func leaves(parameters: [StoredValue]) -> [Int] {
+    if let leaf = leaf(byKey: parameters) { return [leaf] }
     var all: Set<Int> = []
     for alternative in alternatives {
       guard let known = Known(alternative, parameters) else { continue }
       collect(tree.root, known, into: &all)
     }
     return all.sorted()
+  }
+
+  /// The leaf for the most frequent condition, `key = value` over one level of partitions; nil for others.
+  private func leaf(byKey parameters: [StoredValue]) -> Int? {
+    guard alternatives.count == 1, alternatives[0].count == 1, tree.root.keyColumns == [alternatives[0][0].column],
+      case .among(let values) = alternatives[0][0].test, values.count == 1,
+      let value = Known.value(values[0], parameters), !value.isNull
+    else { return nil }
+    return tree.root.child(forKey: [value]).flatMap { tree.root.children[$0].node.leaf }
   }
 
   /// What a conjunction says about a row's columns.
@@ -73,7 +83,7 @@ package struct PartitionPruning: Sendable {
       return isExact ? present.filter { earlier.contains($0) } : earlier.count < present.count ? earlier : present
     }
 
-    private static func value(_ parameter: PlanParameter, _ parameters: [StoredValue]) -> StoredValue? {
+    static func value(_ parameter: PlanParameter, _ parameters: [StoredValue]) -> StoredValue? {
       switch parameter {
       case .constant(let value): value
       case .parameter(let number): number >= 1 && number <= parameters.count ? parameters[number - 1] : nil

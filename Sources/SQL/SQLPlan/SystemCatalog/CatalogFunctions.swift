@@ -146,7 +146,7 @@ package enum CatalogFunctions {
     "pg_catalog_records": { view, arguments throws(SQLError) in try RecordFunction.values(view, arguments) },
 
     "pg_catalog_get_expr": { view, arguments in
-      text(arguments.first?.textValue.map { view.expression($0, of: oid(arguments, 1)) })
+      text(arguments.first?.textValue.map { view.labelled(view.expression($0, of: oid(arguments, 1))) })
     },
     "pg_catalog_get_indexdef": { view, arguments in
       let column = arguments.count > 1 ? Int(arguments[1].integerValue ?? 0) : 0

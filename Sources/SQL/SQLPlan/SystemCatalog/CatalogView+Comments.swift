@@ -10,8 +10,8 @@ extension CatalogView {
   private static let constraintCatalog: UInt32 = 2606
   private static let databaseCatalog: UInt32 = 1262
   private static let roleCatalog: UInt32 = 1260
-  private static let typeCatalog: UInt32 = 1247
-  private static let extensionCatalog: UInt32 = 3079
+  static let typeCatalog: UInt32 = 1247
+  static let extensionCatalog: UInt32 = 3079
 
   private static let catalogs: [String: UInt32] = [
     "pg_class": relationCatalog, "pg_namespace": schemaCatalog, "pg_proc": functionCatalog,

@@ -10,7 +10,7 @@ extension CatalogView {
   /// An object: its catalog, oid and column.
   private typealias Address = (catalog: UInt32, oid: UInt32, column: Int)
 
-  /// - Parameter kind: `n` normal, `a` dropped with the other, `i` part of the other.
+  /// - Parameter kind: `n` normal, `a` dropped with the other, `i` part of the other, `e` of an extension.
   private func row(_ object: Address, on other: Address, _ kind: String) -> CatalogRow {
     [
       "classid": .oid(object.catalog), "objid": .oid(object.oid), "objsubid": .number(object.column),
@@ -20,7 +20,25 @@ extension CatalogView {
   }
 
   func dependencies() -> [CatalogRow] {
-    ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions()
+    ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
+  }
+
+  /// A domain needs its base type, a composite type those of its fields.
+  private func partsOfTypes() -> [CatalogRow] {
+    definedTypes.flatMap { type in
+      image.described(SQLType(oid: type.id.rawValue)).definition?.parts.compactMap(\.definition).map {
+        row((Self.typeCatalog, type.id.rawValue, 0), on: (Self.typeCatalog, $0.type.oid, 0), "n")
+      } ?? []
+    }
+  }
+
+  /// Dumps leave these out: CREATE EXTENSION makes them.
+  private func typesOfExtensions() -> [CatalogRow] {
+    image.extensions.values.sorted { $0.id < $1.id }.compactMap { installed in
+      SQLType.named(installed.name).map {
+        row((Self.typeCatalog, $0.oid, 0), on: (Self.extensionCatalog, installed.id.rawValue, 0), "e")
+      }
+    }
   }
 
   private func partitions() -> [CatalogRow] {

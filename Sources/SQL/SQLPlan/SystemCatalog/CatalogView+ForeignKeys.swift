@@ -5,7 +5,9 @@ import SQLTypes
 extension CatalogView {
   private var declared: [(table: TableDefinition, key: ForeignKeyDefinition)] {
     let owners = Set(image.tableOfForeignKey.values)
-    return (only.map(owners.intersection) ?? owners).sorted().compactMap { image.tables[$0] }.flatMap { table in
+    return (only.map(owners.intersection) ?? owners).sorted().compactMap { image.tables[$0] }.filter {
+      isSeen($0.schemaID)
+    }.flatMap { table in
       table.foreignKeys.map { (table, $0) }
     }
   }

@@ -100,6 +100,14 @@ extension CatalogView {
     return nil
   }
 
+  /// A constant of a user's type, `'new'::public.state`, with the type named as the search path needs it.
+  func labelled(_ constant: String) -> String {
+    guard constant.hasPrefix("'"), let end = constant.lastIndex(of: "'"), constant[end...].hasPrefix("'::"),
+      let name = userType(named: String(constant[end...].dropFirst(3))).flatMap({ userTypeName($0.oid) })
+    else { return constant }
+    return constant[...end] + "::" + name
+  }
+
   /// A user's type as `regtype` and `format_type` print it: with its schema if its name alone would not find it.
   func userTypeName(_ oid: UInt32) -> String? {
     let type = image.described(SQLType(oid: oid))

@@ -47,7 +47,7 @@ package struct CatalogView: Sendable {
   /// The ids to list, in order. They are sorted rather than the definitions, of which there may be very many.
   private func listed(_ all: some Collection<ObjectID>) -> [ObjectID] { only?.sorted() ?? all.sorted() }
 
-  private func isSeen(_ schema: ObjectID) -> Bool { image.schemas[schema] != nil }
+  func isSeen(_ schema: ObjectID) -> Bool { image.schemas[schema] != nil }
 
   private static let systemSchemas: [SchemaDefinition] = [
     (catalogSchemaOID, "pg_catalog"), (informationSchemaOID, "information_schema"), (kunlogSchemaOID, "kunlog"),

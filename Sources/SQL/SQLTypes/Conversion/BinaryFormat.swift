@@ -48,6 +48,7 @@ package enum BinaryFormat {
   ) throws(SQLError) -> StoredValue {
     switch type.oid {
     case SQLType.bool.oid: return .boolean(try fixed(bytes, 1)[0] != 0)
+    case SQLType.char.oid: return .text(OneByteText.text(try fixed(bytes, 1)[0]))
     case SQLType.int2.oid: return .integer(Int64(Int16(truncatingIfNeeded: integer(try fixed(bytes, 2)))))
     case SQLType.int4.oid: return .integer(Int64(Int32(truncatingIfNeeded: integer(try fixed(bytes, 4)))))
     case SQLType.oid.oid, SQLType.xid.oid, SQLType.cid.oid: return .integer(integer(try fixed(bytes, 4)))

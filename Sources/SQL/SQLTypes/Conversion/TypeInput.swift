@@ -7,11 +7,13 @@ package enum TypeInput {
   ) throws(SQLError) -> StoredValue {
     switch type.oid {
     case SQLType.text.oid, SQLType.unknown.oid, SQLType.cstring.oid, SQLType.pgNodeTree.oid: return .text(text)
+    case SQLType.void.oid: return .text("")
     case SQLType.int4.oid: return .integer(try integer(text, .int4))
     case SQLType.int8.oid: return .integer(try integer(text, .int8))
     case SQLType.int2.oid: return .integer(try integer(text, .int2))
     case SQLType.bool.oid: return .boolean(try boolean(text))
-    case SQLType.numeric.oid: return .text(try NumericValue(parsing: text).fitted(to: type).text)
+    case SQLType.numeric.oid:
+      return .text(isStoredNumeric(text, type) ? text : try NumericValue(parsing: text).fitted(to: type).text)
     case SQLType.float8.oid: return .float(try FloatText.parseDouble(text))
     case SQLType.float4.oid: return .float(try FloatText.parseFloat(text))
     case SQLType.varchar.oid, SQLType.bpchar.oid:
@@ -178,5 +180,28 @@ package enum CharacterLength {
       result.unicodeScalars.append(scalar)
     }
     return result
+  }
+}
+
+extension TypeInput {
+  /// Whether a short number without a sign is written as the type stores it, as in most files and dumps.
+  fileprivate static func isStoredNumeric(_ text: String, _ type: SQLType) -> Bool {
+    var (whole, fraction) = (0, -1)
+    for byte in text.utf8 {
+      if byte == UInt8(ascii: "."), fraction < 0 {
+        fraction = 0
+      } else if !isDigit(byte) {
+        return false
+      } else if fraction < 0 {
+        whole += 1
+      } else {
+        fraction += 1
+      }
+    }
+    guard whole > 0, fraction != 0, whole + fraction < 100, whole == 1 || text.utf8.first != UInt8(ascii: "0") else {
+      return false
+    }
+    guard let (precision, scale) = type.numericPrecision else { return true }
+    return max(0, fraction) == scale && whole <= precision - scale
   }
 }

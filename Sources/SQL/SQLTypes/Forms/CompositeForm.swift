@@ -47,7 +47,7 @@ package struct CompositeForm: TypeForm {
     let texts = (try? RecordText.parse(value.textValue ?? "()")) ?? []
     return attributes.enumerated().map { place, attribute in
       guard place < texts.count, let text = texts[place] else { return .null }
-      if attribute.type.oid == SQLType.void.oid { return .text(text) }
+
       return (try? TypeInput.parse(text, as: attribute.type, context: storing)) ?? .null
     }
   }

@@ -527,6 +527,21 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
     set {_uniqueStorage()._isLast = newValue}
   }
 
+  /// In `ExecuteSeries`, instead of `rows` and `done`: all rows of a short read. Flat fields are quicker to encode.
+  package var allRowCount: UInt32 {
+    get {_storage._allRowCount ?? 0}
+    set {_uniqueStorage()._allRowCount = newValue}
+  }
+  /// Returns true if `allRowCount` has been explicitly set.
+  package var hasAllRowCount: Bool {_storage._allRowCount != nil}
+  /// Clears the value of `allRowCount`. Subsequent reads from it will return its default value.
+  package mutating func clearAllRowCount() {_uniqueStorage()._allRowCount = nil}
+
+  package var allValues: Data {
+    get {_storage._allValues}
+    set {_uniqueStorage()._allValues = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1770,7 +1785,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -1780,6 +1795,8 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _staleRoute: Kunlog_Storage_V1_StaleRoute? = nil
     var _committed: Kunlog_Storage_V1_CommitResponse? = nil
     var _isLast: Bool = false
+    var _allRowCount: UInt32? = nil
+    var _allValues: Data = Data()
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1797,6 +1814,8 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _staleRoute = source._staleRoute
       _committed = source._committed
       _isLast = source._isLast
+      _allRowCount = source._allRowCount
+      _allValues = source._allValues
     }
   }
 
@@ -1822,6 +1841,8 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 5: try { try decoder.decodeSingularMessageField(value: &_storage._staleRoute) }()
         case 6: try { try decoder.decodeSingularMessageField(value: &_storage._committed) }()
         case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isLast) }()
+        case 8: try { try decoder.decodeSingularUInt32Field(value: &_storage._allRowCount) }()
+        case 9: try { try decoder.decodeSingularBytesField(value: &_storage._allValues) }()
         default: break
         }
       }
@@ -1855,6 +1876,12 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       if _storage._isLast != false {
         try visitor.visitSingularBoolField(value: _storage._isLast, fieldNumber: 7)
       }
+      try { if let v = _storage._allRowCount {
+        try visitor.visitSingularUInt32Field(value: v, fieldNumber: 8)
+      } }()
+      if !_storage._allValues.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._allValues, fieldNumber: 9)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1871,6 +1898,8 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._staleRoute != rhs_storage._staleRoute {return false}
         if _storage._committed != rhs_storage._committed {return false}
         if _storage._isLast != rhs_storage._isLast {return false}
+        if _storage._allRowCount != rhs_storage._allRowCount {return false}
+        if _storage._allValues != rhs_storage._allValues {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -62,9 +62,12 @@ final class ExecuteCall {
     guard id.bytes.isEmpty, fragments.count == 1, !request.hasSnapshot, !request.repeatableRead,
       let rows = service.readAtOnce(fragments[0], session, metadataIndex: metadataIndex)
     else { return false }
-    if rows.count > 0 { add(rows, fragment: 0) }
-    add(done: 0, affected: 0)
-    pending.isLast = isInSeries
+    if isInSeries {
+      (pending.allRowCount, pending.allValues, pending.isLast) = (UInt32(rows.count), Data(rows.bytes), true)
+    } else {
+      if rows.count > 0 { add(rows, fragment: 0) }
+      add(done: 0, affected: 0)
+    }
     if !writer.trySend(pending) { result = .gone }
     return true
   }

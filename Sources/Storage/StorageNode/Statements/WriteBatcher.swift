@@ -64,6 +64,7 @@ final class WriteBatcher {
   /// Running writes that were cancelled.
   private var unwanted: Set<TransactionID> = []
   private var counter: UInt64 = 0
+  private let rounds = CommitRounds()
 
   /// - Parameters:
   ///   - commit: logs an open transaction's changes and returns once they are applied.
@@ -119,9 +120,10 @@ final class WriteBatcher {
   }
 
   private func drain(_ tablet: TabletID) async {
-    while let batch = takeBatch(tablet) {
-      guard !batch.isEmpty else { continue }
-      await run(batch, tablet)
+    while true {
+      await rounds.awaitNext()
+      guard let batch = takeBatch(tablet) else { return }
+      if !batch.isEmpty { await run(batch, tablet) }
     }
   }
 
@@ -190,6 +192,8 @@ final class WriteBatcher {
         index = 0
       } else {
         let members = succeeded.map { ShardEntry.Member(id: $0.item.id, affected: [$0.outcome.affected]) }
+        let round = rounds.join()
+        defer { rounds.leave(round) }
         index = try await commit(id, members, changes)
       }
       for (item, outcome) in succeeded { finish(item, .committed(outcome, index: index)) }

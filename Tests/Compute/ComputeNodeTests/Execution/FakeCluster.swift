@@ -164,6 +164,12 @@ final class FakePlanning: StatementPlanning {
     return plan(image)
   }
 
+  func copyCondition(_ condition: SQLTree.Expression, of table: RelationName, text: String) throws(SQLError)
+    -> PlanParameter
+  {
+    throw SQLError(.featureNotSupported, "no plan for COPY")
+  }
+
   func planCopyFrom(
     _ table: RelationName, columns: [String], text: String
   ) throws(SQLError) -> (plan: InsertPlan, columns: [OutputColumn], dependencies: PlanDependencies) {
