@@ -12,13 +12,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from . import sql_loads, usage
+from . import sql_failover, sql_loads, usage
 from .clusters import find_kunlog
 from .common import Failure, command_line, machine, now, progress
 from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .sharded import quick_start
 
-LOADS = ["idle", *sql_loads.STATEMENTS, "copy", *sql_loads.SCANS]
+LOADS = ["idle", *sql_loads.STATEMENTS, "copy", *sql_loads.SCANS, "failover"]
 Result = dict[str, Any]
 Load = Callable[[Database], Result]
 
@@ -76,6 +76,8 @@ def main(arguments: argparse.Namespace) -> None:
             data, port = stack.enter_context(quick_start(program, directory))
             if "idle" in arguments.loads:
                 document["idle"] = at_rest(data, 2 * arguments.duration)
+            if "failover" in arguments.loads:
+                document["failover_milliseconds"] = sql_failover.measure(data, port, 2 * arguments.rounds - 1)
         kunlog = Database(
             "kunlog", arguments.host or "127.0.0.1", port, arguments.user, arguments.password, arguments.database)
         peer = stack.enter_context(scratch_postgresql(newest_postgresql(arguments.postgresql_binaries), arguments.scratch))
@@ -108,6 +110,8 @@ def report(document: Result) -> None:
         print(
             f"\nAt rest: {idle['percent_of_a_core']:.1f} % of a core; {idle['resident_megabytes']:.0f} MB resident, "
             f"{idle['proportional_megabytes']:.0f} MB if shared pages count once.")
+    for kind, times in document.get("failover_milliseconds", {}).items():
+        print(f"\nA shard's leader {kind}, until the next update: {', '.join(f'{one:.0f}' for one in times)} ms.")
 
 
 def add_arguments(commands: Any) -> None:

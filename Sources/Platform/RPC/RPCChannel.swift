@@ -38,7 +38,7 @@ package final class RPCChannel {
   private var headersByPath: [String: HeaderBlock] = [:]
   private var state = State.idle
   private var failedAttempts = 0
-  private var pendingCalls = 0
+  package private(set) var pendingCalls = 0
   private var waiting: [ClientCall] = []
 
   /// Makes a channel that is not connected yet.
@@ -68,6 +68,9 @@ package final class RPCChannel {
     if case .ready = state { return true }
     return false
   }
+
+  /// When the server last sent something, on the loop's clock; 0 without a connection.
+  package var lastReceived: UInt64 { if case .ready(let session) = state { session.lastReceived } else { 0 } }
 
   /// Closes the connection; open and later calls fail with UNAVAILABLE.
   package func close() {

@@ -1,49 +1,103 @@
 /// An error as sent to a PostgreSQL client: SQLSTATE, message and the optional fields of an ErrorResponse
 /// (PostgreSQL 15 manual, 55.8).
-package struct SQLError: Error, Sendable, Equatable {
+package struct SQLError: Error, Sendable, Hashable {
+  private struct Fields: Hashable {
+    var sqlState: SQLState
+    var message: String
+    var position: Int?
+    var detail, hint, schema, table, column, constraint, dataType, context, routine: String?
+  }
+
+  /// The fields are behind one reference. Every `try` would otherwise have code that copies them all.
+  private final class Box: Sendable {
+    let fields: Fields
+
+    init(_ fields: Fields) { self.fields = fields }
+  }
+
+  private var box: Box
+
+  private mutating func change(_ body: (inout Fields) -> Void) {
+    var fields = box.fields
+    body(&fields)
+    box = Box(fields)
+  }
+
+  package static func == (left: SQLError, right: SQLError) -> Bool { left.box.fields == right.box.fields }
+  package func hash(into hasher: inout Hasher) { hasher.combine(box.fields) }
+
   /// The five-character code.
-  package var sqlState: SQLState
+  package var sqlState: SQLState {
+    get { box.fields.sqlState }
+    set { change { $0.sqlState = newValue } }
+  }
   /// The primary message, in PostgreSQL's words.
-  package var message: String
+  package var message: String {
+    get { box.fields.message }
+    set { change { $0.message = newValue } }
+  }
   /// A second sentence with details.
-  package var detail: String?
+  package var detail: String? {
+    get { box.fields.detail }
+    set { change { $0.detail = newValue } }
+  }
   /// What the user can do.
-  package var hint: String?
+  package var hint: String? {
+    get { box.fields.hint }
+    set { change { $0.hint = newValue } }
+  }
   /// The position in the statement, in characters, from 1.
-  package var position: Int?
+  package var position: Int? {
+    get { box.fields.position }
+    set { change { $0.position = newValue } }
+  }
   /// The schema that the error concerns.
-  package var schema: String?
+  package var schema: String? {
+    get { box.fields.schema }
+    set { change { $0.schema = newValue } }
+  }
   /// The table that the error concerns.
-  package var table: String?
+  package var table: String? {
+    get { box.fields.table }
+    set { change { $0.table = newValue } }
+  }
   /// The column that the error concerns.
-  package var column: String?
+  package var column: String? {
+    get { box.fields.column }
+    set { change { $0.column = newValue } }
+  }
   /// The constraint that was violated.
-  package var constraint: String?
+  package var constraint: String? {
+    get { box.fields.constraint }
+    set { change { $0.constraint = newValue } }
+  }
   /// The data type that the error concerns.
-  package var dataType: String?
+  package var dataType: String? {
+    get { box.fields.dataType }
+    set { change { $0.dataType = newValue } }
+  }
   /// The context outside the statement's text, for example a line of COPY's data.
-  package var context: String?
+  package var context: String? {
+    get { box.fields.context }
+    set { change { $0.context = newValue } }
+  }
   /// The PostgreSQL routine that reports it, for drivers that distinguish errors with the same code by it.
-  package var routine: String?
+  package var routine: String? {
+    get { box.fields.routine }
+    set { change { $0.routine = newValue } }
+  }
 
   /// Makes an error from its code and message, with optional fields.
+  @inline(never)
   package init(
     _ sqlState: SQLState, _ message: String, detail: String? = nil, hint: String? = nil, position: Int? = nil,
     schema: String? = nil, table: String? = nil, column: String? = nil, constraint: String? = nil,
     dataType: String? = nil, context: String? = nil, routine: String? = nil
   ) {
-    self.sqlState = sqlState
-    self.message = message
-    self.detail = detail
-    self.hint = hint
-    self.position = position
-    self.schema = schema
-    self.table = table
-    self.column = column
-    self.constraint = constraint
-    self.dataType = dataType
-    self.context = context
-    self.routine = routine
+    box = Box(
+      Fields(
+        sqlState: sqlState, message: message, position: position, detail: detail, hint: hint, schema: schema,
+        table: table, column: column, constraint: constraint, dataType: dataType, context: context, routine: routine))
   }
 
   /// A prepared statement would return other columns than before. Drivers that recognize the routine prepare it again.

@@ -84,7 +84,7 @@ final class StorageCall: ShardCall {
   }
 
   private func send() -> Bool {
-    guard let node = client.leader(of: request.shardID, search), let link = client.link(to: node) else {
+    guard let node = client.leader(of: request.shardID, search), let link = client.watchedLink(to: node) else {
       return false
     }
     state = .open(link.send(request), node)

@@ -10,7 +10,7 @@ extension StorageClient {
   package func ask(
     _ request: ShardRequest, then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>) -> Void
   ) -> (@LoopActor () -> Void)? {
-    guard let node = knownLeader(of: request.shardID), let link = link(to: node) else { return nil }
+    guard let node = knownLeader(of: request.shardID), let link = watchedLink(to: node) else { return nil }
     let startedAt = Loop.now
     let shard = request.shardID
     let call = link.send(request)

@@ -29,7 +29,7 @@ package final class StorageClient: ShardAccess {
 
   private let clusterID: ClusterID
   private let tls: TLSConfiguration?
-  private let image: @LoopActor () -> Image
+  let image: @LoopActor () -> Image
   private var links: [NodeID: StorageLink] = [:]
   /// The last known leader of each shard.
   private var leaders: [ShardID: NodeID] = [:]
@@ -179,7 +179,7 @@ package final class StorageClient: ShardAccess {
     let search = LeaderSearch(deadlineMilliseconds: Self.electionPatienceMilliseconds)
     var wasAsked = false
     while true {
-      guard let node = leader(of: shardID, search), let channel = channel(to: node) else {
+      guard let node = leader(of: shardID, search), let channel = watchedLink(to: node)?.channel else {
         throw wasAsked ? .interrupted(search.reason) : .unavailable(search.reason)
       }
       let response: Response
@@ -317,6 +317,25 @@ package final class StorageClient: ShardAccess {
 
   private func channel(to node: NodeID) -> RPCChannel? { link(to: node)?.channel }
 
+  /// The connection for a request that waits as long as the node leads.
+  func watchedLink(to node: NodeID) -> StorageLink? {
+    guard let link = link(to: node) else { return nil }
+    if !link.isWatched {
+      link.isWatched = true
+      LoopActor.start { [self] in
+        await watch(link, to: node)
+        link.isWatched = false
+      }
+    }
+    return link
+  }
+
+  /// Ends a connection; its requests fail.
+  func close(_ link: StorageLink, to node: NodeID) {
+    if links[node] === link { links[node] = nil }
+    link.channel.close()
+  }
+
   /// The connection to a node; nil if the metadata do not know it.
   func link(to node: NodeID) -> StorageLink? {
     guard let definition = image().nodes[node] else {
@@ -399,7 +418,7 @@ final class LeaderSearch {
   private var place: Int?
   private var redirects = 0
   private var extensions = 0
-  private var pauseMilliseconds = 10
+  private var pauseMilliseconds = 4
   /// Why no leader was found, for the error.
   var reason = "no replica has answered"
 
@@ -431,7 +450,7 @@ final class LeaderSearch {
   func pause() async -> Bool {
     guard Loop.now < deadline, !Task.isCancelled else { return false }
     try? await loopSleep(milliseconds: pauseMilliseconds)
-    pauseMilliseconds = min(pauseMilliseconds * 2, 250)
+    pauseMilliseconds = min(pauseMilliseconds * 5 / 4, 250)
     return true
   }
 }

@@ -27,6 +27,8 @@ final class StorageLink {
   let host: String
   let port: Int
   let channel: RPCChannel
+  /// Whether `StorageClient.watch` runs for it.
+  var isWatched = false
   private let clusterID: ClusterID
   /// The one that was used last is at the end.
   private var idle: [RequestSeries] = []
@@ -39,6 +41,9 @@ final class StorageLink {
     self.clusterID = clusterID
     channel = RPCChannel(host: host, port: port, tls: tls)
   }
+
+  /// Whether a call waits for the node.
+  var isAwaited: Bool { channel.pendingCalls > idle.count }
 
   func send(_ request: ShardRequest) -> Answers {
     if RequestSeries.suits(request) {

@@ -2,7 +2,7 @@ import SQLTypes
 
 /// A request to the metadata log: `decide` turns it into events or a rejection, once.
 /// The decision allocates the ids of new objects; existing objects are referred to by id.
-package enum Command: Sendable, Hashable {
+package indirect enum Command: Sendable, Hashable {
   // Cluster and nodes.
   /// The first command; changes nothing if the same cluster exists.
   case createCluster(ClusterDraft)

@@ -2,20 +2,16 @@ import SQLTypes
 
 /// Why a command was refused; shown in psql if the command came from a statement.
 package struct Rejection: Error, Sendable, Hashable {
-  package var sqlState: SQLState
-  package var message: String
-  package var detail: String?
-  package var hint: String?
+  package let sqlError: SQLError
 
   package init(_ sqlState: SQLState, _ message: String, detail: String? = nil, hint: String? = nil) {
-    self.sqlState = sqlState
-    self.message = message
-    self.detail = detail
-    self.hint = hint
+    sqlError = SQLError(sqlState, message, detail: detail, hint: hint)
   }
 
-  /// The same as an error for PostgreSQL clients.
-  package var sqlError: SQLError { SQLError(sqlState, message, detail: detail, hint: hint) }
+  package var sqlState: SQLState { sqlError.sqlState }
+  package var message: String { sqlError.message }
+  package var detail: String? { sqlError.detail }
+  package var hint: String? { sqlError.hint }
 }
 
 extension Rejection: CustomStringConvertible {

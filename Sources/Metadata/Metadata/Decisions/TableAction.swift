@@ -2,7 +2,7 @@ import SQLTypes
 
 /// One thing that ALTER TABLE does. Columns and constraints are named as they are called when its turn comes. On a partitioned table it
 /// concerns the partitions too, where PostgreSQL does so.
-package enum TableAction: Sendable, Hashable {
+package indirect enum TableAction: Sendable, Hashable {
   /// - Parameter missingValue: what rows that are there have in it; nil: NULL.
   case addColumn(ColumnDraft, missingValue: StoredValue?)
   /// With the indexes, keys and owned sequences over it. Checks and views that read it have been dropped before.

@@ -329,7 +329,7 @@ package struct RelationKey: Sendable, Hashable {
 }
 
 /// A relation of any kind.
-package enum Relation: Sendable, Equatable {
+package indirect enum Relation: Sendable, Equatable {
   case table(TableDefinition)
   case index(IndexDefinition)
   case sequence(SequenceDefinition)

@@ -4,7 +4,7 @@ import HashTreeCollections
 ///
 /// Each value has an object of its own, and all maps have trees of one type. The compiler would otherwise make the whole
 /// tree again for each kind of value, which took most of the time that this target needs; and changing a map would copy the
-/// neighbours' definitions instead of references to them.
+/// neighbours' definitions instead of references to them. For the same reason its accessors are never inlined.
 package struct PersistentMap<Key: PersistentKey, Value: Sendable & Equatable>: Sendable, Equatable, Collection,
   ExpressibleByDictionaryLiteral
 {
@@ -25,8 +25,8 @@ package struct PersistentMap<Key: PersistentKey, Value: Sendable & Equatable>: S
   package var values: some Collection<Value> { lazy.map(\.value) }
 
   package subscript(key: Key) -> Value? {
-    get { tree[key.stored].map { $0.entry(Entry.self).value } }
-    set { tree[key.stored] = newValue.map { MapSlot(Entry(key, $0)) } }
+    @inline(never) get { tree[key.stored].map { $0.entry(Entry.self).value } }
+    @inline(never) set { tree[key.stored] = newValue.map { MapSlot(Entry(key, $0)) } }
   }
 
   package subscript(key: Key, default fallback: @autoclosure () -> Value) -> Value {
@@ -56,6 +56,7 @@ package struct PersistentMap<Key: PersistentKey, Value: Sendable & Equatable>: S
   package struct Iterator: IteratorProtocol {
     fileprivate var slots: TreeDictionary<StoredKey, MapSlot>.Iterator
 
+    @inline(never)
     package mutating func next() -> Element? {
       slots.next().map {
         let entry = $0.value.entry(Entry.self)
@@ -64,6 +65,7 @@ package struct PersistentMap<Key: PersistentKey, Value: Sendable & Equatable>: S
     }
   }
 
+  @inline(never)
   package func makeIterator() -> Iterator { Iterator(slots: tree.makeIterator()) }
 }
 

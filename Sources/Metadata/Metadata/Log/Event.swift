@@ -3,7 +3,7 @@
 /// Within a record, an object is created after what it needs (schema, table, indexes and sequences, then the tablet),
 /// and dropped before it (tablet, indexes, sequences, then the table). A storage node can therefore build a tablet from
 /// the image after the record, and ignore an index whose tablet is not in that image.
-package enum Event: Sendable, Hashable {
+package indirect enum Event: Sendable, Hashable {
   // Cluster.
   case clusterCreated(ClusterID, name: String, featureLevel: UInt32)
   /// Events of that level may follow: every process supports them.

@@ -8,7 +8,7 @@ struct RangeTable {
     var type: SQLType
     var isNotNull = false
   }
-  enum Source {
+  indirect enum Source {
     case table(TableDefinition)
     case virtual(VirtualRelation)
     case subquery(Query)

@@ -61,7 +61,9 @@ package enum FunctionImplementation: Sendable, Hashable {
 }
 
 /// One PostgreSQL function, operator, aggregate or window function, with its implementation in SQLite.
-package struct FunctionSignature: Sendable, Hashable {
+///
+/// An object, because every call in a plan has one.
+package final class FunctionSignature: Sendable, Hashable {
   package let kind: FunctionKind
   /// Its name in PostgreSQL: `lower`, `+`.
   package let name: String
@@ -95,6 +97,17 @@ package struct FunctionSignature: Sendable, Hashable {
     self.volatility = volatility
     self.implementation = implementation
     self.parts = parts
+  }
+
+  package static func == (left: FunctionSignature, right: FunctionSignature) -> Bool {
+    left === right
+      || left.name == right.name && left.kind == right.kind && left.argumentTypes == right.argumentTypes
+        && left.resultType == right.resultType && left.implementation == right.implementation
+  }
+
+  package func hash(into hasher: inout Hasher) {
+    hasher.combine(name)
+    hasher.combine(argumentTypes)
   }
 }
 

@@ -81,6 +81,44 @@ async def check_asyncpg():
     await connection.close()
 
 
+async def check_records_and_portals():
+    connection = await asyncpg.connect(DSN)
+    assert await connection.fetchval("SELECT ROW(1, 'a', ARRAY[ROW(2.5, NULL::date)])") == (1, "a", [(2.5, None)])
+    assert await connection.fetchval("SELECT $1::int4range", asyncpg.Range(1, 5)) == asyncpg.Range(1, 5)
+    async with connection.transaction():
+        cursor = await connection.cursor("SELECT generate_series(0, 20)")
+        assert (await cursor.forward(5), await cursor.fetchrow(), await cursor.forward(99)) == (5, (5,), 15)
+    try:
+        await connection.execute("CREATE TABLE script (n int); INSERT INTO script VALUES (1); SELECT 1 / 0")
+    except asyncpg.DivisionByZeroError:
+        pass
+    assert await connection.fetchval("SELECT count(*) FROM pg_class WHERE relname = 'script'") == 0
+    await connection.close()
+
+
+async def check_queue():
+    """Workers take jobs side by side, and each job is taken once."""
+    take = """UPDATE jobs SET taken = true
+        WHERE id = (SELECT id FROM jobs WHERE NOT taken AND id > $1 ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id"""
+    taken = []
+
+    async def work(pool):
+        while job := await pool.fetchval(take, 0):
+            taken.append(job)
+
+    async with asyncpg.create_pool(DSN, min_size=4, max_size=4) as pool:
+        await pool.execute(
+            "CREATE TABLE jobs (id int PRIMARY KEY, taken bool); INSERT INTO jobs SELECT generate_series(1, 40), false")
+        await asyncio.gather(*(work(pool) for _ in range(4)))
+        await pool.execute("DROP TABLE jobs")
+    assert sorted(taken) == list(range(1, 41)), taken
+
+
+async def check_all_of_asyncpg():
+    for check in (check_asyncpg, check_records_and_portals, check_queue):
+        await check()
+
+
 def check_psycopg():
     for binary in (False, True):
         with psycopg.connect(DSN) as connection, connection.cursor(binary=binary) as cursor:
@@ -129,7 +167,7 @@ def check_sqlalchemy():
 
 
 def main():
-    checks = {"asyncpg": lambda: asyncio.run(check_asyncpg()), "psycopg": check_psycopg, "sqlalchemy": check_sqlalchemy}
+    checks = {"asyncpg": lambda: asyncio.run(check_all_of_asyncpg()), "psycopg": check_psycopg, "sqlalchemy": check_sqlalchemy}
     for name in sys.argv[2:] or checks:
         checks[name]()
         print(f"{name}: every type went there and back")

@@ -7,7 +7,9 @@ import hashlib
 import json
 import os
 import re
+import shutil
 import sqlite3
+import tempfile
 import urllib.request
 
 GAUGES = (
@@ -16,6 +18,15 @@ GAUGES = (
 
 
 def digest(path):
+    """The node has locked the file, so a copy is read."""
+    with tempfile.TemporaryDirectory() as folder:
+        # The log first: a checkpoint meanwhile moves its pages to the file.
+        if os.path.exists(path + "-wal"):
+            shutil.copy(path + "-wal", folder)
+        return rows_digest(shutil.copy(path, folder))
+
+
+def rows_digest(path):
     """Of all rows, in an order that does not depend on how they came."""
     connection = sqlite3.connect(f"file:{path}?mode=ro", uri=True, timeout=5)
     try:

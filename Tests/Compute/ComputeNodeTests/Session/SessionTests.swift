@@ -11,7 +11,6 @@ func listen(
   _ factory: FakeBackendFactory, _ change: (inout PostgresListener.Configuration) -> Void = { _ in }
 ) throws -> PostgresListener {
   var configuration = PostgresListener.Configuration(host: "127.0.0.1", port: 0)
-  configuration.answersWithoutTask = true
   change(&configuration)
   return try PostgresListener(configuration: configuration, factory: factory)
 }

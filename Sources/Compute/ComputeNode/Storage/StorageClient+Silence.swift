@@ -1,0 +1,43 @@
+import EventLoop
+import Metadata
+import RPC
+import StorageWire
+
+// A machine that hangs or is cut off breaks no connection. Requests would wait for it long after its shard has elected
+// another leader.
+extension StorageClient {
+  /// After this time without an answer a node is asked whether it is alive, and has as long to say so.
+  private static let silenceMilliseconds = 150
+  private static let askingMilliseconds = 20
+
+  /// Runs while requests wait for a node. If it is silent and another replica leads, ends the connection, so that they
+  /// go there.
+  func watch(_ link: StorageLink, to node: NodeID) async {
+    repeat {
+      try? await loopSleep(milliseconds: Self.silenceMilliseconds)
+      let heard = link.channel.lastReceived
+      guard link.isAwaited, heard + UInt64(Self.silenceMilliseconds) * 500_000 < Loop.now,
+        await link.role(Self.silenceMilliseconds) == nil
+      else { continue }
+      while link.isAwaited, link.channel.lastReceived == heard,
+        let shard = image().shards.values.first(where: { $0.replicas.contains(node) })
+      {
+        for other in shard.replicas where other != node {
+          guard await self.link(to: other)?.role(Self.silenceMilliseconds) == "leader" else { continue }
+          isLeading(other, shard.id)
+          return close(link, to: node)
+        }
+        try? await loopSleep(milliseconds: Self.askingMilliseconds)
+      }
+    } while link.isAwaited
+  }
+}
+
+extension StorageLink {
+  /// The node's role in its shard; nil if it does not answer in time.
+  fileprivate func role(_ timeoutMilliseconds: Int) async -> String? {
+    try? await channel.unary(
+      StorageMethods.status, .with { $0.onlySpace = true }, timeoutMilliseconds: timeoutMilliseconds
+    ).role
+  }
+}
