@@ -11,8 +11,8 @@ import urllib.request
 from .clusters import find_kunlog
 from .common import bar, command_line, machine, machine_text, now, percentile, progress, require_disk, write_report
 from .moves import Load
-from .sharded import Kunlog, PostgreSQL, quick_start
 from .postgresql import Database, newest_postgresql, scratch_postgresql
+from .sharded import Kunlog, PostgreSQL, quick_start
 from .watch import ROOT, commit
 
 # Statements whose time is compared, in the order in which they run.

@@ -21,8 +21,8 @@ from pathlib import Path
 
 from benchlib.clusters import find_kunlog
 from benchlib.common import Failure
-from benchlib.sharded import quick_start
 from benchlib.postgresql import newest_postgresql, scratch_postgresql
+from benchlib.sharded import quick_start
 
 from .comparison import KINDS, failure
 from .connection import Connection, Lost

@@ -38,8 +38,8 @@ static inline ssize_t kunlog_sqlite3_pread(int file, void *buffer, size_t size, 
   if (*kunlog_sqlite3_cached_reads_required()) {
     struct iovec part = {buffer, size};
     ssize_t count = preadv2(file, &part, 1, offset, 8);
-    // Not every file system can tell.
-    if (count >= 0 || errno != EOPNOTSUPP) return count;
+    // Not every file system can tell, and Linux 5.9 and 5.10 may return 0 before the end of the file.
+    if (count > 0 || (count < 0 && errno != EOPNOTSUPP)) return count;
   }
   return pread(file, buffer, size, offset);
 }

@@ -197,7 +197,7 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(4), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(5), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 

@@ -8,7 +8,8 @@ struct BriefWorkTests {
   @Test(
     "Only statements within the limits run, and the limits end with the work",
     arguments: [
-      ("SELECT pg_int4_add(1, 2)", true), ("SELECT pg_sleep(0)", false), ("SELECT length(hex(zeroblob(20000)))", false),
+      ("SELECT pg_int4_add(1, 2)", true), ("SELECT pg_numeric_sqrt('2')", false),
+      ("SELECT length(hex(zeroblob(20000)))", false),
       ("WITH RECURSIVE s(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < 5000) SELECT max(n) FROM s", false),
     ])
   func limits(sql: String, isBrief: Bool) throws {

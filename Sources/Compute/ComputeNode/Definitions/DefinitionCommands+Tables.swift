@@ -207,7 +207,9 @@ extension DefinitionCommands {
       let type = parent?.columns.first { $0.name == declaration.name }?.type ?? .text
       column = ColumnDraft(name: declaration.name, type: type)
     }
-    column.type = try collated(column.type, by: declaration.collation)
+    do { column.type = try collated(column.type, by: declaration.collation) } catch {
+      throw error.at(text.characterPosition(of: declaration.location))
+    }
     var isNull = false
     for constraint in declaration.constraints {
       switch constraint.kind {

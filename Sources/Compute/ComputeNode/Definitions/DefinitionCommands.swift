@@ -62,7 +62,13 @@ struct DefinitionCommands {
     case .createRole(let name, let isUser, let options):
       try await RoleCommands(session: session).create(name, isUser: isUser, options)
     case .alterRole(let name, let options): try await RoleCommands(session: session).alter(name, options)
-    case .dropRole(let names, let ifExists): try await RoleCommands(session: session).drop(names, ifExists: ifExists)
+    case .dropRole(let names, let ifExists):
+      // A role goes at once. So what a query of several statements has dropped before it must be gone too.
+      if session.hasOwnCatalog {
+        try await session.commitImplicitTransaction()
+        session.transactions.beginImplicitly()
+      }
+      try await RoleCommands(session: session).drop(names, ifExists: ifExists)
     default: throw SQLError(.featureNotSupported, "this statement is not supported")
     }
     return name

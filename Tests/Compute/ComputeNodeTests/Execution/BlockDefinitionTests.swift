@@ -87,6 +87,17 @@ import Testing
     #expect(cluster.metadata.image.tables.isEmpty)
   }
 
+  @Test func `A query of several statements defines all or nothing, and may drop a role after its objects`()
+    async throws
+  {
+    let cluster = try await SQLCluster()
+    await #expect(throws: SQLError.self) { try await cluster.run("create table t (a int); create table t (b int)") }
+    #expect(cluster.metadata.image.tables.isEmpty)
+    try await cluster.run("create role r; create schema s authorization r")
+    try await cluster.run("drop schema s; drop role r")
+    #expect(cluster.metadata.image.role(named: "r") == nil)
+  }
+
   @Test func `A block alters a table that was there before, and its rows`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int primary key, b text); insert into t values (1, 'x'), (2, 'y')")
@@ -106,7 +117,7 @@ import Testing
     #expect(cluster.metadata.image.tables.values.first?.columns.map(\.name) == ["a", "name", "c"])
     #expect(
       cluster.metadata.image.tables.values.first?.definitionIndex
-        == cluster.metadata.image.transactions.open.values.first?.index)
+        == cluster.metadata.image.transactions.open.values.map(\.index).max())
     #expect(
       try await cluster.query("select a, name, c from t order by a") == [
         ["1", "x", "1"], ["2", "z", "5"], ["3", "new", "7"],
