@@ -123,6 +123,9 @@ package struct CommitParticipant: Sendable, Equatable {
   /// Whether ticks have no effect.
   package var isIdle: Bool { entries.isEmpty && holds.isEmpty }
 
+  /// The tablets of transactions whose decision has not taken effect yet.
+  package var unsettledTablets: [TabletID] { byTablet.keys.sorted() }
+
   /// Whether a reader of the tablets has to wait.
   package func isUnsettled(_ tablets: some Sequence<TabletID>) -> Bool {
     !byTablet.isEmpty && tablets.contains { byTablet[$0] != nil }

@@ -19,7 +19,17 @@ struct CatalogKeys {
         guard let (column, source) = Self.source(condition, id), let key = key(id, column) else { continue }
         // A pattern finds names only.
         if case .pattern = source, key != .name { continue }
+        if case .like = source, key != .name { continue }
         keys[id] = VirtualKey(key: key, source: source)
+        order.append(id)
+      }
+    }
+    // These have few rows or none, so they are read whole, and first.
+    for id in relations where keys[id] == nil {
+      if case .virtual(let relation) = rangeTable[id].source,
+        ["pg_inherits", "pg_publication_rel"].contains(relation.name),
+        predicates[id]?.isEmpty == false
+      {
         order.append(id)
       }
     }
@@ -27,14 +37,14 @@ struct CatalogKeys {
     while isGrowing {
       isGrowing = false
       for link in links
-      where keys[link.relation] == nil && keys[link.source] != nil && relations.contains(link.relation) {
+      where !order.contains(link.relation) && order.contains(link.source) && relations.contains(link.relation) {
         guard let key = key(link.relation, link.column), key != .name else { continue }
         keys[link.relation] = VirtualKey(key: key, source: .input(link.source, column: link.sourceColumn))
         order.append(link.relation)
         isGrowing = true
       }
     }
-    order += relations.filter { keys[$0] == nil }
+    order += relations.filter { !order.contains($0) }
   }
 
   /// The column and the values that a condition asks for.
@@ -47,11 +57,11 @@ struct CatalogKeys {
       let values = items.compactMap(\.planParameter)
       guard let column = column(value), values.count == items.count else { return nil }
       return (column, .values(values))
-    case .call(let call) where call.arguments.count == 2 && ["=", "~"].contains(call.signature.name):
+    case .call(let call) where call.arguments.count == 2 && ["=", "~", "~~"].contains(call.signature.name):
       let (left, right) = (call.arguments[0], call.arguments[1])
-      if call.signature.name == "~" {
+      if call.signature.name != "=" {
         guard let column = column(left), let pattern = right.planParameter else { return nil }
-        return (column, .pattern(pattern))
+        return (column, call.signature.name == "~" ? .pattern(pattern) : .like(pattern))
       }
       if let column = column(left), let value = right.planParameter { return (column, .values([value])) }
       if let column = column(right), let value = left.planParameter { return (column, .values([value])) }

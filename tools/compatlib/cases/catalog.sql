@@ -31,3 +31,8 @@ SELECT row_to_json(s) FROM (SELECT 1 AS a, 'x' AS b) s;
 SELECT json_agg(s), jsonb_agg(s) FROM (SELECT 1 AS a UNION ALL SELECT 2) s;
 DROP VIEW best, either;
 DROP TABLE sale, shop;
+CREATE TABLE like_a (id int PRIMARY KEY);
+CREATE TABLE likexa (name text);
+SELECT relname, attname FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid WHERE relname LIKE 'like_a' AND attnum > 0 ORDER BY 1;
+SELECT relname FROM pg_class WHERE relname LIKE 'pg\_clas_';
+DROP TABLE like_a, likexa;

@@ -83,6 +83,13 @@ extension DefinitionCommands {
   ) async throws(SQLError) {
     let events = try await appendTried([.createTable(draft)], relation: draft.name, expressions: expressions)
     guard let id = events.createdTable else { return }
+    for column in session.image.tables[id]?.columns ?? [] {
+      guard let sequence = column.sequenceID.flatMap({ session.image.sequences[$0] }), sequence.ownerTableID == id
+      else { continue }
+      let text =
+        "CREATE TABLE will create implicit sequence \"\(sequence.name)\" for serial column \"\(draft.name).\(column.name)\""
+      session.report(SQLNotice(severity: .debug, fields: SQLNotice.notice(text).fields))
+    }
     remember(id, statement.onCommit)
     try await create(copied, of: id)
   }

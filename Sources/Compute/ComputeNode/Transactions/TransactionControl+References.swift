@@ -45,7 +45,7 @@ extension TransactionControl {
   /// The foreign keys of this name in the first schema of the search path that has one.
   private func foreignKeys(_ name: RelationName) throws(SQLError) -> [ForeignKeyDefinition] {
     let image = session.image
-    var path = session.settings.searchPath.map { $0 == "$user" ? session.user : $0 }
+    var path = session.searchPath.map { $0 == "$user" ? session.user : $0 }
     if let schema = name.schema { path = [try session.catalog.schema(schema).name] }
     for schema in path {
       guard let schema = image.schema(named: schema) else { continue }

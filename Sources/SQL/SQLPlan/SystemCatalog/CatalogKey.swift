@@ -27,6 +27,8 @@ package struct VirtualKey: Sendable {
     case values([PlanParameter])
     /// A regular expression. It is a key if it matches one name only: `^(name)$`.
     case pattern(PlanParameter)
+    /// A pattern of LIKE for names, as JDBC and ODBC ask.
+    case like(PlanParameter)
     /// The values of a column of another input, by their indexes; that input is loaded before.
     case input(Int, column: Int)
   }
@@ -40,6 +42,7 @@ extension VirtualKey {
     switch source {
     case .values(let values): copy.source = .values(values.map { $0.bound(parameters) })
     case .pattern(let pattern): copy.source = .pattern(pattern.bound(parameters))
+    case .like(let pattern): copy.source = .like(pattern.bound(parameters))
     case .input: break
     }
     return copy
@@ -53,7 +56,7 @@ extension CatalogView {
   package func restricted(
     by key: VirtualKey?, loaded: (_ input: Int, _ column: Int) -> [StoredValue]?
   ) -> CatalogView {
-    guard let key, let values = Self.values(key.source, loaded) else { return self }
+    guard let key, let values = values(key.source, loaded) else { return self }
     var ids: Set<ObjectID> = []
     for value in values {
       switch key.key {
@@ -68,11 +71,17 @@ extension CatalogView {
     return copy
   }
 
-  private static func values(
+  private func values(
     _ source: VirtualKey.Source, _ loaded: (Int, Int) -> [StoredValue]?
   ) -> [StoredValue]? {
     switch source {
     case .input(let input, let column): return loaded(input, column)
+    case .like(let pattern):
+      guard case .constant(.text(let text)) = pattern, !text.hasPrefix("%") else { return nil }
+      guard text.contains(where: { "%_\\".contains($0) }) else { return [.text(text)] }
+      let like = LikePattern(text)
+      let names = image.relationNames.map(\.key.name) + systemRelations.map(\.name)
+      return try? names.filter { try like.matches($0) }.map { .text($0) }
     case .pattern(let pattern):
       guard case .constant(.text(let text)) = pattern, text.hasPrefix("^("), text.hasSuffix(")$") else { return nil }
       let name = text.dropFirst(2).dropLast(2)

@@ -98,7 +98,7 @@ final class PreparedTransactions {
   }
 
   /// The same for all tablets.
-  func settleAll() async { await settle(all.flatMap { $0.changesets.map(\.tabletID) }) }
+  func settleAll() async { await settle(participant.unsettledTablets) }
 
   /// Waits for the presently prepared transactions, then holds back the decisions on all later ones. Returns the index
   /// of the last decision that was carried out. Throws if this replica no longer leads.

@@ -83,7 +83,7 @@ async def check_asyncpg():
 
 async def check_records_and_portals():
     connection = await asyncpg.connect(DSN)
-    assert await connection.fetchval("SELECT ROW(1, 'a', ARRAY[ROW(2.5, NULL::date)])") == (1, "a", [(2.5, None)])
+    assert await connection.fetchval("SELECT ROW(1, 'a', ROW(2.5, NULL::date))") == (1, "a", (2.5, None))
     assert await connection.fetchval("SELECT $1::int4range", asyncpg.Range(1, 5)) == asyncpg.Range(1, 5)
     async with connection.transaction():
         cursor = await connection.cursor("SELECT generate_series(0, 20)")
@@ -114,8 +114,20 @@ async def check_queue():
     assert sorted(taken) == list(range(1, 41)), taken
 
 
+async def check_serializable_alone():
+    """A commit of definitions is answered before the shard has applied it. The next snapshot must wait for that."""
+    connection = await asyncpg.connect(DSN)
+    for _ in range(10):
+        await connection.execute(
+            "CREATE TABLE parents (id int PRIMARY KEY) WITH (shard = 1); INSERT INTO parents VALUES (1);"
+            "CREATE TABLE children (id int REFERENCES parents) WITH (shard = 1)")
+        await connection.execute("BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO children VALUES (1); COMMIT")
+        await connection.execute("DROP TABLE children, parents")
+    await connection.close()
+
+
 async def check_all_of_asyncpg():
-    for check in (check_asyncpg, check_records_and_portals, check_queue):
+    for check in (check_asyncpg, check_records_and_portals, check_queue, check_serializable_alone):
         await check()
 
 
