@@ -65,6 +65,15 @@ extension RealProcesses {
       }
       #expect(try cluster.query("SELECT count(*), max(id) FROM t", node: 1) == "\(acknowledged)|\(acknowledged)")
       #expect(try cluster.kunlog(["cluster", "status", "--data", cluster.data]).contains("storage-1-1"))
+
+      // One of them leads when it falls silent. The statement that waits for it goes to the next leader, and counts once.
+      for replica in 1...3 {
+        let pid = try #require(try cluster.process(named: "storage-1-\(replica)").pid)
+        kill(pid, SIGSTOP)
+        defer { kill(pid, SIGCONT) }
+        #expect(try cluster.psql("INSERT INTO t VALUES (-\(replica), 'silent')").status == 0)
+      }
+      #expect(try cluster.query("SELECT count(*) FROM t WHERE v = 'silent'") == "3")
     }
 
     @Test("What was acknowledged survives kill -9 of all processes at once")

@@ -57,6 +57,7 @@ package enum CatalogFunctions {
     pg_get_function_arguments oid => text stable pg_catalog_get_function_arguments
     pg_get_function_identity_arguments oid => text stable pg_catalog_get_function_arguments
     pg_get_functiondef oid => text stable NULL
+    pg_get_function_sqlbody oid => text stable NULL
     pg_get_serial_sequence text text => text stable pg_catalog_get_serial_sequence
     obj_description oid name => text stable pg_catalog_obj_description
     obj_description oid => text stable pg_catalog_obj_description

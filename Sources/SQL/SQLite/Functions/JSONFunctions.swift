@@ -198,6 +198,16 @@ enum JSONFunctions {
       return .text("{" + parts.joined(separator: ", ") + "}")
     },
 
+    // The names and values of a row's columns. Checks that older versions have stored may call it.
+    ScalarFunction("pg_json_row", -1, isStrict: false) { a, context throws(SQLError) in
+      let pairs = a.typed()
+      var members: [String] = []
+      for index in stride(from: 0, to: pairs.count - 1, by: 2) {
+        let value = try JSONConversion.jsonText(pairs[index + 1].value, pairs[index + 1].type, context.conversion)
+        members.append(JSONValue.quoted(pairs[index].value.textValue ?? "") + ":" + value)
+      }
+      return .text("{" + members.joined(separator: ",") + "}")
+    },
     ScalarFunction("pg_jsonb_build_array", -1, isStrict: false) { a, context throws(SQLError) in
       var elements: [JSONValue] = []
       for (type, value) in a.typed() { elements.append(try JSONConversion.value(value, type, context.conversion)) }
