@@ -4,7 +4,7 @@ CREATE TABLE row_people (id int PRIMARY KEY, name text, born date, tags text[], 
 INSERT INTO row_people VALUES (2, 'Ada "A", (x)', '1815-12-10', '{a,"b c"}', 'glad', 10), (10, NULL, NULL, NULL, NULL, 9.5), (3, '', '2000-01-01', '{}', 'sad', NULL);
 CREATE TABLE row_pets (id int PRIMARY KEY, owner int, name text);
 INSERT INTO row_pets VALUES (1, 2, 'Puff'), (2, 2, NULL);
-SELECT ROW(1, 'a b', NULL, true, ARRAY[1, 2], ROW(2.50, '')), ROW(), (1, 2)::text;
+SELECT ROW(1, 'a b', NULL, true, ARRAY[1, 2], ROW(2.50, '')), ROW(), ROW() IS NULL, (1, 2)::text;
 SELECT p::text, ROW(p.*, 1), (p).name FROM row_people p ORDER BY p;
 SELECT id FROM row_people ORDER BY (pay, id) DESC;
 SELECT row_to_json(p), to_jsonb(p.*), row_to_json(p, true) FROM row_people p ORDER BY id;

@@ -200,7 +200,6 @@ extension DefinitionCommands {
   func column(
     _ declaration: ColumnDeclaration, _ draft: inout TableDraft, parent: TableDefinition?, text: String
   ) throws(SQLError) -> ColumnDraft {
-
     var column: ColumnDraft
     if let name = declaration.type {
       if name.name.count == 1, name.arrayDimensions == 0, let type = Self.serialTypes[name.name[0]] {

@@ -222,7 +222,6 @@ extension TableAlteration {
   private func setType(
     _ name: String, _ typeName: TypeName, _ collation: QualifiedName?, _ using: Expression?
   ) async throws(SQLError) {
-
     _ = try column(name)
     let type = try definitions.collated(definitions.columnType(typeName, name, text: text), by: collation)
     if let dependent = generatedColumns(from: name).first {

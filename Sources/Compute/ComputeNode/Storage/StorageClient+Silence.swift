@@ -6,7 +6,7 @@ import StorageWire
 // A machine that hangs or is cut off breaks no connection. Requests would wait for it long after its shard has elected
 // another leader.
 extension StorageClient {
-  /// After this time without an answer a node is asked whether it is alive, and has as long to say so.
+  /// How often to look at a node, and how long it has to answer a question.
   private static let silenceMilliseconds = 150
   private static let askingMilliseconds = 20
 
@@ -16,7 +16,8 @@ extension StorageClient {
     repeat {
       try? await loopSleep(milliseconds: Self.silenceMilliseconds)
       let heard = link.channel.lastReceived
-      guard link.isAwaited, heard + UInt64(Self.silenceMilliseconds) * 500_000 < Loop.now,
+      let silentMilliseconds = Int((Loop.now - min(heard, Loop.now)) / 1_000_000)
+      guard link.isAwaited, silentMilliseconds > Self.silenceMilliseconds / 2,
         await link.role(Self.silenceMilliseconds) == nil
       else { continue }
       while link.isAwaited, link.channel.lastReceived == heard,

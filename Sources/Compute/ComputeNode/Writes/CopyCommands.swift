@@ -99,7 +99,6 @@ struct CopyCommands {
   private func copyIn(
     _ statement: CopyStatement, _ options: CopyOptions, text: String, _ scope: StatementScope, endsTransaction: Bool
   ) throws(SQLError) -> StatementResult {
-
     guard case .table(let name, let names) = statement.source else {
       throw SQLError(.syntaxError, "COPY FROM needs a table")
     }

@@ -135,7 +135,6 @@ extension Analyzer {
         output.columnNumber = column.columnNumber
       } else {
         value = try analyze(target.expression, scope)
-
       }
       output.type = value.type
       typed.append(value)

@@ -60,5 +60,4 @@ struct RecordFunction: Sendable {
     default: return elements.enumerated().map { [$1, String($0 + 1)] }
     }
   }
-
 }

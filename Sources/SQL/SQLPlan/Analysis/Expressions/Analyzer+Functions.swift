@@ -299,7 +299,9 @@ extension Analyzer {
     }
   }
 
-  func conjunction(_ items: [TypedExpression]) -> TypedExpression { items.count == 1 ? items[0] : .and(items) }
+  func conjunction(_ items: [TypedExpression]) -> TypedExpression {
+    items.count > 1 ? .and(items) : items.first ?? .constant(.boolean(true), .bool)
+  }
 
   func disjunction(_ items: [TypedExpression]) -> TypedExpression { items.count == 1 ? items[0] : .or(items) }
 }
