@@ -104,6 +104,10 @@ package struct SQLError: Error, Sendable, Hashable {
   package static let cachedPlanChanged = SQLError(
     .featureNotSupported, "cached plan must not change result type", routine: "RevalidateCachedQuery")
 
+  /// A shard has rolled a transaction back because a move could not wait for it any longer.
+  package static let heldMovingTable = SQLError(
+    .serializationFailure, "the transaction held a table that moves to another shard", hint: "Retry the transaction.")
+
   /// The same error with a position, unless it already has one.
   package func at(_ position: Int?) -> SQLError {
     var copy = self

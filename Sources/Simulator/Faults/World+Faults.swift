@@ -212,6 +212,7 @@ extension World {
     }
     guard let node = anyNode(where: { $0.isRunning }) else { return false }
     switch kind {
+    case .crash where settings.hasLeases && faultChance.below(2) == 0: restartWithinLease(node)
     case .crash:
       crash(node, losesPower: faultChance.below(3) == 0, restartsAfter: 50_000 + faultChance.wait(mean: 3_000_000))
     case .crashLoop:
@@ -230,6 +231,17 @@ extension World {
     default: return false
     }
     return true
+  }
+
+  /// A node is back before the lease that it has granted ends, and does not hear of its leader for a while.
+  private func restartWithinLease(_ node: Node) {
+    if let leader, leader.slot != node.slot {
+      var episode = FaultState.Episode(kind: .oneWay)
+      episode.links = [(leader.slot, node.slot)]
+      network.withLink(leader.slot, node.slot) { $0.cuts &+= 1 }
+      last(episode, microseconds: settings.replica.raft.leaseMilliseconds * 1_000)
+    }
+    crash(node, losesPower: false, restartsAfter: faultChance.between(1_000, 10_000))
   }
 
   private func beginClockFault(_ kind: FaultKind) -> Bool {

@@ -148,7 +148,7 @@ package enum Mutant: String, CaseIterable, Sendable {
       [.subscribers, .swarm]
     case .readsWithoutRound: [.time, .network]
     case .votesDespiteLease, .campaignsDespiteLease, .countsLeaseFromAnswer: [.network, .swarm]
-    case .forgetsLeaseAtRestart: [.process, .storm]
+    case .forgetsLeaseAtRestart: [.swarm, .storm]
     case .trustsClocks, .checksLeaseLate: [.time, .storm]
     case .keepsLeaseInTransfer: [.membership, .storm]
     case .electsSlowVoter, .ignoresRejections, .countsOldTerms, .readsBeforeApplied,

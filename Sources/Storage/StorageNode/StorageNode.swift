@@ -155,7 +155,7 @@ package final class StorageNode {
       members: configuration.members.map { .init(id: $0.id.rawValue, address: "\($0.host):\($0.port)") },
       dataDirectory: "\(configuration.dataDirectory)/log")
     // Longer than for meta nodes, because the loop also serves statements and may be delayed by them.
-    replica.raft.electionTimeoutMilliseconds = 400
+    replica.raft.electionTimeoutMilliseconds = 300
     replica.raft.announcesCommits = false
     replica.raft.leaseMilliseconds = 40
     replica.raft.spareIntervalMilliseconds = 10

@@ -86,9 +86,10 @@ extension RealProcesses {
           // Little is left at one replica: the move ends before the disk is full.
           let early = try move(cluster) { try disk.fill(leavingMegabytes: 40) }
           #expect(early?.state == "rolled back")
-          for part in ["the disk of \(follower) (shard 2) has", "MB free of 268 MB: a move leaves 67.1 MB free"] {
-            #expect(early?.remark.contains(part) == true, "\(early as Any)")
-          }
+          // The reason is the second if the copy starts again in that moment, as after an election.
+          let reason = try Regex(
+            #"the disk of \#(follower) \(shard 2\) has .* free of 268 MB: (a move leaves 67.1 MB free|.* are to come)"#)
+          #expect(early?.remark.contains(reason) == true, "\(early as Any)")
           try expectClean(cluster)
           try disk.empty()
 

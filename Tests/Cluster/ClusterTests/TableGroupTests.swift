@@ -56,7 +56,8 @@ extension RealProcesses {
           try shards(cluster) == "1"
             && cluster.kunlog(["migration", "list", "--open"] + data) == "no migrations\n"
         }
-        try cluster.kunlog(["table", "move", "--group", "together", "--to", "2", "--no-wait"] + data)
+        try cluster.kunlog(
+          ["table", "move", "--group", "together", "--to", "2", "--throttle", "32KiB", "--no-wait"] + data)
         try cluster.kunlog(["migration", "abort", "3"] + data)
         try cluster.eventually(within: 90, "all moves end, and the group is together") {
           let places = try shards(cluster)

@@ -141,15 +141,23 @@ final class ComputeSession: SessionBackend {
     sequences.firstOfStatement = nil
     let scope = newScope()
     self.scope = scope
-    do {
-      let result = try await run(command, tree, parameters, scope, endsTransaction: endsTransaction)
-      if endsTransaction { try await commit(with: result) }
-      if statementsLeft > 0 { statementsLeft -= 1 }
-      if !result.isUnderWay { finish(scope) }
-      return result
-    } catch {
-      finish(scope)
-      throw scope.reason(for: error)
+    // A statement that is a transaction of its own is repeated if a move has ended it: the client has seen nothing yet.
+    var repeats = transaction == nil && endsTransaction && [.insert, .update, .delete].contains(command.kind) ? 3 : 0
+    while true {
+      do {
+        let result = try await run(command, tree, parameters, scope, endsTransaction: endsTransaction)
+        if endsTransaction { try await commit(with: result) }
+        if statementsLeft > 0 { statementsLeft -= 1 }
+        if !result.isUnderWay { finish(scope) }
+        return result
+      } catch {
+        guard repeats > 0, error.message == SQLError.heldMovingTable.message else {
+          finish(scope)
+          throw scope.reason(for: error)
+        }
+        repeats -= 1
+        await transactions.failed()
+      }
     }
   }
 

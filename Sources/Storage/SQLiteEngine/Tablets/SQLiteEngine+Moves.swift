@@ -11,10 +11,8 @@ extension SQLiteEngine {
     let timer = LoopTimer(afterMilliseconds: graceMilliseconds, repeatMilliseconds: max(1, graceMilliseconds)) {
       [weak self] in
       guard let self else { return }
-      let error = SQLError(
-        .serializationFailure, "the transaction held a table that moves to another shard",
-        hint: "Retry the transaction.")
-      for case .transaction(let id) in tabletLocks.table.holders(of: tablet) { end(id, error) }
+
+      for case .transaction(let id) in tabletLocks.table.holders(of: tablet) { end(id, .heldMovingTable) }
     }
     let owner = TabletLocks.Owner.fence(tablet)
     // Waits for the present holders; the timer ends those that take too long.

@@ -298,13 +298,23 @@ struct MigrationChange: ParsableArguments {
     do {
       try await client.catchUp()
       _ = try client.image.migration(argument: id.rawValue)
-      let image = client.image
-      let migration = image.migrations.open[MigrationID(rawValue: id.rawValue)]
-      let others = migration.map(image.siblings)?.compactMap(group) ?? []
-      let all = [command(image, MigrationID(rawValue: id.rawValue))] + others
-      _ = try await client.append(all.map { .migration($0) })
-      if !others.isEmpty { print("so are \(others.count) more of its table group") }
-      return client
+      func commands() -> [MigrationCommand] {
+        let (image, id) = (client.image, MigrationID(rawValue: id.rawValue))
+        return [command(image, id)] + (image.migrations.open[id].map(image.siblings)?.compactMap(group) ?? [])
+      }
+      while true {
+        let all = commands()
+        do {
+          _ = try await client.append(all.map { .migration($0) })
+          if all.count > 1 { print("so are \(all.count - 1) more of its table group") }
+          return client
+        } catch {
+          guard case .rejected = error else { throw error }
+          // Another move of the group may have gone on meanwhile.
+          try await client.catchUp()
+          if commands() == all { throw error }
+        }
+      }
     } catch let error as MetadataError {
       client.stop()
       throw CommandFailure(description: error.forOperators)
