@@ -22,6 +22,8 @@ package struct ComputeNodeConfiguration: Sendable {
   package var postgresHost: String
   /// 0 lets the system choose.
   package var postgresPort: Int
+  /// Where MySQL's clients reach this node; nil: nowhere.
+  package var mysql: (host: String, port: Int)?
   package var metadataEndpoints: [MetadataEndpoint]
   /// File that keeps the known meta nodes for the next start; nil keeps none.
   package var metadataEndpointsFile: String?
@@ -51,7 +53,7 @@ package struct ComputeNodeConfiguration: Sendable {
   }
 }
 
-/// A compute node: serves PostgreSQL clients from the metadata log and the shards. It learns everything from the log,
+/// A compute node: serves clients from the metadata log and the shards. It learns everything from the log,
 /// so a new node serves the whole catalog as soon as it has caught up.
 @LoopActor
 package final class ComputeNode {
@@ -65,7 +67,7 @@ package final class ComputeNode {
   private let factory: SessionFactory
   private let services: ExecutionServices
   private let log = Logger(label: "compute")
-  private(set) var listener: PostgresListener?
+  private(set) var listener: ClientListener?
   private(set) var isStopped = false
   /// Whether the node stopped because it was removed from the cluster. It cannot be started again.
   package private(set) var isRemoved = false
@@ -94,7 +96,7 @@ package final class ComputeNode {
     let services = ExecutionServices(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
       planning: { image, session, functions in
-        Planner(image: image, session: session, functions: functions, parse: SQLParser.parse)
+        Planner(image: image, session: session, functions: functions, parse: Dialect.parseStored)
       },
       nodeID: configuration.nodeID)
     self.services = services
@@ -128,8 +130,9 @@ package final class ComputeNode {
     while metadata.image.clusterID == nil, !isStopped { try await loopSleep(milliseconds: 20) }
     guard !isStopped else { return }
     coordinator.abandonLeftovers(of: configuration.nodeID)
-    let listener = try PostgresListener(configuration: listenerConfiguration, factory: factory)
+    let listener = try ClientListener(configuration: listenerConfiguration, factory: factory)
     self.listener = listener
+    if let (host, port) = configuration.mysql { try listener.listenForMySQL(host: host, port: port, factory: factory) }
     try await register()
     do {
       try await services.dropFormerTemporaryObjects()
@@ -185,8 +188,8 @@ package final class ComputeNode {
     )
   }
 
-  private var listenerConfiguration: PostgresListener.Configuration {
-    var result = PostgresListener.Configuration(
+  private var listenerConfiguration: ClientListener.Configuration {
+    var result = ClientListener.Configuration(
       host: configuration.postgresHost, port: configuration.postgresPort, tls: configuration.clientTLS)
     result.maximumSessions = configuration.maximumSessions
     return result

@@ -208,9 +208,6 @@ package struct SessionMachine: Sendable {
     return statements.keys.sorted().flatMap { releaseStatement($0) }
   }
 
-  /// Whether there is a statement of a name.
-  package func hasStatement(_ name: String) -> Bool { statements[name] != nil }
-
   /// The number of the prepared statement with this name.
   package func statementNumber(_ name: String) -> Int? { statements[name]?.id }
 

@@ -5,6 +5,7 @@
 #include <openssl/hmac.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
+#include <openssl/rsa.h>
 #include <openssl/sha.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
@@ -29,6 +30,8 @@ static inline int kunlog_SSL_set_server_name(SSL *ssl, const char *name) {
 }
 
 static inline EVP_PKEY *kunlog_EC_P256_key(void) { return EVP_EC_gen("P-256"); }
+
+static inline EVP_PKEY *kunlog_RSA_key(void) { return EVP_RSA_gen(2048); }
 
 static inline void kunlog_OPENSSL_free(void *memory) { OPENSSL_free(memory); }
 

@@ -128,8 +128,13 @@ package final class Connection: TurnParticipant {
 
   /// Starts a TLS handshake as server. Bytes written before leave unencrypted. A configuration that cannot be loaded,
   /// or a failed handshake, ends the connection with the reason.
-  package func startTLSServer(_ configuration: TLSConfiguration) {
+  ///
+  /// - Parameter received: the start of the handshake, if the client has sent it without waiting.
+  package func startTLSServer(_ configuration: TLSConfiguration, received: [UInt8] = []) {
     startTLS(configuration, .server, host: nil)
+    guard let tls, !received.isEmpty else { return }
+    received.withUnsafeBytes { tls.receive($0) }
+    continueHandshake()
   }
 
   func startTLS(_ configuration: TLSConfiguration, _ role: TLSContext.Role, host: String?) {

@@ -1,15 +1,25 @@
-// ICU's collators. Macros add the library's version to the names of its functions, and Swift does not import macros.
-#include <unicode/ucol.h>
+// ICU's collators, whose functions have the library's version in their names. They are declared here, because the types of
+// <unicode/ucol.h> clash with those of Foundation's copy of ICU.
+#include <stdint.h>
+#include <unicode/uconfig.h>
+#include <unicode/uvernum.h>
 
-static inline UCollator *kunlog_collator_open(const char *locale) {
-  UErrorCode status = U_ZERO_ERROR;
-  return ucol_open(locale, &status);
+struct kunlog_collator;
+struct kunlog_collator *U_ICU_ENTRY_POINT_RENAME(ucol_open)(const char *locale, int *status);
+void U_ICU_ENTRY_POINT_RENAME(ucol_close)(struct kunlog_collator *collator);
+int U_ICU_ENTRY_POINT_RENAME(ucol_strcollUTF8)(
+    const struct kunlog_collator *collator, const char *left, int32_t leftBytes, const char *right, int32_t rightBytes,
+    int *status);
+
+static inline struct kunlog_collator *kunlog_collator_open(const char *locale) {
+  int status = 0;
+  return U_ICU_ENTRY_POINT_RENAME(ucol_open)(locale, &status);
 }
 
-static inline void kunlog_collator_close(UCollator *collator) { ucol_close(collator); }
+static inline void kunlog_collator_close(struct kunlog_collator *collator) { U_ICU_ENTRY_POINT_RENAME(ucol_close)(collator); }
 
 static inline int kunlog_collator_compare(
-    const UCollator *collator, const void *left, int leftBytes, const void *right, int rightBytes) {
-  UErrorCode status = U_ZERO_ERROR;
-  return ucol_strcollUTF8(collator, left, leftBytes, right, rightBytes, &status);
+    const struct kunlog_collator *collator, const void *left, int leftBytes, const void *right, int rightBytes) {
+  int status = 0;
+  return U_ICU_ENTRY_POINT_RENAME(ucol_strcollUTF8)(collator, left, leftBytes, right, rightBytes, &status);
 }

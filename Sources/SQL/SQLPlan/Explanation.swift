@@ -206,6 +206,7 @@ private struct Builder {
     case .constant(.integer(let value)): String(value)
     case .constant: "ALL"
     case .parameter(let number): "$\(number)"
+    case .mysqlCall(let name, _): name
     case .expression(let expression): expression.sql
     case .nextValue: "nextval"
     case .patternBound(let number, _): "$\(number)"

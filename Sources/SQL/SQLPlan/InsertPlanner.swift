@@ -1,3 +1,4 @@
+import MySQLValues
 import Metadata
 import SQLTree
 import SQLTypes
@@ -9,6 +10,8 @@ struct InsertPlanner {
   let table: TableDefinition
   /// The statement's target columns in its order, as indexes from 0.
   private let given: [Int]
+  /// See `InsertPlan.AutoIncrement`.
+  private let remembersExisting: Bool
   /// Columns whose values are sent as unchanged parameters: the tablet applies the column's type modifier.
   private let fittedAtTablet = FittedColumns()
 
@@ -17,8 +20,10 @@ struct InsertPlanner {
 
   init(_ statement: InsertStatement, _ analyzer: Analyzer, isCopy: Bool = false) throws(SQLError) {
     self.analyzer = analyzer
-    self.statement = statement
     table = try analyzer.writtenTable(statement.table)
+    var statement = statement
+    remembersExisting = statement.mysql != nil && statement.resolveDuplicates(in: table, analyzer.planner.image)
+    self.statement = statement
     var given: [Int] = []
     for target in statement.columns {
       let index = try analyzer.targetColumn(target, table)
@@ -31,7 +36,9 @@ struct InsertPlanner {
     }
     // Without a list of columns, COPY has no values for generated ones.
     let columns = table.columns
-    let all = columns.indices.filter { !columns[$0].isGenerated || !isCopy }
+    let all =
+      statement.mysql != nil
+      ? MySQLTable(table, analyzer.planner.image).order : columns.indices.filter { !columns[$0].isGenerated || !isCopy }
     self.given = statement.columns.isEmpty ? all : given
   }
 
@@ -46,11 +53,11 @@ struct InsertPlanner {
   /// The plan for COPY: rows contain stored values of the target columns.
   func copyPlan() throws(SQLError) -> InsertPlan {
     var slots: [InsertSlot] = []
-    for (index, column) in table.columns.enumerated() {
+    for index in table.columns.indices {
       if let source = given.firstIndex(of: index) {
         slots.append(.source(source))
       } else {
-        slots.append(try defaultSlot(column))
+        slots.append(try defaultSlot(index))
       }
     }
     return try finish(.rows(slots: slots)).0
@@ -81,8 +88,8 @@ struct InsertPlanner {
     return parameter
   }
 
-  private func defaultSlot(_ column: ColumnDefinition) throws(SQLError) -> InsertSlot {
-    .value(try parameter(analyzer.defaultValue(column)))
+  private func defaultSlot(_ index: Int) throws(SQLError) -> InsertSlot {
+    .value(try parameter(analyzer.defaultValue(index, of: table)))
   }
 
   private func values(_ rows: [[Expression]], _ scope: Scope) throws(SQLError) -> InsertPlan.Source {
@@ -93,11 +100,13 @@ struct InsertPlanner {
     let width = rows.first?.count ?? 0
     // Defaults are analysed once for all rows.
     var defaults: [Int: TypedExpression] = [:]
-    for (index, column) in table.columns.enumerated() where !given.prefix(width).contains(index) {
-      defaults[index] = try analyzer.defaultValue(column)
+    if statement.mysql != nil { try checkCount(width, extra: -1) }
+    for index in table.columns.indices where !given.prefix(width).contains(index) {
+      defaults[index] = try analyzer.defaultValue(index, of: table)
     }
     for row in rows {
       guard row.count == width else {
+        if statement.mysql != nil { try checkCount(row.count, extra: -1) }
         throw analyzer.failure(
           .syntaxError, "VALUES lists must all be the same length", at: row.first.map { analyzer.location($0) } ?? -1)
       }
@@ -143,6 +152,9 @@ struct InsertPlanner {
   }
 
   private func checkCount(_ count: Int, extra: SourceLocation) throws(SQLError) {
+    if statement.mysql != nil, count != given.count, count > 0 || !statement.columns.isEmpty {
+      throw SQLError(mysql: 1136, "Column count doesn't match value count")
+    }
     if count > given.count {
       throw analyzer.failure(.syntaxError, "INSERT has more expressions than target columns", at: extra)
     }
@@ -156,14 +168,15 @@ struct InsertPlanner {
     _ source: Expression, _ index: Int, _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
-    if case .defaultValue = source { return try analyzer.defaultValue(column) }
+    if case .defaultValue = source { return try analyzer.defaultValue(index, of: table) }
+    // MariaDB's dumps have values for generated columns.
+    if column.isGenerated, statement.mysql?.contains(.strict) == false { return try analyzer.defaultValue(column) }
     if column.identity != nil, statement.overriding == .userValue { return try analyzer.defaultValue(column) }
     try checkGenerated(column, at: analyzer.location(source))
     try checkIdentity(column, at: analyzer.location(source))
     let typed = try analyzer.analyze(source, scope)
 
-    return try analyzer.coerceForAssignment(
-      typed, to: column.type, column: column.name, at: analyzer.location(source))
+    return try analyzer.assigned(typed, to: index, of: table, at: analyzer.location(source))
   }
 
   /// The value of a column of which the statement names parts: `(a[1], a[2])`.
@@ -211,8 +224,8 @@ struct InsertPlanner {
     let locations = targetLocations(select)
     if case .select(var body) = query.body, body.distinct == .no {
       for (index, column) in targets.enumerated() {
-        body.targets[index] = try analyzer.coerceForAssignment(
-          body.targets[index], to: column.type, column: column.name, at: locations[index])
+        body.targets[index] = try analyzer.assigned(
+          body.targets[index], to: given[index], of: table, at: locations[index])
         query.columns[index].type = column.type
       }
       query.body = .select(body)
@@ -224,7 +237,7 @@ struct InsertPlanner {
       guard let source = given.prefix(query.columns.count).firstIndex(of: index),
         !(column.identity != nil && statement.overriding == .userValue)
       else {
-        slots.append(try defaultSlot(column))
+        slots.append(try defaultSlot(index))
         continue
       }
       try checkGenerated(column, at: -1)
@@ -247,10 +260,10 @@ struct InsertPlanner {
   ) throws(SQLError) -> Query {
     let id = analyzer.rangeTable.add(query, name: "*SELECT*")
     var values: [TypedExpression] = []
-    for (index, column) in targets.enumerated() {
+    for index in targets.indices {
       let source = TypedExpression.column(relation: id, index: index, query.columns[index].type)
       values.append(
-        try analyzer.coerceForAssignment(source, to: column.type, column: column.name, at: locations[index]))
+        try analyzer.assigned(source, to: given[index], of: table, at: locations[index]))
     }
     return Query(
       body: .select(Select(targets: values, from: [.relation(id)])),
@@ -268,7 +281,9 @@ struct InsertPlanner {
     let scope = Scope(parent: nil)
     let id = analyzer.addWritten(table, alias: statement.alias, scope)
     // RETURNING may add a hidden column to the table, so it is analysed before the writer is created.
-    let (returning, columns) = try analyzer.returningTargets(statement.returning, scope)
+    var (returning, columns) = try analyzer.returningTargets(statement.returning, scope)
+    let autoIncrement = autoIncrement
+    if let autoIncrement, autoIncrement.isReturned { returning = [analyzer.column(autoIncrement.column, of: id)] }
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .written(0)],
       firstParameter: table.columns.count + 1)
@@ -280,22 +295,25 @@ struct InsertPlanner {
     }
     // COPY gives values as they are read: those of domains are checked here.
     if case .rows = source {
-      for (index, column) in table.columns.enumerated()
-      where column.type.withoutDomain != column.type || column.type.hasConstraints {
-        let value = try analyzer.coerce(analyzer.column(index, of: id), to: column.type, .assignment)
-        places[index] = try generatedPlace(value, places, id, writer)
+      for (index, column) in table.columns.enumerated() {
+        let read = analyzer.column(index, of: id)
+        let value =
+          try column.type.withoutDomain != column.type || column.type.hasConstraints
+          ? analyzer.coerce(read, to: column.type, .assignment) : analyzer.withinDeclared(read, index, table)
+        if value != read { places[index] = try generatedPlace(value, places, id, writer) }
       }
     }
     for (index, value) in try analyzer.generatedValues(table, of: id) {
       places[index] = try generatedPlace(value, places, id, writer)
     }
+    let verb = statement.replaces && statement.onConflict == nil ? "REPLACE" : "INSERT"
     var text =
-      "INSERT INTO \(writer.mark("T", 0)) (\(names.joined(separator: ", "))) VALUES (\(places.joined(separator: ", ")))"
+      "\(verb) INTO \(writer.mark("T", 0)) (\(names.joined(separator: ", "))) VALUES (\(places.joined(separator: ", ")))"
     var arbiter: [Int] = []
     if let conflict = statement.onConflict {
       let (clause, keys) = try onConflict(conflict, scope, &writer, id)
       text += clause
-      if case .update(_, let condition) = conflict.action, condition == nil { arbiter = keys }
+      if case .update(_, let condition) = conflict.action, condition == nil, statement.mysql == nil { arbiter = keys }
     }
     guard analyzer.staysAtTablet(returning) else { throw analyzer.unsupported("a subquery in RETURNING") }
     let checks = ReferenceChecks(writing: table, assigned: nil, image: analyzer.planner.image)
@@ -310,8 +328,24 @@ struct InsertPlanner {
       template: writer.template(text, columnCount: returning.count + (checks?.columnCount ?? 0)),
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
     plan.checks = checks
-    plan.isPlain = statement.onConflict == nil
+    plan.isPlain = statement.onConflict == nil && !statement.replaces
+    plan.autoIncrement = autoIncrement
+    plan.template.counting = statement.mysql.map {
+      RowCounting(changed: 2, unchanged: statement.replaces || $0.contains(.foundRows) ? 1 : 0)
+    }
     return (plan, columns)
+  }
+
+  private var autoIncrement: InsertPlan.AutoIncrement? {
+    guard let mode = statement.mysql, let (column, sequence) = MySQLTable(table, analyzer.planner.image).autoIncrement
+    else { return nil }
+    analyzer.dependencies.sequences.insert(sequence.id)
+    var hasQuery = true
+    if case .query(let select) = statement.source, case .values = select.body { hasQuery = false }
+    return .init(
+      column: column, sequence: sequence.id, replacesZero: !mode.contains(.noAutoValueOnZero),
+      isReturned: statement.onConflict != nil && statement.returning.isEmpty && !hasQuery,
+      remembersExisting: remembersExisting)
   }
 
   /// The value of a generated column, computed in the tablet from those of the new row.
@@ -344,7 +378,7 @@ struct InsertPlanner {
     }
     let keys = index.map { $0.parts.filter { $0.expression == nil }.map { $0.column - 1 } }
     guard case .update(let items, let condition) = conflict.action else { return (text + " DO NOTHING", []) }
-    guard let keys else {
+    guard let keys = keys ?? (statement.mysql == nil ? nil : []) else {
       throw analyzer.failure(
         .syntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name",
         at: conflict.location, hint: "For example, ON CONFLICT (column_name).")

@@ -23,11 +23,14 @@ struct ModifyPlanner {
   private var movesRows = false
   /// All rows are removed before any comes back with its new values.
   private var reinsertsRows = false
+  /// MySQL's ORDER BY and LIMIT.
+  private var orderBy: [SortKey] = []
+  private var limit: TypedExpression?
 
   init(_ statement: UpdateStatement, _ analyzer: Analyzer) throws(SQLError) {
     try self.init(
       analyzer, statement.table, statement.alias, statement.with, statement.from, statement.condition,
-      statement.returning, assignments: statement.assignments)
+      statement.returning, assignments: statement.assignments, statement.mysql)
     let keyColumns = analyzer.partitionColumns(table)
     movesRows = values?.contains { keyColumns.contains($0.column) } == true
   }
@@ -35,12 +38,12 @@ struct ModifyPlanner {
   init(_ statement: DeleteStatement, _ analyzer: Analyzer) throws(SQLError) {
     try self.init(
       analyzer, statement.table, statement.alias, statement.with, statement.using, statement.condition,
-      statement.returning, assignments: nil)
+      statement.returning, assignments: nil, statement.mysql)
   }
 
   private init(
     _ analyzer: Analyzer, _ name: RelationName, _ alias: String?, _ with: WithClause?, _ items: [FromItem],
-    _ written: Expression?, _ targets: [SelectTarget], assignments: [Assignment]?
+    _ written: Expression?, _ targets: [SelectTarget], assignments: [Assignment]?, _ mysql: MySQLModification?
   ) throws(SQLError) {
     self.analyzer = analyzer
     table = try analyzer.writtenTable(name)
@@ -52,8 +55,14 @@ struct ModifyPlanner {
     if let with { common = try analyzer.commonTables(with, outer) }
     commonTables = common
     let scope = Scope(parent: outer)
-    target = analyzer.addWritten(table, alias: alias, scope)
+    if mysql?.targets.isEmpty != false { _ = analyzer.addWritten(table, alias: alias, scope) }
     from = try analyzer.analyzeFrom(items, scope, outer: outer)
+    // The written table is the first of the scope.
+    if let place = scope.items.firstIndex(where: { $0.hasName && $0.name == alias }) { scope.items.swapAt(0, place) }
+    target = scope.items[0].columns[0].expression.relations.first ?? 0
+    analyzer.clause = .whereClause
+    orderBy = try analyzer.sortKeys(mysql?.orderBy ?? [], scope)
+    limit = try analyzer.rowCount(mysql?.limit, .limit, scope)
     // SET sees only the old row and FROM; RETURNING sees the new row and FROM.
     let table = table
     values = try assignments.map { items throws(SQLError) in try analyzer.assignments(items, table, scope) }
@@ -85,7 +94,9 @@ struct ModifyPlanner {
     // For a mirror table, the changes are computed once and then applied to all copies.
     // Tablets return changed rows only, and a changed key must be known as it was.
     let needsFormer = checks?.former.isEmpty == false
-    if !table.isMirror, from.isEmpty, commonTables.isEmpty, !movesRows, !needsFormer, analyzer.staysAtTablet(atTablet) {
+    if !table.isMirror, limit == nil, from.isEmpty, commonTables.isEmpty, !movesRows, !needsFormer,
+      analyzer.staysAtTablet(atTablet)
+    {
       guard analyzer.staysAtTablet(returning) else { throw analyzer.unsupported("a subquery in RETURNING") }
       var plan = try direct()
       if shiftsKeys, table.partitioning == nil { plan.reinsertion = try reinsertion.byKey() }
@@ -128,7 +139,12 @@ struct ModifyPlanner {
       relation: access(condition?.conjuncts ?? []), template: writer.template(text, columnCount: returnedCount),
       isKeyed: givesKey)
     plan.checks = checks
+    plan.template.counting = counting
     return plan
+  }
+
+  private var counting: RowCounting? {
+    analyzer.mysql?.contains(.foundRows) == false ? RowCounting(changed: 1, unchanged: 0) : nil
   }
 
   /// Whether the condition fixes every column of the primary key.
@@ -180,14 +196,19 @@ struct ModifyPlanner {
     }
     let former = (checks?.former ?? []).map { column($0) }
     let row = keys + witnesses + assigned + former + others
-    var select = Select(targets: [tablet] + row, from: [.relation(target)] + from)
-    select.condition = condition
+    let isJoined = from.flatMap(\.relations).contains(target)
+    var select = Select(targets: [tablet] + row, from: isJoined ? from : [.relation(target)] + from)
+    // An outer join may find no row of the table.
+    select.condition =
+      isJoined ? analyzer.conjunction((condition?.conjuncts ?? []) + [.isNull(keys[0], isNegated: true)]) : condition
     // A row that matches several rows of FROM is changed once.
     if !from.isEmpty { select.distinct = .on([tablet] + keys) }
     var query = Query(
       body: .select(select),
       columns: select.targets.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }, outputRelation: -1)
     query.commonTables = commonTables
+    if !from.isEmpty, limit != nil { throw analyzer.unsupported("LIMIT in a change over several tables") }
+    if from.isEmpty { (query.orderBy, query.limit) = (orderBy, limit) }
     let planner = QueryPlanner(rangeTable: analyzer.rangeTable, image: analyzer.planner.image, query: query)
     var plan = try planner.plan()
     if !table.isMirror, analyzer.planner.image.featureLevel >= FeatureLevel.rowLocks {
@@ -200,6 +221,7 @@ struct ModifyPlanner {
       template: try changeByKey(row: row, keys: keys, witnesses: witnesses, others: others),
       move: movesRows ? try move(row: row, keys: keys, witnesses: witnesses, others: others) : nil)
     keyed.checks = checks
+    keyed.template.counting = counting
     return keyed
   }
 

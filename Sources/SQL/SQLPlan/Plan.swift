@@ -70,6 +70,8 @@ package indirect enum PlanParameter: Sendable, Hashable {
   case nextValue(ObjectID)
   /// The first text that can match the LIKE pattern in $n, or the first behind all that can. `bind` replaces it.
   case patternBound(Int, isEnd: Bool)
+  /// The result of a `MySQLFunction`.
+  case mysqlCall(String, [PlanParameter])
 }
 
 /// A scalar that only the compute node can evaluate: `SELECT sql` with these parameters returns one value.
@@ -135,6 +137,9 @@ package struct SQLTemplate: Sendable, Hashable {
   package var parameters: [PlanParameter]
   /// The number of result columns; 0: no rows.
   package var columnCount: Int
+  /// See `ShardFragment.counting`.
+  package var counting: RowCounting?
+
   package init(parts: [Part], parameters: [PlanParameter], columnCount: Int) {
     self.parts = parts
     self.parameters = parameters
@@ -183,6 +188,7 @@ package struct Fragment: Sendable, Hashable {
   package var lockWait = LockWait.block
   /// Repeats another fragment's change on a further copy of a mirror table: must change as many rows, not counted.
   package var isCopy = false
+  package var counting: RowCounting?
   package init(
     shardID: ShardID, tablets: [TabletTarget], sql: String, parameters: [PlanParameter], columnCount: Int,
     isWrite: Bool,
@@ -300,6 +306,8 @@ package struct MergeKey: Sendable, Hashable {
     case numeric
     /// Texts without regard to letter case.
     case lowercase
+    /// As `FoldedText`.
+    case folded
   }
   /// Index of the column from 0.
   package var column: Int
@@ -405,6 +413,18 @@ package struct InsertPlan: Sendable {
   package var checks: ReferenceChecks?
   /// Whether all rows are inserted, or none: there is no ON CONFLICT.
   package var isPlain = true
+  package var autoIncrement: AutoIncrement?
+
+  /// In MySQL's dialect, NULL in this column stands for the next value of its sequence, and other values advance it.
+  package struct AutoIncrement: Sendable {
+    package var column: Int
+    package var sequence: ObjectID
+    package var replacesZero: Bool
+    /// Whether tablets return the column, because a row that is there may be kept in place of the new one.
+    package var isReturned: Bool
+    /// Whether that row's value becomes LAST_INSERT_ID().
+    package var remembersExisting: Bool
+  }
   package init(
     tableID: ObjectID, source: Source, router: PartitionRouter, template: SQLTemplate, columnTypes: [SQLType],
     arbiter: [Int] = []
@@ -466,6 +486,8 @@ package struct KeyedModifyPlan: Sendable {
   package var template: SQLTemplate
   /// For UPDATE of the partition key; rows that stay in their tablet use `template`.
   package var move: RowMove?
+  /// The other tables of MySQL's UPDATE or DELETE. The rows of all are found before any is changed.
+  package var companions: [KeyedModifyPlan] = []
   package var checks: ReferenceChecks?
   package init(query: QueryPlan, relation: RelationAccess, template: SQLTemplate, move: RowMove? = nil) {
     self.query = query

@@ -6,6 +6,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var tables: [ObjectID: UInt64] = [:]
   /// Their indexes: conditions are written for them.
   package var tableIndexes: [ObjectID: [ObjectID]] = [:]
+  /// Their options, which change without a new version.
+  package var tableOptions: [ObjectID: [String: String]] = [:]
   /// Direct partitions of the partitioned tables used.
   package var partitions: [ObjectID: [ObjectID]] = [:]
   /// Routes.
@@ -23,7 +25,10 @@ package struct PlanDependencies: Sendable, Hashable {
   /// The same with the indexes of the tables.
   func withIndexes(in image: Image) -> PlanDependencies {
     var all = self
-    for table in tables.keys { all.tableIndexes[table] = image.indexesOfTable[table] ?? [] }
+    for table in tables.keys {
+      all.tableIndexes[table] = image.indexesOfTable[table] ?? []
+      all.tableOptions[table] = image.tables[table]?.options
+    }
     return all
   }
 
@@ -31,6 +36,7 @@ package struct PlanDependencies: Sendable, Hashable {
   package func hold(in image: Image) -> Bool {
     tables.allSatisfy { image.tables[$0.key]?.version == $0.value }
       && tableIndexes.allSatisfy { (image.indexesOfTable[$0.key] ?? []) == $0.value }
+      && tableOptions.allSatisfy { image.tables[$0.key]?.options == $0.value }
       && partitions.allSatisfy { (image.partitionsOfTable[$0.key] ?? []) == $0.value }
       && tablets.allSatisfy { image.tablets[$0.key] == $0.value }
       && views.allSatisfy { image.views[$0.key] == $0.value }

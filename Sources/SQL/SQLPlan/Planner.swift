@@ -33,6 +33,7 @@ package struct Planner: Sendable {
     _ statement: Statement, text: String, parameterTypes: [SQLType] = []
   ) throws(SQLError) -> AnalyzedStatement {
     let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
+    analyzer.mysql = statement.mysqlMode
     let plan: Plan
     let columns: [Query.Column]
     let command: AnalyzedStatement.Command
@@ -59,11 +60,11 @@ package struct Planner: Sendable {
       let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()
       (plan, columns, command) = (.write(.insert(insertion)), returning, .insert)
     case .update(let update):
-      let planner = try ModifyPlanner(update, analyzer)
-      (plan, columns, command) = (.write(try planner.plan()), planner.columns, .update)
+      let planners = try ModifyPlanner.each(update, analyzer)
+      (plan, columns, command) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns, .update)
     case .delete(let delete):
-      let planner = try ModifyPlanner(delete, analyzer)
-      (plan, columns, command) = (.write(try planner.plan()), planner.columns, .delete)
+      let planners = try ModifyPlanner.each(delete, analyzer)
+      (plan, columns, command) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns, .delete)
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
     }
     try analyzer.checkParameters()

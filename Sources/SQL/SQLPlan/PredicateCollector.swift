@@ -221,7 +221,9 @@ struct PruningBuilder {
   }
 
   private func column(_ expression: TypedExpression) -> (Int, SQLType)? {
-    guard case .column(relation, let index, let type) = expression.unwrapped, columns.contains(index) else {
+    guard case .column(relation, let index, let type) = expression.unwrapped, columns.contains(index),
+      expression.type.isFolded == type.isFolded
+    else {
       return nil
     }
     return (index, type)
@@ -229,6 +231,7 @@ struct PruningBuilder {
 
   /// Whether values of this type are stored in the same form as the column's.
   private func isComparable(_ type: SQLType, _ column: SQLType) -> Bool {
+    if type.isFolded, !column.isFolded { return false }
     if type.oid == column.oid { return true }
     let integers: Set<UInt32> = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.oid.oid]
     let texts: Set<UInt32> = [SQLType.text.oid, SQLType.varchar.oid, SQLType.bpchar.oid, SQLType.name.oid]

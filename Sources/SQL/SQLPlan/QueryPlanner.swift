@@ -143,7 +143,7 @@ struct QueryPlanner {
         MergeKey(
           column: place, isDescending: key.isDescending, nullsFirst: key.nullsFirst,
           comparison: type.sqliteCollation == "PG_NUMERIC"
-            ? .numeric : type.sqliteCollation == "PG_CITEXT" ? .lowercase : .stored))
+            ? .numeric : type.sqliteCollation == "PG_CITEXT" ? .lowercase : type.isFolded ? .folded : .stored))
       let isKeyed = type.sqliteKeyFunction != nil
       items.append(isKeyed ? sortText(key, place + 1) : writer.sortItem(key, String(place + 1)))
     }

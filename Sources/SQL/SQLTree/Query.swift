@@ -17,6 +17,8 @@ package struct SelectStatement: Sendable, Hashable {
   /// `FETCH FIRST n ROWS WITH TIES`.
   package var isWithTies = false
   package var locking: [LockingClause] = []
+  /// nil in PostgreSQL's dialect.
+  package var mysql: MySQLMode?
   package init(body: Body) { self.body = body }
 }
 

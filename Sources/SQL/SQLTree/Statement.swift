@@ -96,6 +96,10 @@ package struct InsertStatement: Sendable, Hashable {
   package var overriding: Overriding = .none
   package var source: Source
   package var onConflict: OnConflict?
+  /// nil in PostgreSQL's dialect.
+  package var mysql: MySQLMode?
+  /// REPLACE: the row takes the place of those with the same keys.
+  package var replaces = false
   package var returning: [SelectTarget] = []
   package init(table: RelationName, alias: String? = nil, columns: [AssignmentTarget] = [], source: Source) {
     self.table = table
@@ -150,6 +154,7 @@ package struct UpdateStatement: Sendable, Hashable {
   package var alias: String?
   package var assignments: [Assignment]
   package var from: [FromItem] = []
+  package var mysql: MySQLModification?
   package var condition: Expression?
   package var returning: [SelectTarget] = []
   package init(table: RelationName, alias: String? = nil, assignments: [Assignment]) {
@@ -164,6 +169,7 @@ package struct DeleteStatement: Sendable, Hashable {
   package var table: RelationName
   package var alias: String?
   package var using: [FromItem] = []
+  package var mysql: MySQLModification?
   package var condition: Expression?
   package var returning: [SelectTarget] = []
   package init(table: RelationName, alias: String? = nil) {

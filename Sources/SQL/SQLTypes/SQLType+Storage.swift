@@ -31,6 +31,7 @@ extension SQLType {
   /// The collation that compares stored values like PostgreSQL compares the values, nil for SQLite's own order.
   /// `PostgresFunctions` registers it. Columns and keys must be declared with it.
   package var sqliteCollation: String? {
+    if isFolded { return Self.foldedCollation }
     switch stored.oid {
     case SQLType.numeric.oid: return "PG_NUMERIC"
     case SQLType.jsonb.oid: return "PG_JSONB"
@@ -51,6 +52,8 @@ extension SQLType {
     default: return SQLType.arrayCollations[stored.oid] ?? sqliteCollation
     }
   }
+
+  package static let foldedCollation = "FOLDED"
 
   /// Names of collations that are made when a statement needs them. A `TextCollation`'s oid follows the first, a type's
   /// `argument` the second.

@@ -16,7 +16,7 @@ package enum PostgresFunctions {
     + TimeWithZoneFunctions.all + SessionFunctions.all + JSONFunctions.all + ArrayFunctions.all + RegexFunctions.all
     + TemplateFunctions.all + RowFunctions.all + JSONMemberFunctions.all
     + EnumFunctions.all + NetworkFunctions.all + RangeFunctions.all
-    + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all
+    + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all + MySQLCalls.all
   static let aggregates: [AggregateFunction] = AggregateFunctions.all
 
   /// Collations for types whose stored text does not sort by its bytes. Texts that are no valid values are sorted by
@@ -40,6 +40,7 @@ package enum PostgresFunctions {
       } order: {
         $0.compare($1)
       },
+      Collation(SQLType.foldedCollation) { FoldedText.compare($0, $1) },
       // As PG_JSONB, its order is that of indexes.
       collation("PG_CITEXT") { text throws(SQLError) in
         TextFunctions.lower(text)

@@ -41,6 +41,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var isLockOnly = false
   /// Takes or releases an advisory lock and runs nothing. Then it names no tablets.
   package var advisoryLock: AdvisoryLock?
+  /// How a write counts updated rows; nil: once each.
+  package var counting: RowCounting?
   /// Number of columns that it returns; 0: no rows.
   package var resultColumns: Int
   package init(

@@ -13,6 +13,10 @@ extension ShardFragment {
       parameterColumns: Int(wire.parameterColumns), parameterRows: Int(wire.parameterRows), isWrite: wire.isWrite,
       locking: WriteLocking(wire: wire.locking), resultColumns: Int(wire.resultColumns))
     isLockOnly = wire.lockOnly
+    if wire.hasCounting {
+      counting = RowCounting(
+        changed: UInt8(clamping: wire.counting.changed), unchanged: UInt8(clamping: wire.counting.unchanged))
+    }
     rowLocks = wire.rowLocks.map {
       RowLock(
         tablet: Int($0.tablet), strength: RowLockStrength(wire: $0.strength) ?? .update,
@@ -33,6 +37,10 @@ extension ShardFragment {
       $0.isWrite = isWrite
       $0.locking = locking.wire
       $0.resultColumns = UInt32(clamping: resultColumns)
+      if let counting {
+        $0.counting.changed = UInt32(counting.changed)
+        $0.counting.unchanged = UInt32(counting.unchanged)
+      }
       for lock in rowLocks {
         $0.rowLocks.append(
           .with {

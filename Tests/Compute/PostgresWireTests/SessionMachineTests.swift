@@ -264,9 +264,9 @@ struct ExtendedQueryTests {
       _ = machine.receive(.parse(ParseMessage(name: name, sql: "SELECT 1")))
       _ = machine.parsed(parameterTypes: [], columns: nil)
     }
-    #expect(machine.hasStatement("a"))
+    #expect(machine.statementNumber("a") != nil)
     #expect(machine.deallocate("a") == [1])
-    #expect(!machine.hasStatement("a"))
+    #expect(machine.statementNumber("a") == nil)
     #expect(machine.deallocate(nil) == [2])
   }
 

@@ -356,6 +356,6 @@ extension AlterTableAction {
 extension ComputeSession {
   /// The planner for an image that is not recorded yet, or not any more.
   func alterationPlanner(_ image: Image) -> Planner {
-    Planner(image: image, session: info, functions: dialect.functions, parse: dialect.parse)
+    Planner(image: image, session: info, functions: dialect.functions, parse: Dialect.parseStored)
   }
 }

@@ -171,7 +171,9 @@ extension DefinitionCommands {
         }
         draft.shardID = ShardID(rawValue: shard)
       case TableDefinition.classOption, TableDefinition.coldAfterOption,
-        _ where TableDefinition.heapOptions.contains(option.name):
+        _
+      where TableDefinition.heapOptions.contains(option.name)
+        || option.name.hasPrefix(TableDefinition.mysqlOptionPrefix):
         draft.options[option.name] = try value(of: option, at: place)
       case TableDefinition.groupOption:
         guard !isPartition else {
@@ -248,7 +250,7 @@ extension DefinitionCommands {
     guard let name = name?.last else { return type }
     let collated = try type.collated(by: name)
     guard session.image.featureLevel < FeatureLevel.collations else { return collated }
-    guard collated.collation?.locale != nil else { return type }
+    guard collated.collation?.isByCodePoint == false else { return type }
     throw SQLError(
       .featureNotSupported, "collation \"\(name)\" needs feature level \(FeatureLevel.collations)",
       hint: "Once all nodes run this version: kunlog cluster upgrade")
@@ -385,11 +387,12 @@ extension DefinitionCommands {
           detail: "Column \"\(name)\" is a generated column.", position: text.characterPosition(of: clause.location))
       }
       if clause.strategy == .range,
-        draft.columns.contains(where: { $0.name == name && $0.type.withoutDomain.collation?.locale != nil })
+        draft.columns.contains(where: { $0.name == name && $0.type.withoutDomain.collation?.isByCodePoint == false })
       {
         throw SQLError(
           .featureNotSupported, "range partitions in the order of a language are not supported",
-          hint: "Give column \"\(name)\" the collation \"C\".", position: text.characterPosition(of: clause.location))
+          hint: "Give column \"\(name)\" the collation \"C\", or utf8mb4_bin in MySQL's dialect.",
+          position: text.characterPosition(of: clause.location))
       }
       if let column = draft.columns.first(where: { $0.name == name }), column.type.isArray {
         throw SQLError(

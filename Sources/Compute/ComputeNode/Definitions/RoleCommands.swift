@@ -110,6 +110,7 @@ struct RoleCommands {
     guard !password.isEmpty else {
       throw SQLError(.invalidParameterValue, "the empty string is not a valid password")
     }
-    return session.dialect.passwordVerifier(password)
+    let both = session.dialect.passwordVerifier(password)
+    return session.image.featureLevel >= FeatureLevel.mysql ? both : RoleVerifier.parts(both).scram
   }
 }

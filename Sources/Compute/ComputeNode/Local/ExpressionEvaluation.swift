@@ -1,3 +1,4 @@
+import MySQLValues
 import EventLoop
 import Metadata
 import SQLPlan
@@ -22,6 +23,8 @@ struct ExpressionEvaluation {
       case .constant(let value): values[place] = value
       case .parameter(let number), .patternBound(let number, _):
         throw SQLError(.undefinedParameter, "there is no parameter $\(number)")
+      case .mysqlCall(let name, let arguments):
+        values[place] = try MySQLFunction.call(name, await evaluate(arguments), session.conversionContext)
       case .nextValue(let id):
         values[place] = .integer(try await nextValue(id, demand: demand[id] ?? 1))
         demand[id, default: 1] -= 1

@@ -226,6 +226,10 @@ final class LocalConnection {
         guard name == context.session.database else { return .null }
         return try current.size(of: image.tables.values.filter { image.schemas[$0.schemaID] != nil }.map(\.id))
       },
+      ScalarFunction("mysql_session", -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
+        guard let functions = current.context?.functions else { throw noSession }
+        return try functions.mysqlCall(arguments.all)
+      },
       function("pg_cancel_backend", 1, current) { (arguments, functions) throws(SQLError) in
         .boolean(try functions.stopSession(arguments[0].integerValue ?? 0, ends: false))
       },

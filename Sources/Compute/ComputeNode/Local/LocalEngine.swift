@@ -103,6 +103,8 @@ package protocol LocalSessionFunctions: Sendable {
   /// One of the functions for advisory locks, by its name. Whether the lock was taken, or released.
   func advisoryLock(_ function: String, _ key: [StoredValue]) throws(SQLError) -> Bool
   func setSetting(_ name: String, to value: String?, isLocal: Bool) throws(SQLError) -> String
+  /// A function of MySQL's dialect; the first argument is its name.
+  func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue
   /// The sizes of tablets in bytes.
   func tabletSizes() throws(SQLError) -> [TabletID: UInt64]
   /// Cancels the statement of another session of this node, or ends the session; false if there is none.

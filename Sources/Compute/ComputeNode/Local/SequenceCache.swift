@@ -43,11 +43,33 @@ final class SequenceCache {
     if let sequence { ranges[sequence] = nil } else { ranges = [:] }
   }
 
+  /// How many consecutive values are reserved.
+  func available(_ id: ObjectID) -> Int64 {
+    guard let range = ranges[id], range.definition == metadata.image.sequenceOfAnyone(id).map(Self.essence) else {
+      return 0
+    }
+    return range.remaining
+  }
+
+  /// Skips the reserved values up to one that a row was given by hand.
+  ///
+  /// - Returns: how many more have to be reserved to get there; nil if none.
+  func pass(_ value: Int64, _ id: ObjectID) -> Int64? {
+    guard let sequence = metadata.image.sequenceOfAnyone(id), sequence.increment == 1, sequence.minimum > 0,
+      value <= sequence.maximum
+    else { return nil }
+    if let range = ranges[id], value >= range.next {
+      let skipped = min(range.remaining, value &- range.next &+ 1)
+      ranges[id]?.next &+= skipped
+      ranges[id]?.remaining -= skipped
+    }
+    let last = sequence.lastReserved ?? sequence.resumesAt - 1
+    return value > last ? value - last : nil
+  }
+
   /// The next reserved value; nil if the log must be asked.
   func cached(_ id: ObjectID) -> Int64? {
-    guard var range = ranges[id], range.remaining > 0, let sequence = metadata.image.sequenceOfAnyone(id),
-      range.definition == Self.essence(sequence)
-    else { return nil }
+    guard available(id) > 0, var range = ranges[id] else { return nil }
     let value = range.next
     range.remaining -= 1
     if range.remaining > 0 { range.next += range.increment }
@@ -62,17 +84,19 @@ final class SequenceCache {
   func next(_ id: ObjectID, principal: String, demand: Int64 = 1) async throws(SQLError) -> Int64 {
     while true {
       if let value = cached(id) { return value }
-      if waiting[id] != nil {
-        await withUnsafeContinuation { waiting[id]?.append($0) }
-        continue
-      }
-      waiting[id] = []
-      defer {
-        resets[id] = nil
-        for continuation in waiting.removeValue(forKey: id) ?? [] { continuation.resume() }
-      }
-      try await reserve(id, principal: principal, demand: demand)
+      try await extend(id, principal: principal, demand: demand)
     }
+  }
+
+  /// Reserves more values, or waits for another session that does.
+  func extend(_ id: ObjectID, principal: String, demand: Int64) async throws(SQLError) {
+    guard waiting[id] == nil else { return await withUnsafeContinuation { waiting[id]?.append($0) } }
+    waiting[id] = []
+    defer {
+      resets[id] = nil
+      for continuation in waiting.removeValue(forKey: id) ?? [] { continuation.resume() }
+    }
+    try await reserve(id, principal: principal, demand: demand)
   }
 
   private func reserve(_ id: ObjectID, principal: String, demand: Int64) async throws(SQLError) {
@@ -87,8 +111,11 @@ final class SequenceCache {
         let current = metadata.image.sequenceOfAnyone(id)
       else { continue }
       if let reset = resets[id], reset > answer.index { continue }
+      // What is left stays if the new values follow it.
+      let left = ranges[id].map { $0.next &+ $0.remaining &* $0.increment } == first ? available(id) : 0
       ranges[id] = Range(
-        next: first, remaining: reserved, increment: current.increment, nextCount: min(count * 2, Self.maximumRange),
+        next: first &- left &* current.increment, remaining: left + reserved, increment: current.increment,
+        nextCount: min(count, Self.maximumRange / 2) * 2,
         definition: Self.essence(current), reservedAt: Loop.now)
     }
   }

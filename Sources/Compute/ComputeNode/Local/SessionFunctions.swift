@@ -83,6 +83,15 @@ final class SessionFunctions: LocalSessionFunctions {
     }
   }
 
+  func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
+    try ask { (session) throws(SQLError) in
+      guard let backend = session.mysql else {
+        throw SQLError(.featureNotSupported, "this function needs a session of MySQL's protocol")
+      }
+      return try await backend.call(arguments)
+    }
+  }
+
   func tabletSizes() throws(SQLError) -> [TabletID: UInt64] {
     try ask { (session) throws(SQLError) in await session.services.shards.tabletSizes() }
   }

@@ -8,6 +8,8 @@ struct SessionSequences {
   private(set) var last: ObjectID?
   /// The first value of the running statement.
   var firstOfStatement: Int64?
+  /// The last value that the running statement has named for an AUTO_INCREMENT column.
+  var givenInStatement: Int64?
 
   /// Records a result of nextval.
   mutating func gave(_ value: Int64, _ id: ObjectID) {

@@ -12,7 +12,7 @@ struct StatementPlans {
   let session: ComputeSession
 
   /// Longer texts are parsed and planned away from the loop.
-  private static let largeTextBytes = 16 << 10
+  static let largeTextBytes = 16 << 10
 
   /// The statements of a simple query.
   func split(_ sql: String) async throws(SQLError) -> [StatementText] {
@@ -30,11 +30,9 @@ struct StatementPlans {
   /// Parses one statement and finds the types of its parameters and columns.
   func command(_ sql: String, declaredTypes: [UInt32]) async throws(SQLError) -> PreparedCommand {
     if !isLarge(sql) {
-      if let entry = cached(sql, declaredTypes) {
-        try session.transactions.refuseWhereFailed(entry.tree)
-        return command(sql, entry.tree, declaredTypes, entry.analyzed)
-      }
-      if declaredTypes.isEmpty, let command = sharedCommand(sql) {
+      if let command = cachedCommand(sql, declaredTypes: declaredTypes)
+        ?? (declaredTypes.isEmpty ? sharedCommand(sql) : nil)
+      {
         if let tree = command.tree { try session.transactions.refuseWhereFailed(tree) }
         return command
       }
@@ -85,6 +83,10 @@ struct StatementPlans {
       columns: analyzed.resultColumns, analyzed: analyzed, searchPath: session.info.searchPath)
   }
 
+  func cachedCommand(_ text: String, declaredTypes: [UInt32]) -> PreparedCommand? {
+    cached(text, declaredTypes).map { command(text, $0.tree, declaredTypes, $0.analyzed) }
+  }
+
   /// Parses a text of at most one statement; nil if it is empty.
   func singleStatement(_ sql: String) async throws(SQLError) -> Statement? {
     if let last = session.lastRead.statement, last.text == sql {
@@ -104,7 +106,7 @@ struct StatementPlans {
     _ sql: String, _ parse: @escaping @Sendable () throws(SQLError) -> Result
   ) async throws(SQLError) -> Result {
     do {
-      return try await apart(sql, parse)
+      return try await apart(bytes: sql.utf8.count, parse)
     } catch {
       let hasFailed = session.transaction?.hasFailed == true
       throw hasFailed && error.sqlState == .featureNotSupported ? TransactionControl.failedBlock : error
@@ -118,7 +120,7 @@ struct StatementPlans {
     let planner = session.planner()
     let image = session.image
     let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
-    return try await apart(text) { () throws(SQLError) in
+    return try await apart(bytes: text.utf8.count) { () throws(SQLError) in
       try planner.analyze(tree, text: text, parameterTypes: types)
     }
   }
@@ -201,10 +203,10 @@ struct StatementPlans {
   private func isLarge(_ text: String) -> Bool { text.utf8.count > Self.largeTextBytes }
 
   /// Runs pure work for a text: on the loop if the text is short, else on the planning thread.
-  private func apart<Result: Sendable>(
-    _ text: String, _ work: @escaping @Sendable () throws(SQLError) -> Result
+  func apart<Result: Sendable>(
+    bytes: Int, _ work: @escaping @Sendable () throws(SQLError) -> Result
   ) async throws(SQLError) -> Result {
-    guard isLarge(text) else { return try work() }
+    guard bytes > Self.largeTextBytes else { return try work() }
     do {
       return try await session.services.planningThread.run(work)
     } catch {

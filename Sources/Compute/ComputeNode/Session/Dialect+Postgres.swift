@@ -1,3 +1,6 @@
+import MySQLParser
+import MySQLWire
+import SQLTree
 import PostgresWire
 import SQLParser
 import SQLPlan
@@ -9,6 +12,13 @@ extension Dialect {
     passwordVerifier: { password in
       guard SCRAMVerifier(password) == nil else { return password }
       let salt = SecureRandom.bytes(SCRAMVerifier.saltLengthBytes)
-      return SCRAMVerifier(password: password, salt: salt, cryptography: .openSSL).text
+      return SCRAMVerifier(password: password, salt: salt, cryptography: .openSSL).text + " "
+        + Authentication.nativeVerifier(password.utf8)
     })
+
+  /// Parses a text of the catalog. Views may be of either dialect.
+  @Sendable static func parseStored(_ text: String) throws(SQLError) -> [ParsedStatementText] {
+    if let query = try MySQLParser.parse(view: text) { return query }
+    return try SQLParser.parse(text)
+  }
 }

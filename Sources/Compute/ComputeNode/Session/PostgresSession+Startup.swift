@@ -70,7 +70,7 @@ extension PostgresSession {
 
   private func findVerifier(_ user: String, _ startup: inout StartupMachine) async -> StartupMachine.Step {
     guard admit() else {
-      return startup.failed(PostgresListener.tooManyClients)
+      return startup.failed(ClientListener.tooManyClients)
     }
     do {
       let text = try await listener.factory.authenticationVerifier(user: user)

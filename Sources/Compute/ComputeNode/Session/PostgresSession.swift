@@ -12,7 +12,7 @@ import SessionModel
 /// Bounds: while a statement runs, at most `readAheadBytes` are read ahead. When the connection's write buffer reaches
 /// its high-water mark, no more rows are fetched.
 @LoopActor
-final class PostgresSession: SessionClient {
+final class PostgresSession: ClientSession {
   /// While a statement runs, reading from the socket stops at this many unread bytes.
   private static let readAheadBytes = 256 << 10
   /// Output is passed to the connection in pieces of about this size.
@@ -20,7 +20,7 @@ final class PostgresSession: SessionClient {
 
   let connection: Connection
   /// A strong reference until the session ends, because a session may outlive other references to its listener.
-  let listener: PostgresListener
+  let listener: ClientListener
   private(set) var processID: Int32 = 0
   let secretKey = SecureRandom.int32()
   var decoder: FrontendDecoder
@@ -51,7 +51,7 @@ final class PostgresSession: SessionClient {
   private var halt: Halt?
   private var idleTimer: LoopTimer?
 
-  init(connection: Connection, listener: PostgresListener) {
+  init(connection: Connection, listener: ClientListener) {
     self.connection = connection
     self.listener = listener
     decoder = FrontendDecoder(limits: listener.configuration.limits)
@@ -178,9 +178,8 @@ final class PostgresSession: SessionClient {
 
   /// Obtains a process ID; false if there are too many sessions.
   func admit() -> Bool {
-    guard let number = listener.admit(self) else { return false }
-    processID = number
-    return true
+    processID = listener.nextProcessID()
+    return listener.admit(self)
   }
 
   // MARK: Input and output
@@ -249,8 +248,6 @@ final class PostgresSession: SessionClient {
 
   // MARK: SessionClient
 
-  var peerAddress: String { connection.peerAddress }
-
   func report(_ notice: SQLNotice) {
     output.append(.noticeResponse(notice))
     flushIfIdle()
@@ -267,21 +264,13 @@ final class PostgresSession: SessionClient {
   }
 
   func deallocatePreparedStatement(named name: String?) -> Bool {
-    let isThere = name.map { machine.hasStatement($0) } ?? true
+    let isThere = name.map { machine.statementNumber($0) != nil } ?? true
     for id in machine.deallocate(name) { statements[id] = nil }
     return isThere
   }
 
   func preparedStatement(named name: String) -> (any ParsedStatement)? {
     machine.statementNumber(name).flatMap { statements[$0] }
-  }
-
-  func user(ofSession processID: Int32) -> String? { listener.session(processID)?.user }
-
-  func stopSession(_ processID: Int32, ends: Bool) {
-    guard let session = listener.session(processID) else { return }
-    guard ends else { return session.cancelStatement() }
-    session.terminate(PostgresListener.terminatedByCommand)
   }
 
   /// While the session waits for input, notices would otherwise stay in the buffer until the client's next message.

@@ -32,6 +32,10 @@ final class ComputeSession: SessionBackend {
     }
   }
   weak var client: (any SessionClient)?
+  /// Set if the client speaks MySQL's dialect.
+  weak var mysql: MySQLBackend?
+  /// MySQL's `foreign_key_checks`.
+  var checksForeignKeys = true
   /// The materialized view that the running statement fills.
   var filledView: ObjectID?
   var settings = SessionSettings() {
@@ -138,7 +142,7 @@ final class ComputeSession: SessionBackend {
     try transactions.refuseWhereFailed(tree)
     try knownAdvisoryLocks?.check()
     statementMicroseconds = services.now
-    sequences.firstOfStatement = nil
+    (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
     let scope = newScope()
     self.scope = scope
     // A statement that is a transaction of its own is repeated if a move has ended it: the client has seen nothing yet.
@@ -363,7 +367,7 @@ extension ComputeSession {
   }
 
   /// The catalog as the session's statements read it.
-  var catalogView: CatalogView { CatalogView(image: image, session: info, parse: dialect.parse) }
+  var catalogView: CatalogView { CatalogView(image: image, session: info, parse: Dialect.parseStored) }
 
   /// The session's state for functions that run in the compute node's SQLite.
   var localContext: LocalContext {

@@ -21,7 +21,13 @@ package final class SessionFactory: SessionBackendFactory {
   }
 
   package func authenticationVerifier(user: String) async throws(SQLError) -> String? {
-    let image = services.metadata.image
+    try verifier(user: user).map { RoleVerifier.parts($0).scram }
+  }
+
+  var image: Image { services.metadata.image }
+
+  /// The verifiers of both protocols.
+  func verifier(user: String) throws(SQLError) -> String? {
     guard image.clusterID != nil else {
       throw SQLError(.cannotConnectNow, "the compute node has not read the catalog yet", hint: "Try again in a moment.")
     }
@@ -31,7 +37,12 @@ package final class SessionFactory: SessionBackendFactory {
   package func makeSession(
     user: String, database: String, parameters: [(name: String, value: String)], client: any SessionClient
   ) async throws(SQLError) -> any SessionBackend {
-    let image = services.metadata.image
+    try session(user: user, database: database, parameters: parameters, client: client)
+  }
+
+  func session(user: String, database: String, parameters: [(name: String, value: String)], client: any SessionClient)
+    throws(SQLError) -> ComputeSession
+  {
     guard let role = image.role(named: user) else {
       throw SQLError(.invalidAuthorizationSpecification, "role \"\(user)\" does not exist")
     }

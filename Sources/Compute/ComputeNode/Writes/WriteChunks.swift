@@ -101,6 +101,7 @@ struct WriteChunks {
         parameterColumns: source.rows[first].count, parameterRows: row - first, isWrite: true, locking: source.locking,
         resultColumns: source.fragment.columnCount)
       fragment.isLockOnly = source.isLockOnly
+      fragment.counting = source.fragment.counting
       if source.isLookup { fragment.unchangedStrength = source.strength }
       chunk.fragments.append(fragment)
       chunk.sources.append((source, first))

@@ -14,7 +14,12 @@ extension WriteExecution {
     try await lockMirror(plan, scope)
     switch plan.source {
     case .values(let rows):
-      return try await insert(rows, plan, parameters, columnCount: columnCount, scope, mayCommit: mayCommit)
+      guard let automatic = plan.autoIncrement, automatic.isReturned else {
+        return try await insert(rows, plan, parameters, columnCount: columnCount, scope, mayCommit: mayCommit)
+      }
+      var outcome = try await insert(rows, plan, parameters, columnCount: 1, scope, mayCommit: mayCommit)
+      takeKeys(from: &outcome, automatic)
+      return outcome
     case .query(let query, let slots):
       return try await insert(query, slots, plan, parameters, columnCount: columnCount, scope, mayCommit: mayCommit)
     case .rows:
@@ -43,6 +48,7 @@ extension WriteExecution {
         try scope.check()
         let slice = rows[start..<min(start + Self.sliceRows, rows.count)]
         values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } })
+        if let automatic = plan.autoIncrement { try await number(&values, automatic) }
         try arbiter.check(values)
         slices.append(try await self.routed(plan, values, parameters))
       }
@@ -78,8 +84,8 @@ extension WriteExecution {
     while let batch = present {
       present = try await failingAsync { () throws(SQLError) in try await slices.next() }
       let fragments = try await failingAsync { () throws(SQLError) in
-        let values = try await self.completed(
-          batch.map { row in slots.map { $0.parameter(row, parameters) } })
+        var values = try await self.completed(batch.map { row in slots.map { $0.parameter(row, parameters) } })
+        if let automatic = plan.autoIncrement { try await number(&values, automatic) }
         try arbiter.check(values)
         return try await self.routed(plan, values, parameters)
       }

@@ -16,7 +16,7 @@ extension WriteExecution {
     _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, columnCount: Int,
     _ scope: StatementScope
   ) async throws(AttemptFailure) -> WriteOutcome? {
-    guard plan.checks != nil, session.transaction?.joined.isEmpty == true,
+    guard plan.checks != nil, session.checksForeignKeys, session.transaction?.joined.isEmpty == true,
       let lookups = lookups(fragments, rows, plan)
     else { return nil }
     var outcome = WriteOutcome(columnCount: columnCount, checks: plan.checks)

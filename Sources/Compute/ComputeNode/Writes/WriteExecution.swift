@@ -17,6 +17,9 @@ struct WriteExecution {
   ) async throws(AttemptFailure) -> WriteOutcome {
     session.transaction?.isWriting = true
     defer { session.transaction?.isWriting = false }
+    if case .modifyByKey(let keyed) = plan, !keyed.companions.isEmpty {
+      return try await change([keyed] + keyed.companions, analyzed.commandName, parameters, scope)
+    }
     let outcome: WriteOutcome
     do throws(AttemptFailure) {
       outcome = try await change(analyzed, plan, parameters, scope, mayCommit: mayCommit)
@@ -70,6 +73,33 @@ struct WriteExecution {
   }
 
   // MARK: UPDATE and DELETE by key
+
+  /// Changes several tables. Foreign keys are checked when all are written.
+  private func change(
+    _ plans: [KeyedModifyPlan], _ command: String, _ parameters: [StoredValue], _ scope: StatementScope
+  ) async throws(AttemptFailure) -> WriteOutcome {
+    var all: [KeyedChanges] = []
+    for plan in plans {
+      try failing { () throws(SQLError) in
+        try session.transactions.checkWritable(command)
+        try session.checkIsNoMaterializedView(plan.relation.tableID)
+      }
+      all.append(try await keyedChanges(plan, parameters, scope))
+    }
+    var total = WriteOutcome(columnCount: 0)
+    var keys: [CheckedKeys?] = []
+    for (plan, changes) in zip(plans, all) {
+      var (removed, outcome) = (WriteOutcome(columnCount: 0), WriteOutcome(columnCount: 0, checks: plan.checks))
+      try await send(changes.removals, &removed, scope, mayCommit: false, isFirst: false)
+      try await send(changes.fragments.filter { !$0.rows.isEmpty }, &outcome, scope, mayCommit: false, isFirst: false)
+      total.affected += outcome.affected
+      keys.append(outcome.keys)
+    }
+    for case let keys? in keys {
+      try await failingAsync { () throws(SQLError) in try await session.foreignKeyChecks.check(keys, scope) }
+    }
+    return total
+  }
 
   /// Finds the rows with a query and locks them, then changes them by key. If the compute node finishes the query, whole
   /// tablets are locked before.

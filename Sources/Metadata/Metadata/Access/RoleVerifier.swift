@@ -1,12 +1,23 @@
 /// The form in which the log stores a role's password: a verifier of SCRAM-SHA-256 as in PostgreSQL's
-/// `pg_authid.rolpassword`, `SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>`. The log accepts nothing else.
+/// `pg_authid.rolpassword`, `SCRAM-SHA-256$<iterations>:<salt>$<StoredKey>:<ServerKey>`. A blank and the
+/// verifier of `mysql_native_password` may follow: `*` and 40 hexadecimal digits. The log accepts nothing else.
 package enum RoleVerifier {
   /// A key of 32 bytes in base64.
   private static let keyLengthBytes = 44
   private static let maximumLengthBytes = 512
 
+  /// The verifiers of the two protocols.
+  package static func parts(_ text: String) -> (scram: String, native: String?) {
+    guard let blank = text.firstIndex(of: " ") else { return (text, nil) }
+    return (String(text[..<blank]), String(text[blank...].dropFirst()))
+  }
+
   /// Whether a text has this form, which does not reveal the password.
-  package static func isWellFormed(_ text: String) -> Bool {
+  package static func isWellFormed(_ whole: String) -> Bool {
+    let (text, native) = Self.parts(whole)
+    if let native, native.utf8.count != 41 || native.first != "*" || !native.dropFirst().allSatisfy(\.isHexDigit) {
+      return false
+    }
     let parts = text.split(separator: "$", omittingEmptySubsequences: false)
     guard text.utf8.count <= maximumLengthBytes, parts.count == 3, parts[0] == "SCRAM-SHA-256" else { return false }
     let round = parts[1].split(separator: ":", omittingEmptySubsequences: false)

@@ -148,6 +148,9 @@ package struct TableDefinition: Sendable, Hashable {
     self.version = version
   }
 
+  /// Options whose names begin so hold what only MySQL's dialect can declare.
+  package static let mysqlOptionPrefix = "mysql."
+
   /// Column number (from 1) by name.
   package func columnNumber(_ name: String) -> Int? { columns.firstIndex { $0.name == name }.map { $0 + 1 } }
 }

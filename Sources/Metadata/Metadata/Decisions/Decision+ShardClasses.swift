@@ -136,7 +136,7 @@ extension Decision {
     try checkIsPlainTable(id)
     try checkMayBeSet(Array(set.keys) + Array(reset))
     try setOptions(of: table, set, reset)
-    let isOfClass = { (name: String) in !TableDefinition.heapOptions.contains(name) }
+    let isOfClass = { (name: String) in name == TableDefinition.classOption || name == TableDefinition.coldAfterOption }
     for other in image.counterparts(of: table) {
       let hasRule = other.timeKeyType != nil
       let applies = { (name: String) in isOfClass(name) && (hasRule || name != TableDefinition.coldAfterOption) }
@@ -165,7 +165,7 @@ extension Decision {
           hint: name == TableDefinition.shardOption
             ? "To move a table: kunlog table move." : "Name the group when the table is created.")
       default:
-        guard TableDefinition.heapOptions.contains(name) else {
+        guard TableDefinition.heapOptions.contains(name) || name.hasPrefix(TableDefinition.mysqlOptionPrefix) else {
           throw Rejection(.invalidParameterValue, "unrecognized parameter \"\(name)\"")
         }
       }

@@ -1101,7 +1101,8 @@ package nonisolated struct Kunlog_Metadata_V1_Role: Sendable {
   /// -1: no limit.
   package var connectionLimit: Int32 = 0
 
-  /// SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey; never a password.
+  /// SCRAM-SHA-256$iterations:salt$StoredKey:ServerKey; never a password. Since feature level 5 a blank and the verifier
+  /// of mysql_native_password may follow.
   package var verifier: String {
     get {_verifier ?? String()}
     set {_verifier = newValue}

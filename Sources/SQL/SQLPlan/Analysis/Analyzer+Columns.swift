@@ -51,7 +51,11 @@ extension Analyzer {
   ) throws(SQLError) -> Scope.Column {
     var level: Scope? = scope
     while let current = level {
-      let found = current.items.flatMap(\.visibleColumns).filter { $0.name == name }
+      let found = current.items.flatMap(\.visibleColumns).filter { isSameName($0.name, name) }
+      if found.count != 1 || clause == .having, let output = current.outputs.first(where: { isSameName($0.name, name) })
+      {
+        return output
+      }
       if found.count > 1 {
         throw failure(.ambiguousColumn, "column reference \"\(name)\" is ambiguous", at: location)
       }
@@ -64,7 +68,9 @@ extension Analyzer {
       }
       level = current.parent
     }
-    if let item = item(name, schema: nil, scope) { return Scope.Column(name: name, expression: try wholeRow(item)) }
+    if mysql == nil, let item = item(name, schema: nil, scope) {
+      return Scope.Column(name: name, expression: try wholeRow(item))
+    }
     throw noColumn(name, relation: nil, scope, at: location)
   }
 
@@ -88,7 +94,7 @@ extension Analyzer {
       let written = (schema.map { $0 + "." } ?? "") + relation
       throw missingRelation(written, relation, scope, at: location)
     }
-    let found = item.columns.filter { $0.name == name }
+    let found = item.columns.filter { isSameName($0.name, name) }
     if found.count > 1 {
       throw failure(.ambiguousColumn, "column reference \"\(name)\" is ambiguous", at: location)
     }

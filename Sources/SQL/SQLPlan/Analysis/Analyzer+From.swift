@@ -87,6 +87,9 @@ extension Analyzer {
     if case .setFunction = rangeTable[id].source, let fields = self.columns(of: columns[0].expression) {
       columns.replaceSubrange(0...0, with: fields)
     }
+    if mysql != nil, case .table(let table) = rangeTable[id].source {
+      columns = MySQLTable(table, planner.image).order.map { columns[$0] }
+    }
     let count = columns.count
     guard names.count <= count else {
       throw failure(
@@ -438,7 +441,7 @@ extension Analyzer {
     _ name: String, _ join: JoinedTable, _ leftColumns: [Scope.Column], _ rightColumns: [Scope.Column]
   ) throws(SQLError) -> (TypedExpression, Scope.Column) {
     func only(_ columns: [Scope.Column], _ side: String) throws(SQLError) -> Scope.Column {
-      let found = columns.filter { $0.name == name }
+      let found = columns.filter { isSameName($0.name, name) }
       guard found.count < 2 else {
         throw failure(
           .ambiguousColumn, "common column name \"\(name)\" appears more than once in \(side) table", at: join.location)

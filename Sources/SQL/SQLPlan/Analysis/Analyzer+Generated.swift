@@ -40,7 +40,7 @@ extension Analyzer {
 
 extension TypedExpression {
   /// The same over other values of a relation's columns, where these are given.
-  fileprivate func replacingColumns(of relation: Int, _ values: [Int: TypedExpression]) -> TypedExpression {
+  func replacingColumns(of relation: Int, _ values: [Int: TypedExpression]) -> TypedExpression {
     if case .column(relation, let index, _) = self { return values[index] ?? self }
     return mapChildren { $0.replacingColumns(of: relation, values) }
   }

@@ -7,8 +7,9 @@ extension Analyzer {
   func analyzeQuery(
     _ statement: SelectStatement, parent: Scope, keepsUnknown: Bool = false
   ) throws(SQLError) -> Query {
-    let outer = (clause, hasAggregates, hasWindows, setReturningRelations)
-    defer { (clause, hasAggregates, hasWindows, setReturningRelations) = outer }
+    let outer = (clause, hasAggregates, hasWindows, setReturningRelations, mysql)
+    defer { (clause, hasAggregates, hasWindows, setReturningRelations, mysql) = outer }
+    mysql = statement.mysql
     (hasAggregates, hasWindows, setReturningRelations) = (false, false, [])
     if let locking = statement.locking.first {
       throw failure(.featureNotSupported, "\(locking.strength.clause) is not supported in a subquery", at: -1)
@@ -34,7 +35,7 @@ extension Analyzer {
     return statement.isWithTies ? try withTies(query) : query
   }
 
-  private func rowCount(
+  func rowCount(
     _ expression: Expression?, _ kind: ClauseKind, _ scope: Scope
   ) throws(SQLError) -> TypedExpression? {
     guard let expression else { return nil }
@@ -159,8 +160,8 @@ extension Analyzer {
         .syntaxError, "each \(name) query must have the same number of columns", at: firstLocation(right))
     }
     var types: [SQLType] = []
-    for (a, b) in zip(first.columns, second.columns) {
-      let pair: [TypedExpression] = [.constant(.null, a.type), .constant(.null, b.type)]
+    for index in first.columns.indices {
+      let pair = [sample(first, index), sample(second, index)]
       types.append(try commonType(pair, context: name, at: firstLocation(right)))
     }
     first = try coerceColumns(first, types, context: name)
@@ -178,6 +179,12 @@ extension Analyzer {
     return query
   }
 
+  /// A stand-in for a column's values. In MySQL's dialect it matters what they are: NULL has no type, a string has one.
+  private func sample(_ query: Query, _ index: Int) -> TypedExpression {
+    if mysql != nil, case .select(let select) = query.body { return select.targets[index] }
+    return .constant(.null, query.columns[index].type)
+  }
+
   private func firstLocation(_ statement: SelectStatement) -> SourceLocation {
     switch statement.body {
     case .select(let core): core.targets.first.map { location($0.expression, $0.location) } ?? -1
@@ -188,7 +195,7 @@ extension Analyzer {
 
   /// 42883 for types without equality; 0A000 if equal values can differ in form.
   func checkEquality(_ type: SQLType) throws(SQLError) {
-    if type.oid == SQLType.json.oid {
+    if mysql == nil, type.oid == SQLType.json.oid {
       throw failure(.undefinedFunction, "could not identify an equality operator for type json")
     }
     if type.oid == SQLType.interval.oid {
@@ -245,7 +252,7 @@ extension Analyzer {
         }
         index = Int(position) - 1
       case .column(let name, false, _) where name.count == 1:
-        index = query.columns.firstIndex { $0.name == name[0] }
+        index = query.columns.firstIndex { isSameName($0.name, name[0]) }
         if index == nil {
           throw failure(.undefinedColumn, "column \"\(name[0])\" does not exist", at: place)
         }
@@ -321,7 +328,12 @@ extension Analyzer {
     var operators: [FunctionSignature] = []
     var values: [TypedExpression] = []
     var types: [SQLType] = []
-    for (value, column) in zip(tests, query.columns) {
+    for (index, var value) in tests.enumerated() {
+      var column = query.columns[index]
+      if mysql != nil {
+        let pair = try comparable([value, sample(query, index)])
+        (value, column.type) = (pair[0], pair[1].type)
+      }
       let candidate = try operatorCandidate(symbol, value.type, column.type, at: subquery.location)
       operators.append(
         try collated(candidate.signature, [value, .constant(.null, column.type)], at: subquery.location)

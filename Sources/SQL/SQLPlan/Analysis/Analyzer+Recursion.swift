@@ -26,7 +26,7 @@ extension Analyzer {
     for (index, column) in first.columns.enumerated() {
       let pair: [TypedExpression] = [.constant(.null, column.type), .constant(.null, second.columns[index].type)]
       let type = try commonType(pair, context: "UNION", at: -1)
-      guard type.oid == column.type.oid else {
+      guard mysql != nil || type.oid == column.type.oid else {
         throw failure(
           .datatypeMismatch,
           "recursive query \"\(table.name)\" column \(index + 1) has type \(column.type.displayName) in non-recursive "

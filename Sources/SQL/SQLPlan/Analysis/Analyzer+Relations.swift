@@ -39,6 +39,7 @@ extension Analyzer {
         .featureNotSupported, "cross-database references are not implemented: \"\(parts)\"", at: name.location)
     }
     for schema in name.schema.map({ [$0] }) ?? effectiveSearchPath {
+      if mysql != nil, let virtual = MySQLSchema.relation(schema: schema, name: name.name) { return .virtual(virtual) }
       if let virtual = SystemCatalog.relation(schema: schema, name: name.name) { return .virtual(virtual) }
       guard let definition = planner.image.schema(named: schema) else { continue }
       let key = RelationKey(schemaID: definition.id, name: name.name)

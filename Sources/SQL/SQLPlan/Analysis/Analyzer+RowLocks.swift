@@ -6,7 +6,10 @@ import SQLTypes
 extension Analyzer {
   /// Adds what identifies the locked rows to a query's columns. nil if some rows cannot be locked one by one.
   func rowLocks(_ clauses: [LockingClause], _ query: inout Query) throws(SQLError) -> RowLocks? {
-    guard case .select(let select) = query.body else { return nil }
+    // MySQL's dialect also locks for queries whose rows are not those of tables; they lock tablets.
+    guard case .select(let select) = query.body, !select.isGrouped, !select.hasWindows, select.distinct == .no else {
+      return nil
+    }
     // If a table is named twice, the stronger lock counts, and NOWAIT before SKIP LOCKED.
     var strengths: [Int: RowLockStrength] = [:]
     for clause in clauses {

@@ -29,6 +29,7 @@ extension Analyzer {
       clause = .whereClause
       condition = try coerceToBoolean(analyze(written, scope), clause: "WHERE", at: location(written))
     }
+    if mysql != nil { scope.outputs = zip(columns, targets).map { Scope.Column(name: $0.name, expression: $1) } }
     var having: TypedExpression?
     columnLocations = [:]
     if let written = core.having {
@@ -54,6 +55,10 @@ extension Analyzer {
         .groupingError, "aggregate functions are not allowed in GROUP BY",
         at: core.groupBy.first.map { location($0) } ?? -1)
     }
+    // In MySQL's dialect HAVING alone makes no group.
+    if mysql != nil, core.groupBy.isEmpty, !hasAggregates, let filter = having {
+      (condition, having) = (conjunction((condition?.conjuncts ?? []) + [filter]), nil)
+    }
     var select = Select(
       targets: targets, from: from, condition: condition, groupBy: groupBy, having: having,
       hasAggregates: hasAggregates, hasWindows: hasWindows)
@@ -63,7 +68,7 @@ extension Analyzer {
       !functions.isEmpty && (select.isGrouped || select.hasWindows)
       && groupBy.allSatisfy { $0.relations.isDisjoint(with: functions) }
     if !isExpandedLate { select.from += functions.map { .relation($0) } }
-    if select.isGrouped {
+    if select.isGrouped, mysql?.contains(.onlyFullGroupBy) != false {
       let common = groupBy.filter { key in sets.allSatisfy { $0.contains(key) } }
       let checker = GroupingChecker(analyzer: self, select: select, scope: scope, common: common)
       for target in targets { try checker.check(target, targetLocations) }
@@ -151,8 +156,11 @@ extension Analyzer {
     switch expression {
     case .column(let name, false, let location) where name.count == 1:
       // GROUP BY prefers input columns, the others output columns.
-      if kind == .groupBy, scope.items.contains(where: { $0.visibleColumns.contains { $0.name == name[0] } }) { break }
-      let found = columns.indices.filter { columns[$0].name == name[0] }
+      if kind == .groupBy, scope.items.contains(where: { $0.visibleColumns.contains { isSameName($0.name, name[0]) } })
+      {
+        break
+      }
+      let found = columns.indices.filter { isSameName(columns[$0].name, name[0]) }
       guard let first = found.first else { break }
       if found.contains(where: { targets[$0] != targets[first] }) {
         throw failure(.ambiguousColumn, "\(kind.name) \"\(name[0])\" is ambiguous", at: location)
@@ -164,7 +172,7 @@ extension Analyzer {
           .invalidColumnReference, "\(kind.name) position \(position) is not in select list", at: location)
       }
       return try resolveUnknown(targets[Int(position) - 1])
-    case .constant(let constant, let location) where constant != .null:
+    case .constant(let constant, let location) where constant != .null && mysql == nil:
       throw failure(.syntaxError, "non-integer constant in \(kind.name)", at: location)
     default: break
     }
@@ -177,7 +185,7 @@ extension Analyzer {
     switch core.distinct {
     case .no: return .no
     case .all:
-      for key in orderBy where !targets.contains(key.expression) {
+      for key in orderBy where mysql == nil && !targets.contains(key.expression) {
         throw failure(
           .invalidColumnReference, "for SELECT DISTINCT, ORDER BY expressions must appear in select list")
       }

@@ -38,7 +38,7 @@ extension Analyzer {
       } else {
         nil
       }
-    if let obstacle { throw failure(.featureNotSupported, "\(clause) is not allowed with \(obstacle)") }
+    if let obstacle, mysql == nil { throw failure(.featureNotSupported, "\(clause) is not allowed with \(obstacle)") }
     return select
   }
 
@@ -49,7 +49,7 @@ extension Analyzer {
     for node in select.from { collectEntries(node, isNullable: false, &entries) }
     var chosen: [(id: Int, isNullable: Bool)] = []
     if clause.relations.isEmpty {
-      chosen = entries.filter { isLockable($0.id) }
+      chosen = entries.filter { isLockable($0.id) && (mysql == nil || !$0.isNullable) }
     }
     for relation in clause.relations {
       guard relation.schema == nil else {

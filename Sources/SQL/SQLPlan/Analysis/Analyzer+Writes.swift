@@ -6,12 +6,12 @@ import SQLTypes
 extension Analyzer {
   /// The column index (from 0) of an assignment's target: 42703 if there is none.
   func targetColumn(_ target: AssignmentTarget, _ table: TableDefinition) throws(SQLError) -> Int {
-    guard let number = table.columnNumber(target.column) else {
+    guard let index = table.columns.firstIndex(where: { isSameName($0.name, target.column) }) else {
       throw failure(
         .undefinedColumn, "column \"\(target.column)\" of relation \"\(table.name)\" does not exist",
         at: target.location)
     }
-    return number - 1
+    return index
   }
 
   /// A column's default, or null, as a value of the column's type. A generated column gets its value in the tablet.
@@ -43,12 +43,13 @@ extension Analyzer {
     guard statements.count == 1, case .select(let select) = statements[0].statement,
       case .select(let core) = select.body, core.targets.count == 1
     else { throw failure(.internalError, "expression \"\(text)\" of the catalog cannot be read") }
-    return core.targets[0].expression
+    let expression = core.targets[0].expression
+    return mysql == nil ? expression : .function(FunctionCall(name: Self.postgresExpression, arguments: [expression]))
   }
 
   /// A value of a row as a parameter of the plan; nil if it needs a query over tables.
   func rowParameter(_ value: TypedExpression) throws(SQLError) -> PlanParameter? {
-    if let parameter = value.planParameter { return parameter }
+    if let parameter = value.planParameter ?? directCall(value) { return parameter }
     if let sequence = plainSequence(value) { return .nextValue(sequence) }
     var readsTables = false
     var walker = QueryWalker(rangeTable: rangeTable)
@@ -133,6 +134,15 @@ extension Analyzer {
     let outer = clause
     clause = .updateSource
     defer { clause = outer }
+    var values = try mysql == nil ? postgresAssignments(items, table, scope) : mysqlAssignments(items, table, scope)
+    try addUpdateTimes(to: &values, table, scope)
+    try addGenerated(to: &values, table, scope)
+    return values.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+  }
+
+  private func postgresAssignments(_ items: [Assignment], _ table: TableDefinition, _ scope: Scope) throws(SQLError)
+    -> [Int: TypedExpression]
+  {
     var values: [Int: TypedExpression] = [:]
     var inParts: Set<Int> = []
     for item in items {
@@ -170,15 +180,14 @@ extension Analyzer {
           throw failure(
             .syntaxError, "multiple assignments to same column \"\(target.column)\"", at: target.location)
         }
-        values[index] = try assignedValue(source, table.columns[index], scope, at: target.location)
+        values[index] = try assignedValue(source, index, table, scope, at: target.location)
       }
     }
     // Domains are checked when all parts are assigned.
     for (index, value) in values where inParts.contains(index) {
       values[index] = try coerce(value, to: table.columns[index].type, .assignment)
     }
-    try addGenerated(to: &values, table, scope)
-    return values.keys.sorted().map { ($0, values[$0] ?? .constant(.null, .unknown)) }
+    return values
   }
 
   /// One column of a subquery with several columns.
@@ -195,10 +204,11 @@ extension Analyzer {
       Subquery(kind: .scalar, query: SelectStatement(body: .select(core)), location: subquery.location))
   }
 
-  private func assignedValue(
-    _ source: Expression, _ column: ColumnDefinition, _ scope: Scope, at location: SourceLocation
+  func assignedValue(
+    _ source: Expression, _ index: Int, _ table: TableDefinition, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    if case .defaultValue = source { return try defaultValue(column) }
+    let column = table.columns[index]
+    if case .defaultValue = source { return try defaultValue(index, of: table) }
     if column.isGenerated {
       throw failure(
         .generatedAlways, "column \"\(column.name)\" can only be updated to DEFAULT", at: location,
@@ -210,8 +220,7 @@ extension Analyzer {
         detail: "Column \"\(column.name)\" is an identity column defined as GENERATED ALWAYS.")
     }
     let typed = try analyze(source, scope)
-    return try coerceForAssignment(
-      typed, to: column.type, column: column.name, at: self.location(source, location))
+    return try assigned(typed, to: index, of: table, at: self.location(source, location))
   }
 
   /// Indexes of columns that determine a row's partition, at any level above and below the table.

@@ -8,6 +8,10 @@ final class Analyzer {
   var catalog: FunctionCatalog { planner.functions }
   /// The text to which locations refer; nil within a view or a default, whose text the user does not see.
   var text: String?
+  /// The dialect of what is being analysed; nil: PostgreSQL's. MySQL's rules are in the folder `MySQL`.
+  var mysql: MySQLMode?
+  /// The types of the user variables that the statement has assigned so far, by their names as literals.
+  var variableTypes: [TypedExpression: SQLType] = [:]
   var rangeTable = RangeTable()
   /// The types of $1, $2 …: `unknown` until determined by a context.
   var parameterTypes: [SQLType]

@@ -14,10 +14,12 @@ extension SQLTemplate {
   func fragment(
     _ tablets: [TabletTarget], _ values: [StoredValue], isWrite: Bool = false, isKeyed: Bool = false
   ) -> Fragment {
-    Fragment(
+    var fragment = Fragment(
       shardID: tablets.first?.shardID ?? ShardID(rawValue: 0), tablets: tablets, sql: sql(tablets, values),
       parameters: parameters.map { $0.bound(values) }, columnCount: columnCount, isWrite: isWrite,
       isKeyed: isKeyed)
+    fragment.counting = counting
+    return fragment
   }
 }
 
@@ -26,6 +28,7 @@ extension PlanParameter {
   package func bound(_ values: [StoredValue]) -> PlanParameter {
     switch self {
     case .constant, .nextValue: return self
+    case .mysqlCall(let name, let arguments): return .mysqlCall(name, arguments.map { $0.bound(values) })
     case .parameter(let number): return .constant(Self.value(number, values))
     case .patternBound(let number, let isEnd):
       guard case .text(let pattern) = Self.value(number, values) else { return .constant(.null) }

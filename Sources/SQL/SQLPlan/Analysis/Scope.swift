@@ -31,6 +31,8 @@ final class Scope {
   /// Common tables by name, innermost last.
   var commonTables: [(name: String, id: Int)] = []
   var windows: [WindowDefinition] = []
+  /// The select list, whose names MySQL's dialect finds in HAVING and within expressions of GROUP BY and ORDER BY.
+  var outputs: [Column] = []
 
   init(parent: Scope?) { self.parent = parent }
 

@@ -4,14 +4,16 @@ import SQLTypes
 package enum KeyOrder {
   /// Negative, zero or positive. Nulls are equal to each other and sort last; the collation is C.
   package static func compare(_ left: StoredValue, _ right: StoredValue, type: SQLType) -> Int {
-    compare(left, right, isNumeric: type.oid == SQLType.numeric.oid, isInterval: type.oid == SQLType.interval.oid)
+    if type.isFolded { return compare(left, right, by: .folded) }
+    return compare(
+      left, right, isNumeric: type.oid == SQLType.numeric.oid, isInterval: type.oid == SQLType.interval.oid)
   }
 
   /// The same, for a column of which only the comparison is known.
   package static func compare(_ left: StoredValue, _ right: StoredValue, by comparison: MergeKey.Comparison) -> Int {
-    if comparison == .lowercase, case (.text(let left), .text(let right)) = (left, right) {
-      return compare(
-        .text(TextFunctions.lower(left)), .text(TextFunctions.lower(right)), isNumeric: false, isInterval: false)
+    if comparison == .lowercase || comparison == .folded, case (.text(let left), .text(let right)) = (left, right) {
+      let key = comparison == .folded ? FoldedText.key : TextFunctions.lower
+      return compare(.text(key(left)), .text(key(right)), isNumeric: false, isInterval: false)
     }
     return compare(left, right, isNumeric: comparison == .numeric, isInterval: false)
   }
@@ -37,6 +39,7 @@ package enum KeyOrder {
   /// The same stored form for all equal values.
   static func normalized(_ value: StoredValue, _ type: SQLType) -> StoredValue {
     switch (value, type.stored.oid) {
+    case (.text(let text), _) where type.isFolded: return .text(FoldedText.key(text))
     case (.text(let text), SQLType.citext.oid): return .text(TextFunctions.lower(text))
     case (.text(let text), SQLType.numeric.oid): return .text(normalizedDecimal(text))
     case (.blob(let bytes), SQLType.interval.oid):

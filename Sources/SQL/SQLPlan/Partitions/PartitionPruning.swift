@@ -87,7 +87,7 @@ package struct PartitionPruning: Sendable {
       switch parameter {
       case .constant(let value): value
       case .parameter(let number): number >= 1 && number <= parameters.count ? parameters[number - 1] : nil
-      case .expression, .nextValue, .patternBound: nil
+      case .mysqlCall, .expression, .nextValue, .patternBound: nil
       }
     }
   }

@@ -79,8 +79,9 @@ extension CatalogView {
     row["relispartition"] = .boolean(table.partition != nil)
     row["relpartbound"] = partitionBoundText(table).map { .text($0) } ?? .null
     row["relshardid"] = shardNumber(of: table.id)
-    if !table.options.isEmpty {
-      row["reloptions"] = Self.array(table.options.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" })
+    let options = table.options.filter { !$0.key.hasPrefix(TableDefinition.mysqlOptionPrefix) }
+    if !options.isEmpty {
+      row["reloptions"] = Self.array(options.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" })
     }
     return row
   }

@@ -6,7 +6,7 @@ extension SQLWriter {
   mutating func likeWithRange(_ call: TypedExpression.Call) throws(SQLError) -> String? {
     guard place == .storage, !inlinesConstants, call.signature.implementation == .sqlite("pg_like"),
       call.arguments.count == 2, case .column(_, _, let type) = call.arguments[0].unwrapped,
-      [SQLType.text.oid, SQLType.varchar.oid].contains(type.oid)
+      [SQLType.text.oid, SQLType.varchar.oid].contains(type.oid), !type.isFolded
     else { return nil }
     let column = try expression(call.arguments[0])
     switch call.arguments[1].unwrapped {

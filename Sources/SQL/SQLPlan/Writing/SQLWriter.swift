@@ -209,7 +209,10 @@ struct SQLWriter {
     case .element(let array, let index, let type):
       return "pg_in(\(type.stored.oid), pg_array_get(\(try self.expression(array)), \(try self.expression(index))), -1)"
     case .row(let items): return try record(items)
-    case .collate(let value, _): return try self.expression(value)
+    case .collate(let value, let collation):
+      // A folded column brings its collation along.
+      return value.type.isFolded && collation != .folded
+        ? "(\(try self.expression(value)) COLLATE BINARY)" : try self.expression(value)
     case .nextValue(let id): return "pg_nextval(\(id))"
     }
   }

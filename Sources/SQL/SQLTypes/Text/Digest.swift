@@ -1,7 +1,34 @@
 import BinaryCoding
 
-/// MD5 (RFC 1321) and SHA-2 (FIPS 180-4) for SQL's `md5` and `sha…` functions; not for security.
+/// MD5 (RFC 1321), SHA-1 and SHA-2 (FIPS 180-4) for SQL's `md5` and `sha…` functions; not for security.
 package enum Digest {
+  /// SHA-1's 20 bytes.
+  package static func sha1(_ message: [UInt8]) -> [UInt8] {
+    func rotated(_ word: UInt32, _ bits: UInt32) -> UInt32 { word << bits | word >> (32 - bits) }
+    var state: [UInt32] = [0x6745_2301, 0xefcd_ab89, 0x98ba_dcfe, 0x1032_5476, 0xc3d2_e1f0]
+    let padded = pad(message, blockBytes: 64, lengthBytes: 8, bigEndian: true)
+    for block in stride(from: 0, to: padded.count, by: 64) {
+      var words = stride(from: block, to: block + 64, by: 4).map {
+        padded[$0..<$0 + 4].reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
+      }
+      for round in 16..<80 { words.append(rotated([3, 8, 14, 16].reduce(0) { $0 ^ words[round - $1] }, 1)) }
+      var (a, b, c, d, e) = (state[0], state[1], state[2], state[3], state[4])
+      for round in 0..<80 {
+        let (mixed, constant): (UInt32, UInt32)
+        switch round / 20 {
+        case 0: (mixed, constant) = (b & c | ~b & d, 0x5a82_7999)
+        case 1: (mixed, constant) = (b ^ c ^ d, 0x6ed9_eba1)
+        case 2: (mixed, constant) = (b & c | d & (b | c), 0x8f1b_bcdc)
+        default: (mixed, constant) = (b ^ c ^ d, 0xca62_c1d6)
+        }
+        let sum = rotated(a, 5) &+ mixed &+ e &+ constant &+ words[round]
+        (a, b, c, d, e) = (sum, a, rotated(b, 30), c, d)
+      }
+      state = zip(state, [a, b, c, d, e]).map { $0 &+ $1 }
+    }
+    return state.flatMap { word in [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: word >> $0) } }
+  }
+
   /// MD5's 16 bytes.
   package static func md5(_ message: [UInt8]) -> [UInt8] {
     let shifts: [UInt32] = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21]

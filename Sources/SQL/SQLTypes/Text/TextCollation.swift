@@ -1,6 +1,6 @@
 /// An order of texts that COLLATE names: by code point, or as ICU orders a language.
 ///
-/// All are deterministic: only the same bytes are equal. So keys and indexes do not depend on them, nor on ICU's version.
+/// Except in `folded`, only the same bytes are equal. So keys and indexes do not depend on ICU's version.
 package struct TextCollation: Sendable, Hashable {
   /// The oid in `pg_collation`. The metadata log stores it.
   package let oid: UInt16
@@ -9,6 +9,11 @@ package struct TextCollation: Sendable, Hashable {
 
   /// The database's.
   package static let standard = TextCollation(oid: 100)
+  /// By code point, also against a text of another collation.
+  package static let binary = TextCollation(oid: 950)
+  /// Without letter case and accents: see `FoldedText`.
+  package static let folded = TextCollation(oid: 12_342)
+
   package static let all = names.keys.sorted().map(TextCollation.init(oid:))
 
   /// - Throws: 42704 for an unknown name.
@@ -29,9 +34,11 @@ package struct TextCollation: Sendable, Hashable {
     return Self.locales.indices.contains(place) ? Self.locales[place] : nil
   }
 
+  package var isByCodePoint: Bool { locale == nil && self != .folded }
+
   private static let firstLocaleOID = 12_400
   private static let names: [UInt16: String] = locales.enumerated().reduce(
-    into: [100: "default", 950: "C", 951: "POSIX", 12_340: "ucs_basic", 12_341: "C.utf8"]
+    into: [100: "default", 950: "C", 951: "POSIX", 12_340: "ucs_basic", 12_341: "C.utf8", 12_342: "utf8mb4_general_ci"]
   ) { $0[UInt16(firstLocaleOID + $1.offset)] = $1.element + "-x-icu" }
 
   /// Their places give the oids: add new ones at the end.
@@ -45,6 +52,9 @@ package struct TextCollation: Sendable, Hashable {
 }
 
 extension SQLType {
+  /// Whether texts of the type are compared as `FoldedText`.
+  package var isFolded: Bool { (collation ?? definition?.domain?.base.collation) == .folded }
+
   /// The type with the collation that COLLATE names.
   ///
   /// - Throws: 42704 for an unknown name, 42804 for a type that is no text.
@@ -53,7 +63,7 @@ extension SQLType {
     guard (elementType ?? self).category == .string else {
       throw SQLError(.datatypeMismatch, "collations are not supported by type \(displayName)")
     }
-    guard collation.locale == nil || !isArray && stored.oid != SQLType.citext.oid else {
+    guard collation.isByCodePoint || !isArray && stored.oid != SQLType.citext.oid else {
       throw SQLError(.featureNotSupported, "collation \"\(name)\" for type \(displayName) is not supported")
     }
     return with(collation: collation)

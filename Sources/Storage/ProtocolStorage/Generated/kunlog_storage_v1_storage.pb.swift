@@ -181,61 +181,123 @@ package nonisolated struct Kunlog_Storage_V1_TabletReference: Sendable {
 }
 
 /// An SQL text in the storage engine's dialect. A tablet's table is named t<tablet_id>.
-package nonisolated struct Kunlog_Storage_V1_Fragment: Sendable {
+package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// Tablets that the text reads or writes. A write changes only the first one.
-  package var tablets: [Kunlog_Storage_V1_TabletReference] = []
+  package var tablets: [Kunlog_Storage_V1_TabletReference] {
+    get {_storage._tablets}
+    set {_uniqueStorage()._tablets = newValue}
+  }
 
-  package var sql: String = String()
+  package var sql: String {
+    get {_storage._sql}
+    set {_uniqueStorage()._sql = newValue}
+  }
 
   /// Rows of values for ?1, ?2 …, with `parameter_columns` values each. The text runs once per row. Encoding of a value:
   /// tag 0: null; 1 + int64 LE; 2 + float64 LE; 3 + uint32 LE length + UTF-8; 4 + uint32 LE length + bytes.
-  package var parameters: Data = Data()
+  package var parameters: Data {
+    get {_storage._parameters}
+    set {_uniqueStorage()._parameters = newValue}
+  }
 
-  package var parameterColumns: UInt32 = 0
+  package var parameterColumns: UInt32 {
+    get {_storage._parameterColumns}
+    set {_uniqueStorage()._parameterColumns = newValue}
+  }
 
   /// Number of parameter rows. With 0 and with 1 the text runs once.
-  package var parameterRows: UInt32 = 0
+  package var parameterRows: UInt32 {
+    get {_storage._parameterRows}
+    set {_uniqueStorage()._parameterRows = newValue}
+  }
 
-  package var isWrite: Bool = false
+  package var isWrite: Bool {
+    get {_storage._isWrite}
+    set {_uniqueStorage()._isWrite = newValue}
+  }
 
   /// Number of columns that it returns; 0: no rows.
-  package var resultColumns: UInt32 = 0
+  package var resultColumns: UInt32 {
+    get {_storage._resultColumns}
+    set {_uniqueStorage()._resultColumns = newValue}
+  }
 
   /// What a write locks until its transaction ends.
-  package var locking: Kunlog_Storage_V1_WriteLocking = .tablet
+  package var locking: Kunlog_Storage_V1_WriteLocking {
+    get {_storage._locking}
+    set {_uniqueStorage()._locking = newValue}
+  }
 
   /// Locks the first tablet like a write and runs nothing. Older nodes do not know this field and run `sql`, which takes
   /// the same lock and changes no row.
-  package var lockOnly: Bool = false
+  package var lockOnly: Bool {
+    get {_storage._lockOnly}
+    set {_uniqueStorage()._lockOnly = newValue}
+  }
 
   /// The lock on rows that a write updates to what they are already; unspecified: like any update.
-  package var unchangedStrength: Kunlog_Storage_V1_RowLockStrength = .unspecified
+  package var unchangedStrength: Kunlog_Storage_V1_RowLockStrength {
+    get {_storage._unchangedStrength}
+    set {_uniqueStorage()._unchangedStrength = newValue}
+  }
 
   /// For a query: it locks the rows that it returns, until the transaction ends.
-  package var rowLocks: [Kunlog_Storage_V1_RowLock] = []
+  package var rowLocks: [Kunlog_Storage_V1_RowLock] {
+    get {_storage._rowLocks}
+    set {_uniqueStorage()._rowLocks = newValue}
+  }
 
   /// What to do if a row is not free.
-  package var lockWait: Kunlog_Storage_V1_LockWait = .block
+  package var lockWait: Kunlog_Storage_V1_LockWait {
+    get {_storage._lockWait}
+    set {_uniqueStorage()._lockWait = newValue}
+  }
 
   /// Takes or releases an advisory lock. Nothing else is set but `lock_wait`.
   package var advisoryLock: Kunlog_Storage_V1_AdvisoryLock {
-    get {_advisoryLock ?? Kunlog_Storage_V1_AdvisoryLock()}
-    set {_advisoryLock = newValue}
+    get {_storage._advisoryLock ?? Kunlog_Storage_V1_AdvisoryLock()}
+    set {_uniqueStorage()._advisoryLock = newValue}
   }
   /// Returns true if `advisoryLock` has been explicitly set.
-  package var hasAdvisoryLock: Bool {self._advisoryLock != nil}
+  package var hasAdvisoryLock: Bool {_storage._advisoryLock != nil}
   /// Clears the value of `advisoryLock`. Subsequent reads from it will return its default value.
-  package mutating func clearAdvisoryLock() {self._advisoryLock = nil}
+  package mutating func clearAdvisoryLock() {_uniqueStorage()._advisoryLock = nil}
+
+  /// How a write counts updated rows; not set: once each.
+  package var counting: Kunlog_Storage_V1_RowCounting {
+    get {_storage._counting ?? Kunlog_Storage_V1_RowCounting()}
+    set {_uniqueStorage()._counting = newValue}
+  }
+  /// Returns true if `counting` has been explicitly set.
+  package var hasCounting: Bool {_storage._counting != nil}
+  /// Clears the value of `counting`. Subsequent reads from it will return its default value.
+  package mutating func clearCounting() {_uniqueStorage()._counting = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _advisoryLock: Kunlog_Storage_V1_AdvisoryLock? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+package nonisolated struct Kunlog_Storage_V1_RowCounting: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// For a row that has changed.
+  package var changed: UInt32 = 0
+
+  /// For a row that is as it was.
+  package var unchanged: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
 }
 
 /// Locks rows of one tablet.
@@ -1268,7 +1330,168 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0")
+
+  fileprivate class _StorageClass {
+    var _tablets: [Kunlog_Storage_V1_TabletReference] = []
+    var _sql: String = String()
+    var _parameters: Data = Data()
+    var _parameterColumns: UInt32 = 0
+    var _parameterRows: UInt32 = 0
+    var _isWrite: Bool = false
+    var _resultColumns: UInt32 = 0
+    var _locking: Kunlog_Storage_V1_WriteLocking = .tablet
+    var _lockOnly: Bool = false
+    var _unchangedStrength: Kunlog_Storage_V1_RowLockStrength = .unspecified
+    var _rowLocks: [Kunlog_Storage_V1_RowLock] = []
+    var _lockWait: Kunlog_Storage_V1_LockWait = .block
+    var _advisoryLock: Kunlog_Storage_V1_AdvisoryLock? = nil
+    var _counting: Kunlog_Storage_V1_RowCounting? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _tablets = source._tablets
+      _sql = source._sql
+      _parameters = source._parameters
+      _parameterColumns = source._parameterColumns
+      _parameterRows = source._parameterRows
+      _isWrite = source._isWrite
+      _resultColumns = source._resultColumns
+      _locking = source._locking
+      _lockOnly = source._lockOnly
+      _unchangedStrength = source._unchangedStrength
+      _rowLocks = source._rowLocks
+      _lockWait = source._lockWait
+      _advisoryLock = source._advisoryLock
+      _counting = source._counting
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeRepeatedMessageField(value: &_storage._tablets) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._sql) }()
+        case 3: try { try decoder.decodeSingularBytesField(value: &_storage._parameters) }()
+        case 4: try { try decoder.decodeSingularUInt32Field(value: &_storage._parameterColumns) }()
+        case 5: try { try decoder.decodeSingularUInt32Field(value: &_storage._parameterRows) }()
+        case 6: try { try decoder.decodeSingularBoolField(value: &_storage._isWrite) }()
+        case 7: try { try decoder.decodeSingularUInt32Field(value: &_storage._resultColumns) }()
+        case 8: try { try decoder.decodeSingularEnumField(value: &_storage._locking) }()
+        case 9: try { try decoder.decodeSingularBoolField(value: &_storage._lockOnly) }()
+        case 10: try { try decoder.decodeSingularEnumField(value: &_storage._unchangedStrength) }()
+        case 11: try { try decoder.decodeRepeatedMessageField(value: &_storage._rowLocks) }()
+        case 12: try { try decoder.decodeSingularEnumField(value: &_storage._lockWait) }()
+        case 13: try { try decoder.decodeSingularMessageField(value: &_storage._advisoryLock) }()
+        case 14: try { try decoder.decodeSingularMessageField(value: &_storage._counting) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._tablets.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._tablets, fieldNumber: 1)
+      }
+      if !_storage._sql.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._sql, fieldNumber: 2)
+      }
+      if !_storage._parameters.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._parameters, fieldNumber: 3)
+      }
+      if _storage._parameterColumns != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._parameterColumns, fieldNumber: 4)
+      }
+      if _storage._parameterRows != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._parameterRows, fieldNumber: 5)
+      }
+      if _storage._isWrite != false {
+        try visitor.visitSingularBoolField(value: _storage._isWrite, fieldNumber: 6)
+      }
+      if _storage._resultColumns != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._resultColumns, fieldNumber: 7)
+      }
+      if _storage._locking != .tablet {
+        try visitor.visitSingularEnumField(value: _storage._locking, fieldNumber: 8)
+      }
+      if _storage._lockOnly != false {
+        try visitor.visitSingularBoolField(value: _storage._lockOnly, fieldNumber: 9)
+      }
+      if _storage._unchangedStrength != .unspecified {
+        try visitor.visitSingularEnumField(value: _storage._unchangedStrength, fieldNumber: 10)
+      }
+      if !_storage._rowLocks.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._rowLocks, fieldNumber: 11)
+      }
+      if _storage._lockWait != .block {
+        try visitor.visitSingularEnumField(value: _storage._lockWait, fieldNumber: 12)
+      }
+      try { if let v = _storage._advisoryLock {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
+      } }()
+      try { if let v = _storage._counting {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 14)
+      } }()
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_Fragment, rhs: Kunlog_Storage_V1_Fragment) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._tablets != rhs_storage._tablets {return false}
+        if _storage._sql != rhs_storage._sql {return false}
+        if _storage._parameters != rhs_storage._parameters {return false}
+        if _storage._parameterColumns != rhs_storage._parameterColumns {return false}
+        if _storage._parameterRows != rhs_storage._parameterRows {return false}
+        if _storage._isWrite != rhs_storage._isWrite {return false}
+        if _storage._resultColumns != rhs_storage._resultColumns {return false}
+        if _storage._locking != rhs_storage._locking {return false}
+        if _storage._lockOnly != rhs_storage._lockOnly {return false}
+        if _storage._unchangedStrength != rhs_storage._unchangedStrength {return false}
+        if _storage._rowLocks != rhs_storage._rowLocks {return false}
+        if _storage._lockWait != rhs_storage._lockWait {return false}
+        if _storage._advisoryLock != rhs_storage._advisoryLock {return false}
+        if _storage._counting != rhs_storage._counting {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_RowCounting: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".RowCounting"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changed\0\u{1}unchanged\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1276,85 +1499,26 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.tablets) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.sql) }()
-      case 3: try { try decoder.decodeSingularBytesField(value: &self.parameters) }()
-      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.parameterColumns) }()
-      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.parameterRows) }()
-      case 6: try { try decoder.decodeSingularBoolField(value: &self.isWrite) }()
-      case 7: try { try decoder.decodeSingularUInt32Field(value: &self.resultColumns) }()
-      case 8: try { try decoder.decodeSingularEnumField(value: &self.locking) }()
-      case 9: try { try decoder.decodeSingularBoolField(value: &self.lockOnly) }()
-      case 10: try { try decoder.decodeSingularEnumField(value: &self.unchangedStrength) }()
-      case 11: try { try decoder.decodeRepeatedMessageField(value: &self.rowLocks) }()
-      case 12: try { try decoder.decodeSingularEnumField(value: &self.lockWait) }()
-      case 13: try { try decoder.decodeSingularMessageField(value: &self._advisoryLock) }()
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.changed) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.unchanged) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.tablets.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.tablets, fieldNumber: 1)
+    if self.changed != 0 {
+      try visitor.visitSingularUInt32Field(value: self.changed, fieldNumber: 1)
     }
-    if !self.sql.isEmpty {
-      try visitor.visitSingularStringField(value: self.sql, fieldNumber: 2)
+    if self.unchanged != 0 {
+      try visitor.visitSingularUInt32Field(value: self.unchanged, fieldNumber: 2)
     }
-    if !self.parameters.isEmpty {
-      try visitor.visitSingularBytesField(value: self.parameters, fieldNumber: 3)
-    }
-    if self.parameterColumns != 0 {
-      try visitor.visitSingularUInt32Field(value: self.parameterColumns, fieldNumber: 4)
-    }
-    if self.parameterRows != 0 {
-      try visitor.visitSingularUInt32Field(value: self.parameterRows, fieldNumber: 5)
-    }
-    if self.isWrite != false {
-      try visitor.visitSingularBoolField(value: self.isWrite, fieldNumber: 6)
-    }
-    if self.resultColumns != 0 {
-      try visitor.visitSingularUInt32Field(value: self.resultColumns, fieldNumber: 7)
-    }
-    if self.locking != .tablet {
-      try visitor.visitSingularEnumField(value: self.locking, fieldNumber: 8)
-    }
-    if self.lockOnly != false {
-      try visitor.visitSingularBoolField(value: self.lockOnly, fieldNumber: 9)
-    }
-    if self.unchangedStrength != .unspecified {
-      try visitor.visitSingularEnumField(value: self.unchangedStrength, fieldNumber: 10)
-    }
-    if !self.rowLocks.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.rowLocks, fieldNumber: 11)
-    }
-    if self.lockWait != .block {
-      try visitor.visitSingularEnumField(value: self.lockWait, fieldNumber: 12)
-    }
-    try { if let v = self._advisoryLock {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  package static func ==(lhs: Kunlog_Storage_V1_Fragment, rhs: Kunlog_Storage_V1_Fragment) -> Bool {
-    if lhs.tablets != rhs.tablets {return false}
-    if lhs.sql != rhs.sql {return false}
-    if lhs.parameters != rhs.parameters {return false}
-    if lhs.parameterColumns != rhs.parameterColumns {return false}
-    if lhs.parameterRows != rhs.parameterRows {return false}
-    if lhs.isWrite != rhs.isWrite {return false}
-    if lhs.resultColumns != rhs.resultColumns {return false}
-    if lhs.locking != rhs.locking {return false}
-    if lhs.lockOnly != rhs.lockOnly {return false}
-    if lhs.unchangedStrength != rhs.unchangedStrength {return false}
-    if lhs.rowLocks != rhs.rowLocks {return false}
-    if lhs.lockWait != rhs.lockWait {return false}
-    if lhs._advisoryLock != rhs._advisoryLock {return false}
+  package static func ==(lhs: Kunlog_Storage_V1_RowCounting, rhs: Kunlog_Storage_V1_RowCounting) -> Bool {
+    if lhs.changed != rhs.changed {return false}
+    if lhs.unchanged != rhs.unchanged {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

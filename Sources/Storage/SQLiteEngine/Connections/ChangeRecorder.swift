@@ -1,3 +1,4 @@
+import SQLTypes
 import CSQLite
 import SQLite
 import StorageEngine
@@ -27,6 +28,8 @@ final class ChangeRecorder {
   /// Set while a statement runs that locks rows.
   var notesUnchangedRows = false
 
+  /// Rows since `startCounting`.
+  private var counts: (all: UInt64, changed: UInt64, unchanged: UInt64) = (0, 0, 0)
   // Scratch for updates.
   private var oldRow: [UInt8] = []
   private var newRow: [UInt8] = []
@@ -56,6 +59,13 @@ final class ChangeRecorder {
   func truncate(to mark: Int) {
     bytes.removeLast(bytes.count - mark)
     while let last = definitions.last, last.mark >= mark { definitions.removeLast() }
+  }
+
+  func startCounting() { counts = (0, 0, 0) }
+
+  func affectedRows(_ counting: RowCounting) -> UInt64 {
+    let others = counts.all - counts.changed - counts.unchanged
+    return others + counts.changed * UInt64(counting.changed) + counts.unchanged * UInt64(counting.unchanged)
   }
 
   func reset() {
@@ -133,6 +143,7 @@ final class ChangeRecorder {
       sqlite3_interrupt(handle)
       return
     }
+    counts.all += 1
     switch operation {
     case SQLITE_INSERT:
       bytes.append(ChangeFormat.Kind.insert.rawValue)
@@ -157,9 +168,11 @@ final class ChangeRecorder {
       !oldRow[oldPlaces[column]].elementsEqual(newRow[newPlaces[column]])
     }
     guard isChanged.contains(true) else {
+      counts.unchanged += 1
       if notesUnchangedRows { noteUnchangedRow() }
       return
     }
+    counts.changed += 1
     var isNeeded = isKey
     for group in columnGroups where group.contains(where: { isChanged[$0] }) {
       for column in group { isNeeded[column] = true }

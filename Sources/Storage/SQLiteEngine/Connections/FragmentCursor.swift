@@ -40,6 +40,7 @@ final class FragmentCursor: @unchecked Sendable {
       while true {
         if !isBound {
           try bind(statement)
+          connection.recorder?.startCounting()
           isBound = true
         }
         if try step(statement) {
@@ -50,7 +51,10 @@ final class FragmentCursor: @unchecked Sendable {
           continue
         }
         try checkSpace()
-        if fragment.isWrite { affected += UInt64(max(0, connection.changes)) }
+        if fragment.isWrite {
+          affected +=
+            fragment.counting.flatMap { connection.recorder?.affectedRows($0) } ?? UInt64(max(0, connection.changes))
+        }
         statement.release()
         isBound = false
         runsLeft -= 1

@@ -17,8 +17,18 @@ struct RowLocking: Sendable {
     var number: UInt32
     /// Indexes of its columns; nil if it is over expressions.
     var columns: [Int]?
-    /// Whether equal values have equal bytes.
+    /// Whether equal values have equal bytes, once texts are folded.
     var isExact: Bool
+    /// Those of its columns that are compared as `FoldedText`.
+    var folded: Set<Int> = []
+
+    /// A column's part of a name.
+    func name(_ column: Int, _ encoded: [UInt8]) -> RowKey {
+      guard folded.contains(column) else { return encoded }
+      var reader = RowReader(encoded)
+      guard case .text(let text)? = try? reader.next() else { return encoded }
+      return RowCodec.encode([.text(FoldedText.key(text))])
+    }
   }
 
   /// Begins the names of index values. Names of rows begin with the tag of a value, which is smaller.
@@ -56,13 +66,17 @@ struct RowLocking: Sendable {
         number: TabletSchema.indexID(name)?.rawValue ?? 0, columns: places.allSatisfy { $0 >= 0 } ? places : nil,
         isExact: true)
       for (place, part) in zip(places, parts) where place >= 0 {
+        if part[1].textValue == SQLType.foldedCollation {
+          found.folded.insert(place)
+          continue
+        }
         guard try isExact(place, part[1].textValue ?? "") else {
           found.isExact = false
           break
         }
       }
       // Rows with the same primary key have the same name, unless equal keys can differ in their bytes.
-      if index[1].textValue != "pk" || !found.isExact { indexes.append(found) }
+      if index[1].textValue != "pk" || !found.isExact || !found.folded.isEmpty { indexes.append(found) }
     }
     uniqueIndexes = indexes
   }
@@ -110,7 +124,7 @@ struct RowLocking: Sendable {
   private func name(of index: UniqueIndex, _ row: [Range<Int>], _ bytes: UnsafeRawBufferPointer) -> RowKey? {
     let columns = index.columns ?? []
     guard !columns.contains(where: { bytes[row[$0].lowerBound] == 0 }) else { return nil }
-    return Self.prefix(index) + (index.isExact ? columns.flatMap { Array(bytes[row[$0]]) } : [])
+    return Self.prefix(index) + (index.isExact ? columns.flatMap { index.name($0, Array(bytes[row[$0]])) } : [])
   }
 
   private static func prefix(_ index: UniqueIndex) -> RowKey {
@@ -153,7 +167,9 @@ struct RowLocking: Sendable {
     for index in uniqueIndexes {
       let values = (index.columns ?? []).map(value)
       guard !values.contains(.null) else { continue }
-      names.append(Self.prefix(index) + (index.isExact ? values.flatMap { RowCodec.encode([$0]) } : []))
+      names.append(
+        Self.prefix(index)
+          + (index.isExact ? zip(index.columns ?? [], values).flatMap { index.name($0, RowCodec.encode([$1])) } : []))
     }
     return names
   }

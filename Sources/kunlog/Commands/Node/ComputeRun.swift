@@ -20,6 +20,9 @@ struct ComputeRun: AsyncParsableCommand {
   @Option(name: .long, help: "Where PostgreSQL's clients connect: host:port.")
   var postgres: String
 
+  @Option(name: .long, help: "Where MySQL's clients connect: host:port (default: nowhere).")
+  var mysql: String?
+
   @Option(name: .long, help: "Clients at the same time; one more is refused (SQLSTATE 53300).")
   var maxConnections = ComputeNodeConfiguration.standardSessions
 
@@ -39,6 +42,7 @@ struct ComputeRun: AsyncParsableCommand {
       metadataEndpoints: try MetadataEndpoint.list(metadata), nodeTLS: node.tls,
       clientTLS: TLSConfiguration(certificateFile: node.certificate, keyFile: node.key))
     configuration.maximumSessions = maxConnections
+    configuration.mysql = try mysql.map(Endpoint.init).map { ($0.host, $0.port) }
     configuration.metadataEndpointsFile = data + "/meta-nodes"
     try? FileSystem.createDirectory(data)
     try await NodeProcess.run(node, role: "compute") { [configuration] fail in

@@ -9,7 +9,7 @@ import MetadataClient
 struct Bootstrap {
   var layout: ClusterLayout
   var client: MetadataClient
-  /// SCRAM verifier of the first role's password.
+  /// The verifier of the first role's password.
   var roleVerifier: String
 
   static let role = "abc"

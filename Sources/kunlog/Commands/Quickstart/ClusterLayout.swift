@@ -10,6 +10,8 @@ struct ProcessLayout: Codable, Hashable, Sendable {
   var port: Int
   /// Port for the PostgreSQL protocol; compute nodes only.
   var postgresPort: Int?
+  /// The same for MySQL's protocol; nil in quick starts that have none.
+  var mysqlPort: Int?
   /// The shard served by a storage node.
   var shard: UInt32?
   /// Port for metrics over HTTP; nil in quick starts made before metrics existed.
@@ -24,6 +26,7 @@ struct ProcessLayout: Codable, Hashable, Sendable {
     case isAdded = "is_added"
     case nodeID = "node_id"
     case postgresPort = "postgres_port"
+    case mysqlPort = "mysql_port"
     case metricsPort = "metrics_port"
   }
 }
@@ -76,7 +79,20 @@ struct ClusterLayout: Codable, Hashable, Sendable {
   var postgresPort: Int { processes.compactMap(\.postgresPort).first ?? 0 }
   var metricsPort: Int? { processes.compactMap(\.metricsPort).first }
   /// All TCP ports that the processes listen on.
-  var ports: [Int] { processes.flatMap { [$0.port] + [$0.postgresPort, $0.metricsPort].compactMap { $0 } } }
+  var ports: [Int] {
+    processes.flatMap { [$0.port] + [$0.postgresPort, $0.mysqlPort, $0.metricsPort].compactMap { $0 } }
+  }
+
+  var mysqlPort: Int? { processes.compactMap(\.mysqlPort).first }
+
+  /// The layout with ports for MySQL's clients from this one on; nil if they overlap with others.
+  func with(mysqlPort first: Int) -> ClusterLayout? {
+    var layout = self
+    for (number, place) in processes.indices.filter({ processes[$0].role == "compute" }).enumerated() {
+      layout.processes[place].mysqlPort = first == 0 ? nil : first &+ number
+    }
+    return Set(layout.ports).count == layout.ports.count && layout.ports.allSatisfy((1...65535).contains) ? layout : nil
+  }
 
   func processes(role: String) -> [ProcessLayout] { processes.filter { $0.role == role } }
 

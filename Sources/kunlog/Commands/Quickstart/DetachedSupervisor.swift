@@ -69,6 +69,9 @@ enum QuickstartGreeting {
       "  kunlog cluster status --data \(directory.path)",
       "  kunlog log tail --data \(directory.path)",
     ]
+    lines.insert(
+      layout.mysqlPort.map { "  mysql -h \(host) -P \($0) -u abc -pabc public" }
+        ?? "  (MySQL's clients need a start with --mysql-port.)", at: 2)
     if let port = layout.metricsPort {
       lines.append("  curl http://\(host):\(port)/metrics      # of meta-1; docs/monitoring.md")
     }

@@ -26,6 +26,7 @@ struct NodeCommandLine {
     case "compute":
       line += ["--data", directory.dataDirectory(process.name)] + metadata
       line += ["--postgres", "\(process.host):\(process.postgresPort ?? 0)"]
+      if let port = process.mysqlPort { line += ["--mysql", "\(process.host):\(port)"] }
       if let maximum = layout.maxConnections { line += ["--max-connections", "\(maximum)"] }
     default:
       line += metadata + ["--quickstart", directory.path]

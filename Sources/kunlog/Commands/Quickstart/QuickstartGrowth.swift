@@ -207,7 +207,7 @@ private struct FreePlaces {
     let (id, name) = node(above: 100, limit: 99, "compute-")
     return ProcessLayout(
       role: "compute", name: name, nodeID: id, host: host, port: try port(from: layout.nodePort),
-      postgresPort: try port(from: layout.postgresPort),
+      postgresPort: try port(from: layout.postgresPort), mysqlPort: try layout.mysqlPort.map { try port(from: $0) },
       metricsPort: try layout.metricsPort.map { try port(from: $0) }, isAdded: true)
   }
 

@@ -110,9 +110,8 @@ final class QuickstartSession {
   /// Registers all nodes in the metadata log, then waits until each compute node accepts clients.
   private func becomeReady(_ client: MetadataClient) async throws {
     client.start()
-    let verifier = SCRAMVerifier(
-      password: Bootstrap.password, salt: SecureRandom.bytes(SCRAMVerifier.saltLengthBytes), cryptography: .openSSL)
-    try await Bootstrap(layout: layout, client: client, roleVerifier: verifier.text).run()
+    let verifier = Dialect.postgres.passwordVerifier(Bootstrap.password)
+    try await Bootstrap(layout: layout, client: client, roleVerifier: verifier).run()
     for process in layout.processes {
       // A draining node accepts no clients.
       guard let port = process.postgresPort,

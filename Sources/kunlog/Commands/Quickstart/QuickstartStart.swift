@@ -21,6 +21,9 @@ struct QuickstartStart: AsyncParsableCommand {
   @Option(name: .long, help: "Port of the first compute node for psql; the others follow (default 5401).")
   var postgresPort: Int?
 
+  @Option(name: .long, help: "The same for MySQL's clients (default: 3 above --postgres-port); 0 for none.")
+  var mysqlPort: Int?
+
   @Option(name: .long, help: "First of the 13 ports that nodes talk to each other on (default 6001).")
   var nodePort: Int?
 
@@ -39,7 +42,8 @@ struct QuickstartStart: AsyncParsableCommand {
     let directory = location.directory
     if !supervise {
       try await QuickstartPreparation(
-        directory: directory, nodePort: nodePort, postgresPort: postgresPort, metricsPort: metricsPort,
+        directory: directory, nodePort: nodePort, postgresPort: postgresPort, mysqlPort: mysqlPort,
+        metricsPort: metricsPort,
         maxConnections: maxConnections, fresh: fresh
       )
       .prepare()
@@ -59,6 +63,7 @@ struct QuickstartPreparation {
   var directory: QuickstartDirectory
   var nodePort: Int?
   var postgresPort: Int?
+  var mysqlPort: Int?
   var metricsPort: Int?
   var maxConnections: Int?
   var fresh: Bool
@@ -71,7 +76,22 @@ struct QuickstartPreparation {
     }
     if fresh { try directory.erase() }
     try directory.createFolders()
+    let isNew = try directory.loadLayout() == nil
     var layout = try existingOrNewLayout()
+    if let mysqlPort {
+      guard let changed = layout.with(mysqlPort: mysqlPort) else {
+        throw ValidationError(
+          "The ports from --mysql-port \(mysqlPort) on overlap with others, or are not between 1 and 65535.")
+      }
+      layout = changed
+      try directory.save(layout)
+    } else if isNew, let changed = layout.with(mysqlPort: layout.postgresPort + 3),
+      (try? await checkPorts(changed)) != nil
+    {
+      // Ports that nobody has asked for do not stand in the way of a start.
+      layout = changed
+      try directory.save(layout)
+    }
     if let maxConnections {
       guard (1...100_000).contains(maxConnections) else {
         throw ValidationError("--max-connections must be between 1 and 100000.")
@@ -133,7 +153,7 @@ struct QuickstartPreparation {
     for process in layout.processes {
       for (port, option) in [
         (process.port, "--node-port"), (process.postgresPort, "--postgres-port"),
-        (process.metricsPort, "--metrics-port"),
+        (process.mysqlPort, "--mysql-port"), (process.metricsPort, "--metrics-port"),
       ] {
         guard let port else { continue }
         do {

@@ -35,7 +35,7 @@ private final class ProgramRun {
 
 @Suite("Debian's psql", .enabled(if: access("/usr/bin/psql", X_OK) == 0))
 struct PsqlTests {
-  @LoopActor private func psql(_ listener: PostgresListener, _ arguments: String) async throws -> String {
+  @LoopActor private func psql(_ listener: ClientListener, _ arguments: String) async throws -> String {
     try await ProgramRun.run(
       "PGCONNECT_TIMEOUT=10 psql -X -A -t 'postgresql://abc:abc@127.0.0.1:\(listener.port)/postgres?sslmode=disable' "
         + arguments

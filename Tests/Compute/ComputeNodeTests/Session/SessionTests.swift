@@ -8,11 +8,11 @@ import Testing
 /// A listener on a free port of the loopback, with fake backends.
 @LoopActor
 func listen(
-  _ factory: FakeBackendFactory, _ change: (inout PostgresListener.Configuration) -> Void = { _ in }
-) throws -> PostgresListener {
-  var configuration = PostgresListener.Configuration(host: "127.0.0.1", port: 0)
+  _ factory: FakeBackendFactory, _ change: (inout ClientListener.Configuration) -> Void = { _ in }
+) throws -> ClientListener {
+  var configuration = ClientListener.Configuration(host: "127.0.0.1", port: 0)
   change(&configuration)
-  return try PostgresListener(configuration: configuration, factory: factory)
+  return try ClientListener(configuration: configuration, factory: factory)
 }
 
 /// Waits for a condition that another connection brings about.

@@ -9,6 +9,7 @@ extension Analyzer {
 
   /// A call in an expression.
   func function(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    if call.name.count == 2, call.name[0] == "mysql" { return try enclosedMySQL(call, scope) }
     if clause == .select, call.name.count > 1, let relation = try setReturning(call, scope) { return relation }
     guard let name = call.name.last, call.name.count == 1 || call.name[call.name.count - 2] == "pg_catalog" else {
       let arguments = try all(call.arguments, scope).map(\.type)
@@ -47,7 +48,7 @@ extension Analyzer {
     return try plainCall(name, signatures, arguments, call)
   }
 
-  private func plainCall(
+  func plainCall(
     _ name: String, _ signatures: [FunctionSignature], _ arguments: [TypedExpression], _ call: FunctionCall
   ) throws(SQLError) -> TypedExpression {
     var arguments = arguments
@@ -362,12 +363,14 @@ extension Analyzer {
     case .last: nullsFirst = false
     case .byDirection: nullsFirst = isDescending
     }
-    return SortKey(expression: expression, isDescending: isDescending, nullsFirst: nullsFirst)
+    return SortKey(
+      expression: try mysql == nil ? expression : labelNumber(expression) ?? expression, isDescending: isDescending,
+      nullsFirst: nullsFirst)
   }
 
   /// 42883 for types without an order.
   func checkOrdering(_ type: SQLType, at location: SourceLocation) throws(SQLError) {
-    if type.oid == SQLType.json.oid || type.oid == SQLType.xid.oid {
+    if mysql == nil, type.oid == SQLType.json.oid || type.oid == SQLType.xid.oid {
       throw failure(
         .undefinedFunction, "could not identify an ordering operator for type \(type.displayName)", at: location,
         hint: "Use an explicit ordering operator or modify the query.")

@@ -63,6 +63,7 @@ extension Analyzer {
   func coerceToBoolean(
     _ expression: TypedExpression, clause: String, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
+    if mysql != nil { return try truth(expression) }
     guard canCoerce(expression.type, .bool, .assignment), expression.type.category != .string else {
       throw failure(
         .datatypeMismatch, "argument of \(clause) must be type boolean, not type \(expression.type.displayName)",
@@ -213,6 +214,7 @@ extension Analyzer {
   func commonType(
     _ expressions: [TypedExpression], context: String, at location: SourceLocation
   ) throws(SQLError) -> SQLType {
+    if mysql != nil { return try mysqlCommonType(expressions) }
     let types = expressions.map(\.type)
     guard let first = types.first else { return .text }
     let collation = try collations(of: expressions).first
@@ -238,6 +240,7 @@ extension Analyzer {
   func coerceToCommon(
     _ expression: TypedExpression, _ type: SQLType, context: String, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
+    if mysql != nil { return try converted(expression, to: type) }
     guard canCoerce(expression.type, type, .implicit) else {
       throw failure(
         .cannotCoerce,
@@ -248,7 +251,9 @@ extension Analyzer {
 
   /// A select-list item of unknown type becomes text.
   func resolveUnknown(_ expression: TypedExpression) throws(SQLError) -> TypedExpression {
-    expression.type.oid == SQLType.unknown.oid ? try coerce(expression, to: .text, .implicit) : expression
+    guard expression.type.oid == SQLType.unknown.oid else { return expression }
+    let text = try coerce(expression, to: .text, .implicit)
+    return mysql == nil ? text : retyped(text, .text.with(collation: .folded))
   }
 
   // MARK: - Assignment

@@ -25,11 +25,16 @@ extension Analyzer {
     }
   }
 
-  /// `<` or a similar operator in the order of a language; nil for other calls.
+  /// `<` or a similar operator in the order of a language, or any comparison of folded texts; nil for other calls.
   func collated(_ signature: FunctionSignature, _ operands: [TypedExpression], at location: SourceLocation)
     throws(SQLError) -> FunctionSignature?
   {
     let found = try collations(of: operands)
+    if found.contains(.folded), signature.isNativeComparison {
+      return FunctionSignature(
+        kind: .infixOperator, name: signature.name, argumentTypes: signature.argumentTypes, resultType: .bool,
+        implementation: .inline("($1 COLLATE \(SQLType.foldedCollation) \(signature.name) $2)"))
+    }
     guard found.contains(where: { $0.locale != nil }), ["<", "<=", ">", ">="].contains(signature.name) else {
       return nil
     }
@@ -73,7 +78,7 @@ extension TypedExpression {
     }
   }
 
-  fileprivate var hasExplicitCollation: Bool {
+  var hasExplicitCollation: Bool {
     if case .collate = self { return true }
     return type.collation != nil && collatedOperands.contains(where: \.hasExplicitCollation)
   }

@@ -5,7 +5,8 @@ import SQLTypes
 extension Analyzer {
   /// Resolves an expression in a scope.
   func analyze(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
-    try collated(resolve(expression, scope))
+    if mysql != nil, let value = try mysqlExpression(expression, scope) { return value }
+    return try collated(resolve(expression, scope))
   }
 
   private func resolve(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression {
@@ -214,6 +215,8 @@ extension Analyzer {
   private func equality(
     _ left: TypedExpression, _ right: TypedExpression, at location: SourceLocation
   ) throws(SQLError) -> (FunctionSignature, TypedExpression, TypedExpression) {
+    let pair = mysql == nil ? [left, right] : try comparable([left, right])
+    let (left, right) = (pair[0], pair[1])
     let call =
       if let call = try compositeComparison("=", left, right, at: location) { call } else {
         try makeCall(operatorCandidate("=", left.type, right.type, at: location), [left, right], at: location)
@@ -252,7 +255,8 @@ extension Analyzer {
   ) throws(SQLError) -> TypedExpression {
     let operand = try analyze(value, scope)
     let typed = try all(items, scope)
-    if operand.type.composite == nil, let type = try? commonType([operand] + typed, context: "IN", at: location),
+    if mysql == nil, operand.type.composite == nil,
+      let type = try? commonType([operand] + typed, context: "IN", at: location),
       canCoerce(operand.type, type, .implicit), typed.allSatisfy({ canCoerce($0.type, type, .implicit) })
     {
       _ = try operatorCandidate("=", type, type, at: location)

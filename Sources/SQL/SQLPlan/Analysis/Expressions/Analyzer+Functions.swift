@@ -155,7 +155,9 @@ extension Analyzer {
       if isElementPolymorphic(type) { target = element ?? .text }
       if isAnyType(type) { target = argument.type.oid == SQLType.unknown.oid ? .text : argument.type }
       let place = places.indices.contains(index) && places[index] >= 0 ? places[index] : location
-      coerced.append(try coerce(argument, to: target.base, .implicit, at: place))
+      coerced.append(
+        try mysql != nil && type.oid == SQLType.anycompatible.oid
+          ? converted(argument, to: target) : coerce(argument, to: target.base, .implicit, at: place))
     }
     var result = candidate.signature.resultType
     if isArrayPolymorphic(result) {
@@ -179,6 +181,7 @@ extension Analyzer {
     if case .row(let leftFields)? = left, case .row(let rightFields) = right {
       return try rowComparison(symbol, leftFields, rightFields, at: location)
     }
+    if mysql != nil, name.count == 1 { return try mysqlOperator(symbol, left, right) }
     if let left, let call = try compositeComparison(symbol, left, right, at: location) { return .call(call) }
     let candidate = try operatorCandidate(symbol, left?.type, right.type, at: location)
     let call = try makeCall(candidate, [left, right].compactMap { $0 }, at: location, places: places)

@@ -2,12 +2,12 @@ import EventLoop
 import PostgresWire
 import SQLTypes
 
-/// Accepts PostgreSQL clients and keeps their sessions.
+/// Accepts the clients of both protocols and keeps their sessions.
 ///
 /// Bounds: at most `maximumSessions` sessions and `maximumNewcomers` connections that have not logged in yet; more are
 /// refused with 53300.
 @LoopActor
-package final class PostgresListener {
+package final class ClientListener {
   /// The listener's settings.
   package struct Configuration: Sendable {
     /// The address to listen at.
@@ -43,10 +43,11 @@ package final class PostgresListener {
   /// Gives roles that do not exist a stable salt, so that clients cannot tell them from others.
   let mockSecret = SecureRandom.bytes(32)
   private var listener: TCPListener?
+  private var mysqlListener: TCPListener?
   /// All open connections.
-  private var connections: [ObjectIdentifier: PostgresSession] = [:]
+  private var connections: [ObjectIdentifier: any ClientSession] = [:]
   /// Sessions that have sent the startup packet, by the process ID that cancel requests carry.
-  private var sessions: [Int32: PostgresSession] = [:]
+  private var sessions: [Int32: any ClientSession] = [:]
   private var lastProcessID: Int32 = 0
   private var isClosed = false
 
@@ -55,9 +56,20 @@ package final class PostgresListener {
     self.configuration = configuration
     self.factory = factory
     listener = try TCPListener(host: configuration.host, port: configuration.port) { [weak self] connection in
-      self?.accept(connection)
+      if let self { accept(PostgresSession(connection: connection, listener: self)) }
     }
   }
+
+  /// Also listens for MySQL's clients.
+  package func listenForMySQL(host: String, port: Int, factory: SessionFactory) throws(NetworkError) {
+    let logins = MySQLLogins(factory)
+    mysqlListener = try TCPListener(host: host, port: port) { [weak self] connection in
+      if let self { accept(MySQLSession(connection: connection, listener: self, logins: logins)) }
+    }
+  }
+
+  /// The port of MySQL's protocol; 0 if there is none.
+  package var mysqlPort: Int { mysqlListener?.port ?? 0 }
 
   /// The port in use.
   package var port: Int { listener?.port ?? 0 }
@@ -72,6 +84,8 @@ package final class PostgresListener {
   package func stopAccepting() {
     listener?.close()
     listener = nil
+    mysqlListener?.close()
+    mysqlListener = nil
   }
 
   /// Stops listening, cancels all statements and ends every session with 57P01.
@@ -79,6 +93,7 @@ package final class PostgresListener {
     guard !isClosed else { return }
     isClosed = true
     listener?.close()
+    mysqlListener?.close()
     for session in connections.values { session.terminate(Self.terminatedByCommand) }
   }
 
@@ -86,7 +101,9 @@ package final class PostgresListener {
     .adminShutdown, "terminating connection due to administrator command")
 
   /// The session with a process ID.
-  func session(_ processID: Int32) -> PostgresSession? { sessions[processID] }
+  func session(_ processID: Int32) -> (any ClientSession)? { sessions[processID] }
+
+  var allSessions: [any ClientSession] { sessions.values.sorted { $0.processID < $1.processID } }
 
   /// Maximum number of connections that have not logged in yet.
   private static let maximumNewcomers = 1000
@@ -94,37 +111,37 @@ package final class PostgresListener {
   /// The error for a client beyond the limit.
   static let tooManyClients = SQLError(.tooManyConnections, "sorry, too many clients already")
 
-  private func accept(_ connection: Connection) {
-    guard !isClosed else { return connection.abort(nil) }
+  private func accept(_ session: any ClientSession) {
+    guard !isClosed else { return session.connection.abort(nil) }
     guard connections.count - sessions.count < Self.maximumNewcomers else {
-      var output = MessageWriter()
-      output.append(.errorResponse(.fatal, Self.tooManyClients))
-      connection.write(output.take())
-      return connection.close()
+      return session.terminate(Self.tooManyClients)
     }
-    let session = PostgresSession(connection: connection, listener: self)
     connections[ObjectIdentifier(session)] = session
     session.start()
   }
 
-  /// Gives a session its process ID; nil if there are too many sessions.
-  func admit(_ session: PostgresSession) -> Int32? {
-    guard sessions.count < configuration.maximumSessions else { return nil }
+  func nextProcessID() -> Int32 {
     repeat {
       lastProcessID = lastProcessID == Int32.max ? 1 : lastProcessID + 1
     } while sessions[lastProcessID] != nil
-    sessions[lastProcessID] = session
     return lastProcessID
+  }
+
+  /// Counts a connection that has its process ID as a session; false if there are too many.
+  func admit(_ session: any ClientSession) -> Bool {
+    guard sessions.count < configuration.maximumSessions else { return false }
+    sessions[session.processID] = session
+    return true
   }
 
   /// Handles a cancel request. Does nothing unless process ID and key match.
   func cancel(processID: Int32, secretKey: Int32) {
-    guard let session = sessions[processID], session.secretKey == secretKey else { return }
+    guard let session = sessions[processID] as? PostgresSession, session.secretKey == secretKey else { return }
     session.cancelStatement()
   }
 
   /// The session has ended.
-  func remove(_ session: PostgresSession) {
+  func remove(_ session: any ClientSession) {
     connections[ObjectIdentifier(session)] = nil
     if sessions[session.processID] === session { sessions[session.processID] = nil }
   }

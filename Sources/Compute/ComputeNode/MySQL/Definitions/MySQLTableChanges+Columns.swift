@@ -1,0 +1,190 @@
+import EventLoop
+import Metadata
+import MySQLParser
+import MySQLValues
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+extension MySQLTableChanges {
+  func column(_ name: String) throws(SQLError) -> Int {
+    guard let index = seen.column(named: name) else {
+      throw SQLError(mysql: 1054, "Unknown column '\(name)' in '\(table.name)'")
+    }
+    return index
+  }
+
+  private func checkIsFree(column name: String, besides index: Int? = nil) throws(SQLError) {
+    if let other = seen.column(named: name), other != index {
+      throw SQLError(mysql: 1060, "Duplicate column name '\(name)'")
+    }
+  }
+
+  func add(_ written: MySQLDefinition.Column) async throws(SQLError) {
+    var column = written
+    column.type = column.type.completed(seen.collation)
+    try checkIsFree(column: column.name)
+    if case .after(let other)? = column.position { _ = try self.column(other) }
+    var declaration = try await definitions.declaration(of: column)
+    var actions: [AlterTableAction] = []
+    // Rows that are there get zero or the empty text.
+    if declaration.constraints.map(\.kind) == [.notNull],
+      let text = TypeOutput.text(
+        ColumnFit(column.type, column: "", isStrict: false).implicitDefault, as: column.type.stored)
+    {
+      declaration.constraints.append(ConstraintDeclaration(kind: .defaultValue(.string(text))))
+      actions = [.setDefault(column.name, nil)]
+    }
+    try await alter([.addColumn(declaration, ifNotExists: false)] + actions)
+    try await note(column)
+  }
+
+  func change(_ index: Int, to written: MySQLDefinition.Column) async throws(SQLError) {
+    var column = written
+    column.type = column.type.completed(seen.collation)
+    let old = table.columns[index]
+    guard old.name == column.name else {
+      return try await session.atomically { () throws(SQLError) in
+        try await rename(index, to: column.name)
+        try await change(index, to: column)
+      }
+    }
+    guard column.generation == nil else {
+      throw SQLError(
+        .featureNotSupported, "changing a generated column is not supported", hint: "Drop it and add it again.")
+    }
+    if case .after(let other)? = column.position { _ = try self.column(other) }
+    let declaration = try await definitions.declaration(of: column)
+    var actions: [AlterTableAction] = []
+    if old.isGenerated {
+      actions.append(.dropExpression(old.name, ifExists: false))
+    } else if old.identity != nil, !column.isAutoIncrement {
+      actions.append(.dropIdentity(old.name, ifExists: false))
+    } else if old.defaultExpression != nil {
+      actions.append(.setDefault(old.name, nil))
+    }
+    actions += retyping(index, to: column.type)
+    actions.append(.setNotNull(old.name, column.isNotNull || column.isAutoIncrement || seen.keyKind(index) == "PRI"))
+    for kind in declaration.constraints.map(\.kind) {
+      if case .defaultValue(let value) = kind { actions.append(.setDefault(old.name, value)) }
+      guard case .identity(_, let options) = kind else { continue }
+      let type = DefinitionOption(name: "as", value: .name(TypeName(column.type.stored).name))
+      actions.append(
+        old.identity == nil
+          ? .addIdentity(old.name, isAlways: false, options: options)
+          : .setIdentity(old.name, isAlways: nil, options: [type] + options))
+    }
+    try await alter(actions)
+    try await note(column)
+    if column.isAutoIncrement, old.identity == nil { try await restartCounter(at: 1) }
+  }
+
+  /// Values are looked at only if some might not fit.
+  private func retyping(_ index: Int, to type: MySQLType) -> [AlterTableAction] {
+    let (old, stored) = (table.columns[index], type.stored)
+    let isWider =
+      type.contains(seen.type(index)) && MySQLValue.Kind(old.type) == MySQLValue.Kind(stored) && old.type != .bool
+    if isWider, old.type == stored, old.type.collation == stored.collation { return [] }
+    let arguments: [Expression] = [
+      .column([old.name], isStar: false, location: -1), .string(type.encoded), .string(old.name),
+      .integer(Int(definitions.backend.variables.mode.rawValue)),
+    ]
+    return [
+      .setType(
+        old.name, TypeName(stored), collation: stored.collation.map { [$0.name] },
+        using: isWider ? nil : .function(FunctionCall(name: ["mysql", "fitted"], arguments: arguments)))
+    ]
+  }
+
+  /// Records what PostgreSQL's dialect has no words for.
+  private func note(_ column: MySQLDefinition.Column) async throws(SQLError) {
+    let index = try self.column(column.name)
+    var options: [String: String?] = [
+      MySQLTable.columnOption(table.attributeNumber(ofColumn: index + 1)): column.type.encoded
+    ]
+    if let position = column.position {
+      var order = seen.order.filter { $0 != index }
+      let previous =
+        if case .after(let other) = position { order.firstIndex(of: try self.column(other)) ?? -1 } else { -1 }
+      order.insert(index, at: previous + 1)
+      options[MySQLTable.orderOption] = order.map { String(table.attributeNumber(ofColumn: $0 + 1)) }.joined(
+        separator: ",")
+    }
+    try await setOptions(options)
+    try await setComment(of: column)
+  }
+
+  func setComment(of column: MySQLDefinition.Column) async throws(SQLError) {
+    let number = table.attributeNumber(ofColumn: try self.column(column.name) + 1)
+    guard session.image.comment(on: table.id, .column(number)) != column.comment else { return }
+    try await definitions.run(
+      .comment(CommentStatement(target: .column(name, name: column.name), text: column.comment)))
+  }
+
+  func rename(_ index: Int, to new: String) async throws(SQLError) {
+    let old = table.columns[index].name
+    try checkIsFree(column: new, besides: index)
+    guard old != new else { return }
+    let hasCheck = table.checks.contains { $0.name == old }
+    for change in [AlterObjectStatement.Change.columnName(old, to: new)]
+      + (hasCheck ? [.constraintName(old, to: new)] : [])
+    {
+      try await definitions.run(
+        .alterObject(AlterObjectStatement(kind: .table, name: name, ifExists: false, change: change)))
+    }
+  }
+
+  /// Indexes keep their other columns.
+  func dropColumn(_ name: String) async throws(SQLError) {
+    guard let index = seen.column(named: name) else {
+      throw SQLError(mysql: 1091, "Can't DROP COLUMN `\(name)`; check that it exists")
+    }
+    let (before, indexes) = (table, seen.indexes.filter { $0.definition.parts.contains { $0.column == index + 1 } })
+    let remaining = indexes.filter { $0.definition.parts.count > 1 }
+    if let unique = remaining.first(where: \.definition.isUnique) {
+      throw SQLError(mysql: 1072, "Column '\(name)' is a part of the unique key '\(unique.name)'; drop that first")
+    }
+    try await alter(.dropColumn(before.columns[index].name, ifExists: false, isCascade: false))
+    let options =
+      [MySQLTable.columnOption(before.attributeNumber(ofColumn: index + 1))]
+      + indexes.map { MySQLTable.indexOption($0.definition.name) }
+    try await setOptions(Dictionary(uniqueKeysWithValues: options.map { ($0, nil) }))
+    for old in remaining {
+      let columns = before.names(of: old.definition.parts.map(\.column).filter { $0 != index + 1 })
+      if !columns.isEmpty {
+        try await add(MySQLDefinition.Key(old.isFulltext ? .fulltext : .plain, name: old.name, columns: columns))
+      }
+    }
+  }
+
+  func convert(to collation: MySQLCollation) async throws(SQLError) {
+    var changes: [MySQLDefinition.Change] = []
+    for case .addColumn(var column) in try definitions.copy(of: name).changes where column.type.isText {
+      column.type.collation = collation
+      changes.append(.changeColumn(column.name, column))
+    }
+    try await apply(changes)
+  }
+
+  /// Never below what the rows have.
+  func restartCounter(at wanted: Int64) async throws(SQLError) {
+    guard let (index, sequence) = seen.autoIncrement else { return }
+    var next = max(1, wanted)
+    if !session.isNew(table.id) {
+      let highest = SelectStatement(
+        [.call("max", .column([table.columns[index].name], isStar: false, location: -1))],
+        from: [.table(name, alias: nil)], mode: [])
+      try await session.atomically { () throws(SQLError) in
+        next = max(
+          next,
+          min(
+            try await definitions.backend.evaluate([.subquery(Subquery(kind: .scalar, query: highest))])[0].integer(),
+            .max - 1) + 1)
+      }
+    }
+    try await definitions.run(
+      .alterSequence(
+        definitions.name(of: .sequence(sequence)), ifExists: false,
+        options: [.init(name: "restart", value: .integer(min(next, sequence.maximum)))]))
+  }
+}

@@ -1,0 +1,111 @@
+import MySQLValues
+import SQLTypes
+
+/// An error or warning with MySQL's number. Messages that applications read have MySQL's form; the others stay as they are.
+package struct MySQLError: Sendable, Equatable {
+  package let number: Int
+  package let message: String
+
+  package var sqlState: String { Self.states[number] ?? "HY000" }
+
+  /// - Parameter database: the session's; nil if it has none.
+  package init(_ error: SQLError, database: String? = nil) {
+    let whole = [error.message, error.detail, error.hint].compactMap { $0?.trimmingSuffixPoint }.joined(separator: ". ")
+    let (number, message) = error.mysqlNumber.map { ($0, nil) } ?? Self.worded(error, database)
+    (self.number, self.message) = (number, message ?? whole)
+  }
+
+  private static func worded(_ error: SQLError, _ database: String?) -> (Int, String?) {
+    let text = error.message
+    // The first name in quotes, or the second word.
+    let name = String(
+      text.split(separator: text.contains("\"") ? "\"" : " ", omittingEmptySubsequences: false).dropFirst().first ?? "")
+    switch error.sqlState {
+    case .undefinedTable where text.contains("FROM-clause"):
+      return (1054, "Unknown column of table '\(name)', which is not in FROM under this name")
+    case .undefinedTable where text.hasPrefix("view"): return (4092, "Unknown VIEW: '\(name)'")
+    case .undefinedTable:
+      guard let path = name.contains(".") ? name : database.map({ "\($0).\(name)" }) else {
+        return (1046, "No database selected")
+      }
+      return (1146, "Table '\(path)' doesn't exist")
+    case .invalidSchemaName:
+      return text.hasPrefix("no schema") ? (1046, "No database selected") : (1049, "Unknown database '\(name)'")
+    case .duplicateSchema: return (1007, "Can't create database '\(name)'; database exists")
+    case .duplicateTable: return (1050, "Table '\(name)' already exists")
+    case .undefinedColumn: return (1054, "Unknown column '\(name)' in 'field list'")
+    case .duplicateColumn: return (1060, "Duplicate column name '\(name)'")
+    case .notNullViolation: return (1048, "Column '\(error.column ?? name)' cannot be null")
+    case .uniqueViolation:
+      let values = error.detail?.split(separator: ")=(", maxSplits: 1).last ?? ""
+      return (
+        1062,
+        "Duplicate entry '\(values[..<(values.lastIndex(of: ")") ?? values.endIndex)].replacing(", ", with: "-"))' for key '\(error.constraint ?? "")'"
+      )
+    case .foreignKeyViolation:
+      let isParent = text.hasPrefix("update or delete")
+      let place =
+        "(`\(error.schema ?? "")`.`\(error.table ?? "")`, CONSTRAINT `\(error.constraint ?? "")`). \(error.detail ?? "")"
+      return (
+        isParent ? 1451 : 1452,
+        "Cannot \(isParent ? "delete or update a parent" : "add or update a child") row: a foreign key constraint fails \(place)"
+      )
+    case .numericValueOutOfRange: return (text.contains("for column") ? 1264 : 1690, nil)
+    case .queryCanceled: return (text.contains("timeout") ? 1969 : 1317, nil)
+    case .groupingError: return (text.contains("must appear") ? 1055 : 1111, nil)
+    case .syntaxError where text.hasPrefix("subquery"): return (1241, nil)
+    case .syntaxError where text.hasPrefix("each "): return (1222, nil)
+    case .undefinedObject where text.hasPrefix("role"), .duplicateObject where text.hasPrefix("role"):
+      return (1396, nil)
+    case .serializationFailure, .deadlockDetected:
+      return (1213, "Deadlock found when trying to get lock; try restarting transaction (\(text))")
+    case .lockNotAvailable: return (1205, "Lock wait timeout exceeded; try restarting transaction")
+    default: return (numbers[error.sqlState] ?? 1105, nil)
+    }
+  }
+
+  private static let numbers: [SQLState: Int] = [
+    .tooManyConnections: 1040, .invalidAuthorizationSpecification: 1045, .ambiguousColumn: 1052, .adminShutdown: 1053,
+    .cannotConnectNow: 1053,
+    .invalidColumnReference: 1054, .syntaxError: 1064, .duplicateAlias: 1066, .undefinedObject: 1091, .diskFull: 1114,
+    .invalidRegularExpression: 1139,
+    .insufficientPrivilege: 1142, .transactionResolutionUnknown: 1180, .invalidParameterValue: 1210,
+    .invalidForeignKey: 1005, .featureNotSupported: 1235, .cardinalityViolation: 1242,
+    .dataException: 1265, .invalidDatetimeFormat: 1292, .undefinedFunction: 1305, .invalidSavepointSpecification: 1305,
+    .noActiveSQLTransaction: 1305, .wrongObjectType: 1347,
+    .divisionByZero: 1365, .invalidTextRepresentation: 1366, .stringDataRightTruncation: 1406,
+    .statementTooComplex: 1436, .dependentObjectsStillExist: 1451,
+    .activeSQLTransaction: 1568, .readOnlySQLTransaction: 1792, .duplicateObject: 1826, .generatedAlways: 1906,
+    .checkViolation: 4025, .invalidJSONText: 4025,
+  ]
+
+  private static let states: [Int: String] = """
+    01000 1265
+    08004 1040
+    08S01 1043 1047 1053 1153 1157
+    21000 1222 1241 1242
+    21S01 1136
+    22001 1406
+    22003 1264 1690
+    22007 1292 1366
+    22012 1365
+    23000 1048 1052 1062 1451 1452 4025
+    25001 1568
+    25006 1792
+    28000 1045
+    3D000 1046
+    40001 1213
+    42000 1049 1055 1061 1063 1064 1065 1066 1067 1068 1072 1074 1075 1091 1115 1139 1142 1172 1231 1235 1305 1426 1427 1439 1461 1582 1701
+    42S01 1050
+    42S02 1051 1109 1146 4092
+    42S21 1060
+    42S22 1054
+    70100 1317 1969
+    """.split(separator: "\n").reduce(into: [:]) { states, line in
+      for number in line.split(separator: " ").dropFirst() { states[Int(number)!] = String(line.prefix(5)) }
+    }
+}
+
+extension String {
+  fileprivate var trimmingSuffixPoint: Substring { hasSuffix(".") ? dropLast() : self[...] }
+}

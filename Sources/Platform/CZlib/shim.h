@@ -1,0 +1,2 @@
+// zlib, for the compression of MySQL's protocol.
+#include <zlib.h>

@@ -1,0 +1,114 @@
+import MySQLValues
+import SQLTree
+
+/// A statement that defines objects. It commits the transaction before it.
+package indirect enum MySQLDefinition: Sendable, Hashable {
+  case createDatabase(String, ifNotExists: Bool, MySQLCollation?)
+  case alterDatabase(String?, MySQLCollation?)
+  case dropDatabase(String, ifExists: Bool)
+  case createTable(Table)
+  case alterTable(RelationName, ifExists: Bool, [Change])
+  case renameTables(from: [RelationName], to: [RelationName])
+  case dropTables([RelationName], ifExists: Bool, isTemporary: Bool)
+  case truncate(RelationName)
+  case createView(CreateViewStatement, ifNotExists: Bool)
+  case dropViews([RelationName], ifExists: Bool)
+  case createUser(String, password: String?, ifNotExists: Bool)
+  /// nil: the session's user.
+  case setPassword(user: String?, String)
+  /// What means the same in both dialects.
+  case common(Statement)
+
+  package struct Table: Sendable, Hashable {
+    package var name: RelationName
+    package var ifNotExists = false
+    package var orReplace = false
+    package var isTemporary = false
+    /// What makes it of an empty table.
+    package var changes: [Change] = []
+    package var partitioning: Partitioning?
+    package var like: RelationName?
+    package var query: SelectStatement?
+  }
+
+  /// An expression that the catalog keeps, and its text for SHOW CREATE TABLE.
+  package struct Written: Sendable, Hashable {
+    package var expression: Expression
+    package var text: String
+
+    package init(expression: Expression, text: String) { (self.expression, self.text) = (expression, text) }
+  }
+
+  package struct Column: Sendable, Hashable {
+    package enum Position: Sendable, Hashable { case first, after(String) }
+    package var name: String
+    package var type: MySQLType
+    package var isNotNull = false
+    package var defaultValue: Written?
+    package var generation: Written?
+    package var isAutoIncrement = false
+    package var comment: String?
+    package var position: Position?
+
+    package init(name: String, type: MySQLType) {
+      self.name = name
+      self.type = type
+    }
+  }
+
+  package struct Key: Sendable, Hashable {
+    package enum Kind: Sendable, Hashable { case primary, unique, plain, fulltext }
+    package var kind: Kind
+    package var name: String?
+    package var parts: [CreateIndexStatement.Part]
+    /// For each part, the length of the prefix that it names.
+    package var lengths: [Int?]
+
+    package init(_ kind: Kind, name: String? = nil, columns: [String] = []) {
+      (self.kind, self.name) = (kind, name)
+      parts = columns.map { .init(key: .column($0)) }
+      lengths = columns.map { _ in nil }
+    }
+  }
+
+  package indirect enum Change: Sendable, Hashable {
+    case addColumn(Column)
+    case changeColumn(String, Column)
+    case renameColumn(String, to: String)
+    case dropColumn(String)
+    case setDefault(String, Written?)
+    case addKey(Key)
+    case renameKey(String, to: String)
+    case dropKey(String)
+    case addForeignKey(name: String?, ForeignKeyDeclaration)
+    case addCheck(name: String?, Written)
+    case dropConstraint(String)
+    /// With IF EXISTS or IF NOT EXISTS.
+    case ifPossible(Change)
+    /// The default of new columns; with CONVERT TO also that of those that are there.
+    case collation(MySQLCollation, converts: Bool)
+    case autoIncrement(Int64)
+    case comment(String)
+    /// SHARD, TABLEGROUP and the other options of PostgreSQL's WITH (…).
+    case option(DefinitionOption)
+    case rename(RelationName)
+    case addPartitions([Partition])
+    case dropPartitions([String], onlyRows: Bool)
+  }
+
+  package struct Partitioning: Sendable, Hashable {
+    package var strategy: PartitionClause.Strategy
+    /// Empty: those of the primary key.
+    package var columns: [String] = []
+    /// YEAR, TO_DAYS or UNIX_TIMESTAMP around the column.
+    package var function: String?
+    package var partitions: [Partition] = []
+  }
+
+  package struct Partition: Sendable, Hashable {
+    package var name: String
+    /// The upper bound or the list; nil is MAXVALUE. Empty: DEFAULT, or by hash.
+    package var values: [Expression?] = []
+    package var options: [DefinitionOption] = []
+  }
+}

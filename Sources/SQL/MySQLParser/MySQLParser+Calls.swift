@@ -1,0 +1,106 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// Calls of functions, also those with a syntax of their own.
+extension MySQLParser {
+  mutating func call() throws(SQLError) -> Expression {
+    // Such names are the planner's.
+    guard key.first != "_" else { throw SQLError(.undefinedFunction, "function \(key) does not exist") }
+    var call = FunctionCall(name: [key], arguments: [], location: location)
+    place += 2
+    if let special = try key == ")" ? sessionValue(call.name[0] + "()") : specialCall(call.name[0]) {
+      try expect(")")
+      return special
+    }
+    call.isDistinct = take(any: "distinct", "all") == "distinct"
+    call.isStar = take("*")
+    if key != ")" { call.arguments = try expressions() }
+    if call.name == ["substring"] || call.name == ["substr"] {
+      for word in ["from", "for"] where take(word) { call.arguments.append(try expression()) }
+    }
+    call.orderBy = try order()
+    if call.name == ["group_concat"] { call.arguments.append(.string(take("separator") ? try string() : ",")) }
+    let type = call.name == ["char"] && take("using") ? try characterSetType() : nil
+    try expect(")")
+    if take("over") { call.over = try window() }
+    return type.map(Expression.function(call).cast) ?? .function(call)
+  }
+
+  /// Reads up to the closing parenthesis.
+  private mutating func specialCall(_ function: String) throws(SQLError) -> Expression? {
+    switch function {
+    case "cast", "convert":
+      let value = try expression()
+      if take("using") { return value.cast(to: try characterSetType()) }
+      try expect(function == "cast" ? "as" : ",")
+      return value.cast(to: try castType())
+    case "extract", "timestampadd", "timestampdiff":
+      let unit = try unit()
+      try expect(function == "extract" ? "from" : ",")
+      return .function(FunctionCall(name: [function], arguments: [unit] + (try expressions())))
+    case "position":
+      let part = try arithmetic()
+      try expect("in")
+      return .call("locate", part, try expression())
+    case "trim":
+      let side = Expression.string(take(any: "both", "leading", "trailing") ?? "both")
+      let first = key == "from" ? .string(" ") : try expression()
+      return take("from") ? .call("trim", try expression(), first, side) : .call("trim", first, .string(" "), side)
+    case "values", "value":
+      var column = try name()
+      while take(".") { column = try name() }
+      return .column(["excluded", column], isStar: false, location: -1)
+    case "row": return .row(try expressions(), location: -1)
+    case "match":
+      let columns = try expressions()
+      try expect(")", "against", "(")
+      let query = try arithmetic()
+      let isBoolean = take("in", "boolean", "mode")
+      take("in", "natural", "language", "mode")
+      return .function(FunctionCall(name: [function], arguments: [query, .integer(isBoolean ? 1 : 0)] + columns))
+    default: return nil
+    }
+  }
+
+  private mutating func characterSetType() throws(SQLError) -> MySQLType {
+    MySQLType(.longtext).completed(try .of(characterSet: word()))
+  }
+
+  private mutating func castType() throws(SQLError) -> MySQLType {
+    if let sign = take(any: "signed", "unsigned", "int", "integer") {
+      take(any: "int", "integer")
+      return MySQLType(.bigint, isUnsigned: sign == "unsigned")
+    }
+    var type = try self.type(isOfColumn: false)
+    if type.isText { type.name = type.length == nil ? .longtext : .varchar }
+    if type.name == .binary, type.length == nil { type.name = .longblob }
+    return type.completed(.standard)
+  }
+
+  mutating func window() throws(SQLError) -> WindowDefinition {
+    var window = WindowDefinition(location: location)
+    let isEnclosed = take("(")
+    if !isEnclosed || isAtName && key != "rows" && key != "range" { window.baseName = try name() }
+    guard isEnclosed else { return window }
+    if take("partition", "by") { window.partitionBy = try expressions() }
+    window.orderBy = try order()
+    if let unit = take(any: "rows", "range") {
+      let hasEnd = take("between")
+      let start = try frameBound()
+      if hasEnd { try expect("and") }
+      window.frame = WindowFrame(
+        unit: unit == "rows" ? .rows : .range, start: start, end: hasEnd ? try frameBound() : .currentRow)
+    }
+    try expect(")")
+    return window
+  }
+
+  private mutating func frameBound() throws(SQLError) -> WindowFrame.Bound {
+    if take("current", "row") { return .currentRow }
+    let offset = take("unbounded") ? nil : try operand()
+    if take("preceding") { return offset.map { .preceding($0) } ?? .unboundedPreceding }
+    try expect("following")
+    return offset.map { .following($0) } ?? .unboundedFollowing
+  }
+}

@@ -1,0 +1,239 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// CREATE, ALTER, DROP, RENAME and TRUNCATE, behind their first word.
+extension MySQLParser {
+  typealias Change = MySQLDefinition.Change
+
+  mutating func definition(_ verb: String) throws(SQLError) -> MySQLDefinition {
+    if verb == "truncate" {
+      take("table")
+      return .truncate(try relation())
+    }
+    let orReplace = take("or", "replace")
+    if take("algorithm", "=") { _ = try word() }
+    if take("definer", "=") { _ = try userName() }
+    if take("sql", "security") { _ = try word() }
+    let modifier = take(any: "temporary", "unique", "fulltext", "online", "ignore")
+    guard let noun = take(any: "table", "tables", "index", "view", "database", "schema", "user") else {
+      let known = ["trigger", "procedure", "function", "event", "sequence", "role", "server", "spatial", "tablespace"]
+      throw known.contains(key) ? unsupported("\(verb) \(key)".uppercased()) : unexpected()
+    }
+    let isOptional = takeCondition()
+    switch (verb, ["tables": "table", "schema": "database"][noun] ?? noun) {
+    case ("create", "table"):
+      return try createTable(
+        .init(name: try relation(), ifNotExists: isOptional, orReplace: orReplace, isTemporary: modifier == "temporary")
+      )
+    case ("alter", "table"):
+      return .alterTable(try relation(), ifExists: isOptional, try list { try $0.alteration() }.flatMap { $0 })
+    case ("rename", "table"):
+      let pairs = try list { parser in
+        let old = try parser.relation()
+        try parser.expect("to")
+        return (old, try parser.relation())
+      }
+      return .renameTables(from: pairs.map(\.0), to: pairs.map(\.1))
+    case ("drop", "table"), ("drop", "view"):
+      let names = try list { try $0.relation() }
+      take(any: "cascade", "restrict")
+      guard noun == "view" else {
+        return .dropTables(names, ifExists: isOptional, isTemporary: modifier == "temporary")
+      }
+      return .dropViews(names, ifExists: isOptional)
+    case ("create", "index"), ("drop", "index"):
+      let name = try word()
+      try skipIndexOptions()
+      try expect("on")
+      let table = try relation()
+      let change: Change =
+        verb == "drop"
+        ? .dropKey(name)
+        : .addKey(try index(modifier == "unique" ? .unique : modifier == "fulltext" ? .fulltext : .plain, name: name))
+      try skipIndexOptions()
+      return .alterTable(
+        table, ifExists: false,
+        (orReplace ? [.ifPossible(.dropKey(name))] : []) + [isOptional ? .ifPossible(change) : change])
+    case ("create", "view"), ("alter", "view"):
+      return .createView(try view(orReplace: orReplace || verb == "alter"), ifNotExists: isOptional)
+    case ("create", "database"): return .createDatabase(try name(), ifNotExists: isOptional, try collation())
+    case ("alter", "database"):
+      return .alterDatabase(isAtName && key != "character" && key != "charset" ? try name() : nil, try collation())
+    case ("drop", "database"): return .dropDatabase(try name(), ifExists: isOptional)
+    case ("create", "user"):
+      return .createUser(
+        try userName() ?? "", password: key == "identified" ? try password() : nil, ifNotExists: isOptional)
+    case ("alter", "user"): return .setPassword(user: try userName(), try password())
+    case ("drop", "user"): return .common(.dropRole(names: try list { try $0.userName() ?? "" }, ifExists: isOptional))
+    default: throw unsupported("\(verb) \(noun)".uppercased())
+    }
+  }
+
+  /// IF EXISTS or IF NOT EXISTS.
+  mutating func takeCondition() -> Bool { take("if", "exists") || take("if", "not", "exists") }
+
+  /// `'name'@'host'`; a role is the same from every host. nil for CURRENT_USER.
+  mutating func userName() throws(SQLError) -> String? {
+    if take("current_user", "(", ")") || take("current_user") { return nil }
+    let name = try word()
+    if token.kind == .variable { place += 1 }
+    return name
+  }
+
+  private mutating func password() throws(SQLError) -> String {
+    try expect("identified")
+    if take(any: "with", "via") != nil { _ = try word() }
+    try expect("by")
+    return try string()
+  }
+
+  private mutating func view(orReplace: Bool) throws(SQLError) -> CreateViewStatement {
+    let (name, columns) = (try relation(), key == "(" ? try names() : [])
+    try expect("as")
+    session = nil
+    let (start, query) = (place, try query())
+    guard key != "with" else { throw unsupported("WITH CHECK OPTION") }
+    let text =
+      (mode.contains(.pipesAsConcat) ? Self.pipesMark : Self.viewMark)
+      + lexer.requoted(tokens[start..<place], quote: "\"")
+    return CreateViewStatement(name: name, columnNames: columns, query: query, queryText: text, orReplace: orReplace)
+  }
+
+  // MARK: Tables
+
+  private mutating func createTable(_ head: MySQLDefinition.Table) throws(SQLError) -> MySQLDefinition {
+    var table = head
+    if take("like") || take("(", "like") {
+      table.like = try relation()
+      take(")")
+      return .createTable(table)
+    }
+    if key == "(", !isAtSubquery { table.changes = try enclosed { try $0.element() }.flatMap { $0 } }
+    while let changes = try tableOption() {
+      table.changes += changes
+      take(",")
+    }
+    if take("partition", "by") { table.partitioning = try partitioning() }
+    if take("as") || isAtQuery { table.query = try query() }
+    return .createTable(table)
+  }
+
+  /// nil if none follows; empty for one that concerns only MySQL's storage.
+  private mutating func tableOption() throws(SQLError) -> [Change]? {
+    if let collation = try collation() { return [.collation(collation, converts: false)] }
+    guard
+      let name = take(
+        any: "auto_increment", "comment", "shard", "tablegroup", "shard_class", "cold_after", "engine", "row_format",
+        "max_rows", "min_rows", "avg_row_length", "pack_keys", "checksum", "page_checksum", "delay_key_write",
+        "key_block_size", "stats_persistent", "stats_auto_recalc", "stats_sample_pages", "transactional", "algorithm",
+        "lock")
+    else { return nil }
+    take("=")
+    if name == "auto_increment" { return [.autoIncrement(Int64(try integer()))] }
+    if name == "comment" { return [.comment(try string())] }
+    let value: DefinitionOption.Value =
+      token.kind == .number ? .integer(Int64(try integer())) : .string(take(any: "all") != nil ? "all" : try word())
+    return ["shard", "tablegroup", "shard_class", "cold_after"].contains(name)
+      ? [.option(DefinitionOption(name: name, value: value))] : []
+  }
+
+  private mutating func alteration() throws(SQLError) -> [Change] {
+    if var changes = try tableOption() {
+      while let more = try tableOption() { changes += more }
+      return changes
+    }
+    if take("disable", "keys") || take("enable", "keys") || take("force") { return [] }
+    if take("convert", "to"), let collation = try collation() { return [.collation(collation, converts: true)] }
+    guard key != "partition", key != "reorganize", key != "remove" else {
+      throw unsupported("partitioning a table anew")
+    }
+    guard let verb = take(any: "add", "drop", "change", "modify", "alter", "rename", "truncate") else {
+      throw unexpected()
+    }
+    if take("partition") {
+      return [
+        verb == "add"
+          ? .addPartitions(try enclosed { try $0.partition() })
+          : .dropPartitions(try list { try $0.name() }, onlyRows: verb == "truncate")
+      ]
+    }
+    if verb == "drop", take("primary", "key") { return [.dropKey("PRIMARY")] }
+    let noun =
+      verb == "add"
+      ? take(any: "column")
+      : take("foreign", "key") ? "constraint" : take(any: "column", "index", "key", "constraint", "check")
+    let isOptional = takeCondition()
+    let changes = try alteration(verb, noun)
+    return isOptional ? changes.map { .ifPossible($0) } : changes
+  }
+
+  private mutating func alteration(_ verb: String, _ noun: String?) throws(SQLError) -> [Change] {
+    switch (verb, noun) {
+    case ("add", _): return key == "(" ? try enclosed { try $0.element() }.flatMap { $0 } : try element()
+    case ("drop", "index"), ("drop", "key"): return [.dropKey(try word())]
+    case ("drop", "constraint"), ("drop", "check"): return [.dropConstraint(try name())]
+    case ("drop", _):
+      defer { take(any: "cascade", "restrict") }
+      return [.dropColumn(try name())]
+    case ("change", _), ("modify", _):
+      let old = verb == "change" ? try name() : nil
+      let (column, others) = try column()
+      return [.changeColumn(old ?? column.name, column)] + others
+    case ("alter", _):
+      let name = try name()
+      if take("drop", "default") { return [.setDefault(name, nil)] }
+      try expect("set", "default")
+      return [.setDefault(name, try written())]
+    case ("rename", nil):
+      take(any: "to", "as")
+      return [.rename(try relation())]
+    case ("rename", _):
+      let old = try word()
+      try expect("to")
+      return [
+        noun == "column" ? .renameColumn(CharacterLength.name(old), to: try name()) : .renameKey(old, to: try word())
+      ]
+    default: throw unexpected()
+    }
+  }
+
+  // MARK: Partitions
+
+  private mutating func partitioning() throws(SQLError) -> MySQLDefinition.Partitioning {
+    take("linear")
+    guard let method = take(any: "hash", "key", "range", "list") else { throw unexpected("HASH, KEY, RANGE or LIST") }
+    take("columns")
+    var partitioning = MySQLDefinition.Partitioning(
+      strategy: method == "range" ? .range : method == "list" ? .list : .hash)
+    for var key in try enclosed(mayBeEmpty: true, { try $0.expression() }) {
+      if case .function(let call) = key, call.arguments.count == 1,
+        method == "hash" || method == "range" && ["year", "to_days", "unix_timestamp"].contains(call.name[0])
+      {
+        (partitioning.function, key) = (call.name[0], call.arguments[0])
+      }
+      guard case .column(let name, false, _) = key else { throw unsupported("partitioning by this expression") }
+      partitioning.columns += name.suffix(1)
+    }
+    let count = take("partitions") ? try integer() : 1
+    guard (1...8192).contains(count) else { throw SQLError(mysql: 1499, "A table has 1 to 8192 partitions") }
+    guard key != "subpartition" else { throw unsupported("SUBPARTITION") }
+    partitioning.partitions =
+      partitioning.strategy != .hash || peek().key == "partition"
+      ? try enclosed { try $0.partition() } : (0..<count).map { .init(name: "p\($0)") }
+    return partitioning
+  }
+
+  private mutating func partition() throws(SQLError) -> MySQLDefinition.Partition {
+    try expect("partition")
+    var partition = MySQLDefinition.Partition(name: try name())
+    if take("values", "less", "than") || take("values", "in") {
+      partition.values = take("maxvalue") ? [nil] : try enclosed { $0.take("maxvalue") ? nil : try $0.expression() }
+    }
+    take("default")
+    while let changes = try tableOption() {
+      for case .option(let option) in changes { partition.options.append(option) }
+    }
+    return partition
+  }
+}

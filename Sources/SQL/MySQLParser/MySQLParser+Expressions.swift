@@ -1,0 +1,263 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// Operators from the weakest to the strongest, then their operands.
+extension MySQLParser {
+  mutating func expression() throws(SQLError) -> Expression {
+    // Most of a dump.
+    if peek().key == "," || peek().key == ")" { return try operand() }
+    let (outer, start) = (depth, location)
+    defer { depth = outer }
+    try descend()
+    var items: [Expression] = []
+    repeat {
+      var value = try conjunction()
+      while take("xor") {
+        try descend()
+        value = .call("_xor", value, try conjunction())
+      }
+      items.append(value)
+    } while take(any: "or", "||") != nil
+    return items.count == 1 ? items[0] : .or(items, location: start)
+  }
+
+  mutating func expressions() throws(SQLError) -> [Expression] { try list { try $0.expression() } }
+
+  private mutating func conjunction() throws(SQLError) -> Expression {
+    var items: [Expression] = []
+    repeat { items.append(try comparison()) } while take(any: "and", "&&") != nil
+    return items.count == 1 ? items[0] : .and(items, location: -1)
+  }
+
+  private mutating func comparison() throws(SQLError) -> Expression {
+    let outer = depth
+    defer { depth = outer }
+    try descend()
+    if take("not") { return .not(try comparison(), location: -1) }
+    var value = try predicate()
+    while let symbol = take(any: "=", "<>", "!=", "<", "<=", ">", ">=", "<=>", "is") {
+      try descend()
+      if symbol == "is" {
+        let isNegated = take("not")
+        switch take(any: "null", "unknown", "true", "false") {
+        case nil: throw unexpected("NULL, TRUE or FALSE")
+        case "true": value = .booleanTest(value, isNegated ? .isNotTrue : .isTrue, location: -1)
+        case "false": value = .booleanTest(value, isNegated ? .isNotFalse : .isFalse, location: -1)
+        default: value = .isNull(value, isNegated: isNegated, location: -1)
+        }
+      } else if symbol == "<=>" {
+        value = .distinct(value, try predicate(), isNegated: true, location: -1)
+      } else if peek().key == "(", let word = take(any: "any", "some", "all") {
+        value = try subquery(
+          word == "all" ? .all(test: value, operatorName: [symbol]) : .any(test: value, operatorName: [symbol]))
+      } else {
+        value = .binary([symbol], left: value, right: try predicate(), location: -1)
+      }
+    }
+    return value
+  }
+
+  private mutating func predicate() throws(SQLError) -> Expression {
+    let value = try arithmetic()
+    let isNegated = peek().key != "null" && take("not")
+    let test: Expression
+    switch take(any: "in", "between", "like", "regexp", "rlike") {
+    case "in" where isAtSubquery: test = try subquery(.any(test: value, operatorName: ["="]))
+    case "in": return .inList(value, try enclosed { try $0.expression() }, isNegated: isNegated, location: -1)
+    case "between":
+      let low = try arithmetic()
+      try expect("and")
+      return .between(value, low: low, high: try arithmetic(), isNegated: isNegated, isSymmetric: false, location: -1)
+    case "like":
+      let pattern = try arithmetic()
+      test = take("escape") ? .call("like", value, pattern, try unary()) : .call("like", value, pattern)
+    case nil where isNegated: throw unexpected()
+    case nil: return value
+    default: test = .call("regexp", value, try arithmetic())
+    }
+    return isNegated ? .not(test, location: -1) : test
+  }
+
+  private static let strengths = [
+    "|": 1, "&": 2, "<<": 3, ">>": 3, "+": 4, "-": 4, "*": 5, "/": 5, "%": 5, "div": 5, "mod": 5, "^": 6, "||": 7,
+  ]
+
+  mutating func arithmetic(above weaker: Int = 0) throws(SQLError) -> Expression {
+    let outer = depth
+    defer { depth = outer }
+    var value = try unary()
+    while let strength = Self.strengths[key], strength > weaker, key != "||" || mode.contains(.pipesAsConcat) {
+      try descend()
+      let symbol = key == "mod" ? "%" : key
+      place += 1
+      let right = try arithmetic(above: strength)
+      switch symbol {
+      case "+" where right.isInterval, "-" where right.isInterval:
+        value = .call(symbol == "+" ? "date_add" : "date_sub", value, right)
+      case "+" where value.isInterval: value = .call("date_add", right, value)
+      case "+", "-", "*", "/", "%": value = .binary([symbol], left: value, right: right, location: -1)
+      default: value = .call(symbol == "||" ? "concat" : "_" + symbol, value, right)
+      }
+    }
+    return value
+  }
+
+  mutating func unary() throws(SQLError) -> Expression {
+    let outer = depth
+    defer { depth = outer }
+    try descend()
+    switch take(any: "-", "+", "~", "!", "binary", "_binary") {
+    case "-" where token.kind == .number: return try number(sign: "-")
+    case "-": return .binary(["-"], left: nil, right: try unary(), location: -1)
+    case "+": return try unary()
+    case "~": return .call("_~", try unary())
+    case "!": return .not(try unary(), location: -1)
+    case nil: break
+    default: return try unary().cast(to: MySQLType(.longblob))
+    }
+    var value = try operand()
+    if let arrow = take(any: "->", "->>") {
+      value = .call("json_extract", value, .string(try string()))
+      if arrow == "->>" { value = .call("json_unquote", value) }
+    }
+    guard take("collate") else { return value }
+    return .collate(value.cast(to: MySQLType(.longtext)), [try MySQLCollation.named(word()).order.name], location: -1)
+  }
+
+  mutating func number(sign: String = "") throws(SQLError) -> Expression {
+    let number = try take(.number, "a number")
+    let text = sign + lexer.text(number.start..<number.end)
+    return .constant(Int64(text).map { .integer($0) } ?? .decimal(text), location: number.start)
+  }
+
+  mutating func operand() throws(SQLError) -> Expression {
+    switch token.kind {
+    case .number: return try number()
+    case .string: return .string(try string())
+    case .hexadecimal: return .bytes(try take(.hexadecimal, "").content)
+    case .variable: return try variable()
+    case .symbol where key == "?": return try placeholder()
+    case .symbol where isAtSubquery: return try subquery(.scalar)
+    case .symbol where key == "(":
+      let items = try enclosed { try $0.expression() }
+      return items.count == 1 ? items[0] : .row(items, location: -1)
+    case .word where peek().key != ".":
+      if let value = try keywordOperand() { return value }
+      if peek().key == "(" { return try call() }
+    default: break
+    }
+    guard isAtName || token.kind == .word && peek().key == "." else { throw unexpected("an expression") }
+    let start = location
+    var parts = [try name()]
+    while take(".") {
+      if take("*") { return .column(parts, isStar: true, location: start) }
+      parts.append(try name())
+    }
+    if parts.count == 2, parts[0] == rowAlias { parts[0] = "excluded" }
+    return .column(parts, isStar: false, location: start)
+  }
+
+  private mutating func keywordOperand() throws(SQLError) -> Expression? {
+    let (word, next) = (key, peek())
+    place += 1
+    switch word {
+    case "null": return .null
+    case "true", "false": return .constant(.boolean(word == "true"), location: -1)
+    case "default" where next.key != "(": return .defaultValue(location: -1)
+    case "exists": return try subquery(.exists)
+    case "case": return try caseExpression()
+    case "interval":
+      let amount = try expression()
+      if case .row(let items, _) = amount { return .function(FunctionCall(name: [word], arguments: items)) }
+      return .call("_interval", amount, try unit())
+    case "date", "time", "timestamp":
+      guard next.kind == .string else { break }
+      return .call(word, .string(try string()))
+    case "current_timestamp", "current_date", "current_time", "localtime", "localtimestamp", "utc_timestamp",
+      "utc_date", "utc_time", "current_user":
+      guard next.key != "(" else { break }
+      return sessionValue(word + "()") ?? .call(word)
+    case "n", "_utf8", "_utf8mb3", "_utf8mb4", "_latin1", "_ascii":
+      if next.kind == .string || next.kind == .hexadecimal { return .string(try string()) }
+    default: break
+    }
+    place -= 1
+    return nil
+  }
+
+  mutating func unit() throws(SQLError) -> Expression {
+    let unit = String(key.trimmingPrefix("sql_tsi_"))
+    guard !MySQLInterval.fields(unit).isEmpty else { throw unexpected("a unit such as DAY") }
+    place += 1
+    return .string(unit)
+  }
+
+  private mutating func caseExpression() throws(SQLError) -> Expression {
+    let operand = key == "when" ? nil : try expression()
+    var branches: [CaseBranch] = []
+    repeat {
+      try expect("when")
+      let condition = try expression()
+      try expect("then")
+      branches.append(CaseBranch(condition: condition, result: try expression()))
+    } while key == "when"
+    let otherwise = take("else") ? try expression() : nil
+    try expect("end")
+    return .caseWhen(operand: operand, branches: branches, otherwise: otherwise, location: -1)
+  }
+
+  mutating func placeholder() throws(SQLError) -> Expression {
+    guard parsed.parameterCount < arguments?.count ?? 65_535 else { throw unexpected() }
+    try expect("?")
+    parsed.parameterCount += 1
+    return arguments.map { Expression($0[parsed.parameterCount - 1]) }
+      ?? .parameter(parsed.parameterCount, location: -1)
+  }
+
+  mutating func sessionValue(_ name: String) -> Expression? {
+    guard let value = session?(name) else { return nil }
+    parsed.readsSession = true
+    // Not a bare literal, which ORDER BY would take for a position.
+    return .call("_value", Expression(value))
+  }
+
+  mutating func variableName() throws(SQLError) -> String {
+    let name = try take(.variable, "a variable").text.lowercased()
+    return name.replacing("@@session.", with: "@@").replacing("@@local.", with: "@@")
+  }
+
+  private mutating func variable() throws(SQLError) -> Expression {
+    let name = try variableName()
+    if fieldVariables.contains(name) { return .column([name], isStar: false, location: -1) }
+    guard session != nil else { throw SQLError(mysql: 1351, "A view, default or check cannot contain a variable") }
+    guard let value = sessionValue(name) else {
+      throw SQLError(mysql: 1193, "Unknown system variable '\(name.dropFirst(2))'")
+    }
+    guard !name.hasPrefix("@@"), assignedVariables.contains(name) else { return value }
+    return take(":=") ? .call("_assign", .string(name), try expression()) : .call("_variable", .string(name), value)
+  }
+
+  /// Whether the parenthesis here encloses a query, and not an expression or a join that begins with one.
+  var isAtSubquery: Bool {
+    let count = tokens[place...].prefix(100).prefix { $0.key == "(" }.count
+    guard count > 0, ["select", "with"].contains(peek(count).key) else { return false }
+    var (open, lowest) = (count, count)
+    for next in (place + count)..<(tokens.count - 1) {
+      if lowest == 1 { break }
+      open += tokens[next].key == "(" ? 1 : tokens[next].key == ")" ? -1 : 0
+      guard open < lowest else { continue }
+      lowest = open
+      guard [")", "union", "intersect", "except", "order", "limit"].contains(tokens[next + 1].key) else { return false }
+    }
+    return true
+  }
+
+  private mutating func subquery(_ kind: Subquery.Kind) throws(SQLError) -> Expression {
+    .subquery(Subquery(kind: kind, query: try enclosedQuery()))
+  }
+}
+
+extension Expression {
+  fileprivate var isInterval: Bool { if case .function(let call) = self { call.name == ["_interval"] } else { false } }
+}

@@ -1,0 +1,226 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+extension MySQLParser {
+  var isAtQuery: Bool { key == "select" || key == "with" || isAtSubquery }
+
+  mutating func enclosedQuery() throws(SQLError) -> SelectStatement {
+    try expect("(")
+    let query = try query()
+    try expect(")")
+    return query
+  }
+
+  mutating func query() throws(SQLError) -> SelectStatement {
+    let outer = depth
+    defer { depth = outer }
+    try descend()
+    let with = try withClause()
+    var query = try setOperations(onlyIntersect: false)
+    if query.limit != nil, key == "order" || key == "limit" {
+      let inner = FromItem.subquery(query, isLateral: false, alias: TableAlias(name: "query"), location: -1)
+      query = SelectStatement([.column([], isStar: true, location: -1)], from: [inner], mode: mode)
+    }
+    query.with = with ?? query.with
+    if key == "order" { query.orderBy = try order() }
+    if take("limit") {
+      query.limit = try rowCount()
+      if take(",") { (query.offset, query.limit) = (query.limit, try rowCount()) }
+    }
+    if take("offset") {
+      query.offset = try rowCount()
+      take(any: "row", "rows")
+    }
+    if take("fetch", "first") || take("fetch", "next") {
+      query.limit = token.kind == .word ? .integer(1) : try rowCount()
+      take(any: "row", "rows")
+      query.isWithTies = take("with", "ties")
+      take("only")
+    }
+    try into()
+    try locking(&query)
+    return query
+  }
+
+  private mutating func locking(_ query: inout SelectStatement) throws(SQLError) {
+    let isShared = take("lock", "in", "share", "mode") || take("for", "share")
+    guard isShared || take("for", "update") else { return }
+    let relations = take("of") ? try list { try $0.relation() } : []
+    let wait: LockWait = take("nowait") ? .noWait : take("skip", "locked") ? .skipLocked : .block
+    query.locking = [LockingClause(strength: isShared ? .share : .update, wait: wait, relations: relations)]
+  }
+
+  mutating func rowCount() throws(SQLError) -> Expression { key == "?" ? try placeholder() : .integer(try integer()) }
+
+  /// NULL is the lowest value.
+  mutating func order() throws(SQLError) -> [SortItem] {
+    guard take("order", "by") else { return [] }
+    return try list { parser in
+      let value = try parser.expression()
+      let isDescending = parser.take(any: "asc", "desc") == "desc"
+      return SortItem(expression: value, isDescending: isDescending, nulls: isDescending ? .last : .first)
+    }.filter { $0.expression != .null }
+  }
+
+  private mutating func into() throws(SQLError) {
+    guard take("into") else { return }
+    guard key != "outfile", key != "dumpfile" else { throw unsupported("writing a file on the server") }
+    intoVariables = try list { try $0.variableName() }
+  }
+
+  private mutating func withClause() throws(SQLError) -> WithClause? {
+    guard take("with") else { return nil }
+    return WithClause(
+      isRecursive: take("recursive"),
+      tables: try list { parser in
+        let (name, columns) = (try parser.name(), parser.key == "(" ? try parser.names() : [])
+        try parser.expect("as")
+        return CommonTable(name: name, columnNames: columns, statement: .select(try parser.enclosedQuery()))
+      })
+  }
+
+  private mutating func setOperations(onlyIntersect: Bool) throws(SQLError) -> SelectStatement {
+    var query = try onlyIntersect ? simpleQuery() : setOperations(onlyIntersect: true)
+    while let word = onlyIntersect ? take(any: "intersect") : take(any: "union", "except") {
+      try descend()
+      let isAll = take(any: "all", "distinct") == "all"
+      let right = try onlyIntersect ? simpleQuery() : setOperations(onlyIntersect: true)
+      query = SelectStatement(
+        body: .setOperation(
+          onlyIntersect ? .intersect : word == "union" ? .union : .except, isAll: isAll, left: query, right: right))
+      query.mysql = mode
+    }
+    return query
+  }
+
+  mutating func values() throws(SQLError) -> SelectStatement {
+    var query = SelectStatement(
+      body: .values(
+        try list { parser in
+          parser.take("row")
+          return try parser.enclosed(mayBeEmpty: true) { try $0.expression() }
+        }))
+    query.mysql = mode
+    return query
+  }
+
+  private mutating func simpleQuery() throws(SQLError) -> SelectStatement {
+    if key == "(" { return try enclosedQuery() }
+    if take("values") { return try values() }
+    try expect("select")
+    var core = SelectCore(targets: [])
+    while let word = take(
+      any: "all", "distinct", "distinctrow", "sql_calc_found_rows", "high_priority", "straight_join", "sql_cache",
+      "sql_no_cache", "sql_small_result", "sql_big_result", "sql_buffer_result")
+    {
+      if word.hasPrefix("distinct") { core.distinct = .all }
+      if word == "sql_calc_found_rows" { parsed.countsAllRows = true }
+    }
+    core.targets = try list { try $0.target() }
+    try into()
+    if take("from"), !take("dual") { core.from = try list { try $0.joins() } }
+    if take("where") { core.condition = try expression() }
+    var order: [SortItem] = []
+    if take("group", "by") {
+      order = try list {
+        SortItem(expression: try $0.expression(), isDescending: $0.take(any: "asc", "desc") == "desc", nulls: .last)
+      }
+      core.groupBy = order.map(\.expression)
+      if take("with", "rollup") {
+        core.groupBy = [.groupingSet("rollup", core.groupBy, location: -1)]
+      } else if !order.contains(where: \.isDescending) {
+        order = []
+      }
+    }
+    if take("having") { core.having = try expression() }
+    if take("window") {
+      core.windows = try list { parser in
+        let name = try parser.name()
+        try parser.expect("as")
+        var window = try parser.window()
+        window.name = name
+        return window
+      }
+    }
+    var query = SelectStatement(body: .select(core))
+    (query.mysql, query.orderBy) = (mode, order)
+    return query
+  }
+
+  /// A column without an alias is named by its text.
+  mutating func target() throws(SQLError) -> SelectTarget {
+    let start = location
+    let value = take("*") ? .column([], isStar: true, location: start) : try expression()
+    var name = lexer.text(start..<min(peek(-1).end, start + 255))
+    switch value {
+    case .column(_, true, _): return SelectTarget(expression: value, location: start)
+    case .column(let parts, _, _): name = parts[parts.count - 1]
+    case .constant(.string(let text), _) where name != "?": name = String(text.drop { $0 == " " }.prefix(255))
+    case .null where name != "?": name = "NULL"
+    default: break
+    }
+    return SelectTarget(
+      expression: value, alias: take("as") || isAtAlias || token.kind == .string ? try word() : name, location: start)
+  }
+
+  // MARK: FROM
+
+  private var isAtAlias: Bool { isAtName && !(key == "window" && peek(2).key == "as") }
+
+  mutating func joins() throws(SQLError) -> FromItem {
+    let outer = depth
+    defer { depth = outer }
+    try descend()
+    var item = try table()
+    while ["join", "inner", "cross", "left", "right", "natural", "straight_join"].contains(key) {
+      try descend()
+      let isNatural = take("natural")
+      let side = take(any: "inner", "cross", "left", "right")
+      take("outer")
+      if !take("straight_join") { try expect("join") }
+      var join = JoinedTable(
+        kind: side == "left" ? .left : side == "right" ? .right : .inner, isNatural: isNatural, left: item,
+        right: try table())
+      if peek().key != "duplicate", take("on") {
+        join.condition = try expression()
+      } else if take("using") {
+        join.using = try names()
+      }
+      item = .join(join)
+    }
+    return item
+  }
+
+  private mutating func table() throws(SQLError) -> FromItem {
+    let isLateral = peek().key == "(" && take("lateral")
+    if isAtSubquery || key == "(" && peek().key == "values" {
+      let (start, query) = (location, try enclosedQuery())
+      take("as")
+      return .subquery(
+        query, isLateral: isLateral, alias: TableAlias(name: try name(), columnNames: key == "(" ? try names() : []),
+        location: start)
+    }
+    if key == "(" {
+      let items = try enclosed { parser in
+        try parser.descend()
+        return try parser.joins()
+      }
+      return items.dropFirst().reduce(items[0]) { .join(JoinedTable(kind: .inner, left: $0, right: $1)) }
+    }
+    var table = try relation()
+    var alias: String?
+    if take("partition") {
+      let partitions = try names()
+      guard partitions.count == 1 else { throw unsupported("naming several partitions") }
+      (alias, table.name) = (table.name, MySQLQuoting.table(ofPartition: partitions[0], in: table.name))
+    }
+    if take("as") || isAtAlias { alias = try name() }
+    // SQLite chooses its indexes itself.
+    while take(any: "use", "force", "ignore") != nil {
+      while token.kind == .word { place += 1 }
+      _ = try enclosed(mayBeEmpty: true) { try $0.word() }
+    }
+    return .table(table, alias: alias.map { TableAlias(name: $0) })
+  }
+}

@@ -1,0 +1,205 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// The first word of a statement, and the statements about the session.
+extension MySQLParser {
+  mutating func statement() throws(SQLError) -> MySQLStatement {
+    try descend()
+    if token.kind == .end { return .nothing }
+    if isAtQuery || key == "values" {
+      let query = try query()
+      return intoVariables.isEmpty ? .planned(.select(query)) : .into(intoVariables, query)
+    }
+    let word = try take(.word, "a statement").key
+    switch word {
+    case "insert", "replace": return .planned(try insert(replaces: word == "replace"))
+    case "update": return .planned(try update())
+    case "delete": return .planned(try delete())
+    case "do": return .into([], SelectStatement(try expressions(), mode: mode))
+    case "load": return try load()
+    case "begin", "start", "commit", "rollback", "savepoint", "release": return try transaction(word)
+    case "set": return try set()
+    case "use": return .use(try name())
+    case "show": return .show(try show())
+    case "describe", "desc", "explain": return try explain()
+    case "prepare":
+      let name = try name().lowercased()
+      try expect("from")
+      return .prepare(name: name, try expression())
+    case "execute" where take("immediate"):
+      return .executeImmediate(try expression(), take("using") ? try expressions() : [])
+    case "execute": return .execute(name: try name().lowercased(), take("using") ? try expressions() : [])
+    case "deallocate" where take("prepare"), "drop" where take("prepare"):
+      return .deallocate(name: try name().lowercased())
+    case "lock", "unlock": return try lockTables(word)
+    case "kill":
+      let onlyQuery = take(any: "query", "connection") == "query"
+      return .kill(try expression(), onlyQuery: onlyQuery)
+    case "analyze", "optimize", "check", "repair":
+      guard take(any: "table", "tables") != nil else { throw unexpected("TABLE") }
+      return .maintenance(word, try list { try $0.relation() })
+    case "flush":
+      guard !tokens.contains(where: { $0.key == "lock" || $0.key == "export" }) else {
+        throw unsupported("FLUSH TABLES with a lock")
+      }
+      place = tokens.count - 1
+      return .nothing
+    case "create", "alter", "drop", "rename", "truncate": return .definition(try definition(word))
+    case "handler", "call", "xa", "grant", "revoke", "checksum", "change", "reset", "purge", "install", "signal":
+      throw unsupported(word.uppercased())
+    default:
+      place -= 1
+      throw unexpected("a statement")
+    }
+  }
+
+  private mutating func explain() throws(SQLError) -> MySQLStatement {
+    var options: [DefinitionOption] = []
+    take(any: "extended", "partitions")
+    if take("analyze") { options.append(DefinitionOption(name: "analyze", value: .none)) }
+    if take("format", "="), try word().lowercased() == "json" {
+      options.append(DefinitionOption(name: "format", value: .string("json")))
+    }
+    if isAtName, key != "replace" {
+      var show = MySQLStatement.Show("columns")
+      let table = try relation()
+      (show.database, show.name, show.pattern) = (table.schema, table.name, token.kind == .end ? nil : try word())
+      return .show(show)
+    }
+    guard case .planned(let inner) = try statement() else { throw unsupported("EXPLAIN of this statement") }
+    return .explain(inner, options: options)
+  }
+
+  private mutating func lockTables(_ word: String) throws(SQLError) -> MySQLStatement {
+    guard take(any: "table", "tables") != nil else { throw unexpected("TABLES") }
+    let locks: [(table: RelationName, writes: Bool)] =
+      word == "unlock"
+      ? []
+      : try list { parser in
+        let table = try parser.relation()
+        if parser.take("as") || !["read", "write", "low_priority"].contains(parser.key) { _ = try parser.name() }
+        parser.take("low_priority")
+        guard let kind = parser.take(any: "read", "write") else { throw parser.unexpected("READ or WRITE") }
+        parser.take("local")
+        return (table: table, writes: kind == "write")
+      }
+    return .lockTables(read: locks.filter { !$0.writes }.map(\.table), write: locks.filter(\.writes).map(\.table))
+  }
+
+  // MARK: Transactions
+
+  private mutating func transaction(_ word: String) throws(SQLError) -> MySQLStatement {
+    take("work")
+    var statement = TransactionStatement(kind: .begin)
+    switch word {
+    case "begin": break
+    case "start":
+      try expect("transaction")
+      let options =
+        token.kind == .end
+        ? [] : try list { $0.take("with", "consistent", "snapshot") ? nil : try $0.transactionOption() }
+      statement.options = options.compactMap { $0 }
+      return .transaction(statement, takesSnapshot: options.contains(nil))
+    case "savepoint": statement.kind = .savepoint(try name().lowercased())
+    case "release":
+      try expect("savepoint")
+      statement.kind = .release(try name().lowercased())
+    case "rollback" where take("to"):
+      take("savepoint")
+      statement.kind = .rollbackTo(try name().lowercased())
+    default:
+      statement.kind = word == "commit" ? .commit : .rollback
+      statement.isChained = take("and", "chain")
+      take("and", "no", "chain")
+      take("no", "release")
+    }
+    return .transaction(statement)
+  }
+
+  private mutating func transactionOption() throws(SQLError) -> DefinitionOption {
+    if take("read", "only") || take("read", "write") {
+      return DefinitionOption(name: "transaction_read_only", value: .integer(peek(-1).key == "only" ? 1 : 0))
+    }
+    try expect("isolation", "level")
+    let start = place
+    guard take("serializable") || take("repeatable", "read") || take("read", "committed") || take("read", "uncommitted")
+    else { throw unexpected("an isolation level") }
+    return DefinitionOption(
+      name: "transaction_isolation", value: .string(tokens[start..<place].map(\.key).joined(separator: " ")))
+  }
+
+  // MARK: SET
+
+  private mutating func set() throws(SQLError) -> MySQLStatement {
+    if take("transaction") { return .setTransaction(try list { try $0.transactionOption() }) }
+    if take("session", "transaction") {
+      return .set(
+        try list { parser in
+          let option = try parser.transactionOption()
+          if case .string(let level) = option.value {
+            return .init(name: "@@tx_isolation", value: .string(level.replacing(" ", with: "-")))
+          }
+          return .init(name: "@@tx_read_only", value: .integer(option.value == .integer(1) ? 1 : 0))
+        })
+    }
+    if take("password") {
+      let user = take("for") ? try userName() : nil
+      try expect("=")
+      return .definition(
+        .setPassword(user: user, take("password") ? try enclosed { try $0.string() }[0] : try string()))
+    }
+    let isForOne = take("statement")
+    let settings = try list { try $0.settings() }.flatMap { $0 }
+    guard isForOne else { return .set(settings) }
+    try expect("for")
+    return .with(settings, try statement())
+  }
+
+  private mutating func settings() throws(SQLError) -> [MySQLStatement.Setting] {
+    if take("names") || take("character", "set") || take("charset") {
+      var collation = take("default") ? .standard : try MySQLCollation.of(characterSet: word())
+      if take("collate"), !take("default") { collation = try .named(word()) }
+      return ["client", "connection", "results"].map {
+        .init(name: "@@character_set_" + $0, value: .string(collation.characterSet))
+      } + [.init(name: "@@collation_connection", value: .string(collation.name))]
+    }
+    let scope = take(any: "session", "local", "global")
+    let name = token.kind == .variable ? try variableName() : "@@" + (try word()).lowercased()
+    guard scope != "global", !name.hasPrefix("@@global.") else { throw unsupported("SET GLOBAL") }
+    if !take(":=") { try expect("=") }
+    if take("default") { return [.init(name: name, value: nil)] }
+    let isBareWord =
+      name.hasPrefix("@@") && token.kind == .word && key != "null" && (peek().kind == .end || peek().key == ",")
+    return [.init(name: name, value: isBareWord ? .string(try word()) : try expression())]
+  }
+
+  // MARK: SHOW
+
+  private mutating func show() throws(SQLError) -> MySQLStatement.Show {
+    var show = MySQLStatement.Show("")
+    show.isFull = take("full")
+    show.isGlobal = take(any: "global", "session", "local", "storage") == "global"
+    var words: [String] = []
+    if take("count", "(", "*", ")") { words = ["count"] }
+    while token.kind == .word, !["from", "in", "like", "where", "limit", "for"].contains(key),
+      words.first != "create" || words.count < 2
+    {
+      words.append(try word().lowercased())
+    }
+    let synonyms = [
+      "schemas": "databases", "fields": "columns", "indexes": "index", "keys": "index", "charset": "character set",
+      "create schema": "create database",
+    ]
+    show.subject = synonyms[words.joined(separator: " ")] ?? words.joined(separator: " ")
+    if take("if", "not", "exists") { show.isFull = true }
+    if words.first == "create" || ["columns", "index"].contains(show.subject) && take(any: "from", "in") != nil {
+      let table = try relation()
+      (show.database, show.name) = (table.schema, table.name)
+    }
+    if take(any: "from", "in") != nil { show.database = try name() }
+    if take("for") { show.name = try userName() ?? "" }
+    if take("like") { show.pattern = try string() } else if take("where") { show.condition = try expression() }
+    return show
+  }
+}

@@ -1,0 +1,225 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+/// Parses one statement of MySQL's dialect, by recursive descent. Queries and writes become the trees of PostgreSQL's
+/// dialect, marked with their `MySQLMode`.
+package struct MySQLParser {
+  package struct Parsed: Sendable {
+    package var statement = MySQLStatement.nothing
+    package var parameterCount = 0
+    /// Whether values of the session are in the tree, so that nobody else can use its plan.
+    package var readsSession = false
+    /// SQL_CALC_FOUND_ROWS.
+    package var countsAllRows = false
+  }
+
+  /// The value of `@name`, `@@name` or a function such as `last_insert_id()`; nil if there is no such thing.
+  package typealias Session = @Sendable (String) -> MySQLValue?
+
+  private static let maximumDepth = 400
+
+  let lexer: MySQLLexer
+  let tokens: [Token]
+  var place = 0
+  var mode: MySQLMode
+  var session: Session?
+  var arguments: [MySQLValue]?
+  var parsed = Parsed()
+  var depth = 0
+  /// Variables that change while the statement runs.
+  var assignedVariables: Set<String> = []
+  /// Variables that are fields of LOAD DATA.
+  var fieldVariables: Set<String> = []
+  /// Those of SELECT … INTO.
+  var intoVariables: [String] = []
+  /// The name that an INSERT gives to its new row.
+  var rowAlias: String?
+
+  /// - Parameter arguments: the values of `?`; nil makes parameters of them.
+  /// - Throws: 1064 with the place; 1235 for what Kunlog does not support.
+  package static func parse(_ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, session: Session? = nil)
+    throws(SQLError) -> Parsed
+  {
+    var lexer = MySQLLexer(Array(text.utf8), mode: mode)
+    let tokens = try lexer.all()
+    var parser = MySQLParser(lexer: lexer, tokens: tokens, mode: mode, session: session, arguments: arguments)
+    for (token, next) in zip(tokens, tokens.dropFirst()) where token.kind == .variable && next.key == ":=" {
+      parser.assignedVariables.insert(token.text.lowercased())
+    }
+    parser.parsed.statement = try parser.statement()
+    guard parser.token.kind == .end else { throw parser.unexpected() }
+    return parser.parsed
+  }
+
+  // MARK: Views
+
+  /// The catalog keeps a view's query behind this mark, with names in double quotes as in PostgreSQL's dialect.
+  static let viewMark = "/*mysql*/ "
+  /// The same for a query in which `||` joins texts.
+  static let pipesMark = viewMark + "/*pipes*/ "
+
+  /// The query of a view; nil if it is in PostgreSQL's dialect.
+  package static func parse(view text: String) throws(SQLError) -> [ParsedStatementText]? {
+    guard text.hasPrefix(viewMark),
+      case .planned(let query) = try parse(
+        text, mode: text.hasPrefix(pipesMark) ? [.ansiQuotes, .pipesAsConcat] : .ansiQuotes
+      ).statement
+    else { return nil }
+    return [ParsedStatementText(statement: query, startByte: 0, lengthBytes: text.utf8.count)]
+  }
+
+  // MARK: Tokens
+
+  var token: Token { tokens[place] }
+  var key: String { tokens[place].key }
+  var location: SourceLocation { tokens[place].start }
+  func peek(_ distance: Int = 1) -> Token { tokens[min(place + distance, tokens.count - 1)] }
+
+  func unexpected(_ wanted: String? = nil) -> SQLError {
+    lexer.syntaxError(at: location, wanted.map { "\($0) is expected" })
+  }
+  func unsupported(_ what: String) -> SQLError { SQLError(.featureNotSupported, "\(what) is not supported") }
+
+  /// Takes these keywords or symbols if all of them follow.
+  @discardableResult
+  mutating func take(_ keys: String...) -> Bool {
+    for (distance, key) in keys.enumerated() where tokens[place + distance].key != key { return false }
+    place += keys.count
+    return true
+  }
+
+  /// Takes one of them.
+  @discardableResult
+  mutating func take(any keys: String...) -> String? {
+    guard keys.contains(key) else { return nil }
+    place += 1
+    return tokens[place - 1].key
+  }
+
+  mutating func expect(_ keys: String...) throws(SQLError) {
+    for key in keys where !take(key) { throw unexpected(key.uppercased()) }
+  }
+
+  mutating func take(_ kind: Token.Kind, _ wanted: String) throws(SQLError) -> Token {
+    guard token.kind == kind else { throw unexpected(wanted) }
+    place += 1
+    return tokens[place - 1]
+  }
+
+  mutating func descend() throws(SQLError) {
+    depth += 1
+    guard depth <= Self.maximumDepth else {
+      throw SQLError(.statementTooComplex, "the statement is nested deeper than \(Self.maximumDepth) levels")
+    }
+  }
+
+  /// Items with commas between them.
+  mutating func list<Item>(_ item: (inout MySQLParser) throws -> Item) throws(SQLError) -> [Item] {
+    var items: [Item] = []
+    do {
+      repeat { items.append(try item(&self)) } while take(",")
+    } catch {
+      throw error as? SQLError ?? unexpected()
+    }
+    return items
+  }
+
+  /// The same in parentheses.
+  mutating func enclosed<Item>(mayBeEmpty: Bool = false, _ item: (inout MySQLParser) throws -> Item) throws(SQLError)
+    -> [Item]
+  {
+    try expect("(")
+    let items = mayBeEmpty && key == ")" ? [] : try list(item)
+    try expect(")")
+    return items
+  }
+
+  // MARK: Names and values
+
+  var isAtName: Bool { token.kind == .quotedName || token.kind == .word && !Self.reserved.contains(key) }
+
+  /// Any word, quoted name or string.
+  mutating func word() throws(SQLError) -> String {
+    guard [.word, .quotedName, .string].contains(token.kind) else { throw unexpected("a name") }
+    defer { place += 1 }
+    return token.kind == .word ? lexer.text(token.start..<token.end) : token.text
+  }
+
+  /// Names have at most 63 bytes, one less than MySQL allows. They are cut as in PostgreSQL's dialect.
+  mutating func name() throws(SQLError) -> String {
+    guard isAtName || token.kind == .word && (peek().key == "." || place > 0 && peek(-1).key == ".") else {
+      throw unexpected("a name")
+    }
+    return CharacterLength.name(try word())
+  }
+
+  mutating func names() throws(SQLError) -> [String] { try enclosed { try $0.name() } }
+
+  mutating func relation() throws(SQLError) -> RelationName {
+    let (start, first) = (location, try name())
+    guard peek().key != "*", take(".") else { return RelationName(name: first, location: start) }
+    return RelationName(schema: first, name: try name(), location: start)
+  }
+
+  mutating func string() throws(SQLError) -> String {
+    if key.first == "_", peek().kind == .string { place += 1 }
+    var text = try take(token.kind == .hexadecimal ? .hexadecimal : .string, "a string").text
+    while token.kind == .string { text += try word() }
+    return text
+  }
+
+  mutating func integer() throws(SQLError) -> Int {
+    guard token.kind == .number, let value = UInt64(lexer.text(token.start..<token.end)) else {
+      throw unexpected("a whole number")
+    }
+    place += 1
+    return Int(clamping: value)
+  }
+
+  private static let reserved = Set(
+    """
+    add all alter and as asc between binary by case change check collate column constraint create cross default delete desc \
+    distinct div drop else except exists false fetch for force foreign from fulltext group having if ignore in index inner insert \
+    intersect interval into is join key keys left like limit lock match mod natural not null offset on or order outer over \
+    partition primary references regexp returning right rlike select set spatial straight_join table then to true union unique \
+    update use using values when where with xor
+    """.split(separator: " ").map(String.init))
+}
+
+extension Expression {
+  package static func string(_ text: String) -> Expression { .constant(.string(text), location: -1) }
+  package static func integer(_ value: Int) -> Expression { .constant(.integer(Int64(value)), location: -1) }
+  package static let null = Expression.constant(.null, location: -1)
+  package static func call(_ name: String, _ arguments: Expression...) -> Expression {
+    .function(FunctionCall(name: [name], arguments: arguments))
+  }
+  static func bytes(_ bytes: [UInt8]) -> Expression {
+    .constant(.bitString("x" + ByteaText.hexadecimal(bytes)), location: -1)
+  }
+  func cast(to type: MySQLType) -> Expression { .call("_cast", self, .string(type.encoded)) }
+
+  /// The literal of a value.
+  package init(_ value: MySQLValue) {
+    switch (MySQLValue.Kind(value.type), value.value) {
+    case (_, .null): self = .null
+    case (.integer, .integer(let integer)): self = .integer(Int(integer))
+    case (.decimal, .text(let text)): self = .constant(.decimal(text), location: -1)
+    case (.double, .real(let real)):
+      self = .constant(.decimal("\(real)".contains("e") ? "\(real)" : "\(real)e0"), location: -1)
+    case (.bytes, .blob(let bytes)): self = Expression.bytes(bytes).cast(to: MySQLType(.longblob))
+    case (let kind, _) where kind.isTemporal: self = Expression.string(value.text()).cast(to: MySQLType(value.type))
+    default: self = .string(value.text())
+    }
+  }
+}
+
+extension SelectStatement {
+  /// A query of these expressions.
+  package init(_ values: [Expression], from: [FromItem] = [], where condition: Expression? = nil, mode: MySQLMode) {
+    var core = SelectCore(targets: values.map { SelectTarget(expression: $0) })
+    (core.from, core.condition) = (from, condition)
+    self.init(body: .select(core))
+    mysql = mode
+  }
+}

@@ -1,0 +1,154 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+/// One statement of a client's query.
+package struct MySQLText: Sendable {
+  /// As it was written; strings that are no text have become hexadecimal literals.
+  package var text: String
+  /// The text with `?` in place of `values`. Statements that differ only in these share a plan.
+  package var template: String
+  package var values: [MySQLValue]
+
+  package init(_ template: String, values: [MySQLValue] = []) {
+    (text, self.template, self.values) = (template, template, values)
+  }
+}
+
+/// The statements of a query, which are read one at a time: each may change how the next one is read.
+package struct MySQLScript: Sendable {
+  /// Texts with more literals rarely share a plan.
+  private static let maximumValues = 64
+
+  private var lexer: MySQLLexer
+
+  package init(_ bytes: [UInt8]) { lexer = MySQLLexer(bytes, mode: []) }
+
+  package var remainingBytes: Int { lexer.bytes.count - lexer.place }
+
+  package var hasMore: Bool {
+    var rest = lexer
+    while let token = try? rest.next() {
+      if token.key != ";" { return token.kind != .end }
+    }
+    return true
+  }
+
+  package mutating func next(_ mode: MySQLMode) throws(SQLError) -> MySQLText {
+    lexer.mode = mode
+    let start = lexer.place
+    var binary: [(range: Range<Int>, text: String)] = []
+    var literals: [(range: Range<Int>, text: String)] = []
+    var values: [MySQLValue] = []
+    var context = LiteralContext()
+    var token = try lexer.next()
+    while token.kind != .end, token.key != ";" {
+      let following = try lexer.next()
+      if token.kind == .string, String(validating: token.content, as: UTF8.self) == nil {
+        binary.append((token.start..<token.end, " _binary x'\(ByteaText.hexadecimal(token.content))'"))
+      } else if values.count <= Self.maximumValues, context.takesValue(token, before: following),
+        let value = value(token)
+      {
+        literals.append((token.start..<token.end, "?"))
+        values.append(value)
+      }
+      context.pass(token)
+      token = following
+    }
+    var statement = MySQLText(try text(start..<token.start, replacing: binary))
+    if binary.isEmpty, !context.hasPlaceholder, (1...Self.maximumValues).contains(values.count) {
+      (statement.template, statement.values) = (try text(start..<token.start, replacing: literals), values)
+    }
+    return statement
+  }
+
+  private func value(_ token: Token) -> MySQLValue? {
+    token.kind == .string ? .text(token.text) : Int64(lexer.text(token.start..<token.end)).map { .integer($0) }
+  }
+
+  private func text(_ range: Range<Int>, replacing parts: [(range: Range<Int>, text: String)]) throws(SQLError)
+    -> String
+  {
+    var bytes: [UInt8] = []
+    var place = range.lowerBound
+    for part in parts {
+      bytes += lexer.bytes[place..<part.range.lowerBound]
+      bytes += part.text.utf8
+      place = part.range.upperBound
+    }
+    bytes += lexer.bytes[place..<range.upperBound]
+    guard let text = String(validating: bytes, as: UTF8.self) else {
+      throw SQLError(
+        mysql: 1300,
+        "Invalid utf8mb4 character string outside of quotes. SET NAMES tells the server another character set")
+    }
+    return text
+  }
+
+  /// A view's stored query as clients write it. Names in the given database stand without it.
+  package static func shown(view text: String, in database: String?) -> String {
+    var lexer = MySQLLexer(Array(text.utf8), mode: .ansiQuotes)
+    guard var tokens = try? lexer.all() else { return text }
+    for place in tokens.indices.dropFirst().dropLast(3).reversed()
+    where tokens[place + 1].key == "." && ["from", "join", "(", ","].contains(tokens[place - 1].key) {
+      if (tokens[place].kind == .word ? tokens[place].key : tokens[place].text) == database {
+        tokens.removeSubrange(place...place + 1)
+      }
+    }
+    return lexer.requoted(tokens.dropLast(), quote: "`")
+  }
+}
+
+extension MySQLLexer {
+  func requoted(_ tokens: ArraySlice<Token>, quote: Unicode.Scalar) -> String {
+    tokens.indices.map { place in
+      let token = tokens[place]
+      let blank = place > tokens.startIndex && tokens[place - 1].end < token.start ? " " : ""
+      switch token.kind {
+      case .quotedName: return blank + MySQLQuoting.name(token.text, quote: quote)
+      case .string: return blank + MySQLQuoting.text(token.text)
+      default: return blank + text(token.start..<token.end)
+      }
+    }.joined()
+  }
+}
+
+/// Knows where a literal means the same as a parameter: behind a comparison, and in the lists of IN and VALUES. Those of
+/// the select list stay, because they name its columns.
+private struct LiteralContext {
+  private(set) var hasPlaceholder = false
+  private var command: String?
+  private var previous = ""
+  private var isActive = false
+  private var isInRows = false
+  /// For each open parenthesis, whether it is such a list.
+  private var lists: [Bool] = []
+
+  func takesValue(_ token: Token, before next: Token) -> Bool {
+    guard isActive, token.kind == .string || token.kind == .number, next.kind != .string else { return false }
+    switch previous {
+    case "=", "<", ">", "<=", ">=", "<>", "!=", "between", "and": return true
+    case "(", ",": return lists.last == true
+    default: return false
+    }
+  }
+
+  mutating func pass(_ token: Token) {
+    defer { previous = token.key }
+    guard let command else {
+      command = token.key
+      isActive = ["insert", "replace", "update", "delete"].contains(token.key)
+      return
+    }
+    if token.kind == .word, lists.isEmpty { isInRows = token.key == "values" }
+    switch token.key {
+    case "(": lists.append(previous == "in" || isInRows && lists.isEmpty)
+    case ")": _ = lists.popLast()
+    case "select" where !lists.isEmpty: lists[lists.count - 1] = false
+    case "where" where lists.isEmpty && command == "select": isActive = true
+    case "returning": isActive = false
+    case "?": hasPlaceholder = true
+    default: break
+    }
+  }
+}

@@ -1,0 +1,172 @@
+import SQLTypes
+
+/// Makes a value one of a column. What does not fit is an error in strict mode; otherwise it becomes the nearest value
+/// that fits.
+package struct ColumnFit: Sendable {
+  package var type: MySQLType
+  package var column: String
+  package var isStrict: Bool
+  package var refusesZeroDates: Bool
+
+  package init(_ type: MySQLType, column: String, isStrict: Bool, refusesZeroDates: Bool = false) {
+    self.type = type
+    self.column = column
+    self.isStrict = isStrict
+    self.refusesZeroDates = refusesZeroDates
+  }
+
+  /// The arguments of the function `_fit` behind the value and its type.
+  package var arguments: [StoredValue] {
+    [
+      .text(type.name.rawValue), .integer(Int64(type.length ?? -1)), .integer(Int64(type.scale ?? -1)),
+      .boolean(type.isUnsigned), .text(column), .boolean(isStrict), .boolean(refusesZeroDates),
+      .text(type.labels.isEmpty ? "" : type.encoded),
+    ]
+  }
+
+  init(_ a: MySQLArguments, from first: Int) {
+    func optional(_ place: Int) -> Int? { UInt16(exactly: a.integer(place)).map(Int.init) }
+    let labelled = a.text(first + 7).isEmpty ? nil : MySQLType(encoded: a.text(first + 7))
+    type =
+      labelled
+      ?? MySQLType(
+        MySQLType.Name(rawValue: a.text(first)) ?? .longtext, length: optional(first + 1), scale: optional(first + 2),
+        isUnsigned: a.integer(first + 3) != 0)
+    (column, isStrict, refusesZeroDates) = (a.text(first + 4), a.integer(first + 5) != 0, a.integer(first + 6) != 0)
+  }
+
+  /// What a column without a default has if it cannot be NULL.
+  package var implicitDefault: StoredValue {
+    switch type.name {
+    case .json: return .text("null")
+    case .uuid: return .blob([UInt8](repeating: 0, count: 16))
+    case .enumeration: return .text(type.labels.first ?? "")
+    default: return (try? ColumnFit(type, column: column, isStrict: false).fitted(.text(""), .standard)) ?? .null
+    }
+  }
+
+  package func fitted(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
+    if source.value.isNull { return .null }
+    if let range = type.range { return .integer(try integer(source, range, context)) }
+    switch type.name {
+    case .decimal, .float, .double: return try fraction(source, context)
+    case .date, .time, .datetime, .timestamp: return try temporal(source, context)
+    case .enumeration, .set: return .text(try labels(source, context))
+    case .json:
+      guard (try? JSONParser.parse(source.text(context))) != nil else {
+        throw SQLError(.invalidJSONText, "Invalid JSON text for column '\(column)'")
+      }
+      return .text(source.text(context))
+    case .uuid:
+      if let bytes = try? ByteaText.parseUUID(source.text(context)) { return .blob(bytes) }
+      try refuse(.invalidDatetimeFormat, "Incorrect uuid value: '\(source.text(context).prefix(128))'")
+      return .null
+    default: return type.isText ? .text(try text(source, context)) : .blob(try bytes(source, context))
+    }
+  }
+
+  private func refuse(_ state: SQLState, _ message: @autoclosure () -> String) throws(SQLError) {
+    if isStrict { throw SQLError(state, "\(message()) for column '\(column)'") }
+  }
+
+  private func number(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> NumericValue {
+    let (number, isExact) = source.decimal(context)
+    if isExact { return number }
+    if source.numberText(context).text.isEmpty {
+      try refuse(
+        .invalidTextRepresentation,
+        "Incorrect \(type.range == nil ? type.name.rawValue : "integer") value: '\(source.text(context).prefix(128))'")
+    }
+    try refuse(.dataException, "Data truncated")
+    return number
+  }
+
+  private func integer(_ source: MySQLValue, _ range: ClosedRange<Int64>, _ context: ConversionContext) throws(SQLError)
+    -> Int64
+  {
+    var source = source
+    let kind = MySQLValue.Kind(source.type)
+    if type.name == .bit, !kind.isNumber { source = MySQLValue(.blob(source.bytes(context)), .hexadecimalLiteral) }
+    var whole =
+      kind == .integer ? source.value.integerValue : try number(source, context).rounded(toScale: 0).int64Value
+    if type.name == .year, let year = whole, (1..<1901).contains(year) {
+      whole = year < 70 ? year + 2000 : year < 100 ? year + 1900 : nil
+    }
+    if let whole, range.contains(whole) { return whole }
+    try refuse(type.name == .bit ? .stringDataRightTruncation : .numericValueOutOfRange, "Out of range value")
+    return type.name == .year || source.double(context) < 0 ? range.lowerBound : range.upperBound
+  }
+
+  private func fraction(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
+    var number = try number(source, context)
+    var largest = type.name == .float ? "3.4028234e38" : "1.7976931348623157e308"
+    if type.name == .decimal || type.scale != nil {
+      number = number.rounded(toScale: type.scale ?? 0)
+      largest = String(repeating: "9", count: type.length ?? 10) + "e-\(type.scale ?? 0)"
+    }
+    let highest = try NumericValue(parsing: largest)
+    let fitting = min(max(number, type.isUnsigned ? .zero : highest.negated()), highest)
+    if fitting != number { try refuse(.numericValueOutOfRange, "Out of range value") }
+    return try MySQLValue(.text(fitting.text), .numeric).converted(to: type.stored, context)
+  }
+
+  private func temporal(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
+    let value = try source.converted(to: type.stored, context)
+    let zero = StoredValue.integer(
+      type.name == .time ? 0 : type.name == .date ? CivilCalendar.dateNegativeInfinity : .min)
+    let isRefused =
+      type.name == .time
+      ? source.time(context).map { MySQLTime.clamped($0) != $0 } ?? true : refusesZeroDates && value == zero
+    if value.isNull || isRefused {
+      try refuse(
+        .invalidDatetimeFormat,
+        "Incorrect \(type.name == .timestamp ? "datetime" : type.name.rawValue) value: '\(source.text(context).prefix(128))'"
+      )
+    }
+    return value.isNull ? zero : value
+  }
+
+  private func labels(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> String {
+    let text = source.text(context)
+    func key(_ label: String) -> String { type.collation?.order == .binary ? label : FoldedText.key(label) }
+    let isSet = type.name == .set
+    let wanted = Set(isSet ? text.split(separator: ",").map { key(String($0)) } : [key(text)])
+    let found = MySQLValue.Kind(source.type).isNumber ? [] : type.labels.filter { wanted.contains(key($0)) }
+    if found.count == wanted.count { return found.joined(separator: ",") }
+    if let number = UInt64(text) {
+      if !isSet, number >= 1, number <= type.labels.count { return type.labels[Int(number) - 1] }
+      if isSet, number >> type.labels.count == 0 {
+        return type.labels.enumerated().filter { number >> $0.offset & 1 == 1 }.map(\.element).joined(separator: ",")
+      }
+    }
+    try refuse(.dataException, "Data truncated")
+    return found.joined(separator: ",")
+  }
+
+  private func text(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> String {
+    if source.type.base == .bytea, String(validating: source.bytes(context), as: UTF8.self) == nil {
+      try refuse(.invalidTextRepresentation, "Incorrect string value: bytes that are not UTF-8")
+    }
+    var text = source.text(context)
+    if type.name == .char { text = CharacterLength.trimmingTrailingBlanks(text) }
+    guard var room = type.maximumLength, text.utf8.count > room else { return text }
+    let countsBytes = type.name != .char && type.name != .varchar
+    let kept = text.unicodeScalars.prefix {
+      room -= countsBytes ? UTF8.width($0) : 1
+      return room >= 0
+    }
+    if text.unicodeScalars[kept.endIndex...].contains(where: { $0 != " " }) {
+      try refuse(.stringDataRightTruncation, "Data too long")
+    }
+    return String(kept)
+  }
+
+  private func bytes(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> [UInt8] {
+    let (bytes, limit) = (source.bytes(context), type.maximumLength ?? .max)
+    guard bytes.count > limit else {
+      return type.name == .binary ? bytes + repeatElement(0, count: limit - bytes.count) : bytes
+    }
+    try refuse(.stringDataRightTruncation, "Data too long")
+    return Array(bytes.prefix(limit))
+  }
+}

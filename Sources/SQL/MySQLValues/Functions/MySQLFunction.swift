@@ -1,0 +1,121 @@
+import SQLTypes
+
+/// A function of MySQL's dialect. Arguments of any type are converted to those of its signature.
+///
+/// A signature has a letter for each argument, then `>` and the result's. Arguments after `|` may be left out; those
+/// after `*` may be repeated.
+///
+///     i integer   u unsigned integer   n decimal   f double    t text   b bytes
+///     s text, or bytes if one of these arguments is   j a value as JSON   d date   h time   m date and time
+///     c whether the texts are compared as `FoldedText`; the caller does not write this argument
+///
+/// Names that begin with `_` are the planner's.
+package struct MySQLFunction: Sendable {
+  typealias Body = @Sendable (MySQLArguments) throws(SQLError) -> StoredValue
+
+  let names: [String]
+  package var name: String { names[0] }
+  private let signature: String
+  /// SQLite's SQL with `$1`, `$2` …, for a function without a body.
+  package private(set) var sql: String?
+  private var body: Body?
+  private var acceptsNull = false
+
+  init(_ names: String, _ signature: String, acceptsNull: Bool = false, _ body: Body?) {
+    self.names = names.split(separator: ",").map(String.init)
+    self.signature = signature
+    self.acceptsNull = acceptsNull
+    self.body = body
+  }
+
+  /// Reads lines of names, a signature and SQL.
+  static func table(_ text: String) -> [MySQLFunction] {
+    text.split(separator: "\n").map { line in
+      let words = line.split(separator: " ", maxSplits: 2).map(String.init)
+      var function = MySQLFunction(words[0], words[1], nil)
+      function.sql = words[2]
+      return function
+    }
+  }
+
+  package static let all = conversions + numbers + texts + dates + json
+  private static let byName = Dictionary(
+    grouping: all.flatMap { function in function.names.map { ($0, function) } }, by: \.0
+  ).mapValues { $0.map(\.1) }
+
+  /// The forms of a function; empty if there is none of this name.
+  package static func named(_ name: String) -> [MySQLFunction] { byName[name] ?? [] }
+
+  package var result: Character { signature.last! }
+  /// Whether it needs to be told the collation, before its other arguments.
+  package var needsCollation: Bool { signature.first == "c" }
+
+  /// The letters of this many written arguments; nil if it does not take so many.
+  package func letters(count: Int) -> [Character]? {
+    let all = signature.dropLast(2).dropFirst(needsCollation ? 1 : 0)
+    let (required, rest) = (Array(all.prefix { $0.isLetter }), all.drop { $0.isLetter })
+    let (further, extra) = (Array(rest.dropFirst()), count - required.count)
+    guard extra >= 0, rest.first == "*" ? extra % further.count == 0 : extra <= further.count else { return nil }
+    return required + (0..<extra).map { further[$0 % further.count] }
+  }
+
+  package static func call(_ name: String, _ values: [StoredValue], _ context: ConversionContext) throws(SQLError)
+    -> StoredValue
+  {
+    guard let function = byName[name]?.first, let body = function.body else {
+      throw SQLError(.undefinedFunction, "function \(name) does not exist")
+    }
+    if !function.acceptsNull, values.contains(where: \.isNull) { return .null }
+    return try body(MySQLArguments(values: values, context: context))
+  }
+
+  /// Their first arguments are a value, its type's oid and its type's modifier.
+  private static let conversions = [
+    MySQLFunction("_convert", "tiiii>t") { a throws(SQLError) in
+      try MySQLValue(a[0], a.type(1)).converted(to: a.type(3), a.context)
+    },
+    MySQLFunction("_fit", "tiitiiitiit>t") { a throws(SQLError) in
+      try ColumnFit(a, from: 3).fitted(MySQLValue(a[0], a.type(1)), a.context)
+    },
+  ]
+}
+
+/// The arguments of a call. Those that are left out are NULL.
+struct MySQLArguments {
+  let values: [StoredValue]
+  let context: ConversionContext
+
+  var count: Int { values.count }
+  subscript(place: Int) -> StoredValue { place < count ? values[place] : .null }
+
+  func text(_ place: Int) -> String { self[place].textValue ?? "" }
+  func scalars(_ place: Int) -> [Unicode.Scalar] { Array(text(place).unicodeScalars) }
+  func bytes(_ place: Int) -> [UInt8] { self[place].blobValue ?? [] }
+  func integer(_ place: Int) -> Int64 { self[place].integerValue ?? 0 }
+  /// A position or count, small enough to compute with.
+  func small(_ place: Int, or standard: Int = 0) -> Int {
+    place < count ? Int(Int32(clamping: integer(place))) : standard
+  }
+  func double(_ place: Int) -> Double { MySQLValue(self[place], .float8).double() }
+  func decimal(_ place: Int) -> NumericValue { MySQLValue(self[place], .numeric).decimal(context).value }
+  func time(_ place: Int) -> Int64 { MySQLTime.clamped(integer(place)) }
+
+  /// A number's 64 bits.
+  func bits(_ place: Int) -> UInt64 {
+    let whole = decimal(place).rounded(toScale: 0)
+    return whole.isNegative ? UInt64(bitPattern: whole.int64Value ?? .min) : UInt64(whole.text) ?? .max
+  }
+
+  /// nil for the zero date.
+  func moment(_ place: Int) -> MySQLMoment? { integer(place) == .min ? nil : MySQLMoment(timestamp: integer(place)) }
+
+  func type(_ place: Int) -> SQLType {
+    SQLType(oid: UInt32(clamping: integer(place)), modifier: Int32(clamping: integer(place + 1)))
+  }
+}
+
+extension StoredValue {
+  init(_ number: (some BinaryInteger)?) { self = number.map { .integer(Int64(clamping: $0)) } ?? .null }
+  init(_ text: String?) { self = text.map { .text($0) } ?? .null }
+  init(scalars: some Sequence<Unicode.Scalar>) { self = .text(String(String.UnicodeScalarView(scalars))) }
+}

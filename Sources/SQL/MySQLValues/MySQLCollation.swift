@@ -1,0 +1,46 @@
+import SQLTypes
+
+/// A collation by MySQL's name. All texts are stored in UTF-8 and compared by code point or as `FoldedText`; the name is
+/// kept for clients that ask for it.
+package struct MySQLCollation: Sendable, Hashable {
+  package let name: String
+  /// Its number in the protocol.
+  package let number: Int
+
+  package static let standard = all[0]
+  package static let byCodePoint = all[1]
+  /// That of bytes.
+  package static let binary = all[2]
+
+  /// The first of a character set is its default.
+  package static let all = """
+    utf8mb4_general_ci:45 utf8mb4_bin:46 binary:63 utf8mb4_unicode_ci:224 utf8mb4_unicode_520_ci:246 \
+    utf8mb4_0900_ai_ci:255 utf8mb4_0900_as_cs:278 utf8mb4_0900_bin:309 utf8mb4_nopad_bin:1070 utf8mb4_uca1400_ai_ci:2304 \
+    utf8mb3_general_ci:33 utf8mb3_bin:83 utf8mb3_unicode_ci:192 latin1_swedish_ci:8 latin1_bin:47 latin1_general_ci:48 \
+    latin1_general_cs:49 ascii_general_ci:11 ascii_bin:65
+    """.split(separator: " ").map { entry in
+      let parts = entry.split(separator: ":")
+      return MySQLCollation(name: String(parts[0]), number: Int(parts[1])!)
+    }
+
+  package var characterSet: String { String(name.prefix { $0 != "_" }) }
+  package var isDefault: Bool { Self.all.first { $0.characterSet == characterSet } == self }
+  package var bytesPerCharacter: Int { characterSet == "utf8mb4" ? 4 : characterSet == "utf8mb3" ? 3 : 1 }
+  package var order: TextCollation { name.hasSuffix("_ci") ? .folded : .binary }
+
+  package static func named(_ name: String) throws(SQLError) -> MySQLCollation {
+    let wanted = name.lowercased().replacing("utf8_", with: "utf8mb3_")
+    guard let found = all.first(where: { $0.name == wanted }) else {
+      throw SQLError(mysql: 1273, "Unknown collation: '\(name)'. SHOW COLLATION lists the known ones")
+    }
+    return found
+  }
+
+  package static func of(characterSet name: String) throws(SQLError) -> MySQLCollation {
+    let wanted = name.lowercased() == "utf8" ? "utf8mb3" : name.lowercased()
+    guard let found = all.first(where: { $0.characterSet == wanted }) else {
+      throw SQLError(mysql: 1115, "Unknown character set: '\(name)'. SHOW CHARACTER SET lists the known ones")
+    }
+    return found
+  }
+}

@@ -1,0 +1,188 @@
+import SQLTypes
+
+/// A column's type as MySQL declares it. Its values are those of a `SQLType`, which may be wider.
+package struct MySQLType: Sendable, Hashable {
+  package enum Name: String, Sendable, CaseIterable {
+    case int, varchar, bigint, char, tinyint, smallint, mediumint, decimal, float, double, bit, year
+    case tinytext, text, mediumtext, longtext, binary, varbinary, tinyblob, blob, mediumblob, longblob
+    case date, time, datetime, timestamp, json, uuid, set
+    case enumeration = "enum"
+  }
+
+  package var name: Name
+  /// Characters, bytes, bits, digits of a number, or digits of a second's fraction.
+  package var length: Int?
+  package var scale: Int?
+  package var isUnsigned = false
+  package var isZeroFilled = false
+  /// The members of ENUM and SET.
+  package var labels: [String] = []
+  package var collation: MySQLCollation?
+  /// ON UPDATE CURRENT_TIMESTAMP.
+  package var followsUpdates = false
+
+  package init(_ name: Name, length: Int? = nil, scale: Int? = nil, isUnsigned: Bool = false) {
+    self.name = name
+    self.length = length
+    self.scale = scale
+    self.isUnsigned = isUnsigned
+  }
+
+  /// How a type of PostgreSQL's dialect appears.
+  package init(_ type: SQLType) {
+    let digits = type.fractionalSecondDigits ?? 6
+    switch type.base {
+    case .bool: self.init(.tinyint, length: 1)
+    case .int2: self.init(.smallint)
+    case .int4: self.init(.int)
+    case .int8, .oid: self.init(.bigint)
+    case .numeric:
+      self.init(
+        .decimal, length: type.numericPrecision?.precision ?? 65, scale: max(0, type.numericPrecision?.scale ?? 30))
+    case .float4: self.init(.float)
+    case .float8: self.init(.double)
+    case .varchar where type.modifier >= 0: self.init(.varchar, length: type.characterLength)
+    case .bpchar where type.modifier >= 0: self.init(.char, length: type.characterLength)
+    case .bytea: self.init(.longblob)
+    case .date: self.init(.date)
+    case .time: self.init(.time, length: digits)
+    case .timestamp: self.init(.datetime, length: digits)
+    case .timestamptz: self.init(.timestamp, length: digits)
+    case .json, .jsonb: self.init(.json)
+    case .uuid: self.init(.uuid)
+    default:
+      let enumeration = type.isArray ? nil : type.definition?.enumeration
+      self.init(enumeration == nil ? .longtext : .enumeration)
+      labels = enumeration?.labels.map(\.name) ?? []
+    }
+    if isText { collation = type.isFolded || type == .citext ? .standard : .byCodePoint }
+  }
+
+  /// The type of its values.
+  package var stored: SQLType {
+    let digits = Int32(clamping: length ?? 0)
+    return switch name {
+    case .tinyint, .year: .int2
+    case .smallint: isUnsigned ? .int4 : .int2
+    case .mediumint: .int4
+    case .int: isUnsigned ? .int8 : .int4
+    case .bigint, .bit: .int8
+    case .decimal: .numeric.with(modifier: SQLType.numericModifier(precision: length ?? 10, scale: scale ?? 0))
+    case .float: .float4
+    case .double: .float8
+    case .char, .varchar: .varchar.with(modifier: max(1, digits) &+ 4).with(collation: collation?.order)
+    case .tinytext, .text, .mediumtext, .longtext, .enumeration, .set: .text.with(collation: collation?.order)
+    case .binary, .varbinary, .tinyblob, .blob, .mediumblob, .longblob: .bytea
+    case .date: .date
+    case .time: .time.with(modifier: digits)
+    case .datetime: .timestamp.with(modifier: digits)
+    case .timestamp: .timestamptz.with(modifier: digits)
+    case .json: .json
+    case .uuid: .uuid
+    }
+  }
+
+  package var isText: Bool { stored.category == .string }
+
+  /// The values of an integer type.
+  package var range: ClosedRange<Int64>? {
+    let bits: Int
+    switch name {
+    case .tinyint: bits = 8
+    case .smallint: bits = 16
+    case .mediumint: bits = 24
+    case .int: bits = 32
+    case .bigint: bits = 64
+    case .bit: return 0...(Int64.max >> max(0, 63 - (length ?? 1)))
+    case .year: return 0...2155
+    default: return nil
+    }
+    return isUnsigned ? 0...(Int64.max >> max(0, 63 - bits)) : (Int64.min >> (64 - bits))...(Int64.max >> (64 - bits))
+  }
+
+  /// The longest value of a text or binary type.
+  package var maximumLength: Int? {
+    switch name {
+    case .char, .varchar, .binary, .varbinary: length ?? 1
+    case .tinytext, .tinyblob: 0xff
+    case .text, .blob: 0xffff
+    case .mediumtext, .mediumblob: 0xff_ffff
+    case .longtext, .longblob, .json: 0xffff_ffff
+    case .enumeration: labels.map(\.count).max()
+    case .set: labels.joined(separator: ",").count
+    default: nil
+    }
+  }
+
+  /// The characters that an integer is shown with.
+  package var width: Int? {
+    guard let range else { return nil }
+    if let length { return length }
+    return name == .bigint
+      ? 20
+      : name == .mediumint && !isUnsigned
+        ? 9 : String(isUnsigned || name == .year ? range.upperBound : range.lowerBound).count
+  }
+
+  /// As SHOW CREATE TABLE prints it: `int(10) unsigned`.
+  package var text: String {
+    let parts: [String] =
+      switch name {
+      case .enumeration, .set: labels.map(MySQLQuoting.text)
+      case .decimal: ["\(length ?? 10)", "\(scale ?? 0)"]
+      case .char, .varchar, .binary, .varbinary: ["\(length ?? 1)"]
+      default: [width ?? (length == 0 ? nil : length), scale].compactMap { $0.map(String.init) }
+      }
+    return name.rawValue + (parts.isEmpty ? "" : "(\(parts.joined(separator: ",")))") + (isUnsigned ? " unsigned" : "")
+      + (isZeroFilled ? " zerofill" : "")
+  }
+
+  /// The type in a table with this default collation. Texts of the character set `binary` are bytes.
+  package func completed(_ standard: MySQLCollation) -> MySQLType {
+    var type = self
+    type.collation = isText ? collation ?? standard : nil
+    let binary: [Name: Name] = [
+      .char: .binary, .varchar: .varbinary, .tinytext: .tinyblob, .text: .blob, .mediumtext: .mediumblob,
+      .longtext: .longblob,
+    ]
+    if type.collation == .binary, let name = binary[name] { (type.name, type.collation) = (name, nil) }
+    return type
+  }
+
+  /// Whether each value of the other type is one of this, as it is stored.
+  package func contains(_ other: MySQLType) -> Bool {
+    if let range, let others = other.range { return range.contains(others) && (name == .year) == (other.name == .year) }
+    if !labels.isEmpty { return name == other.name && labels.starts(with: other.labels) }
+    if name != .binary, name != .json, other.name != .json, let maximumLength, let others = other.maximumLength {
+      return isText == other.isText && maximumLength >= others
+    }
+    return text == other.text
+  }
+
+  // MARK: In the catalog
+
+  /// An array's literal: name, length, scale, flags, collation, labels.
+  package var encoded: String {
+    let flags = (isUnsigned ? "u" : "") + (isZeroFilled ? "z" : "") + (followsUpdates ? "n" : "")
+    return ArrayText.text(
+      [name.rawValue, length.map(String.init), scale.map(String.init), flags, collation?.name] + labels)
+  }
+
+  package init?(encoded: String) {
+    guard let parts = try? ArrayText.parse(encoded).texts, parts.count >= 5, let name = parts[0].flatMap(Name.init),
+      let flags = parts[3]
+    else { return nil }
+    let numbers = parts[1...2].map { $0.flatMap { UInt16($0) }.map(Int.init) }
+    self.init(name, length: numbers[0], scale: numbers[1], isUnsigned: flags.contains("u"))
+    (isZeroFilled, followsUpdates) = (flags.contains("z"), flags.contains("n"))
+    collation = MySQLCollation.all.first { $0.name == parts[4] }
+    labels = parts[5...].map { $0 ?? "" }
+  }
+}
+
+extension SQLType {
+  /// Results of MySQL's functions that are unsigned and have 64 bits.
+  package static let unsignedInteger = SQLType.numeric.with(modifier: numericModifier(precision: 20, scale: 0))
+  /// `0x41`: bytes that are a number where one is needed.
+  package static let hexadecimalLiteral = SQLType.bytea.with(modifier: 0)
+}

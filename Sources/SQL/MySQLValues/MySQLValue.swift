@@ -1,0 +1,183 @@
+import SQLTypes
+
+/// A value with its type. MySQL converts each type to each other one: what is no number is 0, what is no date is NULL.
+package struct MySQLValue: Sendable, Hashable {
+  /// The families of types that MySQL's rules tell apart.
+  package enum Kind: Sendable {
+    case integer, decimal, double, text, bytes, date, time, moment
+    /// A type of PostgreSQL's dialect that is used by its text.
+    case other
+
+    package init(_ type: SQLType) {
+      switch type.base {
+      case .int4, .int8, .int2, .bool, .oid: self = .integer
+      case .text, .varchar, .unknown, .bpchar, .name, .json: self = .text
+      case .numeric: self = .decimal
+      case .float4, .float8: self = .double
+      case .bytea: self = .bytes
+      case .date: self = .date
+      case .time: self = .time
+      case .timestamp, .timestamptz: self = .moment
+      default: self = .other
+      }
+    }
+
+    package var isNumber: Bool { self == .integer || self == .decimal || self == .double }
+    package var isTemporal: Bool { self == .date || self == .time || self == .moment }
+  }
+
+  package var value: StoredValue
+  package var type: SQLType
+
+  package init(_ value: StoredValue, _ type: SQLType) {
+    self.value = value
+    self.type = type
+  }
+
+  package static let null = MySQLValue(.null, .unknown)
+  package static func integer(_ value: some BinaryInteger) -> MySQLValue {
+    MySQLValue(.integer(Int64(clamping: value)), .int8)
+  }
+  /// A text that, like a literal, takes the type of what it meets.
+  package static func text(_ value: String?) -> MySQLValue { MySQLValue(value.map { .text($0) } ?? .null, .unknown) }
+
+  package func converted(to target: SQLType, _ context: ConversionContext) throws(SQLError) -> StoredValue {
+    if value.isNull { return .null }
+    switch Kind(target) {
+    case .integer where target == .bool: return .boolean(double(context) != 0)
+    case .integer: return .integer(integer(context))
+    case .decimal:
+      let number = decimal(context).value
+      return .text((target.numericPrecision.map { number.rounded(toScale: max(0, $0.scale)) } ?? number).text)
+    case .double: return .float(target == .float4 ? Double(Float(double(context))) : double(context))
+    case .text: return .text(text(context))
+    case .bytes: return .blob(bytes(context))
+    case .date: return moment(context).map { .integer($0.days) } ?? .null
+    case .time:
+      return time(context).map(MySQLTime.clamped).map { .integer($0 - $0 % Self.step(target)) } ?? .null
+    case .moment:
+      let isSameType = type.oid == target.oid
+      guard var stamp = isSameType ? value.integerValue : moment(context)?.timestamp else { return .null }
+      guard MySQLMoment.range.contains(stamp) else { return .integer(stamp) }
+      if !isSameType, target.base == .timestamptz { stamp = context.timeZone.instant(wallClock: stamp) }
+      return .integer(stamp - CivilCalendar.split(stamp).microseconds % Self.step(target))
+    case .other: return try TypeInput.parse(text(context), as: target, context: context)
+    }
+  }
+
+  /// A text as a value of the type; nil if that would lose something.
+  package func exactly(as target: SQLType, _ context: ConversionContext) -> StoredValue? {
+    guard type == .unknown, case .text(let text) = value else { return value }
+    switch Kind(target) {
+    case .text: return value
+    case .integer: return target == .int8 ? Int64(text).map { .integer($0) } : nil
+    case .decimal where !decimal(context).isExact: return nil
+    case .date where moment(context)?.time != 0: return nil
+    default: return try? converted(to: target, context)
+    }
+  }
+
+  /// The microseconds between two values of the type.
+  private static func step(_ type: SQLType) -> Int64 {
+    ((type.fractionalSecondDigits ?? 6)..<6).reduce(1) { step, _ in step * 10 }
+  }
+
+  // MARK: Texts
+
+  package func text(_ context: ConversionContext = .standard) -> String {
+    switch (Kind(type), value) {
+    case (.other, _): TypeOutput.text(value, as: type, context: context) ?? ""
+    case (_, .text(let text)): text
+    case (_, .null): ""
+    case (_, .blob(let bytes)): String(decoding: bytes, as: UTF8.self)
+    case (_, .real(let real)): Self.text(real, isSingle: type == .float4)
+    case (.time, .integer(let time)): MySQLTime.text(time, digits: type.fractionalSecondDigits)
+    case (.date, _): moment(context)?.dateText ?? ""
+    case (.moment, _): moment(context)?.text(digits: type.fractionalSecondDigits) ?? ""
+    case (_, .integer(let integer)): String(integer)
+    }
+  }
+
+  package func bytes(_ context: ConversionContext) -> [UInt8] {
+    if case .blob(let bytes) = value, type.base == .bytea { return bytes }
+    return Array(text(context).utf8)
+  }
+
+  /// Without an exponent between 1e-15 and 1e15. A FLOAT has six digits.
+  private static func text(_ real: Double, isSingle: Bool) -> String {
+    let text = FloatText.text(real, isSingle: isSingle, extraDigits: isSingle ? 0 : 1)
+    let parts = text.split(separator: "e")
+    guard parts.count == 2, let exponent = Int(parts[1]) else { return text }
+    guard (-15..<15).contains(exponent), let number = try? NumericValue(parsing: text) else {
+      return "\(parts[0])e\(exponent)"
+    }
+    return number.text
+  }
+
+  // MARK: Numbers
+
+  package func integer(_ context: ConversionContext = .standard) -> Int64 {
+    if case .integer(let integer) = value, Kind(type) == .integer { return integer }
+    let number = decimal(context).value
+    let whole = Kind(type).isNumber ? number.rounded(toScale: 0) : number.truncated(toScale: 0)
+    return whole.int64Value ?? (number.isNegative ? .min : .max)
+  }
+
+  package func double(_ context: ConversionContext = .standard) -> Double {
+    if case .real(let real) = value { return real }
+    if case .integer(let integer) = value, Kind(type) == .integer { return Double(integer) }
+    return min(max(Double(numberText(context).text) ?? 0, -.greatestFiniteMagnitude), .greatestFiniteMagnitude)
+  }
+
+  /// - Returns: also whether all of a text was a number.
+  func decimal(_ context: ConversionContext) -> (value: NumericValue, isExact: Bool) {
+    let (text, isExact) = numberText(context)
+    guard let number = try? NumericValue(parsing: text) else { return (.zero, false) }
+    return (number, isExact)
+  }
+
+  /// The number with which the text begins; empty if there is none.
+  func numberText(_ context: ConversionContext) -> (text: String, isExact: Bool) {
+    if type == .hexadecimalLiteral { return (String(bytes(context).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }), true) }
+    var bytes = Array(text(context).utf8)[...]
+    if Kind(type).isTemporal { bytes = bytes.prefix(1) + bytes.dropFirst().filter { isDigit($0) || $0 == 0x2e } }
+    if type == .json { bytes = bytes.elementsEqual("true".utf8) ? [0x31] : bytes.filter { $0 != 0x22 }[...] }
+    bytes = bytes.drop { $0 <= 0x20 }
+    func unsigned(_ rest: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+      rest.first == 0x2b || rest.first == 0x2d ? rest.dropFirst() : rest
+    }
+    var rest = unsigned(bytes).drop(while: isDigit)
+    if rest.first == 0x2e { rest = rest.dropFirst().drop(while: isDigit) }
+    guard bytes[..<rest.startIndex].contains(where: isDigit) else { return ("", false) }
+    if rest.first == 0x65 || rest.first == 0x45, unsigned(rest.dropFirst()).first.map(isDigit) == true {
+      rest = unsigned(rest.dropFirst()).drop(while: isDigit)
+    }
+    return (String(decoding: bytes[..<rest.startIndex], as: UTF8.self), rest.allSatisfy { $0 == 0x20 })
+  }
+
+  // MARK: Dates and times
+
+  /// In the session's time zone.
+  package func moment(_ context: ConversionContext) -> MySQLMoment? {
+    switch (Kind(type), value) {
+    case (.moment, .integer(let stamp)):
+      let isZoned = type.base == .timestamptz && MySQLMoment.range.contains(stamp)
+      return MySQLMoment(timestamp: isZoned ? context.timeZone.wallClock(at: stamp) : stamp)
+    case (.date, .integer(let days)):
+      return MySQLMoment(timestamp: CivilCalendar.timestamp(days: days, microseconds: 0) ?? (days < 0 ? .min : .max))
+    case (.time, .integer(let time)):
+      let today = CivilCalendar.split(context.timeZone.wallClock(at: context.transactionTimestamp)).days
+      return MySQLMoment(timestamp: today * MySQLMoment.dayLength + MySQLTime.clamped(time))
+    case (.integer, .integer(let number)): return MySQLMoment(padded(number, 6))
+    default: return MySQLMoment(text(context))
+    }
+  }
+
+  func time(_ context: ConversionContext) -> Int64? {
+    switch Kind(type) {
+    case .time: value.integerValue
+    case .date, .moment: moment(context)?.time
+    default: MySQLTime.read(text(context))
+    }
+  }
+}

@@ -1,0 +1,186 @@
+import Metadata
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// MySQL converts every type to every other one. These functions make the conversions explicit, so that the rest of the
+// planner sees only what PostgreSQL's rules allow.
+extension Analyzer {
+  func converted(_ value: TypedExpression, to target: SQLType) throws(SQLError) -> TypedExpression {
+    let (source, kind) = (value.type, MySQLValue.Kind(target))
+    if value.isNullLiteral { return .constant(.null, target) }
+    if case .parameter = value, source == .unknown {
+      // The session converts the text, if nothing is lost; see `MySQLValue.exactly`.
+      let isDirect = target.modifier < 0 && kind != .text && (kind != .integer || target == .int8)
+      return try converted(coerce(value, to: isDirect ? target : .text, .implicit), to: target)
+    }
+    guard source.oid != SQLType.record.oid else { throw SQLError(mysql: 1241, "Operand should contain 1 column(s)") }
+    if source == target || source.base == target { return value }
+    if kind == .other { return try cast(source == .unknown ? value : converted(value, to: .text), to: target, at: -1) }
+    if value.kind == .other { return try converted(cast(value, to: .text, at: -1), to: target) }
+    if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
+    if value.kind == kind, kind == .text || kind == .bytes || target == .int8 || target == .float8 {
+      return try collated(retyped(value, target.with(collation: target.collation ?? source.collation)))
+    }
+    return try apply("_convert", [value] + source.literals + target.literals, target)
+  }
+
+  /// A call of a `MySQLFunction` with a body, or its result if that is known now.
+  func apply(_ name: String, _ arguments: [TypedExpression], _ type: SQLType) throws(SQLError) -> TypedExpression {
+    let values = arguments.compactMap { if case .constant(let value, _) = $0 { value } else { nil } }
+    let readsSession =
+      ["from_unixtime", "convert_tz"].contains(name) || type.base == .timestamptz
+      || arguments.first.map { $0.type.base == .timestamptz || $0.kind == .time } == true
+    if values.count == arguments.count, !readsSession {
+      return .constant(try MySQLFunction.call(name, values, .standard), type)
+    }
+    return call(name, [.text(name)] + arguments, type, name == "_fit" ? .mysqlBrief : .mysqlCall)
+  }
+
+  /// A call of one of PostgreSQL's functions.
+  func builtIn(_ name: String, _ arguments: TypedExpression...) throws(SQLError) -> TypedExpression {
+    guard
+      case .one(let candidate) = choose(
+        candidates(catalog.functions(named: name), count: arguments.count), arguments.map(\.type))
+    else {
+      throw noFunction(FunctionCall(name: [name], arguments: []), arguments.map(\.type))
+    }
+    return .call(try makeCall(candidate, arguments, at: -1))
+  }
+
+  /// The type that MySQL's dialect has declared, if the value is such a column.
+  func declaredType(of value: TypedExpression) -> MySQLType? {
+    guard case .column(let relation, let index, _) = value, case .table(let table) = rangeTable[relation].source else {
+      return nil
+    }
+    return MySQLTable(table, planner.image).declared(index)
+  }
+
+  /// A column of ENUM or SET as the number by which it sorts and computes.
+  func labelNumber(_ value: TypedExpression) throws(SQLError) -> TypedExpression? {
+    guard value.kind == .text, let type = declaredType(of: value), !type.labels.isEmpty else { return nil }
+    return try apply("_label_number", [value, .text(type.encoded)], .int8)
+  }
+
+  /// The value as a bigint, a decimal or a double.
+  func number(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    if value.kind == .decimal { return value }
+    return try converted(
+      value, to: value.isInteger ? .int8 : !value.kind.isTemporal ? .float8 : value.type.modifier > 0 ? .numeric : .int8
+    )
+  }
+
+  func truth(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard value.kind == .integer, value.type != .bool else { return try converted(value, to: .bool) }
+    return try operatorCall(["pg_catalog", "<>"], converted(value, to: .int8), .integer(0), at: -1)
+  }
+
+  // MARK: Several values
+
+  /// The collation in which texts are compared. Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
+  func mysqlCollation(_ values: [TypedExpression]) throws(SQLError) -> TextCollation? {
+    let texts = values.filter { $0.kind == .text }
+    let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation }
+    let found = try collations(of: strong)
+    return found.first { $0 != .folded } ?? found.first ?? (strong.isEmpty ? .folded : nil)
+  }
+
+  /// The type of the branches of CASE, COALESCE or UNION.
+  func mysqlCommonType(_ all: [TypedExpression]) throws(SQLError) -> SQLType {
+    let values = all.filter { !$0.isNullLiteral || $0.type != .unknown }
+    let kinds = Set(values.map(\.kind))
+    guard let first = values.first else { return .text }
+    if first.kind != .text, values.allSatisfy({ $0.type == first.type && $0.scale == first.scale }) {
+      return first.type
+    }
+    if kinds == [.integer] { return .int8 }
+    if kinds.allSatisfy(\.isNumber) {
+      return kinds.contains(.double) ? .float8 : .decimal(values.map(\.scale)) { $0.max() ?? 0 }
+    }
+    if kinds == [.time] { return .time }
+    if kinds.allSatisfy(\.isTemporal) { return .timestamp }
+    if kinds.contains(.bytes) { return .bytea }
+    return values.allSatisfy { $0.type == .json } ? .json : .text.with(collation: try mysqlCollation(values))
+  }
+
+  /// The values in a type in which they can be compared. Literals give way to columns.
+  func comparable(_ values: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
+    let type = try comparisonType(values)
+    return try values.map { value throws(SQLError) in
+      var value = value
+      if type == .int8, value.type == .int2 || value.type == .int4 { return value }
+      if type == .text, case .call(let call) = value, call.signature.name == "json_extract" {
+        value = try apply("json_unquote", [value], .text)
+      }
+      value = try converted(value, to: type.base)
+      guard let collation = type.collation, value.type.isFolded != type.isFolded else { return value }
+      return .collate(value, collation)
+    }
+  }
+
+  func comparisonType(_ values: [TypedExpression]) throws(SQLError) -> SQLType {
+    let known = values.filter { $0.type != .unknown }
+    let kinds = Set(known.map(\.kind))
+    func takesLiterals(_ type: SQLType) -> Bool {
+      values.allSatisfy {
+        if case .constant(let value, .unknown) = $0 {
+          MySQLValue(value, .unknown).exactly(as: type, .standard) != nil
+        } else {
+          true
+        }
+      }
+    }
+    if kinds == [.other] || kinds == [.date], known.allSatisfy({ $0.type == known[0].type }),
+      takesLiterals(known[0].type)
+    {
+      return known[0].type.base
+    }
+    if kinds.contains(.moment) || kinds.contains(.date) {
+      return known.contains { $0.type.base == .timestamptz && !$0.relations.isEmpty } ? .timestamptz : .timestamp
+    }
+    if kinds.contains(.time) { return .time }
+    if kinds.contains(where: \.isNumber) {
+      if known.allSatisfy(\.isInteger), takesLiterals(.int8) { return .int8 }
+      return known.allSatisfy { $0.isInteger || $0.kind == .decimal } ? .numeric : .float8
+    }
+    // A text column stays what it is against a hexadecimal literal.
+    if known.contains(where: { $0.type == .bytea }) || kinds == [.bytes] { return .bytea }
+    return .text.with(collation: try mysqlCollation(values))
+  }
+}
+
+extension FunctionImplementation {
+  static let mysqlCall = sqlite("mysql_call")
+  /// The same for functions that a storage node may run on its loop.
+  static let mysqlBrief = sqlite("mysql_brief")
+}
+
+extension SQLType {
+  /// Oid and modifier as arguments.
+  var literals: [TypedExpression] { [.integer(Int(oid)), .integer(Int(modifier))] }
+
+  /// A decimal whose scale follows from others, if all of them are known.
+  static func decimal(_ scales: [Int?], _ combine: ([Int]) -> Int = { $0[0] }) -> SQLType {
+    scales.contains(nil)
+      ? .numeric
+      : .numeric.with(modifier: numericModifier(precision: 65, scale: min(38, combine(scales.compactMap { $0 }))))
+  }
+}
+
+extension TypedExpression {
+  static func text(_ text: String) -> TypedExpression { .constant(.text(text), .text) }
+  static func integer(_ value: Int) -> TypedExpression { .constant(.integer(Int64(value)), .int8) }
+
+  var kind: MySQLValue.Kind { MySQLValue.Kind(type) }
+  var isInteger: Bool { kind == .integer || type == .hexadecimalLiteral }
+  var literal: StoredValue? { if case .constant(let value, _) = self { value } else { nil } }
+  var isNullLiteral: Bool { literal == .null }
+
+  /// The digits behind the point of an exact number, if they are known.
+  var scale: Int? {
+    if kind == .integer { return 0 }
+    guard kind == .decimal else { return nil }
+    return type.numericPrecision.map { max(0, $0.scale) }
+      ?? literal?.textValue.map { $0.drop { $0 != "." }.dropFirst().count }
+  }
+}

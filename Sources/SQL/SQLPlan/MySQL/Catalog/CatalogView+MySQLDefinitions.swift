@@ -1,0 +1,176 @@
+import Metadata
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// Definitions in MySQL's syntax, as SHOW CREATE TABLE prints them.
+extension CatalogView {
+  package func mysqlDefinition(of table: TableDefinition) -> String {
+    let seen = MySQLTable(table, image)
+    func list(_ names: [String]) -> String { "(" + names.map { MySQLQuoting.name($0) }.joined(separator: ", ") + ")" }
+    var lines = seen.order.map { columnLine($0, seen) }
+    for index in seen.plainIndexes {
+      let parts = index.definition.parts.enumerated().map { place, part in
+        MySQLQuoting.name(table.name(of: part)) + (index.length(place).map { "(\($0))" } ?? "")
+          + (part.isDescending ? " DESC" : "")
+      }
+      let kind = index.isFulltext ? "FULLTEXT " : index.definition.isUnique ? "UNIQUE " : ""
+      lines.append(
+        (index.name == "PRIMARY" ? "PRIMARY KEY" : "\(kind)KEY \(MySQLQuoting.name(index.name))")
+          + " (\(parts.joined(separator: ",")))")
+    }
+    for key in table.foreignKeys.sorted(by: { $0.name < $1.name }) {
+      guard let parent = image.tables[key.referencedTableID] else { continue }
+      let name =
+        (parent.schemaID == table.schemaID ? "" : MySQLQuoting.name(schemaName(parent.schemaID)) + ".")
+        + MySQLQuoting.name(parent.name)
+      let actions = [("DELETE", key.options.onDelete), ("UPDATE", key.options.onUpdate)].filter {
+        $1.mysqlText != "RESTRICT"
+      }.map { " ON \($0) \($1.mysqlText)" }
+      lines.append(
+        "CONSTRAINT \(MySQLQuoting.name(key.name)) FOREIGN KEY \(list(table.names(of: key.columns))) REFERENCES \(name) \(list(parent.names(of: key.referencedColumns)))"
+          + actions.joined())
+    }
+    lines += table.checks.filter { table.columnNumber($0.name) == nil }.map {
+      "CONSTRAINT \(MySQLQuoting.name($0.name)) CHECK (\(mysqlText($0.expression)))"
+    }
+    let kind = image.schemas[table.schemaID]?.session == nil ? "" : "TEMPORARY "
+    return "CREATE \(kind)TABLE \(MySQLQuoting.name(table.name)) (\n  \(lines.joined(separator: ",\n  "))\n) "
+      + tableOptions(seen)
+  }
+
+  private func tableOptions(_ seen: MySQLTable) -> String {
+    var text = "ENGINE=InnoDB"
+    if let next = seen.autoIncrement?.sequence.nextUnreserved, next > 1 { text += " AUTO_INCREMENT=\(next)" }
+    text +=
+      " DEFAULT CHARSET=\(seen.collation.characterSet)"
+      + (seen.collation == .binary ? "" : " COLLATE=\(seen.collation.name)")
+    if let comment = image.comment(on: seen.table.id) { text += " COMMENT=" + MySQLQuoting.text(comment) }
+    guard let (method, columns) = seen.partitioning, !seen.partitions.isEmpty else { return text }
+    text += "\n PARTITION BY \(method) (\(columns))\n"
+    if seen.table.partitioning?.strategy == .hash { return text + "PARTITIONS \(seen.partitions.count)" }
+    let partitions = seen.partitions.map { name, values in
+      let bound = values.map {
+        method == "RANGE" && $0 == "MAXVALUE"
+          ? "VALUES LESS THAN MAXVALUE" : "VALUES \(method.hasPrefix("LIST") ? "IN" : "LESS THAN") (\($0))"
+      }
+      return "PARTITION \(MySQLQuoting.name(name)) \(bound ?? "DEFAULT") ENGINE = InnoDB"
+    }
+    return text + "(" + partitions.joined(separator: ",\n ") + ")"
+  }
+
+  private func columnLine(_ index: Int, _ seen: MySQLTable) -> String {
+    let (column, type) = (seen.table.columns[index], seen.type(index))
+    var words = [MySQLQuoting.name(column.name), type.text]
+    if let collation = type.collation, collation != seen.collation {
+      words.append("CHARACTER SET \(collation.characterSet) COLLATE \(collation.name)")
+    }
+    if column.isGenerated {
+      words.append("GENERATED ALWAYS AS (\(mysqlText(column.defaultExpression ?? ""))) STORED")
+    } else {
+      words.append(column.isNotNull ? "NOT NULL" : type.name == .timestamp ? "NULL" : "")
+      if let value = mysqlDefault(column, type)?.sql ?? (column.isNotNull ? nil : "NULL") {
+        words += ["DEFAULT", value]
+      }
+    }
+    words += [type.updateClause, column.sequenceID == nil ? "" : "AUTO_INCREMENT"]
+    if let comment = image.comment(on: seen.table.id, .column(seen.table.attributeNumber(ofColumn: index + 1))) {
+      words += ["COMMENT", MySQLQuoting.text(comment)]
+    }
+    if let check = seen.table.checks.first(where: { $0.name == column.name }) {
+      words.append("CHECK (\(mysqlText(check.expression)))")
+    }
+    return words.filter { !$0.isEmpty }.joined(separator: " ")
+  }
+
+  private var analyzer: Analyzer { Analyzer(planner: Planner(image: image, session: session, parse: parse), text: nil) }
+
+  /// What was written in MySQL's dialect; nil for an expression of PostgreSQL's.
+  package func mysqlSource(_ stored: String) -> String? {
+    guard case .function(let call)? = try? analyzer.parseExpression(stored), call.name == ["mysql", "expression"],
+      case .constant(.string(let text), _)? = call.arguments.dropFirst().first
+    else { return nil }
+    return text
+  }
+
+  /// A check or a generated column, without its parentheses.
+  func mysqlText(_ stored: String) -> String { mysqlSource(stored).map { String($0.dropFirst().dropLast()) } ?? stored }
+
+  /// A column's default as SQL, and without quotes.
+  package func mysqlDefault(_ column: ColumnDefinition, _ type: MySQLType) -> (sql: String, value: String)? {
+    guard let stored = column.defaultExpression, column.sequenceID == nil else { return nil }
+    if column.isGenerated { return (mysqlText(stored), "") }
+    if let text = mysqlSource(stored) { return (text, text) }
+    let typed = try? analyzer.defaultValue(column)
+    // The precision of a time is applied by a call.
+    guard let literal = typed?.literal ?? (stored.first == "'" ? typed?.children.first?.literal : nil) else {
+      let text = ["now()", "CURRENT_TIMESTAMP"].contains(stored) ? "current_timestamp(6)" : "(\(stored))"
+      return (text, text)
+    }
+    if literal.isNull { return nil }
+    let value = MySQLValue(literal, column.type.withoutDomain)
+    let bits = type.name == .bit ? "b'\(String(value.integer(), radix: 2))'" : nil
+    return (bits ?? value.sql, bits ?? value.text())
+  }
+}
+
+extension MySQLTable {
+  /// Those that MySQL's syntax can tell.
+  var plainIndexes: [Index] {
+    indexes.filter {
+      $0.definition.parts.allSatisfy { $0.column > 0 } && ($0.isFulltext || $0.definition.options.condition == nil)
+    }
+  }
+
+  var partitioning: (method: String, columns: String)? {
+    guard let key = table.partitioning else { return nil }
+    let isInteger = key.columns.count == 1 && type(key.columns[0] - 1).range != nil
+    let method =
+      key.strategy == .hash
+      ? (isInteger ? "HASH" : "KEY") : (key.strategy == .range ? "RANGE" : "LIST") + (isInteger ? "" : " COLUMNS")
+    return (method, table.names(of: key.columns).map { MySQLQuoting.name($0) }.joined(separator: ","))
+  }
+
+  var partitions: [(name: String, values: String?)] {
+    let types = (table.partitioning?.columns ?? []).map { table.columns[$0 - 1].type }
+    return image.partitions(of: table.id).sorted { $0.id < $1.id }.map { partition in
+      let values: [String]? =
+        switch partition.partition?.bound {
+        case .list(let values)?: values.map { MySQLValue($0, types[0]).sql }
+        case .range(_, let ends)?:
+          zip(ends, types).map { if case .value(let value) = $0 { MySQLValue(value, $1).sql } else { "MAXVALUE" } }
+        default: nil
+        }
+      return (Self.name(ofPartition: partition), values?.joined(separator: ","))
+    }
+  }
+
+  package static func name(ofPartition partition: TableDefinition) -> String {
+    String(partition.name.split(separator: "#").last ?? "")
+  }
+}
+
+extension MySQLTable.Index {
+  func length(_ part: Int) -> Int? { part < lengths.count ? lengths[part] : nil }
+}
+
+extension MySQLType {
+  var updateClause: String {
+    followsUpdates ? "ON UPDATE current_timestamp(\(length.flatMap { $0 > 0 ? String($0) : nil } ?? ""))" : ""
+  }
+}
+
+extension MySQLValue {
+  fileprivate var sql: String {
+    if type == .bytea, let bytes = value.blobValue, String(validating: bytes, as: UTF8.self) == nil {
+      return "x'\(ByteaText.hexadecimal(bytes))'"
+    }
+    return value.isNull ? "NULL" : Kind(type).isNumber ? text() : MySQLQuoting.text(text())
+  }
+}
+
+extension ForeignKeyDefinition.Action {
+  var mysqlText: String {
+    self == .cascade ? "CASCADE" : self == .setNull ? "SET NULL" : self == .setDefault ? "SET DEFAULT" : "RESTRICT"
+  }
+}

@@ -1,0 +1,116 @@
+import Metadata
+import MySQLValues
+import SQLTypes
+
+/// A table as MySQL's dialect sees it. What only that dialect can declare stands in options of the table:
+///
+///     mysql.column.N    the `MySQLType` of the column with attribute number N
+///     mysql.order       attribute numbers, if FIRST or AFTER has changed the order of the columns
+///     mysql.index.NAME  an index's name within its table, whether it is FULLTEXT, and the lengths of its prefixes
+///     mysql.collation   the default of new columns
+///     mysql.bounds      the function in which bounds of partitions are given, such as YEAR
+package struct MySQLTable {
+  package struct Index {
+    package var definition: IndexDefinition
+    package var name: String
+    package var isFulltext = false
+    package var lengths: [Int?] = []
+  }
+
+  package static let orderOption = TableDefinition.mysqlOptionPrefix + "order"
+  package static let collationOption = TableDefinition.mysqlOptionPrefix + "collation"
+  package static let partitionFunctionOption = TableDefinition.mysqlOptionPrefix + "bounds"
+  package static func columnOption(_ attribute: Int) -> String {
+    TableDefinition.mysqlOptionPrefix + "column.\(attribute)"
+  }
+  package static func indexOption(_ name: String) -> String { TableDefinition.mysqlOptionPrefix + "index." + name }
+
+  package static func indexValue(name: String, isFulltext: Bool, lengths: [Int?]) -> String {
+    ArrayText.text([name, isFulltext ? "fulltext" : "btree"] + lengths.map { $0.map(String.init) })
+  }
+
+  /// For a partition, the partitioned table.
+  package private(set) var table: TableDefinition
+  let image: Image
+
+  package init(_ table: TableDefinition, _ image: Image) {
+    (self.table, self.image) = (table, image)
+    while let parent = self.table.partition.flatMap({ image.tables[$0.parentID] }) { self.table = parent }
+  }
+
+  /// nil if PostgreSQL's dialect has made the column, or has given it another type since.
+  package func declared(_ column: Int) -> MySQLType? {
+    guard !table.options.isEmpty, table.columns.indices.contains(column),
+      let type = table.options[Self.columnOption(table.attributeNumber(ofColumn: column + 1))].flatMap(
+        MySQLType.init(encoded:))
+    else { return nil }
+    return type.stored == table.columns[column].type ? type : nil
+  }
+
+  package func type(_ column: Int) -> MySQLType {
+    declared(column) ?? MySQLType(table.columns[column].type.withoutDomain)
+  }
+
+  /// The index of a column, whose name may be in any letter case.
+  package func column(named name: String) -> Int? {
+    table.columns.firstIndex { $0.name.lowercased() == name.lowercased() }
+  }
+
+  /// The indexes of the columns in the order of `*`.
+  package var order: [Int] {
+    let listed = (table.options[Self.orderOption] ?? "").split(separator: ",").compactMap {
+      Int($0).flatMap(table.column(ofAttribute:)).map { $0 - 1 }
+    }
+    return listed + table.columns.indices.filter { !listed.contains($0) }
+  }
+
+  package var collation: MySQLCollation {
+    MySQLCollation.all.first { $0.name == table.options[Self.collationOption] } ?? .standard
+  }
+
+  /// The column that a sequence feeds.
+  package var autoIncrement: (column: Int, sequence: SequenceDefinition)? {
+    guard let column = table.columns.firstIndex(where: { $0.sequenceID != nil }),
+      let sequence = table.columns[column].sequenceID.flatMap({ image.sequences[$0] })
+    else { return nil }
+    return (column, sequence)
+  }
+
+  /// The primary key first, then unique ones.
+  package var indexes: [Index] {
+    func rank(_ index: Index) -> Int {
+      index.name == "PRIMARY" ? 0 : index.definition.isUnique ? 1 : index.isFulltext ? 3 : 2
+    }
+    return image.indexes(of: table.id).map { definition in
+      var index = Index(definition: definition, name: definition.name)
+      if let parts = try? ArrayText.parse(table.options[Self.indexOption(definition.name)] ?? "").texts,
+        parts.count >= 2
+      {
+        (index.name, index.isFulltext, index.lengths) = (
+          parts[0] ?? "", parts[1] == "fulltext", parts[2...].map { $0.flatMap { Int($0) } }
+        )
+      }
+      if definition.constraint == .primaryKey { index.name = "PRIMARY" }
+      return index
+    }.sorted { (rank($0), $0.definition.id) < (rank($1), $1.definition.id) }
+  }
+
+  /// `PRI`, `UNI`, `MUL` or nothing.
+  package func keyKind(_ column: Int) -> String {
+    let all = image.indexes(of: table.id)
+    if all.contains(where: { $0.constraint == .primaryKey && $0.parts.contains { $0.column == column + 1 } }) {
+      return "PRI"
+    }
+    let leading = all.filter { $0.parts.first?.column == column + 1 }
+    return leading.contains { $0.isUnique && $0.parts.count == 1 } ? "UNI" : leading.isEmpty ? "" : "MUL"
+  }
+}
+
+extension Image {
+  /// A database's default collation stands in its schema's comment, behind these words.
+  package static let collationComment = "Default collation: "
+
+  package func mysqlCollation(ofSchema id: ObjectID) -> MySQLCollation {
+    MySQLCollation.all.first { comment(on: id) == Self.collationComment + $0.name } ?? .standard
+  }
+}

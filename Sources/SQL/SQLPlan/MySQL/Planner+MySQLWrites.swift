@@ -1,0 +1,116 @@
+import Metadata
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+extension InsertStatement {
+  /// REPLACE and ON DUPLICATE KEY UPDATE as ON CONFLICT, as far as that can say it.
+  ///
+  /// - Returns: whether `id = LAST_INSERT_ID(id)` asks for the key of a row that is there.
+  mutating func resolveDuplicates(in table: TableDefinition, _ image: Image) -> Bool {
+    let unique = image.indexes(of: table.id).filter(\.isUnique)
+    // A row that others refer to is updated, so that they keep it.
+    if replaces,
+      unique.count <= 1 || !image.references(to: table.id).isEmpty
+        || image.indexes(of: table.id).contains(where: { !$0.options.isOrdered })
+    {
+      let items = table.columns.filter { !$0.isGenerated }.map {
+        Assignment(
+          targets: [AssignmentTarget(column: $0.name)],
+          value: .column(["excluded", $0.name], isStar: false, location: -1))
+      }
+      onConflict = OnConflict(target: .none, action: .update(items, condition: nil))
+    }
+    guard case .update(var items, _)? = onConflict?.action else { return false }
+    if unique.count == 1, let columns = unique[0].keyColumns {
+      onConflict?.target = .columns(
+        table.names(of: columns).map { .column([$0], isStar: false, location: -1) }, condition: nil)
+    }
+    for place in items.indices {
+      guard case .function(let call) = items[place].value, call.name == ["last_insert_id"],
+        case .column(let name, _, _)? = call.arguments.first,
+        let own = MySQLTable(table, image).autoIncrement,
+        name.last?.lowercased() == table.columns[own.column].name.lowercased()
+      else { continue }
+      items[place].value = call.arguments[0]
+      onConflict?.action = .update(items, condition: nil)
+      return true
+    }
+    return false
+  }
+}
+
+extension ModifyPlanner {
+  /// A planner for each table that the statement changes.
+  static func each(_ statement: UpdateStatement, _ analyzer: Analyzer) throws(SQLError) -> [ModifyPlanner] {
+    guard let targets = statement.mysql?.targets, !targets.isEmpty else {
+      return [try ModifyPlanner(statement, analyzer)]
+    }
+    let tables = statement.from.flatMap(\.tables)
+    var byTable: [String: [Assignment]] = [:]
+    for (target, item) in zip(targets, statement.assignments) {
+      let column = item.targets[0].column
+      let owners = tables.filter { table in
+        (target ?? table.alias) == table.alias
+          && (try? analyzer.writtenTable(table.name))?.columns.contains { analyzer.isSameName($0.name, column) } == true
+      }
+      guard owners.count == 1 else {
+        throw SQLError(
+          owners.isEmpty ? .undefinedColumn : .ambiguousColumn,
+          "column \"\(column)\" is not in exactly one of the tables")
+      }
+      byTable[owners[0].alias, default: []].append(item)
+    }
+    return try tables.filter { byTable[$0.alias] != nil }.map { table throws(SQLError) in
+      var one = statement
+      (one.table, one.alias, one.assignments) = (table.name, table.alias, byTable[table.alias] ?? [])
+      return try ModifyPlanner(one, analyzer)
+    }
+  }
+
+  static func each(_ statement: DeleteStatement, _ analyzer: Analyzer) throws(SQLError) -> [ModifyPlanner] {
+    guard let targets = statement.mysql?.targets, !targets.isEmpty else {
+      return [try ModifyPlanner(statement, analyzer)]
+    }
+    return try targets.map { target throws(SQLError) in
+      guard let table = statement.using.flatMap(\.tables).first(where: { $0.alias == target }) else {
+        throw SQLError(mysql: 1109, "Unknown table '\(target ?? "")' in MULTI DELETE")
+      }
+      var one = statement
+      (one.table, one.alias) = table
+      return try ModifyPlanner(one, analyzer)
+    }
+  }
+
+  static func plan(_ planners: [ModifyPlanner]) throws(SQLError) -> WritePlan {
+    let first = try planners[0].plan()
+    guard case .modifyByKey(var keyed) = first else { return first }
+    for other in planners.dropFirst() {
+      if case .modifyByKey(let plan) = try other.plan() { keyed.companions.append(plan) }
+    }
+    return .modifyByKey(keyed)
+  }
+}
+
+extension FromItem {
+  fileprivate var tables: [(name: RelationName, alias: String)] {
+    switch self {
+    case .table(let name, let alias): [(name, alias?.name ?? name.name)]
+    case .join(let join): join.left.tables + join.right.tables
+    case .subquery, .function: []
+    }
+  }
+}
+
+extension Statement {
+  /// nil in PostgreSQL's dialect.
+  var mysqlMode: MySQLMode? {
+    switch self {
+    case .select(let select): select.mysql
+    case .insert(let insert): insert.mysql
+    case .update(let update): update.mysql?.mode
+    case .delete(let delete): delete.mysql?.mode
+    default: nil
+    }
+  }
+}

@@ -1,0 +1,29 @@
+/// Marks a statement as one of MySQL's dialect, with the parts of `sql_mode` that have an effect.
+package struct MySQLMode: OptionSet, Sendable, Hashable {
+  package var rawValue: UInt16
+  package init(rawValue: UInt16) { self.rawValue = rawValue }
+
+  /// A value that does not fit its column is an error.
+  package static let strict = MySQLMode(rawValue: 1)
+  package static let noZeroDate = MySQLMode(rawValue: 2)
+  package static let errorForDivisionByZero = MySQLMode(rawValue: 4)
+  package static let noAutoValueOnZero = MySQLMode(rawValue: 8)
+  package static let onlyFullGroupBy = MySQLMode(rawValue: 16)
+  package static let ansiQuotes = MySQLMode(rawValue: 32)
+  package static let pipesAsConcat = MySQLMode(rawValue: 64)
+  package static let noBackslashEscapes = MySQLMode(rawValue: 128)
+  /// The client wants to know how many rows an update has found, not how many it has changed.
+  package static let foundRows = MySQLMode(rawValue: 256)
+}
+
+/// What MySQL's UPDATE and DELETE have beyond PostgreSQL's.
+package struct MySQLModification: Sendable, Hashable {
+  package var mode: MySQLMode
+  package var orderBy: [SortItem] = []
+  package var limit: Expression?
+  /// For a statement over several tables, which are all in FROM or USING then: the names there of those to delete from,
+  /// or for each assignment that of its table, if it is given.
+  package var targets: [String?] = []
+
+  package init(mode: MySQLMode) { self.mode = mode }
+}
