@@ -99,19 +99,19 @@ class Kunlog(PostgresProtocol):
             (one["pid"] for one in self.processes() if one["name"] == name and one["state"] == "running"), None)
 
 
-class Spider(System):
-    name, title, driver = "spider", "MariaDB Spider (two servers)", "mysql"
+class MySQLProtocol(System):
+    driver = "mysql"
 
-    def __init__(self, port):
-        self.port = port
+    def __init__(self, port, database="bench"):
+        self.port, self.database = port, database
 
     def driver_options(self):
         return [
             "--mysql-host=127.0.0.1", f"--mysql-port={self.port}", "--mysql-user=abc", "--mysql-password=abc",
-            "--mysql-db=bench", "--mysql-ignore-errors=1213,1020,1205,1614"]
+            f"--mysql-db={self.database}", "--mysql-ignore-errors=1213,1020,1205,1614"]
 
     def query(self, sql):
-        return mariadb(self.port, sql, user="abc", database="bench")
+        return mariadb(self.port, sql, user="abc", database=self.database)
 
     def create(self, rows):
         # The tables are made with the servers; what is left is the content.
@@ -119,6 +119,10 @@ class Spider(System):
             end = min(begin + 9_999, 2 * rows)
             values = ",".join(f"({number},{START_BALANCE},'{FILLER}')" for number in range(begin, end + 1))
             self.query(f"INSERT INTO accounts VALUES {values}")
+
+
+class Spider(MySQLProtocol):
+    name, title = "spider", "MariaDB Spider (two servers)"
 
 
 # Kunlog.
@@ -216,6 +220,17 @@ class MariaDBServer:
 
 
 ACCOUNTS = "CREATE TABLE accounts (id bigint PRIMARY KEY, balance bigint NOT NULL, filler text)"
+
+
+@contextlib.contextmanager
+def one_mariadb(directory):
+    require_mariadb()
+    server = MariaDBServer(directory, "mariadb", "127.0.0.1", lambda _: [])
+    try:
+        server.query(f"CREATE DATABASE bench; USE bench; {ACCOUNTS}; GRANT ALL ON *.* TO abc IDENTIFIED BY 'abc'")
+        yield MySQLProtocol(server.port)
+    finally:
+        server.stop()
 
 
 @contextlib.contextmanager

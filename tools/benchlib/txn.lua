@@ -3,7 +3,7 @@
 
 sysbench.cmdline.options = {
   rows = {"Accounts on each of the two shards", 100000},
-  workload = {"read, update, one-shard, two-shards or read-both", "read"},
+  workload = {"read, update, prepared-read, prepared-update, one-shard, two-shards or read-both", "read"},
   setup = {"A statement that each connection runs first", ""},
 }
 
@@ -19,7 +19,23 @@ local function transfer(from, to)
   con:query("COMMIT")
 end
 
+-- A workload that runs a prepared statement with one account.
+local function prepared(sql)
+  local statement, id
+  return function()
+    if not statement then
+      statement = con:prepare(sql)
+      id = statement:bind_create(sysbench.sql.type.INT)
+      statement:bind_param(id)
+    end
+    id:set(account(sysbench.rand.uniform(1, 2)))
+    statement:execute()
+  end
+end
+
 local workloads = {
+  ["prepared-read"] = prepared("SELECT balance FROM accounts WHERE id = ?"),
+  ["prepared-update"] = prepared("UPDATE accounts SET balance = balance + 1 WHERE id = ?"),
   ["read"] = function()
     con:query(string.format("SELECT balance FROM accounts WHERE id = %d", account(sysbench.rand.uniform(1, 2))))
   end,

@@ -111,7 +111,7 @@ def benchmark(arguments):
 
 def sysbench(system, workload, connections, seconds, rows, setup=""):
     return [
-        "sysbench", SCRIPT, f"--db-driver={system.driver}", "--db-ps-mode=disable", *system.driver_options(),
+        "sysbench", SCRIPT, f"--db-driver={system.driver}", *system.driver_options(),
         f"--threads={connections}", f"--time={seconds}", "--histogram=on", "--rand-type=uniform", f"--rows={rows}",
         f"--workload={workload}", f"--setup={setup}", "run"]
 

@@ -4,6 +4,7 @@
   tools/compat types joins          only these files
   tools/compat --files DIR [NAME…]  the SQL files of a folder, such as PostgreSQL's own regression tests
   tools/compat --generated 5000 --seed 7 --no-files
+  tools/compat --mysql [NAME…]      through MySQL's protocol, with MariaDB 10.11: the files of mysql_cases
 
 It starts a quick start of Kunlog (or uses one: --port) and a scratch PostgreSQL, and ends them. Known differences stand in
 known.toml beside the SQL files; the exit status is 1 where another one is found, or where one of them has gone.
@@ -24,6 +25,7 @@ from benchlib.common import Failure
 from benchlib.postgresql import newest_postgresql, scratch_postgresql
 from benchlib.sharded import quick_start
 
+from . import mysql
 from .comparison import KINDS, failure
 from .connection import Connection, Lost
 from .known import KnownDifferences
@@ -112,6 +114,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument(
         "--files", type=Path, default=CASES, metavar="DIR", help="the folder of SQL files (the project's own)"
     )
+    parser.add_argument("--mysql", action="store_true", help="compare with MariaDB; --port is one of MySQL's protocol then")
     parser.add_argument("--no-files", action="store_true", help="only generated statements")
     parser.add_argument(
         "--generated", type=int, metavar="N", help="generated statements per layout (1000; with names or --files: 0)"
@@ -133,6 +136,8 @@ def parse() -> argparse.Namespace:
 
 def main() -> int:
     arguments = parse()
+    if arguments.mysql:
+        return mysql.compare(arguments)
     names = arguments.names or sorted(path.stem for path in arguments.files.glob("*.sql"))
     known, report = KnownDifferences(arguments.files), Report(arguments.json)
     deadline = time.monotonic() + arguments.seconds

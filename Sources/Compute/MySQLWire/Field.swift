@@ -71,9 +71,9 @@ package struct Field: Sendable {
     _ column: ResultColumn, declared: MySQLType? = nil, origin: Origin = Origin(), collation: MySQLCollation = .standard
   ) {
     stored = column.type
-    var type = declared ?? MySQLType(stored)
+    var type = declared ?? MySQLType(showing: stored)
     if declared == nil {
-      if stored == .unsignedInteger { type = MySQLType(.bigint) }
+
       if stored == .bool { type.name = .int }
       if type.name == .timestamp { type.name = .datetime }
       if type.name == .longtext || type.name == .longblob {

@@ -51,6 +51,7 @@ package struct MySQLError: Sendable, Equatable {
         "Cannot \(isParent ? "delete or update a parent" : "add or update a child") row: a foreign key constraint fails \(place)"
       )
     case .numericValueOutOfRange: return (text.contains("for column") ? 1264 : 1690, nil)
+    case .checkViolation where text.hasPrefix("no partition"): return (1526, nil)
     case .queryCanceled: return (text.contains("timeout") ? 1969 : 1317, nil)
     case .groupingError: return (text.contains("must appear") ? 1055 : 1111, nil)
     case .syntaxError where text.hasPrefix("subquery"): return (1241, nil)

@@ -208,7 +208,8 @@ extension Expression {
     case (.double, .real(let real)):
       self = .constant(.decimal("\(real)".contains("e") ? "\(real)" : "\(real)e0"), location: -1)
     case (.bytes, .blob(let bytes)): self = Expression.bytes(bytes).cast(to: MySQLType(.longblob))
-    case (let kind, _) where kind.isTemporal: self = Expression.string(value.text()).cast(to: MySQLType(value.type))
+    case (let kind, _) where kind.isTemporal:
+      self = Expression.string(value.text()).cast(to: MySQLType(showing: value.type))
     default: self = .string(value.text())
     }
   }

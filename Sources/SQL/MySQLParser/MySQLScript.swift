@@ -97,6 +97,20 @@ package struct MySQLScript: Sendable {
     }
     return lexer.requoted(tokens.dropLast(), quote: "`")
   }
+
+  /// A stored expression with a column's new name, given in double quotes, in its last string: the text that was written.
+  package static func renaming(_ column: String, to quoted: String, inSourceOf stored: String) -> String {
+    var outer = MySQLLexer(Array((stored + quoted).utf8), mode: [.ansiQuotes, .noBackslashEscapes])
+    guard let all = try? outer.all(), let source = all.last(where: { $0.kind == .string }) else { return stored }
+    var lexer = MySQLLexer(source.content, mode: [])
+    guard var tokens = try? lexer.all() else { return stored }
+    for (place, token) in tokens.enumerated().dropLast() where tokens[place + 1].key != "(" {
+      guard (token.kind == .quotedName ? token.text : token.key).lowercased() == column.lowercased() else { continue }
+      (tokens[place].kind, tokens[place].content) = (.quotedName, all[all.count - 2].content)
+    }
+    return outer.text(0..<source.start) + MySQLQuoting.name(lexer.requoted(tokens.dropLast(), quote: "`"), quote: "'")
+      + outer.text(source.end..<stored.utf8.count)
+  }
 }
 
 extension MySQLLexer {

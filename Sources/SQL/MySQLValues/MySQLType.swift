@@ -29,13 +29,15 @@ package struct MySQLType: Sendable, Hashable {
   }
 
   /// How a type of PostgreSQL's dialect appears.
-  package init(_ type: SQLType) {
+  package init(showing type: SQLType) {
     let digits = type.fractionalSecondDigits ?? 6
     switch type.base {
     case .bool: self.init(.tinyint, length: 1)
     case .int2: self.init(.smallint)
     case .int4: self.init(.int)
     case .int8, .oid: self.init(.bigint)
+    case _ where type == .unsignedInteger || type == .wholeNumber:
+      self.init(.bigint, isUnsigned: type == .unsignedInteger)
     case .numeric:
       self.init(
         .decimal, length: type.numericPrecision?.precision ?? 65, scale: max(0, type.numericPrecision?.scale ?? 30))
@@ -181,8 +183,10 @@ package struct MySQLType: Sendable, Hashable {
 }
 
 extension SQLType {
-  /// Results of MySQL's functions that are unsigned and have 64 bits.
-  package static let unsignedInteger = SQLType.numeric.with(modifier: numericModifier(precision: 20, scale: 0))
+  /// Results of MySQL's functions that are unsigned and have 64 bits. The odd precision tells them from decimals.
+  package static let unsignedInteger = SQLType.numeric.with(modifier: numericModifier(precision: 998, scale: 0))
+  /// A decimal that clients get as an integer.
+  package static let wholeNumber = SQLType.numeric.with(modifier: numericModifier(precision: 997, scale: 0))
   /// `0x41`: bytes that are a number where one is needed.
   package static let hexadecimalLiteral = SQLType.bytea.with(modifier: 0)
 }

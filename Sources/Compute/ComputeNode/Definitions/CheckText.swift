@@ -1,3 +1,5 @@
+import MySQLParser
+
 /// The text of a check, as the catalog keeps it: which columns it names.
 struct CheckText {
   private enum Part {
@@ -7,8 +9,11 @@ struct CheckText {
   }
 
   private var parts: [Part] = []
+  /// Whether it is `mysql.expression(value, 'its source' …)`, where names may be in any letter case.
+  private let isMySQL: Bool
 
   init(_ text: String) {
+    isMySQL = text.contains("mysql.expression(")
     let bytes = Array(text.utf8)
     var place = 0
     var other = 0
@@ -72,16 +77,21 @@ struct CheckText {
 
   /// Whether the column stands in it.
   func names(_ column: String) -> Bool {
-    parts.contains { if case .name(column, text: _, isColumn: true) = $0 { true } else { false } }
+    parts.contains { if case .name(let name, _, true) = $0 { isSame(name, column) } else { false } }
+  }
+
+  private func isSame(_ name: String, _ column: String) -> Bool {
+    name == column || isMySQL && name.lowercased() == column.lowercased()
   }
 
   /// The text with another name, in quotes where it needs them, for the column.
   func renaming(_ column: String, to newName: String) -> String {
-    parts.map { part in
+    let text = parts.map { part in
       switch part {
       case .other(let text): text
-      case .name(let name, let text, let isColumn): isColumn && name == column ? newName : text
+      case .name(let name, let text, let isColumn): isColumn && isSame(name, column) ? newName : text
       }
     }.joined()
+    return isMySQL ? MySQLScript.renaming(column, to: newName, inSourceOf: text) : text
   }
 }

@@ -60,6 +60,7 @@ extension MySQLBackend {
 
   /// The statement with a plan that is there already.
   func sharedPlan(_ text: MySQLText, last: LastPlan?) -> Bound? {
+    guard variables.selectLimit == nil else { return nil }
     let types = text.values.map(\.type.oid)
     if let entry = last?.entry, entry.mode == variables.mode, entry.types == types,
       session.plans.valid(entry.command) != nil
@@ -74,7 +75,7 @@ extension MySQLBackend {
   }
 
   func newSharedPlan(_ text: MySQLText) async -> Bound? {
-    guard text.template.utf8.count <= StatementPlans.largeTextBytes,
+    guard variables.selectLimit == nil, text.template.utf8.count <= StatementPlans.largeTextBytes,
       let parsed = try? await parse(text.template, arguments: nil), case .planned(let tree) = parsed.statement,
       !parsed.readsSession, !parsed.countsAllRows, parsed.parameterCount == text.values.count,
       let command = try? await session.plans.command(

@@ -131,6 +131,9 @@ final class MySQLBackend {
 
   private func run(_ statement: MySQLStatement, _ text: String) async throws(SQLError) {
     switch statement {
+    case .planned(.select(var query)):
+      query.limit = query.limit ?? variables.selectLimit.map(Expression.integer)
+      try await run(plan(.select(query), text: text))
     case .planned(let tree): try await run(plan(tree, text: text))
     case .explain(let tree, let options): try await run(plan(.explain(tree, options: options), text: text))
     case .into(let names, let query): try await select(query, into: names)

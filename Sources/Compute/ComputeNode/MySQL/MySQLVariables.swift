@@ -17,6 +17,8 @@ struct MySQLVariables: Sendable {
   // What follows from system variables.
   var mode: MySQLMode = [.strict, .noZeroDate, .errorForDivisionByZero]
   private(set) var isAutocommit = true
+  /// For queries without a LIMIT.
+  private(set) var selectLimit: Int?
   private(set) var clientEncoding = ClientEncoding.utf8
   private(set) var resultEncoding = ClientEncoding.utf8
   private(set) var resultCollation = MySQLCollation.standard
@@ -68,6 +70,7 @@ struct MySQLVariables: Sendable {
       guard MySQLValue.Kind(value.type).isNumber else {
         throw SQLError(mysql: 1232, "Incorrect argument type to variable '\(name)'")
       }
+      if name == "sql_select_limit" { selectLimit = value.integer() == .max ? nil : max(0, Int(value.integer())) }
     case "sql_mode":
       let names = Set(
         text.uppercased().split(separator: ",").flatMap { [String($0)] + (Self.combinedModes[String($0)] ?? []) })

@@ -167,6 +167,7 @@ extension SQLType {
       case (2, .varint):
         let zigzag = try reader.uint32()
         modifier = Int32(bitPattern: zigzag >> 1) ^ -Int32(zigzag & 1)
+      case (3, .varint): collation = TextCollation(oid: UInt16(clamping: try reader.uint32()))
       default: return nil
       }
     }

@@ -28,6 +28,12 @@ extension MySQLFunction {
     MySQLFunction("_div", "nn>i") { a throws(SQLError) in
       a.decimal(1).isZero ? .null : .integer(try a.decimal(0).dividedTruncating(by: a.decimal(1)).integer(as: .int8))
     },
+    MySQLFunction("_within_unsigned", "n>u") { a throws(SQLError) in
+      guard UInt64(a.text(0)) != nil else {
+        throw SQLError(.numericValueOutOfRange, "BIGINT UNSIGNED value is out of range")
+      }
+      return a[0]
+    },
     MySQLFunction("_remainder", "ff>f") { a in
       a.double(1) == 0 ? .null : .float(a.double(0).truncatingRemainder(dividingBy: a.double(1)))
     },

@@ -106,7 +106,8 @@ extension Analyzer {
     case ("ceil", 1), ("ceiling", 1), ("floor", 1):
       let value = try number(a[0].unrounded)
       if value.kind != .decimal { return value.kind == .integer ? value : try builtIn(name, value) }
-      return retyped(try builtIn(name, value), .unsignedInteger)
+      let digits = value.literal?.textValue?.count ?? value.type.numericPrecision?.precision ?? 0
+      return retyped(try builtIn(name, value), (19..<65).contains(digits) ? .decimal([0]) : .wholeNumber)
     case ("round", 1...2), ("truncate", 2):
       let value = try number(a[0].unrounded)
       if value.kind == .double, a.count == 1 { return try builtIn(name, value) }

@@ -88,8 +88,9 @@ extension Analyzer {
     default: result = try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
     }
     guard type == .numeric else { return result }
-    if symbol != "/", shown.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger }) {
-      return retyped(result, .unsignedInteger)
+    if symbol != "/", shown.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }) {
+      guard shown.contains(where: { $0.type == .unsignedInteger }) else { return retyped(result, .wholeNumber) }
+      return try apply("_within_unsigned", [result], .unsignedInteger)
     }
     // A quotient shows four digits more than its dividend.
     let scales = shown.prefix(symbol == "/" ? 1 : 2).map(\.scale)

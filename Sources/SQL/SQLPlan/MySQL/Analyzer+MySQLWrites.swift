@@ -32,7 +32,8 @@ extension Analyzer {
     -> TypedExpression
   {
     let column = table.columns[index]
-    guard let declared = MySQLTable(table, planner.image).declared(index), !declared.contains(MySQLType(column.type))
+    guard let declared = MySQLTable(table, planner.image).declared(index),
+      !declared.contains(MySQLType(showing: column.type))
     else { return value }
     return try fitted(value, declared, column.type, column: column.name, .strict)
   }

@@ -48,7 +48,7 @@ package struct MySQLTable {
   }
 
   package func type(_ column: Int) -> MySQLType {
-    declared(column) ?? MySQLType(table.columns[column].type.withoutDomain)
+    declared(column) ?? MySQLType(showing: table.columns[column].type.withoutDomain)
   }
 
   /// The index of a column, whose name may be in any letter case.

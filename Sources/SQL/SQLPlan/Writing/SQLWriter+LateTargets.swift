@@ -1,6 +1,6 @@
 import SQLTypes
 
-// Functions that advance or read a sequence must run in the order of the returned rows: after ORDER BY, and with LIMIT
+// Functions that change or read a sequence or a variable must run in the order of the returned rows: after ORDER BY, and with LIMIT
 // only as often as needed. SQLite computes all columns before it sorts, so the sorted part becomes a subquery.
 extension SQLWriter {
   /// The query with such columns computed last; nil if not needed.
@@ -37,7 +37,9 @@ extension SQLWriter {
 }
 
 extension TypedExpression {
-  private static let sequenceFunctions: Set<String> = ["nextval", "currval", "lastval", "setval"]
+  private static let sequenceFunctions: Set<String> = [
+    "nextval", "currval", "lastval", "setval", "_assign", "_variable",
+  ]
 
   /// Whether its value depends on how often a sequence was advanced.
   fileprivate var usesSequence: Bool {

@@ -792,6 +792,9 @@ package nonisolated struct Kunlog_Storage_V1_LoggedColumn: Sendable {
   /// The column's value in rows that are older than the column, as a row of one value; empty: NULL.
   package var missingValue: Data = Data()
 
+  /// Whether its texts are compared without letter case, accents and trailing blanks.
+  package var isFolded: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2332,7 +2335,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedConversion: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedColumn"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}type_oid\0\u{3}type_modifier\0\u{3}is_not_null\0\u{3}missing_value\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}type_oid\0\u{3}type_modifier\0\u{3}is_not_null\0\u{3}missing_value\0\u{3}is_folded\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2345,6 +2348,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
       case 3: try { try decoder.decodeSingularSInt32Field(value: &self.typeModifier) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.isNotNull) }()
       case 5: try { try decoder.decodeSingularBytesField(value: &self.missingValue) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.isFolded) }()
       default: break
       }
     }
@@ -2366,6 +2370,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
     if !self.missingValue.isEmpty {
       try visitor.visitSingularBytesField(value: self.missingValue, fieldNumber: 5)
     }
+    if self.isFolded != false {
+      try visitor.visitSingularBoolField(value: self.isFolded, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2375,6 +2382,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
     if lhs.typeModifier != rhs.typeModifier {return false}
     if lhs.isNotNull != rhs.isNotNull {return false}
     if lhs.missingValue != rhs.missingValue {return false}
+    if lhs.isFolded != rhs.isFolded {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

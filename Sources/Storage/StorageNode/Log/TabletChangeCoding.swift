@@ -82,6 +82,7 @@ enum TabletChangeCoding {
           $0.typeOid = column.type.stored.oid
           $0.typeModifier = column.type.modifier
           $0.isNotNull = column.isNotNull
+          $0.isFolded = column.type.isFolded
           if let value = column.missingValue { $0.missingValue = .init(RowCodec.encode([value])) }
         }
       }
@@ -110,7 +111,9 @@ enum TabletChangeCoding {
       ownerID: ObjectID(rawValue: 0),
       columns: message.columns.map {
         ColumnDefinition(
-          name: $0.name, type: SQLType(oid: $0.typeOid, modifier: $0.typeModifier), isNotNull: $0.isNotNull)
+          name: $0.name,
+          type: SQLType(oid: $0.typeOid, modifier: $0.typeModifier).with(collation: $0.isFolded ? .folded : nil),
+          isNotNull: $0.isNotNull)
       },
       checks: message.checks.map {
         CheckDefinition(name: $0.name, expression: $0.expression, storageExpression: $0.storageExpression)

@@ -112,7 +112,7 @@ extension MySQLDefinitions {
   private func column(_ result: ResultColumn) -> MySQLDefinition.Column {
     var type =
       result.origin(in: session.image).map { $0.type($1) }
-      ?? (result.type == .unsignedInteger ? MySQLType(.bigint) : MySQLType(result.type))
+      ?? MySQLType(showing: result.type)
     type.followsUpdates = false
     return MySQLDefinition.Column(name: CharacterLength.name(result.name), type: type)
   }

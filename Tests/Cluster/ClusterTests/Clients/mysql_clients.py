@@ -1,0 +1,185 @@
+"""MySQL's protocol with stock clients, beside PostgreSQL's. The argument is a quick start's first PostgreSQL port."""
+
+import contextlib
+import datetime
+import decimal
+import socket
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+import mysql.connector
+import psycopg
+import pymysql
+import sqlalchemy
+
+PORT = int(sys.argv[1])
+LOGIN: dict[str, Any] = {"host": "127.0.0.1", "port": PORT + 3, "user": "abc", "password": "abc", "database": "public"}
+
+
+def connect(**options: Any) -> Any:
+    return pymysql.connect(**LOGIN | {"autocommit": True, "read_timeout": 120} | options)
+
+
+def connector(**options: Any) -> Any:
+    return mysql.connector.connect(**LOGIN | {"autocommit": True} | options)
+
+
+def ask(connection: Any, sql: str, *values: object) -> list[Any]:
+    with connection.cursor() as cursor:
+        cursor.execute(sql, values or None)
+        return list(cursor.fetchall()) if cursor.description else []
+
+
+def same(found: object, wanted: object) -> None:
+    assert found == wanted, f"{found!r:.500} is not {wanted!r:.500}"
+
+
+@contextlib.contextmanager
+def fails(code: int | str, words: str = "") -> Iterator[None]:
+    try:
+        yield
+    except (pymysql.Error, mysql.connector.Error, psycopg.Error) as error:
+        assert (error.sqlstate if isinstance(error, psycopg.Error) else error.args[0]) == code and words in str(error), error
+    else:
+        raise AssertionError(f"no error {code}")
+
+
+def both_protocols() -> None:
+    my, pg = connect(), psycopg.connect(f"postgresql://abc:abc@127.0.0.1:{PORT + 1}/postgres", autocommit=True)
+    ask(pg, "CREATE TABLE of_pg (id serial PRIMARY KEY, name text, price numeric(6, 2), seen timestamp, ok boolean, list int[])")
+    ask(my, """CREATE TABLE of_my (id int AUTO_INCREMENT PRIMARY KEY, name varchar(9) UNIQUE, price decimal(6, 2) unsigned,
+        seen datetime, took time DEFAULT '-100:00:01') SHARD = 2""")
+    row = ("Zoë 😀", decimal.Decimal("1.50"), datetime.datetime(2024, 2, 29, 10, 0))
+    for table, maker, other, refusal in (("of_pg", pg, my, "55P03"), ("of_my", my, pg, 1205)):
+        ask(maker, f"INSERT INTO {table} (name, price, seen) VALUES (%s, %s, %s)", *row)
+        ask(other, "BEGIN")
+        same(ask(other, f"SELECT name, price, seen FROM {table} WHERE id = 1 FOR UPDATE"), [row])
+        with fails(refusal):
+            ask(maker, f"SELECT 1 FROM {table} WHERE id = 1 FOR UPDATE NOWAIT")
+        ask(other, f"UPDATE {table} SET price = price * 2 WHERE id = 1")
+        ask(other, "COMMIT")
+        same(ask(maker, f"SELECT price FROM {table}"), [(3,)])
+    ask(my, "UPDATE of_pg SET ok = 1, list = '{1, 2}'")
+    same(ask(pg, "SELECT ok, list FROM of_pg"), [(True, [1, 2])])
+    same(ask(my, "SELECT ok, list FROM of_pg"), [(1, "{1,2}")])
+    same(ask(pg, "SELECT took::text FROM of_my"), [("-100:00:01",)])
+    with fails("23505"):
+        ask(pg, "INSERT INTO of_my (name) VALUES ('ZOE 😀')")
+    with fails("22003"):
+        ask(pg, "UPDATE of_my SET price = -1")
+
+
+def logins() -> None:
+    ask(connect(), "CREATE USER ann IDENTIFIED BY 'pässword'")
+    for options in ({"password": "wrong"}, {"password": ""}, {"user": "nobody"}):
+        with fails(1045):
+            connect(**options)
+    with fails(1049):
+        connect(database="missing")
+    # By RSA or under TLS first, then from the cache.
+    for node, is_plain in ((0, True), (0, True), (1, False), (1, False)):
+        sha2 = {"auth_plugin": "caching_sha2_password", "ssl_disabled": is_plain, "port": PORT + 3 + node, "use_pure": True}
+        with fails(1045):
+            connector(user="ann", **sha2)
+        same(ask(connector(user="ann", password="pässword", **sha2), "SELECT CURRENT_USER()"), [("ann@%",)])
+    session = connector()
+    ask(session, "SET @a = 1")
+    session.cmd_reset_connection()
+    same(ask(session, "SELECT @a, @b := 2"), [(None, 2)])
+    session.cmd_change_user("ann", "pässword", "public")
+    same(ask(session, "SELECT @b, CURRENT_USER()"), [(None, "ann@%")])
+    for sql in ("SELECT * FROM of_my", "DROP TABLE of_my", "ALTER TABLE of_my ADD x int", "SET PASSWORD FOR abc = 'x'"):
+        with fails(1142):
+            ask(session, sql)
+
+
+def texts() -> None:
+    session = connect(local_infile=True)
+    ask(session, "CREATE TABLE note (id int PRIMARY KEY, body text, raw blob)")
+    text, raw = "'; DROP TABLE note; -- \\' \" ` ? /*! \0 \x1a \u0301%_\\", bytes(range(256))
+    for mode in ("ANSI_QUOTES", "NO_BACKSLASH_ESCAPES", ""):
+        ask(session, "SET sql_mode = %s", mode)
+        ask(session, "REPLACE note VALUES (1, %s, %s)", text, raw)
+        same(ask(session, "SELECT body, raw FROM note WHERE body = %s", text), [(text, raw)])
+    with connector().cursor(prepared=True) as cursor:
+        cursor.execute("SELECT id FROM note WHERE body = ? AND raw = ? LIMIT ?", (text, raw, 5))
+        same(cursor.fetchall(), [(1,)])
+    for name, encoding in (("latin1", "cp1252"), ("utf8mb4", "utf-8-sig")):
+        with tempfile.NamedTemporaryFile("w", encoding=encoding) as file:
+            print('2;"é;""€"""\r\n3;\\N\r', file=file, flush=True)
+            ask(session, "TRUNCATE note")
+            ask(session, f"""LOAD DATA LOCAL INFILE '{file.name}' INTO TABLE note CHARACTER SET {name}
+                FIELDS TERMINATED BY ';' ENCLOSED BY '"' LINES TERMINATED BY '\\r\\n' (id, body)""")
+        same(ask(connect(charset="latin1"), "SELECT id, body FROM note ORDER BY id"), [(2, 'é;"€"'), (3, None)])
+
+
+def counters() -> None:
+    """Sessions of all compute nodes at once."""
+    ask(connect(), "CREATE TABLE hit (id int AUTO_INCREMENT PRIMARY KEY, page varchar(9) UNIQUE, n int)")
+
+    def count(node: int) -> None:
+        session = connect(port=PORT + 3 + node)
+        for page in "aBAbab":
+            ask(session, "INSERT hit (page, n) VALUES (%s, 1) ON DUPLICATE KEY UPDATE n = n + VALUES(n)", page)
+
+    with ThreadPoolExecutor(6) as pool:
+        list(pool.map(count, [0, 1, 2] * 2))
+    same(ask(connect(), "SELECT lower(page), n FROM hit ORDER BY page"), [("a", 18), ("b", 18)])
+
+
+def packets() -> None:
+    large = b"x" * (17 << 20)
+    with connector(compress=True).cursor(prepared=True) as cursor:
+        cursor.execute("SELECT ?", (large,))
+        same(len(cursor.fetchall()[0][0]), len(large))
+    command = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{PORT + 3}", "-uabc", "-pabc", "-CN", "--delimiter=$"]
+    same(subprocess.check_output([*command, "-e", "USE public$ SELECT 1; DO 2; SELECT database()"]), b"1\npublic\n")
+
+    # No driver for Python opens cursors: prepare, execute with one, fetch one row, then five.
+    session = connect()
+    answers = []
+    for kind, body, count in (
+            (0x16, b"SELECT id FROM note ORDER BY id", 3), (0x17, b"\1\0\0\0\1\1\0\0\0", 3),
+            (0x1c, b"\1\0\0\0\1\0\0\0", 2), (0x1c, b"\1\0\0\0\5\0\0\0", 2)):
+        session._execute_command(kind, body)
+        answers += [session._read_packet().get_all_data() for _ in range(count)]
+    same(answers[6:], [b"\0\0\2\0\0\0", b"\xfe\0\0\x42\0", b"\0\0\3\0\0\0", b"\xfe\0\0\x82\0"])
+
+
+def bad_input() -> None:
+    session, deaf = connect(), connect()
+    ask(deaf, "SET net_write_timeout = 1")
+    ask(deaf, "SELECT GET_LOCK('deaf', 0)")
+    deaf._execute_command(3, "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 900) "
+                          "SELECT SPACE(30000) FROM n")
+    for message, number in ((b"\3\0\0\1abc", 1043), (b"GET / HTTP/1.1\r\n\r\n", 1153)):
+        with socket.create_connection(("127.0.0.1", PORT + 3), timeout=60) as peer:
+            peer.recv(1000)
+            peer.sendall(message)
+            same(peer.recv(1000)[4:7], b"\xff" + number.to_bytes(2, "little"))
+    for kind, body, number in ((0x17, b"\1", 1835), (0x17, bytes(9), 1243), (0x70, b"", 1047), (3, b"SELECT \xff", 1300)):
+        with fails(number):
+            session._execute_command(kind, body)
+            session._read_packet()
+    with fails(1064, "near '::int' at line 2"):
+        ask(session, "SELECT\n'1'::int")
+    for opening, closing in (("(", ")"), ("NOT ", ""), ("1 + ", ""), ("(SELECT ", ")"), ("ABS(", ")")):
+        with fails(1436):
+            ask(session, f"SELECT {opening * 500}1{closing * 500}")
+    same(ask(session, "SELECT GET_LOCK('deaf', 90)"), [(1,)])
+
+
+def reflection() -> None:
+    engine = sqlalchemy.create_engine(f"mysql+pymysql://abc:abc@127.0.0.1:{PORT + 3}/public")
+    table = sqlalchemy.Table("hit", sqlalchemy.MetaData(), autoload_with=engine)
+    same([str(column.type) for column in table.columns], ["INTEGER", "VARCHAR(9)", "INTEGER"])
+    same([(index.name, index.unique) for index in table.indexes], [("page", True)])
+
+
+for check in (both_protocols, logins, texts, counters, packets, bad_input, reflection):
+    check()
+    print(check.__name__, flush=True)
