@@ -160,7 +160,7 @@ let package = Package(
         .systemLibrary(name: "CPgQuery", providers: [.apt(["libpg-query-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         tests("SQLParserTests", ["SQLParser"]),
-        tests("SQLPlanTests", ["Metadata", "SQLParser", "SQLPlan", "SQLTypes", "SQLite", hashTrees]),
+        tests("SQLPlanTests", ["Metadata", "MySQLValues", "SQLParser", "SQLPlan", "SQLTypes", "SQLite", hashTrees]),
         tests("SQLTypesTests", ["SQLTypes"]),
         tests("SQLiteTests", ["SQLite", "SQLTypes"]),
       ]),
@@ -214,6 +214,7 @@ let package = Package(
             "SQLPlan",
             "SQLTree", "SQLTypes", "SessionModel", "TabletSQL",
           ]),
+        tests("MySQLTests", ["MySQLParser", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel"]),
         tests("PostgresWireTests", ["PostgresWire", "SessionModel"]),
       ]),
     area(

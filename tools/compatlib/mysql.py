@@ -49,8 +49,8 @@ class Session:
                 rows = [repr([plain(value) for value in row]) for row in cursor.fetchall()]
                 return f"{cursor.column_names} {' '.join(rows if re.search('ORDER BY|^SHOW|^DESC', sql) else sorted(rows))}"
         except mysql.connector.Error as error:
-            if error.errno in (2006, 2013):
-                raise SystemExit(f"compat: the connection was lost at: {sql}") from error
+            if error.errno < 0 or 2000 <= error.errno < 3000:
+                raise SystemExit(f"compat: the client has failed ({error.msg}) at: {sql}") from error
             self.message = f" {error.msg}"
             return f"error {error.errno} {error.sqlstate}"
 

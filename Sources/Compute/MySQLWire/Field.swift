@@ -94,7 +94,8 @@ package struct Field: Sendable {
     let flags = [
       origin.isNotNull, origin.key == "PRI", origin.key == "UNI", origin.key == "MUL", number == .blob,
       type.isUnsigned || number == .bit || number == .year, type.isZeroFilled,
-      !isText && !kind.isNumber, type.name == .enumeration, origin.isAutoIncrement, false, type.name == .set,
+      isText ? declared?.collation?.name.hasSuffix("_bin") == true && stored.collation != nil : !kind.isNumber,
+      type.name == .enumeration, origin.isAutoIncrement, false, type.name == .set,
     ]
     message.add(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) }, bytes: 2)
     // 31: the digits behind the point are not fixed.

@@ -21,6 +21,7 @@ extension MySQLParser {
     }
     call.orderBy = try order()
     if call.name == ["group_concat"] { call.arguments.append(.string(take("separator") ? try string() : ",")) }
+    if call.name == ["char"], ["utf16", "utf32", "ucs2"].contains(where: { take("using", $0) }) { call.name = ["chr"] }
     let type = call.name == ["char"] && take("using") ? try characterSetType() : nil
     try expect(")")
     if take("over") { call.over = try window() }
@@ -51,6 +52,7 @@ extension MySQLParser {
       var column = try name()
       while take(".") { column = try name() }
       return .column(["excluded", column], isStar: false, location: -1)
+    case "nextval", "lastval", "setval": return try sequenceCall(function)
     case "row": return .row(try expressions(), location: -1)
     case "match":
       let columns = try expressions()

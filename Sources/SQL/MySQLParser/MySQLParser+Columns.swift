@@ -113,7 +113,8 @@ extension MySQLParser {
       case "comment": column.comment = try string()
       case "collate": column.type.collation = try .named(word())
       case "check": others.append(.addCheck(name: constraint, try written()))
-      case "as": column.generation = try written()
+      case "as": (column.generation, column.type.isVirtual) = (try written(), true)
+      case "stored", "persistent": column.type.isVirtual = false
       case "first": column.position = .first
       case "after": column.position = .after(try self.name())
       default: break

@@ -16,8 +16,8 @@ extension MySQLParser {
     if take("definer", "=") { _ = try userName() }
     if take("sql", "security") { _ = try word() }
     let modifier = take(any: "temporary", "unique", "fulltext", "online", "ignore")
-    guard let noun = take(any: "table", "tables", "index", "view", "database", "schema", "user") else {
-      let known = ["trigger", "procedure", "function", "event", "sequence", "role", "server", "spatial", "tablespace"]
+    guard let noun = take(any: "table", "tables", "index", "view", "database", "schema", "user", "sequence") else {
+      let known = ["trigger", "procedure", "function", "event", "role", "server", "spatial", "tablespace"]
       throw known.contains(key) ? unsupported("\(verb) \(key)".uppercased()) : unexpected()
     }
     let isOptional = takeCondition()
@@ -64,6 +64,7 @@ extension MySQLParser {
     case ("create", "user"):
       return .createUser(
         try userName() ?? "", password: key == "identified" ? try password() : nil, ifNotExists: isOptional)
+    case (_, "sequence") where verb != "rename": return .common(try sequence(verb, isOptional: isOptional))
     case ("alter", "user"): return .setPassword(user: try userName(), try password())
     case ("drop", "user"): return .common(.dropRole(names: try list { try $0.userName() ?? "" }, ifExists: isOptional))
     default: throw unsupported("\(verb) \(noun)".uppercased())

@@ -165,6 +165,7 @@ extension MySQLParser {
     case "null": return .null
     case "true", "false": return .constant(.boolean(word == "true"), location: -1)
     case "default" where next.key != "(": return .defaultValue(location: -1)
+    case "next", "previous": if take("value", "for") { return try sequenceCall(word == "next" ? "nextval" : "lastval") }
     case "exists": return try subquery(.exists)
     case "case": return try caseExpression()
     case "interval":

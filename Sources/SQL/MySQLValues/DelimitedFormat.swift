@@ -21,6 +21,7 @@ package struct DelimitedReader {
   private var row: [[UInt8]?] = []
   private var field: [UInt8] = []
   private var lineBytes = 0
+  private var isAtStart = true
   private var hasLineStarted = false
   private var isInQuotes = false
   private var wasQuoted = false
@@ -31,6 +32,11 @@ package struct DelimitedReader {
   /// The rows that are complete now. No bytes mean the end of the file.
   package mutating func rows(_ bytes: [UInt8]) throws(SQLError) -> [[[UInt8]?]] {
     var rest = (pending + bytes)[...]
+    if isAtStart, rest.count >= 3 {
+      isAtStart = false
+      // UTF-8's byte order mark.
+      rest.trimPrefix([0xef, 0xbb, 0xbf])
+    }
     var rows: [[[UInt8]?]] = []
     let lookahead = bytes.isEmpty ? 0 : 1 + max(format.fieldEnd.count, format.lineEnd.count, format.lineStart.count)
     while rest.count > lookahead {

@@ -17,7 +17,12 @@ package struct MySQLCollation: Sendable, Hashable {
     utf8mb4_general_ci:45 utf8mb4_bin:46 binary:63 utf8mb4_unicode_ci:224 utf8mb4_unicode_520_ci:246 \
     utf8mb4_0900_ai_ci:255 utf8mb4_0900_as_cs:278 utf8mb4_0900_bin:309 utf8mb4_nopad_bin:1070 utf8mb4_uca1400_ai_ci:2304 \
     utf8mb3_general_ci:33 utf8mb3_bin:83 utf8mb3_unicode_ci:192 latin1_swedish_ci:8 latin1_bin:47 latin1_general_ci:48 \
-    latin1_general_cs:49 ascii_general_ci:11 ascii_bin:65
+    latin1_general_cs:49 ascii_general_ci:11 ascii_bin:65 \
+    utf8mb4_icelandic_ci:225 utf8mb4_latvian_ci:226 utf8mb4_romanian_ci:227 utf8mb4_slovenian_ci:228 \
+    utf8mb4_polish_ci:229 utf8mb4_estonian_ci:230 utf8mb4_spanish_ci:231 utf8mb4_swedish_ci:232 \
+    utf8mb4_turkish_ci:233 utf8mb4_czech_ci:234 utf8mb4_danish_ci:235 utf8mb4_lithuanian_ci:236 \
+    utf8mb4_slovak_ci:237 utf8mb4_spanish2_ci:238 utf8mb4_roman_ci:239 utf8mb4_persian_ci:240 \
+    utf8mb4_esperanto_ci:241 utf8mb4_hungarian_ci:242 utf8mb4_sinhala_ci:243 utf8mb4_german2_ci:244
     """.split(separator: " ").map { entry in
       let parts = entry.split(separator: ":")
       return MySQLCollation(name: String(parts[0]), number: Int(parts[1])!)

@@ -20,6 +20,8 @@ package struct MySQLType: Sendable, Hashable {
   package var collation: MySQLCollation?
   /// ON UPDATE CURRENT_TIMESTAMP.
   package var followsUpdates = false
+  /// A generated column was declared without STORED. It is stored all the same.
+  package var isVirtual = false
 
   package init(_ name: Name, length: Int? = nil, scale: Int? = nil, isUnsigned: Bool = false) {
     self.name = name
@@ -165,7 +167,8 @@ package struct MySQLType: Sendable, Hashable {
 
   /// An array's literal: name, length, scale, flags, collation, labels.
   package var encoded: String {
-    let flags = (isUnsigned ? "u" : "") + (isZeroFilled ? "z" : "") + (followsUpdates ? "n" : "")
+    let flags =
+      (isUnsigned ? "u" : "") + (isZeroFilled ? "z" : "") + (followsUpdates ? "n" : "") + (isVirtual ? "v" : "")
     return ArrayText.text(
       [name.rawValue, length.map(String.init), scale.map(String.init), flags, collation?.name] + labels)
   }
@@ -176,7 +179,7 @@ package struct MySQLType: Sendable, Hashable {
     else { return nil }
     let numbers = parts[1...2].map { $0.flatMap { UInt16($0) }.map(Int.init) }
     self.init(name, length: numbers[0], scale: numbers[1], isUnsigned: flags.contains("u"))
-    (isZeroFilled, followsUpdates) = (flags.contains("z"), flags.contains("n"))
+    (isZeroFilled, followsUpdates, isVirtual) = (flags.contains("z"), flags.contains("n"), flags.contains("v"))
     collation = MySQLCollation.all.first { $0.name == parts[4] }
     labels = parts[5...].map { $0 ?? "" }
   }

@@ -14,6 +14,7 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let noBackslashEscapes = MySQLMode(rawValue: 128)
   /// The client wants to know how many rows an update has found, not how many it has changed.
   package static let foundRows = MySQLMode(rawValue: 256)
+  package static let noUnsignedSubtraction = MySQLMode(rawValue: 512)
 }
 
 /// What MySQL's UPDATE and DELETE have beyond PostgreSQL's.

@@ -1,3 +1,4 @@
+import MySQLValues
 import Metadata
 import SQLParser
 import SQLPlan
@@ -153,6 +154,7 @@ final class SampleCluster {
     switch parameter {
     case .constant(let value): return value
     case .patternBound, .parameter: throw SQLError(.internalError, "a parameter was not bound")
+    case .mysqlCall(let name, let arguments): return try MySQLFunction.call(name, arguments.map(value), .standard)
     case .nextValue:
       sequenceValue += 1
       return .integer(sequenceValue)

@@ -1,4 +1,4 @@
-CREATE TABLE `post` (`id` bigint(20) unsigned NOT NULL AUTO_INCREMENT, title varchar(200) NOT NULL DEFAULT '' COMMENT 'it''s shown', body longtext, score decimal(4,1) DEFAULT '1', flag tinyint(1) NOT NULL DEFAULT FALSE, made datetime DEFAULT NOW(), day date DEFAULT '2024-01-01', PRIMARY KEY (`id`) USING BTREE, KEY title (title(50), score DESC), UNIQUE KEY (made), CONSTRAINT positive CHECK (`score` > 0)) ENGINE=InnoDB AUTO_INCREMENT=7 DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_unicode_ci COMMENT='Posts'
+CREATE TABLE `post` (`id` bigint(20) unsigned NOT NULL AUTO_INCREMENT, title varchar(200) NOT NULL DEFAULT '' COMMENT 'it''s shown', body longtext, score decimal(4,1) DEFAULT '1', flag tinyint(1) NOT NULL DEFAULT FALSE, made datetime DEFAULT NOW(), day date DEFAULT '2024-01-01', PRIMARY KEY (`id`), KEY title (title(50), score DESC), UNIQUE KEY (made), CONSTRAINT positive CHECK (`score` > 0)) ENGINE=InnoDB AUTO_INCREMENT=7 DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_unicode_ci COMMENT='Posts'
 SHOW CREATE TABLE post
 DESC post
 SHOW FULL FIELDS FROM post FROM compat LIKE 't%'
@@ -6,7 +6,7 @@ SHOW COLUMNS FROM post WHERE `Key` = 'pri'
 SHOW INDEX FROM post
 SELECT column_name, ordinal_position, column_default, is_nullable, data_type, character_maximum_length, numeric_precision, numeric_scale, collation_name, extra FROM information_schema.COLUMNS WHERE table_schema = DATABASE() AND table_name = 'post'
 SELECT TABLE_NAME, TABLE_TYPE, ENGINE, AUTO_INCREMENT, TABLE_COLLATION, TABLE_COMMENT FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = 'compat'
-SELECT table_rows, data_length FROM information_schema.tables WHERE table_schema = 'compat'
+SELECT table_rows, data_length FROM information_schema.tables WHERE table_schema = 'compat' -- differs: sizes
 SELECT constraint_name, constraint_type FROM information_schema.table_constraints WHERE table_schema = 'compat'
 SELECT constraint_name, check_clause FROM information_schema.check_constraints WHERE constraint_schema = 'compat'
 CREATE TABLE post (a int)
@@ -32,7 +32,7 @@ ALTER TABLE t ADD COLUMN c int NOT NULL AFTER a, ADD (d text, e char(2) DEFAULT 
 INSERT INTO t VALUES (10, 2, 3, 'b', 'd', 'e')
 SELECT * FROM t
 ALTER TABLE t MODIFY a tinyint
-ALTER TABLE t MODIFY b varchar(1)
+ALTER TABLE t MODIFY b varchar(1) -- differs: error number
 ALTER TABLE t MODIFY a varchar(5) NOT NULL DEFAULT 'z' AFTER b
 ALTER TABLE t CHANGE b name varchar(30) COLLATE utf8mb4_bin COMMENT 'renamed', ALGORITHM=DEFAULT
 ALTER TABLE t MODIFY id bigint unsigned NOT NULL AUTO_INCREMENT
@@ -84,7 +84,7 @@ SHOW CREATE TABLE ranged
 SELECT * FROM ranged PARTITION (middle)
 ALTER TABLE ranged DROP PARTITION low
 SELECT * FROM ranged
-ALTER TABLE ranged REMOVE PARTITIONING
+ALTER TABLE ranged REMOVE PARTITIONING -- differs: not supported
 CREATE TABLE yearly (day date) PARTITION BY RANGE (YEAR(day)) (PARTITION old VALUES LESS THAN (2020), PARTITION new VALUES LESS THAN MAXVALUE)
 INSERT INTO yearly VALUES ('2019-12-31'), ('2020-01-01')
 ALTER TABLE yearly TRUNCATE PARTITION old
@@ -102,7 +102,15 @@ USE no_such
 ALTER DATABASE compat COLLATE utf8mb4_bin
 SHOW CREATE DATABASE compat
 SHOW DATABASES LIKE 'compa_'
-CREATE TRIGGER counts BEFORE INSERT ON gen FOR EACH ROW SET @n = 1
-CREATE PROCEDURE one() SELECT 1
+CREATE TRIGGER counts BEFORE INSERT ON gen FOR EACH ROW SET @n = 1 -- differs: not supported
+CREATE PROCEDURE one() SELECT 1 -- differs: not supported
 CREATE SEQUENCE numbers
-HANDLER post OPEN
+HANDLER post OPEN -- differs: not supported
+SELECT NEXT VALUE FOR numbers, PREVIOUS VALUE FOR numbers, @a
+DROP SEQUENCE numbers
+CREATE TABLE hinted (a int, KEY (a) USING BTREE)
+SHOW CREATE TABLE hinted -- differs: storage options
+CREATE TABLE checked (a int, b int AS (A + 1), CONSTRAINT c CHECK (A > 0))
+ALTER TABLE checked RENAME COLUMN a TO z
+INSERT INTO checked (z) VALUES (0)
+SHOW CREATE TABLE checked

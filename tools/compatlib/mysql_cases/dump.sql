@@ -9,3 +9,4 @@ INSERT INTO `odd ``name` VALUES ('é€', 'a')
 INSERT INTO visit VALUES (1, TRUE), (20, 5)
 SELECT * FROM author
 SELECT id, title, body, gross, weight FROM book
+CREATE SEQUENCE ticket START WITH 5 INCREMENT BY 2

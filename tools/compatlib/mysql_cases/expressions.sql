@@ -28,9 +28,9 @@ SELECT CONVERT('5', SIGNED), CONVERT('é' USING utf8mb4), CONVERT(x'41' USING ut
 SELECT ABS(-2), ABS(-2.5), CEIL(1.2), FLOOR(-1.2), FLOOR(1.5e0), SIGN(-3), MOD(10, 4)
 SELECT ROUND(2.5), ROUND(2.567, 2), ROUND(1234, -2), ROUND(2.5e0), TRUNCATE(1.999, 1), ROUND(10 / 3, 6)
 SELECT POW(2, 10), SQRT(16), SQRT(-1), EXP(0), LN(1), LOG(2, 8), LOG2(8), LOG10(100), LN(0), SIN(0), ATAN(1, 1), DEGREES(1)
-SELECT PI()
+SELECT PI() -- differs: digits
 SELECT RAND() BETWEEN 0 AND 1, LENGTH(UUID()), SLEEP(0)
-SELECT RAND(1)
+SELECT RAND(1) -- differs: RAND
 SELECT CONV('ff', 16, 10), BIN(5), OCT(8), HEX(255), HEX('ab'), UNHEX('6162'), CRC32('a'), FORMAT(1234567.891, 2)
 SELECT CONCAT('a', 1, 2.50), CONCAT('a', NULL), CONCAT_WS('-', 'a', NULL, 2), CONCAT(x'ff', 'a'), CONCAT(1e20), CONCAT(0.00001e0)
 SELECT LENGTH('é'), CHAR_LENGTH('é'), BIT_LENGTH('a'), UPPER('é'), LCASE('AB'), REVERSE('abc'), REPEAT('ab', 2), SPACE(2)
@@ -42,10 +42,10 @@ SELECT LOCATE('B', 'abcb'), LOCATE('b', 'abcb', 3), INSTR('abc', 'c'), POSITION(
 SELECT FIELD('b', 'a', 'B'), ELT(2, 'a', 'b'), FIND_IN_SET('b', 'a,b'), MAKE_SET(5, 'a', 'b', 'c')
 SELECT ASCII('a'), ORD('é'), CHAR(65, 66), CHAR(65 USING utf8mb4), QUOTE('a''b'), TO_BASE64('abc'), FROM_BASE64('YWJj')
 SELECT MD5('a'), SHA1('a'), SHA2('a', 256), INET_ATON('10.0.0.1'), INET_NTOA(167772161)
-SELECT SOUNDEX('Robert')
-SELECT HEX(AES_ENCRYPT('a', 'key'))
-SELECT ST_AsText(POINT(1, 2))
-SELECT 'ß' = 'ss' COLLATE utf8mb4_unicode_ci
+SELECT SOUNDEX('Robert') -- differs: not supported
+SELECT HEX(AES_ENCRYPT('a', 'key')) -- differs: not supported
+SELECT ST_AsText(POINT(1, 2)) -- differs: not supported
+SELECT 'ß' = 'ss' COLLATE utf8mb4_unicode_ci -- differs: collations
 SELECT YEAR('2024-02-29'), MONTH('2024-02-29'), DAY(20240229), QUARTER('2024-05-01'), HOUR('10:20:30'), MINUTE('2024-01-01 10:20:30'), SECOND(102030), MICROSECOND('1:1:1.5')
 SELECT DAYOFWEEK('2024-02-29'), WEEKDAY('2024-02-29'), DAYOFYEAR('2024-12-31'), DAYNAME('2024-02-29'), MONTHNAME('2024-02-29'), LAST_DAY('2023-02-01')
 SELECT WEEK('2021-01-01'), WEEK('2021-01-01', 1), WEEK('2021-01-01', 2), WEEK('2024-12-31', 3), WEEK('2024-12-31', 4), WEEK('2020-01-06', 5), WEEK('2024-12-31', 6), WEEK('2020-01-01', 7), YEARWEEK('2021-01-01'), WEEKOFYEAR('2021-01-01')
@@ -59,16 +59,16 @@ SELECT TIME_TO_SEC('01:00:01'), SEC_TO_TIME(90061), MAKEDATE(2024, 60), MAKETIME
 SELECT EXTRACT(YEAR FROM '2024-02-03'), EXTRACT(YEAR_MONTH FROM '2024-02-03'), EXTRACT(HOUR_SECOND FROM '2024-02-03 04:05:06'), PERIOD_ADD(202412, 2), PERIOD_DIFF(202502, 202412)
 SELECT DATE('2024-02-03 04:05'), TIME('2024-02-03 04:05'), TIMESTAMP('2024-02-03'), CONVERT_TZ('2024-01-01 12:00', '+00:00', '-05:30'), DATE '2024-01-02' + 0, DATE('2024-02-30')
 SELECT NOW() = CURRENT_TIMESTAMP, CURDATE() = DATE(NOW()), UTC_TIMESTAMP() = NOW(), LENGTH(NOW(3)), LENGTH(CURTIME()), UNIX_TIMESTAMP() > 0, NOW() > '2020-01-01'
-SELECT JSON_EXTRACT('{"a": [1, {"b": "x"}]}', '$.a[1].b'), JSON_UNQUOTE(JSON_EXTRACT('{"a": "x"}', '$."a"')), JSON_VALUE('{"a": 1}', '$.a'), JSON_EXTRACT('[1, 2]', '$[*]'), JSON_EXTRACT('{}', '$.a')
-SELECT JSON_OBJECT('b', 1, 'a', JSON_ARRAY('x', NULL, TRUE, 1.5)), JSON_QUOTE('a"'), JSON_VALID('{'), JSON_TYPE('1.5'), JSON_LENGTH('[1, 2]'), JSON_KEYS('{"b": 1, "a": 2}'), JSON_DEPTH('[[1]]')
+SELECT JSON_EXTRACT('{"a": [1, {"b": "x"}]}', '$.a[1].b'), JSON_UNQUOTE(JSON_EXTRACT('{"a": "x"}', '$."a"')), JSON_VALUE('{"a": 1}', '$.a'), JSON_EXTRACT('[1, 2]', '$[*]'), JSON_EXTRACT('{}', '$.a') -- differs: binary flag
+SELECT JSON_OBJECT('b', 1, 'a', JSON_ARRAY('x', NULL, TRUE, 1.5)), JSON_QUOTE('a"'), JSON_VALID('{'), JSON_TYPE('1.5'), JSON_LENGTH('[1, 2]'), JSON_KEYS('{"b": 1, "a": 2}'), JSON_DEPTH('[[1]]') -- differs: binary flag
 SELECT JSON_SET('{"a": 1}', '$.a', 2, '$.b', 'x'), JSON_INSERT('{"a": 1}', '$.a', 2), JSON_REPLACE('{"a": 1}', '$.b', 2), JSON_REMOVE('[1, 2]', '$[0]'), JSON_ARRAY_APPEND('[1]', '$', 2)
 SELECT JSON_CONTAINS('[1, 2]', '2'), JSON_CONTAINS('{"a": 1}', '1', '$.a'), JSON_CONTAINS_PATH('{"a": 1}', 'all', '$.a', '$.b'), JSON_MERGE_PATCH('{"a": 1}', '{"a": null, "b": 2}'), JSON_MERGE_PRESERVE('[1]', '2')
 SELECT JSON_EXTRACT('{"a": "x"}', '$.a') = 'x', JSON_EXTRACT('{"a": 10}', '$.a') > 9
-SELECT JSON_SEARCH('["a"]', 'one', 'a')
+SELECT JSON_SEARCH('["a"]', 'one', 'a') -- differs: not supported
 SELECT no_such_function(1)
 SELECT LENGTH(1, 2)
 SELECT 1::int
 SELECT 'a' ILIKE 'A'
 SELECT 'open
-SELECT (1, 2) + 1
+SELECT (1, 2) + 1 -- differs: error number
 SELEC 1

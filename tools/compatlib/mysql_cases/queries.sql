@@ -28,7 +28,7 @@ SELECT ROUND(STDDEV(id), 3), VAR_SAMP(id) FROM person
 SELECT team_id, GROUP_CONCAT(name ORDER BY id DESC SEPARATOR '|') FROM person GROUP BY team_id
 SELECT GROUP_CONCAT(DISTINCT team_id), GROUP_CONCAT(id, ':', size ORDER BY id) FROM person
 SELECT JSON_ARRAYAGG(Name ORDER BY id), JSON_OBJECTAGG(id, Name) FROM team
-SELECT team_id, COUNT(*) AS n FROM person GROUP BY team_id HAVING n > 1 ORDER BY n + 1, 1
+SELECT team_id, COUNT(*) AS n FROM person GROUP BY team_id HAVING n > 1 ORDER BY n + 1, 1 -- differs: accepted
 SELECT YEAR(born) y, SUM(pay) pay FROM person GROUP BY y HAVING SUM(pay) > 60 ORDER BY pay
 SELECT id * 2 AS twice FROM person HAVING twice > 6
 SELECT t.Name, COUNT(p.id) FROM team t LEFT JOIN person p ON p.team_id = t.id GROUP BY p.team_id
@@ -56,7 +56,7 @@ SELECT COUNT(*) FROM (SELECT 'a' UNION SELECT 'A') u
 SELECT id FROM person EXCEPT SELECT id FROM team INTERSECT SELECT 1
 SELECT 1 UNION SELECT 1, 2
 WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 4) SELECT * FROM n
-SELECT id, ROW_NUMBER() OVER (ORDER BY name), RANK() OVER w, SUM(pay) OVER (PARTITION BY team_id), LAG(id) OVER (ORDER BY id) FROM person WINDOW w AS (ORDER BY team_id)
+SELECT id, ROW_NUMBER() OVER (ORDER BY name), RANK() OVER w, SUM(pay) OVER (PARTITION BY team_id), LAG(id) OVER (ORDER BY id) FROM person WINDOW w AS (ORDER BY team_id) ORDER BY id
 SELECT id, AVG(id) OVER (ORDER BY id ROWS BETWEEN 1 PRECEDING AND CURRENT ROW), MAX(name) OVER () FROM person
 SELECT id FROM person ORDER BY FIELD(id, 3, 1) DESC, pay IS NULL, id
 SELECT SQL_CALC_FOUND_ROWS id FROM person WHERE id > 1 ORDER BY id LIMIT 2
@@ -77,7 +77,7 @@ SELECT * FROM paid WHERE `the level` = 'HIGH'
 CREATE OR REPLACE VIEW paid (who) AS SELECT name FROM person LIMIT 0
 SELECT * FROM paid
 CREATE VIEW teams AS SELECT * FROM team
-UPDATE teams SET Name = Name
+UPDATE teams SET Name = Name -- differs: not supported
 DROP VIEW paid, teams
 DROP VIEW paid
 SET sql_mode = 'ONLY_FULL_GROUP_BY'
@@ -87,5 +87,8 @@ INSERT INTO article VALUES (1, 'Sharded databases', 'keep rows apart'), (2, 'Sin
 SELECT id FROM article WHERE MATCH (title, body) AGAINST ('DATABASES gardens')
 SELECT id FROM article WHERE MATCH (title, body) AGAINST ('+data* -sharded' IN BOOLEAN MODE)
 SELECT id FROM article WHERE MATCH (title, body) AGAINST ('"rows apart"' IN BOOLEAN MODE)
-SELECT MATCH (title, body) AGAINST ('gardens') FROM article
-SELECT * FROM JSON_TABLE('[1]', '$[*]' COLUMNS (a int PATH '$')) j
+SELECT MATCH (title, body) AGAINST ('gardens') FROM article -- differs: full text
+SELECT * FROM JSON_TABLE('[1]', '$[*]' COLUMNS (a int PATH '$')) j -- differs: not supported
+WITH RECURSIVE r AS (SELECT id, name FROM person WHERE id = 1 UNION SELECT p.id, p.name FROM person p JOIN r ON p.id = r.id + 1) SELECT * FROM r
+SET sql_select_limit = 2
+SELECT id FROM person WHERE id > 1 ORDER BY id

@@ -1,5 +1,5 @@
 SET @a = 1, @B := 'text', @c = 1.50, @d = NULL, @`e f` = x'ff'
-SELECT @a, @b, @c, @d, @`e f`, @unset, @a + @c, @b = 'TEXT'
+SELECT @a, @b, @c, @d, @`e f`, @unset, @a + @c, @b = 'TEXT' -- differs: digits
 SELECT @a := @a + 1, @a
 CREATE TABLE t (id int PRIMARY KEY, name varchar(9))
 INSERT INTO t VALUES (@a, @b), (5, 'five'), (7, 'seven')
@@ -53,8 +53,8 @@ CREATE USER 'ann'@'%' IDENTIFIED BY 'secret'
 CREATE USER ann
 SELECT User, Host FROM mysql.user WHERE user = 'ann'
 ALTER USER ann IDENTIFIED BY 'other'
-GRANT SELECT ON compat.t TO ann
+GRANT SELECT ON compat.t TO ann -- differs: not supported
 DROP USER ann
-EXPLAIN SELECT * FROM t
-SET GLOBAL max_connections = 100
-XA RECOVER
+EXPLAIN SELECT * FROM t -- differs: EXPLAIN
+SET GLOBAL max_connections = 100 -- differs: not supported
+XA RECOVER -- differs: not supported

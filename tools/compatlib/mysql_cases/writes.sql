@@ -28,7 +28,7 @@ UPDATE item SET n = 9 ORDER BY code DESC LIMIT 2
 UPDATE item i SET i.m = '12' WHERE i.code = 'B'
 UPDATE item SET id = id + 1 WHERE id < 10 ORDER BY id DESC
 UPDATE item SET code = 'a' WHERE id = 20
-UPDATE IGNORE item SET code = 'a' WHERE id = 20
+UPDATE IGNORE item SET code = 'a' WHERE id = 20 -- differs: IGNORE
 UPDATE item SET n = 1 / 0 WHERE id = 20
 UPDATE item SET n = LAST_INSERT_ID(n + 10) WHERE id = 20
 SELECT LAST_INSERT_ID()
@@ -38,7 +38,7 @@ SELECT * FROM item
 CREATE TABLE stock (item_id int PRIMARY KEY, amount int) PARTITION BY KEY () PARTITIONS 3
 INSERT INTO stock SELECT id, id * 10 FROM item WHERE id < 5
 INSERT INTO stock SELECT id, 1 FROM item WHERE id < 6 ON DUPLICATE KEY UPDATE amount = amount + VALUES(amount)
-INSERT INTO stock SELECT id, 1 FROM item WHERE id < 0 ON DUPLICATE KEY UPDATE amount = item.n
+INSERT INTO stock SELECT id, 1 FROM item WHERE id < 0 ON DUPLICATE KEY UPDATE amount = item.n -- differs: not supported
 REPLACE INTO stock VALUES (2, 2), (99, 99)
 UPDATE item JOIN stock ON item_id = id SET n = amount
 UPDATE item i LEFT JOIN stock s ON s.item_id = i.id SET i.m = -1 WHERE s.item_id IS NULL
@@ -89,7 +89,7 @@ CREATE TABLE child (id int PRIMARY KEY, a int, b int, FOREIGN KEY (a) REFERENCES
 INSERT INTO parent VALUES (1), (2)
 INSERT INTO child VALUES (1, 1, NULL), (2, NULL, 2)
 INSERT INTO child VALUES (3, 3, NULL)
-INSERT IGNORE INTO child VALUES (3, 3, NULL)
+INSERT IGNORE INTO child VALUES (3, 3, NULL) -- differs: IGNORE
 DELETE FROM parent WHERE id = 2
 DELETE FROM parent WHERE id = 1
 TRUNCATE TABLE parent

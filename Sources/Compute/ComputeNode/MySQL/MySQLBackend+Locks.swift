@@ -31,7 +31,8 @@ extension MySQLBackend {
     while let key = tableLocks.written.popLast() { _ = try await session.advisoryLocks.run("pg_advisory_unlock", key) }
     let written = Set(try write.map { name throws(SQLError) in try session.catalog.relation(name).id })
     let others = try read.map { name throws(SQLError) in try session.catalog.relation(name) }.filter {
-      !written.contains($0.id) && session.image.schemas[$0.schemaID]?.session == nil
+      !written.contains($0.id) && session.image.sequences[$0.id] == nil
+        && session.image.schemas[$0.schemaID]?.session == nil
     }.sorted { $0.id < $1.id }
     for key in written.sorted().map({ Self.key("\($0)", isTable: true) }) {
       guard try await take(key, seconds: Double(variables.seconds("lock_wait_timeout")), inQuery: false) else {

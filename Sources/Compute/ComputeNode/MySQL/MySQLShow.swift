@@ -57,7 +57,7 @@ struct MySQLShow {
       ])
     case "warnings", "errors", "count warnings", "count errors": try await warnings()
     case "processlist": try await processes()
-    case "create table", "create view": try await definition()
+    case "create table", "create view", "create sequence": try await definition()
     case "create database":
       let collation = session.image.mysqlCollation(ofSchema: try session.catalog.schema(show.name).id)
       let text =
@@ -163,6 +163,11 @@ struct MySQLShow {
     case .table(let table) where show.subject == "create table":
       try await backend.send(
         ["Table", "Create Table"], [[.text(table.name), .text(session.catalogView.mysqlDefinition(of: table))]])
+    case .sequence(let sequence):
+      let text =
+        "CREATE SEQUENCE \(MySQLQuoting.name(sequence.name)) start with \(sequence.start) minvalue \(sequence.minimum) maxvalue \(sequence.maximum)"
+        + " increment by \(sequence.increment) cache \(sequence.cache) \(sequence.isCycle ? "" : "no")cycle ENGINE=InnoDB"
+      try await backend.send(["Table", "Create Table"], [[.text(sequence.name), .text(text)]])
     case .view(let view):
       let schema = session.image.schemas[view.schemaID]?.name
       let owner = session.image.roles[view.ownerID]?.name ?? ""

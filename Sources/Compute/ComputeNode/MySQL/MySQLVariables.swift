@@ -105,7 +105,7 @@ struct MySQLVariables: Sendable {
   /// In the order in which they are shown.
   private static let modes: KeyValuePairs<String, MySQLMode> = [
     "REAL_AS_FLOAT": [], "PIPES_AS_CONCAT": .pipesAsConcat, "ANSI_QUOTES": .ansiQuotes, "IGNORE_SPACE": [],
-    "ONLY_FULL_GROUP_BY": .onlyFullGroupBy, "NO_UNSIGNED_SUBTRACTION": [],
+    "ONLY_FULL_GROUP_BY": .onlyFullGroupBy, "NO_UNSIGNED_SUBTRACTION": .noUnsignedSubtraction,
     "NO_DIR_IN_CREATE": [], "ANSI": [], "NO_AUTO_VALUE_ON_ZERO": .noAutoValueOnZero,
     "NO_BACKSLASH_ESCAPES": .noBackslashEscapes, "STRICT_TRANS_TABLES": .strict, "STRICT_ALL_TABLES": .strict,
     "NO_ZERO_IN_DATE": [], "NO_ZERO_DATE": .noZeroDate, "ERROR_FOR_DIVISION_BY_ZERO": .errorForDivisionByZero,
@@ -128,6 +128,7 @@ struct MySQLVariables: Sendable {
     lower_case_table_names=0 max_allowed_packet=\(PacketStream.maximumMessageBytes) max_connections=0 max_prepared_stmt_count=\(MySQLBackend.maximumPrepared)
     net_buffer_length=16384 performance_schema=OFF port=0 protocol_version=10 query_cache_size=0 read_only=OFF server_id=1 socket=
     system_time_zone=UTC version=\(Greeting.version) version_comment=Kunlog version_compile_os=Linux warning_count=0
+    binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=1 innodb_file_per_table=ON
     """)
 
   /// docs/mysql.md says which of them have an effect. Clients set the others as a matter of course.

@@ -29,7 +29,7 @@ extension MySQLFunction {
       a.decimal(1).isZero ? .null : .integer(try a.decimal(0).dividedTruncating(by: a.decimal(1)).integer(as: .int8))
     },
     MySQLFunction("_within_unsigned", "n>u") { a throws(SQLError) in
-      guard UInt64(a.text(0)) != nil else {
+      guard a[0].textValue.map({ UInt64($0) != nil }) ?? (a.integer(0) >= 0) else {
         throw SQLError(.numericValueOutOfRange, "BIGINT UNSIGNED value is out of range")
       }
       return a[0]
@@ -65,6 +65,7 @@ extension MySQLFunction {
     bitwise("_&") { $0 & $1 }, bitwise("_|") { $0 | $1 }, bitwise("_^") { $0 ^ $1 }, bitwise("_<<") { $0 << $1 },
     bitwise("_>>") { $0 >> $1 },
     bitwise("_~") { bits, _ in ~bits }, bitwise("_unsigned") { bits, _ in bits },
+    MySQLFunction("_signed", "n>i") { a in .integer(Int64(bitPattern: a.bits(0))) },
     MySQLFunction("bit_count", "n>i") { a in StoredValue(a.bits(0).nonzeroBitCount) },
     MySQLFunction("bin", "n>t") { a in .text(String(a.bits(0), radix: 2)) },
     MySQLFunction("oct", "n>t") { a in .text(String(a.bits(0), radix: 8)) },

@@ -139,6 +139,9 @@ extension MySQLFunction {
           return bytes.dropLast().drop { $0 == 0 } + bytes.suffix(1)
         })
     },
+    MySQLFunction("chr", "i*i>t") { a in
+      StoredValue(scalars: a.values.indices.compactMap { Unicode.Scalar(a.small($0)) })
+    },
     MySQLFunction("unhex", "b>b") { a in
       let digits = a.bytes(0)
       return (try? ByteaText.parseHexadecimal(ArraySlice(digits.count % 2 == 1 ? [0x30] + digits : digits))).map {

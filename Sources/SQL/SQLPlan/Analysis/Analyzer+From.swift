@@ -145,11 +145,13 @@ extension Analyzer {
       columns: [
         VirtualRelation.Column("last_value", .int8), VirtualRelation.Column("log_cnt", .int8),
         VirtualRelation.Column("is_called", .bool),
-      ]
+      ] + (mysql == nil ? [] : [VirtualRelation.Column("next_not_cached_value", .int8)])
     ) { catalog, columns in
       guard let current = catalog.image.sequences[id] else { return [] }
       let last = current.lastReserved ?? current.start
-      let row: [StoredValue] = [.integer(last), .integer(0), .boolean(current.lastReserved != nil)]
+      let row: [StoredValue] = [
+        .integer(last), .integer(0), .boolean(current.lastReserved != nil), .integer(current.nextUnreserved),
+      ]
       return [columns.map { row[$0] }]
     }
     return rangeTable.add(
@@ -388,7 +390,7 @@ extension Analyzer {
     let rightColumns = rightItems.flatMap(\.visibleColumns)
     var using = join.using
     if join.isNatural {
-      using = leftColumns.map(\.name).filter { name in rightColumns.contains { $0.name == name } }
+      using = leftColumns.map(\.name).filter { name in rightColumns.contains { isSameName($0.name, name) } }
     }
     var condition: TypedExpression?
     var merged: [Scope.Column] = []
@@ -417,7 +419,7 @@ extension Analyzer {
       }
     }
     let visible =
-      merged + leftColumns.filter { !using.contains($0.name) } + rightColumns.filter { !using.contains($0.name) }
+      merged + (leftColumns + rightColumns).filter { column in !using.contains { isSameName($0, column.name) } }
     let node = FromNode.join(join.kind, left, right, condition: condition)
     guard let alias = join.alias else {
       items.append(Scope.Item(name: "", columns: visible, visibleColumns: visible, hasName: false))

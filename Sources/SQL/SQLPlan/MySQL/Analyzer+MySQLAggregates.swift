@@ -20,7 +20,7 @@ extension Analyzer {
           branches: [
             CaseBranch(
               condition: .and(a.map { .isNull($0, isNegated: true, location: -1) }, location: -1),
-              result: .row(a, location: -1))
+              result: Self.call("concat", a.map { Self.call("quote", [$0]) }))
           ], otherwise: nil, location: -1))
     case ("sum", 1), ("avg", 1):
       var sum = try aggregate("sum", Self.call("_number", a))

@@ -187,7 +187,11 @@ extension Analyzer {
       return try mysqlFunction(
         "_unsigned", [value.kind == .text ? mysqlFunction("_truncate", [value, .integer(0)]) : value])
     case .longblob: return retyped(try converted(value, to: .bytea), .bytea)
-    case .longtext: return retyped(try converted(value, to: .text), type.stored)
+    case .bigint where value.type == .unsignedInteger: return try apply("_signed", [value], .int8)
+    case .longtext:
+      let text = try converted(value, to: .text)
+      guard let order = type.collation?.order else { return text }
+      return text.type.isFolded && order != .folded ? .collate(text, order) : retyped(text, type.stored)
     case .varchar, .binary, .decimal, .json, .uuid, .year:
       return try fitted(value, type, type.stored, column: "CAST", [])
     default: return try converted(value, to: type.stored.modifier < 0 ? type.stored.wide : type.stored)

@@ -65,6 +65,7 @@ extension Analyzer {
   /// The value as a bigint, a decimal or a double.
   func number(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
     if value.kind == .decimal { return value }
+    if let number = try labelNumber(value) { return number }
     return try converted(
       value, to: value.isInteger ? .int8 : !value.kind.isTemporal ? .float8 : value.type.modifier > 0 ? .numeric : .int8
     )
@@ -90,7 +91,9 @@ extension Analyzer {
     let values = all.filter { !$0.isNullLiteral || $0.type != .unknown }
     let kinds = Set(values.map(\.kind))
     guard let first = values.first else { return .text }
-    if first.kind != .text, values.allSatisfy({ $0.type == first.type && $0.scale == first.scale }) {
+    if first.kind != .text, first.type != .numeric,
+      values.allSatisfy({ $0.type == first.type && $0.scale == first.scale })
+    {
       return first.type
     }
     if kinds == [.integer] { return .int8 }
@@ -109,7 +112,7 @@ extension Analyzer {
     return try values.map { value throws(SQLError) in
       var value = value
       if type == .int8, value.type == .int2 || value.type == .int4 { return value }
-      if type == .text, case .call(let call) = value, call.signature.name == "json_extract" {
+      if type == .text, value.type == .json, !value.isColumn {
         value = try apply("json_unquote", [value], .text)
       }
       value = try converted(value, to: type.base)
@@ -174,6 +177,7 @@ extension TypedExpression {
   var kind: MySQLValue.Kind { MySQLValue.Kind(type) }
   var isInteger: Bool { kind == .integer || type == .hexadecimalLiteral }
   var literal: StoredValue? { if case .constant(let value, _) = self { value } else { nil } }
+  fileprivate var isColumn: Bool { if case .column = self { true } else { false } }
   var isNullLiteral: Bool { literal == .null }
 
   /// The digits behind the point of an exact number, if they are known.

@@ -64,7 +64,9 @@ extension Analyzer {
   func mysqlOperator(_ symbol: String, _ left: TypedExpression?, _ right: TypedExpression) throws(SQLError)
     -> TypedExpression
   {
-    guard let left else { return try arithmetic(symbol, .integer(0), right) }
+    guard let left else {
+      return try arithmetic("*", .integer(-1), right.type == .unsignedInteger ? retyped(right, .wholeNumber) : right)
+    }
     guard "+-*/%".contains(symbol) else {
       let pair = try comparable([left, right])
       return try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
@@ -86,6 +88,11 @@ extension Analyzer {
     case ("%", .float8): result = try apply("_remainder", pair, type)
     case ("/", .numeric): result = try apply("_divide", pair, type)
     default: result = try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
+    }
+    if type == .int8, symbol == "-", mysql?.contains(.noUnsignedSubtraction) == false,
+      [left, right].contains(where: { declaredType(of: $0)?.isUnsigned == true })
+    {
+      return try apply("_within_unsigned", [result], type)
     }
     guard type == .numeric else { return result }
     if symbol != "/", shown.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }) {

@@ -281,7 +281,8 @@ extension SQLWriter {
   /// one has a RIGHT or FULL JOIN, unless that one is a subquery.
   private mutating func operand(_ query: Query, isLeft: Bool) throws(SQLError) -> String {
     let hasTail = !query.orderBy.isEmpty || query.limit != nil || query.offset != nil || !query.commonTables.isEmpty
-    let isCollated = query.columns.contains { $0.type.sqliteCollation != nil }
+    // The left operand decides the collation. A recursive one on the right must not be a subquery.
+    let isCollated = isLeft && query.columns.contains { $0.type.sqliteCollation != nil }
     if !hasTail, !isCollated {
       if case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin) {
         if case .on = select.distinct {} else { return try self.query(query) }

@@ -125,7 +125,10 @@ package enum DateTimeText {
     appendPadded(year > 0 ? year : 1 - year, 4, to: &bytes)
   }
 
-  static func append(time microseconds: Int64, to bytes: inout [UInt8]) {
+  static func append(time: Int64, to bytes: inout [UInt8]) {
+    // MySQL's dialect stores durations in this type.
+    if time < 0 { bytes.append(0x2d) }
+    let microseconds = Int64(clamping: time.magnitude)
     appendPadded(Int(microseconds / CivilCalendar.microsecondsPerHour), 2, to: &bytes)
     bytes.append(0x3a)
     appendPadded(Int(microseconds / CivilCalendar.microsecondsPerMinute % 60), 2, to: &bytes)

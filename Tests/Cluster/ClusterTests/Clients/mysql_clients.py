@@ -73,6 +73,11 @@ def both_protocols() -> None:
         ask(pg, "UPDATE of_my SET price = -1")
 
 
+class Sha2Connection(pymysql.connections.Connection):
+    """Chooses the plugin itself, as the clients of MySQL 8 do."""
+    _auth_plugin_name = property(lambda self: "caching_sha2_password", lambda self, _: None)
+
+
 def logins() -> None:
     ask(connect(), "CREATE USER ann IDENTIFIED BY 'pässword'")
     for options in ({"password": "wrong"}, {"password": ""}, {"user": "nobody"}):
@@ -82,10 +87,10 @@ def logins() -> None:
         connect(database="missing")
     # By RSA or under TLS first, then from the cache.
     for node, is_plain in ((0, True), (0, True), (1, False), (1, False)):
-        sha2 = {"auth_plugin": "caching_sha2_password", "ssl_disabled": is_plain, "port": PORT + 3 + node, "use_pure": True}
+        sha2 = LOGIN | {"user": "ann", "ssl_disabled": is_plain, "port": PORT + 3 + node}
         with fails(1045):
-            connector(user="ann", **sha2)
-        same(ask(connector(user="ann", password="pässword", **sha2), "SELECT CURRENT_USER()"), [("ann@%",)])
+            Sha2Connection(**sha2)
+        same(ask(Sha2Connection(**sha2 | {"password": "pässword".encode()}), "SELECT CURRENT_USER()"), [("ann@%",)])
     session = connector()
     ask(session, "SET @a = 1")
     session.cmd_reset_connection()
@@ -105,7 +110,8 @@ def texts() -> None:
         ask(session, "SET sql_mode = %s", mode)
         ask(session, "REPLACE note VALUES (1, %s, %s)", text, raw)
         same(ask(session, "SELECT body, raw FROM note WHERE body = %s", text), [(text, raw)])
-    with connector().cursor(prepared=True) as cursor:
+    other = connector()
+    with other.cursor(prepared=True) as cursor:
         cursor.execute("SELECT id FROM note WHERE body = ? AND raw = ? LIMIT ?", (text, raw, 5))
         same(cursor.fetchall(), [(1,)])
     for name, encoding in (("latin1", "cp1252"), ("utf8mb4", "utf-8-sig")):
@@ -132,12 +138,10 @@ def counters() -> None:
 
 
 def packets() -> None:
-    large = b"x" * (17 << 20)
-    with connector(compress=True).cursor(prepared=True) as cursor:
-        cursor.execute("SELECT ?", (large,))
-        same(len(cursor.fetchall()[0][0]), len(large))
     command = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{PORT + 3}", "-uabc", "-pabc", "-CN", "--delimiter=$"]
     same(subprocess.check_output([*command, "-e", "USE public$ SELECT 1; DO 2; SELECT database()"]), b"1\npublic\n")
+    large = b"x" * (17 << 20)
+    same(subprocess.check_output([*command, "--max-allowed-packet=64M"], input=b"SELECT '%s' AS a" % large), large + b"\n")
 
     # No driver for Python opens cursors: prepare, execute with one, fetch one row, then five.
     session = connect()

@@ -66,7 +66,7 @@ extension CatalogView {
       words.append("CHARACTER SET \(collation.characterSet) COLLATE \(collation.name)")
     }
     if column.isGenerated {
-      words.append("GENERATED ALWAYS AS (\(mysqlText(column.defaultExpression ?? ""))) STORED")
+      words.append("GENERATED ALWAYS AS (\(mysqlText(column.defaultExpression ?? ""))) \(type.storage)")
     } else {
       words.append(column.isNotNull ? "NOT NULL" : type.name == .timestamp ? "NULL" : "")
       if let value = mysqlDefault(column, type)?.sql ?? (column.isNotNull ? nil : "NULL") {
@@ -155,6 +155,8 @@ extension MySQLTable.Index {
 }
 
 extension MySQLType {
+  var storage: String { isVirtual ? "VIRTUAL" : "STORED" }
+
   var updateClause: String {
     followsUpdates ? "ON UPDATE current_timestamp(\(length.flatMap { $0 > 0 ? String($0) : nil } ?? ""))" : ""
   }

@@ -10,6 +10,9 @@ extension CatalogView {
     case "tables":
       rows { [tableRow($0)] }
         + mysqlViews.map { named($0.schemaID, $0.name, ["table_type": .text("VIEW"), "table_comment": .text("VIEW")]) }
+        + sequences.filter { $0.ownerTableID == nil && isListed($0.schemaID) }.map {
+          named($0.schemaID, $0.name, ["table_type": .text("SEQUENCE"), "engine": .text("InnoDB")])
+        }
     case "columns":
       rows(columnRows)
         + mysqlViews.flatMap { view in
@@ -95,7 +98,7 @@ extension CatalogView {
         "column_key": .text(seen.keyKind(index)),
         "extra": .text(
           column.sequenceID != nil
-            ? "auto_increment" : column.isGenerated ? "STORED GENERATED" : type.updateClause.lowercased()),
+            ? "auto_increment" : column.isGenerated ? "\(type.storage) GENERATED" : type.updateClause.lowercased()),
         "privileges": .text("select,insert,update,references"),
         "is_generated": .text(column.isGenerated ? "ALWAYS" : "NEVER"),
         "column_comment": .text(
