@@ -177,7 +177,7 @@ extension Image {
     (grants[id] ?? []).map { grant in
       let options = grant.grantOptions.words
       return .init(
-        "privileges of \(grant.grantee.map(roleName) ?? "PUBLIC")",
+        "privileges of \(grant.grantee.map(roleName) ?? "PUBLIC")\(grant.scope.suffix)",
         grant.privileges.words.joined(separator: ", ")
           + (options.isEmpty ? "" : "; with grant option: \(options.joined(separator: ", "))"))
     }

@@ -16,6 +16,8 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
   case createUser(String, password: String?, ifNotExists: Bool)
   /// nil: the session's user.
   case setPassword(user: String?, String)
+  /// With the users that IDENTIFIED BY makes. Its privileges have MySQL's names.
+  case grant(GrantStatement, passwords: [String: String])
   /// What means the same in both dialects.
   case common(Statement)
 

@@ -82,6 +82,36 @@ extension MySQLParser {
     return name
   }
 
+  /// GRANT and REVOKE.
+  mutating func grant(isGrant: Bool) throws(SQLError) -> MySQLDefinition {
+    let privileges = try list { parser in
+      var words: [String] = []
+      repeat {
+        words.append(try parser.word().lowercased())
+      } while parser.token.kind == .word && !["on", "to", "from"].contains(parser.key)
+      return GrantStatement.Privilege(
+        name: words.joined(separator: " "), columns: parser.key == "(" ? try parser.names() : [])
+    }
+    try expect("on")
+    take("table")
+    var objects = GrantStatement.Objects.contents(ofSchema: nil)
+    if !take("*", ".", "*") {
+      let name = try relation()
+      objects = take(".", "*") ? .contents(ofSchema: name.name.replacing("\\_", with: "_")) : .named([name])
+    }
+    try expect(isGrant ? "to" : "from")
+    var passwords: [String: String] = [:]
+    let users = try list { parser in
+      let user = parser.take("public") ? "public" : try parser.userName() ?? ""
+      if parser.key == "identified" { passwords[user] = try parser.password() }
+      return user
+    }
+    return .grant(
+      GrantStatement(
+        isGrant: isGrant, privileges, on: .table, objects, grantees: users, hasOption: take("with", "grant", "option")),
+      passwords: passwords)
+  }
+
   private mutating func password() throws(SQLError) -> String {
     try expect("identified")
     if take(any: "with", "via") != nil { _ = try word() }

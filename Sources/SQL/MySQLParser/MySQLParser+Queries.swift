@@ -18,12 +18,16 @@ extension MySQLParser {
     try descend()
     let with = try withClause()
     var query = try setOperations(onlyIntersect: false)
-    if query.limit != nil, key == "order" || key == "limit" {
+    let isOrdered = key == "order"
+    let order = try order()
+    var isNested = query.limit != nil && (isOrdered || key == "limit")
+    if case .setOperation = query.body, order.contains(where: \.isComputed) { isNested = true }
+    if isNested {
       let inner = FromItem.subquery(query, isLateral: false, alias: TableAlias(name: "query"), location: -1)
       query = SelectStatement([.column([], isStar: true, location: -1)], from: [inner], mode: mode)
     }
     query.with = with ?? query.with
-    if key == "order" { query.orderBy = try order() }
+    if isOrdered { query.orderBy = order }
     if take("limit") {
       query.limit = try rowCount()
       if take(",") { (query.offset, query.limit) = (query.limit, try rowCount()) }
@@ -224,5 +228,14 @@ extension MySQLParser {
       _ = try enclosed(mayBeEmpty: true) { try $0.word() }
     }
     return .table(table, alias: alias.map { TableAlias(name: $0) })
+  }
+}
+
+extension SortItem {
+  fileprivate var isComputed: Bool {
+    switch expression {
+    case .column, .constant: false
+    default: true
+    }
   }
 }

@@ -46,7 +46,8 @@ extension MySQLParser {
       place = tokens.count - 1
       return .nothing
     case "create", "alter", "drop", "rename", "truncate": return .definition(try definition(word))
-    case "handler", "call", "xa", "grant", "revoke", "checksum", "change", "reset", "purge", "install", "signal":
+    case "grant", "revoke": return .definition(try grant(isGrant: word == "grant"))
+    case "handler", "call", "xa", "checksum", "change", "reset", "purge", "install", "signal":
       throw unsupported(word.uppercased())
     default:
       place -= 1

@@ -99,7 +99,7 @@ package struct ColumnFit: Sendable {
 
   private func fraction(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
     var number = try number(source, context)
-    var largest = type.name == .float ? "3.4028234e38" : "1.7976931348623157e308"
+    var largest = type.name == .float ? "3.4028234663852886e38" : "1.7976931348623157e308"
     if type.name == .decimal || type.scale != nil {
       number = number.rounded(toScale: type.scale ?? 0)
       largest = String(repeating: "9", count: type.length ?? 10) + "e-\(type.scale ?? 0)"
@@ -158,7 +158,7 @@ package struct ColumnFit: Sendable {
     if text.unicodeScalars[kept.endIndex...].contains(where: { $0 != " " }) {
       try refuse(.stringDataRightTruncation, "Data too long")
     }
-    return String(kept)
+    return type.name == .char ? CharacterLength.trimmingTrailingBlanks(String(kept)) : String(kept)
   }
 
   private func bytes(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> [UInt8] {

@@ -139,6 +139,7 @@ package struct MySQLValue: Sendable, Hashable {
   /// The number with which the text begins; empty if there is none.
   func numberText(_ context: ConversionContext) -> (text: String, isExact: Bool) {
     if type == .hexadecimalLiteral { return (String(bytes(context).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }), true) }
+    if type == .float4 { return MySQLValue(value, .float8).numberText(context) }
     var bytes = Array(text(context).utf8)[...]
     if Kind(type).isTemporal { bytes = bytes.prefix(1) + bytes.dropFirst().filter { isDigit($0) || $0 == 0x2e } }
     if type == .json { bytes = bytes.elementsEqual("true".utf8) ? [0x31] : bytes.filter { $0 != 0x22 }[...] }

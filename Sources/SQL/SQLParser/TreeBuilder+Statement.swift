@@ -69,6 +69,8 @@ extension TreeBuilder {
       return .createRole(
         name: body.string("role"), isUser: body.string("stmt_type") == "ROLESTMT_USER",
         options: options(body.list("options")))
+    case "GrantStmt", "GrantRoleStmt", "AlterDefaultPrivilegesStmt": return .grant(try grant(type, body))
+    case "DropOwnedStmt": return .dropOwned(by: grantees(body.list("roles")))
     case "AlterRoleStmt":
       return .alterRole(name: try roleName(body["role"]), options: options(body.list("options")))
     case "DropRoleStmt":

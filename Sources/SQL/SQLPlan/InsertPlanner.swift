@@ -280,6 +280,8 @@ struct InsertPlanner {
   private func finish(_ source: InsertPlan.Source) throws(SQLError) -> (InsertPlan, [Query.Column]) {
     let scope = Scope(parent: nil)
     let id = analyzer.addWritten(table, alias: statement.alias, scope)
+    analyzer.require(.insert, on: id, columns: given)
+    if statement.replaces { analyzer.require(.delete, on: id) }
     // RETURNING may add a hidden column to the table, so it is analysed before the writer is created.
     var (returning, columns) = try analyzer.returningTargets(statement.returning, scope)
     let autoIncrement = autoIncrement

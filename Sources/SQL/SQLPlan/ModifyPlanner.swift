@@ -60,6 +60,7 @@ struct ModifyPlanner {
     // The written table is the first of the scope.
     if let place = scope.items.firstIndex(where: { $0.hasName && $0.name == alias }) { scope.items.swapAt(0, place) }
     target = scope.items[0].columns[0].expression.relations.first ?? 0
+    if assignments == nil { analyzer.require(.delete, on: target) }
     analyzer.clause = .whereClause
     orderBy = try analyzer.sortKeys(mysql?.orderBy ?? [], scope)
     limit = try analyzer.rowCount(mysql?.limit, .limit, scope)

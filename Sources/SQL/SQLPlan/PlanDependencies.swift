@@ -20,6 +20,9 @@ package struct PlanDependencies: Sendable, Hashable {
   package var types: [ObjectID: UInt64] = [:]
   /// How names were resolved; nil: no such relation existed, and a later schema of the search path was used.
   package var names: [RelationKey: ObjectID?] = [:]
+  /// What roles must be allowed for the plan to run.
+  package var access: [RequiredAccess] = []
+
   package init() {}
 
   /// The same with the indexes of the tables.

@@ -23,6 +23,8 @@ package indirect enum Statement: Sendable, Hashable {
   case truncate([RelationName], restartIdentity: Bool, isCascade: Bool)
   case createRole(name: String, isUser: Bool, options: [DefinitionOption])
   case alterRole(name: String, options: [DefinitionOption])
+  case grant(GrantStatement)
+  case dropOwned(by: [String])
   case dropRole(names: [String], ifExists: Bool)
   case copy(CopyStatement)
   case explain(Statement, options: [DefinitionOption])

@@ -8,6 +8,8 @@ package struct ShardSession: Sendable, Hashable {
   package var statementTimeMicroseconds: Int64
   package var timeZone: String
   package var user: String
+  /// Empty unless SET ROLE has made `user` another one.
+  package var sessionUser = ""
   package var database: String
   package var formats = ValueFormats()
   package init(

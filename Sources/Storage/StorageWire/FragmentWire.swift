@@ -154,6 +154,7 @@ extension ShardSession {
       transactionTimeMicroseconds: wire.transactionTimeMicroseconds,
       statementTimeMicroseconds: wire.statementTimeMicroseconds, timeZone: wire.timeZone, user: wire.user,
       database: wire.database)
+    sessionUser = wire.sessionUser
     formats.dateStyle = wire.dateStyle
     formats.intervalStyle = wire.intervalStyle
     formats.byteaOutput = wire.byteaOutput
@@ -166,6 +167,7 @@ extension ShardSession {
       $0.statementTimeMicroseconds = statementTimeMicroseconds
       $0.timeZone = timeZone
       $0.user = user
+      $0.sessionUser = sessionUser
       $0.database = database
       $0.dateStyle = formats.dateStyle
       $0.intervalStyle = formats.intervalStyle

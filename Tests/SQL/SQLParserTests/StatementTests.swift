@@ -213,7 +213,7 @@ import Testing
 
   @Test(arguments: [
     ("listen x", "LISTEN"),
-    ("grant select on t to u", "GRANT"), ("do 'x'", "DO"),
+    ("do 'x'", "DO"),
   ])
   func `A statement that is not known has its name`(text: String, name: String) throws {
     #expect(try one("  " + text) == .unsupported(name, location: 2))

@@ -178,3 +178,9 @@ ALTER TABLE words ALTER list TYPE varchar(4)[];
 ALTER TABLE words ALTER list TYPE varchar(4)[] USING list::varchar(4)[];
 SELECT * FROM words ORDER BY id;
 DROP TABLE words;
+-- Keywords as names in stored expressions.
+CREATE TABLE keywords (id int, "order" int CHECK ("order" > 0), "user" text CHECK ("user" <> 'x'), "when" int GENERATED ALWAYS AS ("order" + 1) STORED);
+INSERT INTO keywords VALUES (1, 1, 'y') RETURNING *;
+INSERT INTO keywords VALUES (2, 1, 'x');
+ALTER TABLE keywords RENAME "order" TO "group";
+INSERT INTO keywords VALUES (3, 0);

@@ -49,12 +49,12 @@ SELECT RELEASE_LOCK('a'), RELEASE_LOCK('a')
 KILL 999999
 FLUSH PRIVILEGES
 /* nothing */
-CREATE USER 'ann'@'%' IDENTIFIED BY 'secret'
-CREATE USER ann
-SELECT User, Host FROM mysql.user WHERE user = 'ann'
-ALTER USER ann IDENTIFIED BY 'other'
-GRANT SELECT ON compat.t TO ann -- differs: not supported
-DROP USER ann
+CREATE USER 'eva'@'%' IDENTIFIED BY 'secret'
+CREATE USER eva
+SELECT User, Host FROM mysql.user WHERE user = 'eva'
+ALTER USER eva IDENTIFIED BY 'other'
+GRANT SELECT ON compat.t TO eva
+DROP USER eva
 EXPLAIN SELECT * FROM t -- differs: EXPLAIN
 SET GLOBAL max_connections = 100 -- differs: not supported
 XA RECOVER -- differs: not supported

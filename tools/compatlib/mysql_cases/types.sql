@@ -60,4 +60,4 @@ SELECT a, b, CONCAT(c), d, e, YEAR(f), f = '0000-00-00 00:00:00', f < NOW() FROM
 SHOW CREATE TABLE lax
 SELECT a * c FROM n -- differs: unsigned
 SELECT FIND_IN_SET('c', h) FROM s -- differs: FIND_IN_SET
-SELECT -c, CAST(a & -2 AS SIGNED), CHAR(233 USING utf16) FROM n
+SELECT -c, CAST(a & -2 AS SIGNED), CHAR(233 USING utf16) FROM n WHERE a

@@ -31,7 +31,9 @@ extension DefinitionCommands {
     case .constraintName(let constraint, let newName):
       try await session.append([.alterTable(relation.id, [.renameConstraint(constraint, to: newName)])])
     case .name(let newName): try await change(relation, .name(newName))
-    case .schema(let schema): try await change(relation, .schema(try session.catalog.schema(schema).id))
+    case .schema(let schema):
+      try await change(
+        relation, .schema(try session.catalog.allowedSchema(RelationName(schema: schema, name: name.name)).id))
     case .owner(let role): try await change(relation, .owner(try owner(role)))
     }
   }
@@ -40,7 +42,7 @@ extension DefinitionCommands {
     guard let role = session.image.role(named: name) else {
       throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
     }
-    guard session.isSuperuser || role.id == session.roleID else {
+    guard session.image.acts(session.roleID, as: role.id) else {
       throw SQLError(.insufficientPrivilege, "must be member of role \"\(name)\"")
     }
     return role.id
@@ -59,7 +61,7 @@ extension DefinitionCommands {
     guard statement.kind == kind || statement.kind == .table else {
       throw SQLError(.wrongObjectType, "\"\(relation.name)\" is not \(article) \(statement.kind.rawValue)")
     }
-    if let owner { try session.catalog.checkOwner(owner, kind.rawValue, relation.name) }
+    if let owner { try session.catalog.checkOwner(owner, kind.rawValue, relation.name, in: relation.schemaID) }
   }
 
   private func alterSchema(_ statement: AlterObjectStatement) async throws(SQLError) {

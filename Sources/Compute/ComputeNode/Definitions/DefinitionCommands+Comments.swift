@@ -30,7 +30,7 @@ extension DefinitionCommands {
       return (relation.id, .column(try attributeNumber(column, of: relation)))
     case .constraint(let name, let constraint):
       let table = try session.catalog.table(name, text: text)
-      try session.catalog.checkOwner(table.ownerID, "table", table.name)
+      try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
       guard
         table.checks.contains(where: { $0.name == constraint })
           || table.foreignKeys.contains(where: { $0.name == constraint })
@@ -77,7 +77,7 @@ extension DefinitionCommands {
     let id: ObjectID
     if case .index(let index) = relation { id = index.tableID } else { id = relation.id }
     guard let owner = session.image.owner(of: id) else { return }
-    try session.catalog.checkOwner(owner, relation.kindWords, relation.name)
+    try session.catalog.checkOwner(owner, relation.kindWords, relation.name, in: relation.schemaID)
   }
 
   private func attributeNumber(_ column: String, of relation: Relation) throws(SQLError) -> Int {

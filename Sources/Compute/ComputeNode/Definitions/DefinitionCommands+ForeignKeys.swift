@@ -35,9 +35,7 @@ extension DefinitionCommands {
     guard case .table(let table) = try session.catalog.relation(declaration.table) else {
       throw SQLError(.wrongObjectType, "referenced relation \"\(declaration.table.name)\" is not a table")
     }
-    guard session.isSuperuser || table.ownerID == session.roleID else {
-      throw SQLError(.insufficientPrivilege, "permission denied for table \(table.name)")
-    }
+    try session.catalog.check(.references, on: table.id)
     draft.referencedTableID = table.id
     return draft
   }
@@ -57,7 +55,7 @@ extension DefinitionCommands {
     while next < all.count {
       defer { next += 1 }
       for (table, _) in session.image.references(to: all[next]) where !all.contains(table.id) {
-        try session.catalog.checkOwner(table.ownerID, "table", table.name)
+        try session.catalog.check(.truncate, on: table.id)
         session.report(
           SQLNotice(
             severity: .notice,

@@ -19,6 +19,7 @@ extension DefinitionCommands {
       session.report(.skipped(.duplicateSchema, "schema \"\(name)\" already exists, skipping"))
       return
     }
+    try session.catalog.check(.create, on: session.databaseID)
     let owner = try statement.owner.map { (role) throws(SQLError) in try self.owner(role) } ?? session.roleID
     let command = Command.createSchema(name: name, ownerID: owner, databaseID: session.otherDatabaseID)
     guard !statement.elements.isEmpty else {
@@ -58,7 +59,7 @@ extension DefinitionCommands {
     switch statement.object {
     case .table(let name):
       let table = try session.catalog.table(name)
-      try session.catalog.checkOwner(table.ownerID, "table", table.name)
+      try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
       guard let index = statement.index, !session.image.indexes(of: table.id).contains(where: { $0.name == index })
       else { return }
       throw SQLError(.undefinedObject, "index \"\(index)\" for table \"\(table.name)\" does not exist")

@@ -61,6 +61,8 @@ struct DefinitionCommands {
       try await truncate(names, restartIdentity: restartIdentity, isCascade: isCascade, text: command.text)
     case .createRole(let name, let isUser, let options):
       try await RoleCommands(session: session).create(name, isUser: isUser, options)
+    case .grant(let statement): try await GrantCommands(session: session).run(statement)
+    case .dropOwned(let names): try await GrantCommands(session: session).dropOwned(by: names)
     case .alterRole(let name, let options): try await RoleCommands(session: session).alter(name, options)
     case .dropRole(let names, let ifExists):
       // A role goes at once. So what a query of several statements has dropped before it must be gone too.
@@ -95,6 +97,8 @@ struct DefinitionCommands {
     case .createRole: "CREATE ROLE"
     case .alterRole: "ALTER ROLE"
     case .dropRole: "DROP ROLE"
+    case .grant(let statement): statement.commandName
+    case .dropOwned: "DROP OWNED"
     case .drop(let statement): "DROP \(statement.kind.words.uppercased())"
     default: "this statement"
     }
@@ -108,13 +112,17 @@ struct DefinitionCommands {
     var ids: [ObjectID] = []
     for name in names {
       let table = try session.catalog.table(name, text: text)
-      try session.catalog.checkOwner(table.ownerID, "table", table.name)
+      try session.catalog.check(.truncate, on: table.id)
       if !name.includesDescendants, table.partitioning != nil {
         throw SQLError(.wrongObjectType, "cannot truncate only a partitioned table")
       }
       ids.append(table.id)
     }
     if isCascade { ids = try referencingTables(ids) }
+    for table in ids.compactMap({ session.image.tables[$0] })
+    where restartIdentity && table.columns.contains(where: { $0.sequenceID != nil }) {
+      try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
+    }
     try await session.append([.truncateTables(ids, restartsSequences: restartIdentity)])
   }
 }

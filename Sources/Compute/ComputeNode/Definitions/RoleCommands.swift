@@ -12,7 +12,8 @@ struct RoleCommands {
   func create(_ name: String, isUser: Bool, _ options: [DefinitionOption]) async throws(SQLError) {
     try checkMayChangeRoles()
     try checkRoleName(name)
-    let change = try roleChange(options)
+    let memberships = options.filter { Self.membershipOptions.contains($0.name) }
+    let change = try roleChange(options.filter { !memberships.contains($0) })
     if change.isSuperuser == true { try checkSuperuser("must be superuser to create superusers") }
     var draft = RoleDraft(name: name)
     draft.canLogin = change.canLogin ?? isUser
@@ -21,7 +22,42 @@ struct RoleCommands {
     draft.canCreateRole = change.canCreateRole ?? false
     draft.connectionLimit = change.connectionLimit ?? -1
     if case .verifier(let verifier)? = change.password { draft.verifier = verifier }
+    for option in memberships {
+      guard case .names(let names) = option.value else { continue }
+      for name in names { _ = try option.name == "addroleto" ? administered(name) : role(name) }
+    }
     try await session.append([.createRole(draft)])
+    for option in memberships {
+      guard case .names(let names) = option.value else { continue }
+      let (roles, members) = option.name == "addroleto" ? (names, [name]) : ([name], names)
+      try await setMembership(of: members, in: roles, isGrant: true, hasOption: option.name == "adminmembers")
+    }
+  }
+
+  /// IN ROLE, ROLE and ADMIN.
+  private static let membershipOptions = ["addroleto", "rolemembers", "adminmembers"]
+
+  /// GRANT and REVOKE of roles.
+  func setMembership(of members: [String], in roles: [String], isGrant: Bool, hasOption: Bool) async throws(SQLError) {
+    let (roles, members) = (try roles.map(administered).map(\.id), try members.map(role).map(\.id))
+    try await session.append([
+      .privilege(
+        isGrant
+          ? .grantRoles(roles, to: members, withAdminOption: hasOption)
+          : .revokeRoles(roles, from: members, adminOptionOnly: hasOption))
+    ])
+  }
+
+  /// A role whose members the session may choose.
+  private func administered(_ name: String) throws(SQLError) -> RoleDefinition {
+    let (role, image) = (try role(name), session.image)
+    if image.roles(of: role.id).contains(where: { image.roles[$0]?.isSuperuser == true }) {
+      try checkSuperuser("must be superuser to alter superusers")
+    }
+    guard image.administers(session.roleID, role.id) || image.roles[session.roleID]?.canCreateRole == true else {
+      throw SQLError(.insufficientPrivilege, "must have admin option on role \"\(name)\"")
+    }
+    return role
   }
 
   func alter(_ name: String, _ options: [DefinitionOption]) async throws(SQLError) {
@@ -47,15 +83,20 @@ struct RoleCommands {
         session.report(.skipped(.undefinedObject, message + ", skipping"))
         continue
       }
-      guard role.id != session.roleID else { throw SQLError(.objectInUse, "current user cannot be dropped") }
+      guard role.id != session.roleID, role.id != session.login.id else {
+        throw SQLError(.objectInUse, "current user cannot be dropped")
+      }
       if role.isSuperuser { try checkSuperuser("must be superuser to drop superusers") }
+      // In MySQL, privileges go with their user.
+      if session.mysql != nil { commands += GrantCommands(session: session).revocations(from: role.id) }
       commands.append(.dropRole(role.id))
     }
     if !commands.isEmpty { try await session.append(commands) }
   }
 
-  private func role(_ name: String) throws(SQLError) -> RoleDefinition {
-    guard let role = session.image.role(named: name) else {
+  /// An empty name is CURRENT_USER.
+  func role(_ name: String) throws(SQLError) -> RoleDefinition {
+    guard let role = session.image.role(named: name.isEmpty ? session.user : name) else {
       throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
     }
     return role
@@ -98,8 +139,7 @@ struct RoleCommands {
       case ("password", .string(let password)): change.password = try .verifier(verifier(password))
       case ("inherit", .boolean(true)), ("isreplication", .boolean(false)), ("bypassrls", .boolean(false)): break
       case ("validUntil", _): throw SQLError(.featureNotSupported, "VALID UNTIL is not supported")
-      case ("addroleto", _), ("rolemembers", _), ("adminmembers", _):
-        throw SQLError(.featureNotSupported, "membership in roles is not supported")
+
       default: throw SQLError(.featureNotSupported, "role option \"\(option.name)\" is not supported")
       }
     }

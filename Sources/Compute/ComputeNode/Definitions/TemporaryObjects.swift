@@ -27,6 +27,7 @@ struct TemporaryObjectCommands {
 
   /// The session's temporary schema; creates it if there is none.
   func schema() async throws(SQLError) -> SchemaDefinition {
+    try session.catalog.check(.temporary, on: session.databaseID)
     if let schema = session.temporary.schemaID.flatMap({ session.image.schemas[$0] }) { return schema }
     // Not part of a transaction block: the schema stays for the next temporary object.
     let events = try await session.appendAtOnce([
@@ -41,7 +42,7 @@ struct TemporaryObjectCommands {
 
   /// The schema for a new object: the temporary one if the statement says so.
   func creationSchema(_ name: RelationName, isTemporary: Bool) async throws(SQLError) -> SchemaDefinition {
-    guard isTemporary || name.schema == "pg_temp" else { return try session.catalog.creationSchema(name) }
+    guard isTemporary || name.schema == "pg_temp" else { return try session.catalog.allowedSchema(name) }
     if let schema = name.schema, schema != "pg_temp", session.image.schema(named: schema)?.session != session.reference
     {
       throw SQLError(

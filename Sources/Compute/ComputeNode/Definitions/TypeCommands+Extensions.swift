@@ -30,7 +30,7 @@ extension TypeCommands {
     }
     var schemaName: String?
     for option in statement.options where option.name == "schema" { schemaName = option.value.text }
-    let schema = try session.catalog.creationSchema(RelationName(schema: schemaName, name: name))
+    let schema = try session.catalog.allowedSchema(RelationName(schema: schemaName, name: name))
     try await session.append([
       .type(
         .createExtension(

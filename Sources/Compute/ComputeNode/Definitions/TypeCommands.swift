@@ -46,7 +46,7 @@ struct TypeCommands {
   }
 
   func create(_ name: RelationName, _ kind: TypeDefinition.Kind) async throws(SQLError) {
-    let schema = try session.catalog.creationSchema(name)
+    let schema = try session.catalog.allowedSchema(name)
     try await session.append([
       .type(.create(TypeDefinition(schemaID: schema.id, name: name.name, ownerID: session.roleID, kind: kind)))
     ])
@@ -147,7 +147,7 @@ struct TypeCommands {
       if isDomain { try checkIsDomain(type) }
       switch change {
       case .name(let new): type.name = new
-      case .schema(let schema): type.schemaID = try session.catalog.schema(schema).id
+      case .schema(let schema): type.schemaID = try session.catalog.allowedSchema(RelationName(schema: schema, name: type.name)).id
       case .owner(let role):
         guard let owner = session.image.role(named: role) else {
           throw SQLError(.undefinedObject, "role \"\(role)\" does not exist")

@@ -43,7 +43,7 @@ final class SessionFunctions: LocalSessionFunctions {
     try ask { (session) throws(SQLError) in
       try session.transactions.checkWritable("setval()")
       let sequence = try session.expressions.sequence(sequence)
-      try session.catalog.checkOwner(sequence.ownerID, "sequence", sequence.name)
+      try session.catalog.check(.update, on: sequence.id)
       try await session.services.sequences.set(sequence.id, to: value, isCalled: isCalled, principal: session.user)
       if isCalled { session.sequences.set(value, sequence.id) }
       return value

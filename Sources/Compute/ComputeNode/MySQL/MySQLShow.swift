@@ -67,14 +67,7 @@ struct MySQLShow {
       guard let role = session.image.role(named: show.name.isEmpty ? session.user : show.name) else {
         throw SQLError(mysql: 1141, "There is no user '\(show.name)'")
       }
-      try await backend.send(
-        ["Grants for \(role.name)@%"],
-        [
-          [
-            .text(
-              "GRANT \(role.isSuperuser ? "ALL PRIVILEGES" : "USAGE") ON *.* TO \(MySQLQuoting.name(role.name))@`%`")
-          ]
-        ])
+      try await backend.send(["Grants for \(role.name)@%"], session.image.mysqlGrants(of: role).map { [.text($0)] })
     default: throw SQLError(.featureNotSupported, "SHOW \(show.subject.uppercased()) is not supported")
     }
   }

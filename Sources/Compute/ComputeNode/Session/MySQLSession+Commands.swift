@@ -104,7 +104,8 @@ extension MySQLSession {
     case .kill(let id): try backend.kill(Int64(id), onlyQuery: false)
     case .statistics: return stream.send(Array("Uptime: \(uptimeSeconds)  Threads: \(listener.sessionCount)".utf8))
     case .resetConnection:
-      return try open(user: backend.session.user, database: backend.variables.database ?? "", backend.firstCollation)
+      return try open(
+        user: backend.session.login.name, database: backend.variables.database ?? "", backend.firstCollation)
     case .changeUser(let request):
       do { return try await logIn(request) } catch { return terminate(error) }
     case .allowSeveralStatements(let isAllowed):

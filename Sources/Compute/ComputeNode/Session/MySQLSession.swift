@@ -150,7 +150,7 @@ final class MySQLSession: ClientSession {
 
   // MARK: ClientSession
 
-  var user: String? { backend?.session.user }
+  var user: String? { backend?.session.login.name }
 
   func terminate(_ error: SQLError) {
     guard !isGone else { return }

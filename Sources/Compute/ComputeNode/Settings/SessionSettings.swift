@@ -54,16 +54,28 @@ struct SessionSettings {
       throw SQLError(.cantChangeRuntimeParameter, "parameter \"\(definition.name)\" cannot be changed")
     }
     let normalized = try definition.normalized(value, present: self.value(name))
-    let key = name.lowercased()
-    if isLocal {
-      if isInTransaction { local[key] = normalized }
-      return definition.name
-    }
-    if isInTransaction, saved == nil { saved = values }
-    values[key] = normalized
-    local[key] = nil
+    store(name.lowercased(), normalized, isLocal: isLocal, isInTransaction: isInTransaction)
     return definition.name
   }
+
+  /// Sets a value that the caller has checked.
+  mutating func store(_ key: String, _ value: String, isLocal: Bool, isInTransaction: Bool) {
+    if isLocal {
+      if isInTransaction { local[key] = value }
+      return
+    }
+    if isInTransaction, saved == nil { saved = values }
+    values[key] = value
+    local[key] = nil
+  }
+
+  /// The settings that say who the session is. RESET ALL keeps them.
+  static let identity = ["role", "session_authorization", "is_superuser"]
+
+  /// That of SET ROLE.
+  var role: String? { (local["role"] ?? values["role"]).flatMap { $0 == "none" ? nil : $0 } }
+
+  var sessionUser: String? { value("session_authorization").flatMap { $0.isEmpty ? nil : $0 } }
 
   /// RESET, SET TO DEFAULT.
   @discardableResult
@@ -81,8 +93,8 @@ struct SessionSettings {
   /// RESET ALL.
   mutating func resetAll(isInTransaction: Bool) {
     if isInTransaction, saved == nil { saved = values }
-    values = [:]
-    local = [:]
+    values = values.filter { Self.identity.contains($0.key) }
+    local = local.filter { Self.identity.contains($0.key) }
   }
 
   /// Sets a default of this session: from the startup packet, or fixed, such as its user.

@@ -34,13 +34,7 @@ struct SettingCommands {
       session.report(.warning(.noActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"))
     }
     switch name {
-    case "role", "session_authorization":
-      // Pools and dumps set the role that they already have.
-      let target = values.isEmpty ? session.user : try text(values, name)
-      guard target == session.user || target == "none" || target == "default" else {
-        throw SQLError(.featureNotSupported, "SET ROLE and SET SESSION AUTHORIZATION to another role are not supported")
-      }
-      return .done(.command("SET"))
+
     case "transaction_isolation", "transaction_read_only", "transaction_deferrable":
       guard !values.isEmpty else { return .done(.command("SET")) }
       let value = try text(values, name)
@@ -62,6 +56,9 @@ struct SettingCommands {
 
   /// Changes a setting (nil resets it) and tells the client if it is a reported one.
   func change(_ name: String, to value: String?, isLocal: Bool) throws(SQLError) {
+    if ["role", "session_authorization"].contains(name.lowercased()) {
+      return try become(value, isSessionUser: name.lowercased() != "role", isLocal: isLocal)
+    }
     let isInTransaction = session.transaction != nil
     let reported: String
     if let value {
@@ -71,6 +68,29 @@ struct SettingCommands {
     }
     if SettingTable.reportedNames.contains(reported) {
       session.client?.reportSetting(name: reported, value: session.settings.known(reported))
+    }
+  }
+
+  /// SET ROLE and SET SESSION AUTHORIZATION; nil resets.
+  private func become(_ given: String?, isSessionUser: Bool, isLocal: Bool) throws(SQLError) {
+    let (image, name) = (session.image, given == "none" || given == "default" ? nil : given)
+    let own = isSessionUser ? session.login.name : session.settings.sessionUser ?? ""
+    guard let role = image.role(named: name ?? own), let base = image.role(named: own) else {
+      throw SQLError(.invalidParameterValue, "role \"\(name ?? own)\" does not exist")
+    }
+    // A new role may have got the name of the one that has logged in.
+    guard image.roles[session.login.id] != nil,
+      isSessionUser ? base.isSuperuser || role.id == base.id : image.acts(base.id, as: role.id)
+    else {
+      throw SQLError(
+        .insufficientPrivilege,
+        "permission denied to set \(isSessionUser ? "session authorization" : "role") \"\(role.name)\"")
+    }
+    let values = (isSessionUser ? ["none", role.name] : [name ?? "none", own]) + [role.isSuperuser ? "on" : "off"]
+    if session.isInBlock { session.transactions.beginImplicitly() }
+    for (key, value) in zip(SessionSettings.identity, values) where isSessionUser || key != "session_authorization" {
+      session.settings.store(key, value, isLocal: isLocal, isInTransaction: session.transaction != nil)
+      if key != "role" { session.client?.reportSetting(name: key, value: session.settings.known(key)) }
     }
   }
 
@@ -182,7 +202,7 @@ struct SettingCommands {
         return session.settings.known("default_transaction_deferrable")
       }
       return transaction.isDeferrable ? "on" : "off"
-    case "role": return "none"
+    case "role": return session.settings.role ?? "none"
     default: return session.settings.value(name)
     }
   }
@@ -194,6 +214,7 @@ struct SettingCommands {
         throw SQLError(.activeSQLTransaction, "DISCARD ALL cannot run inside a transaction block")
       }
       session.settings.resetAll(isInTransaction: false)
+      try become(nil, isSessionUser: true, isLocal: false)
       session.prepared = [:]
       session.cursorCommands.closeAll()
       _ = session.client?.deallocatePreparedStatement(named: nil)

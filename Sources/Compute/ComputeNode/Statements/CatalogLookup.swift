@@ -4,7 +4,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 
-/// Finds the objects that statements name, and checks whether the session's role may use them.
+/// Finds the objects that statements name.
 @LoopActor
 struct CatalogLookup {
   let session: ComputeSession
@@ -75,27 +75,6 @@ struct CatalogLookup {
     return table
   }
 
-  /// Throws unless the role is the owner or a superuser.
-  func checkOwner(_ owner: ObjectID, _ kind: String, _ name: String) throws(SQLError) {
-    guard session.isSuperuser || owner == session.roleID else {
-      throw SQLError(.insufficientPrivilege, "must be owner of \(kind) \(name)")
-    }
-  }
-
-  /// There is no GRANT: a role can read and write what it owns, and what its views read. A superuser can use
-  /// everything.
-  func checkAccess(_ dependencies: PlanDependencies) throws(SQLError) {
-    guard !session.isSuperuser else { return }
-    let viewOwners = Set(dependencies.views.values.map(\.ownerID))
-    for view in dependencies.views.values where view.ownerID != session.roleID {
-      throw SQLError(.insufficientPrivilege, "permission denied for view \(view.name)")
-    }
-    for id in dependencies.tables.keys.sorted() {
-      guard let table = session.image.tables[id], table.ownerID != session.roleID, !viewOwners.contains(table.ownerID)
-      else { continue }
-      throw SQLError(.insufficientPrivilege, "permission denied for table \(table.name)")
-    }
-  }
 }
 
 extension ComputeSession {

@@ -16,9 +16,13 @@ final class ComputeSession: SessionBackend {
   let services: ExecutionServices
   let dialect: Dialect
   /// The authenticated role.
-  let user: String
-  let roleID: ObjectID
-  let isSuperuser: Bool
+  let login: RoleDefinition
+  /// The role in whose name statements run: see SET ROLE.
+  private(set) var user: String
+  private(set) var roleID: ObjectID
+  var isSuperuser: Bool { services.metadata.image.roles[roleID]?.isSuperuser == true }
+  /// The running statement writes rows that the role may not read, so errors must not show them.
+  var hidesRows = false
   let database: String
   let databaseID: ObjectID
   /// The same, nil for the first database, as schemas have it.
@@ -43,6 +47,9 @@ final class ComputeSession: SessionBackend {
       cachedInfo = nil
       cachedFormats = nil
       statementSettings = StatementSettings(settings)
+      let role = settings.role ?? settings.sessionUser ?? login.name
+      // One that was dropped meanwhile may do what PUBLIC may.
+      if role != user { (user, roleID) = (role, image.role(named: role)?.id ?? ObjectID(rawValue: 0)) }
       cachedConversion = nil
     }
   }
@@ -105,7 +112,7 @@ final class ComputeSession: SessionBackend {
     self.dialect = dialect
     user = role.name
     roleID = role.id
-    isSuperuser = role.isSuperuser
+    login = role
     self.database = database.name
     databaseID = database.id
     reference = services.nextSession()
@@ -143,6 +150,7 @@ final class ComputeSession: SessionBackend {
     try knownAdvisoryLocks?.check()
     statementMicroseconds = services.now
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
+    hidesRows = false
     let scope = newScope()
     self.scope = scope
     // A statement that is a transaction of its own is repeated if a move has ended it: the client has seen nothing yet.
@@ -157,7 +165,9 @@ final class ComputeSession: SessionBackend {
       } catch {
         guard repeats > 0, error.message == SQLError.heldMovingTable.message else {
           finish(scope)
-          throw scope.reason(for: error)
+          var reason = scope.reason(for: error)
+          if hidesRows, reason.sqlState.rawValue.hasPrefix("23") { reason.detail = nil }
+          throw reason
         }
         repeats -= 1
         await transactions.failed()
@@ -327,7 +337,8 @@ extension ComputeSession {
   var info: SessionInfo {
     if let cachedInfo { return cachedInfo }
     let info = SessionInfo(
-      user: user, database: database, searchPath: searchPath, processID: client?.processID ?? 0,
+      user: user, database: database, searchPath: searchPath.map { $0 == "$user" ? user : $0 },
+      processID: client?.processID ?? 0,
       timeZone: settings.known("TimeZone"), settings: settings.all)
     cachedInfo = info
     return info
@@ -363,6 +374,7 @@ extension ComputeSession {
       transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
       timeZone: info.timeZone, user: user, database: database)
     session.formats = formats
+    if settings.role != nil { session.sessionUser = settings.sessionUser ?? "" }
     return session
   }
 
@@ -376,7 +388,7 @@ extension ComputeSession {
       catalog.image.schema(named: $0) != nil
     }
     return LocalContext(
-      catalog: catalog, functions: functions, sessionUser: user, currentSchemas: schemas,
+      catalog: catalog, functions: functions, sessionUser: settings.sessionUser ?? user, currentSchemas: schemas,
       transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
       transactionNumber: transaction?.number ?? 0)
   }

@@ -57,7 +57,7 @@ extension PreparedCommand {
     case .createTable, .alterTable, .alterObject, .createIndex, .createSequence, .alterSequence, .createView,
       .createSchema, .createDatabase, .createTableAs, .refresh, .type, .createExtension, .comment, .drop, .truncate,
       .createRole,
-      .alterRole, .dropRole:
+      .alterRole, .dropRole, .grant, .dropOwned:
       .definition
     case .transaction: .transaction
     default: .other

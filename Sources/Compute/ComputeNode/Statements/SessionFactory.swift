@@ -58,6 +58,7 @@ package final class SessionFactory: SessionBackendFactory {
       throw SQLError(.tooManyConnections, "too many connections for role \"\(user)\"")
     }
     let session = ComputeSession(services: services, dialect: dialect, role: role, database: opened, client: client)
+    try session.catalog.check(.connect, on: opened.id)
     try session.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
     try session.settings.setDefault("session_authorization", to: user, isTrusted: true)
     try session.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)

@@ -23,7 +23,7 @@ extension WriteExecution {
         throw SQLError(.wrongObjectType, "\"\(name.name)\" is not a table or view")
       }
       guard mode >= Self.firstExclusiveMode else { continue }
-      try session.catalog.checkOwner(table.ownerID, "table", table.name)
+      try session.catalog.check([.update, .delete, .truncate], on: table.id)
       try session.transactions.checkWritable("LOCK TABLE")
       do throws(SQLError) {
         try await session.withReplanning(scope) { () throws(AttemptFailure) in

@@ -22,6 +22,13 @@ package struct Privileges: OptionSet, Sendable, Hashable {
     (.connect, "CONNECT"), (.temporary, "TEMPORARY"), (.execute, "EXECUTE"),
   ]
 
+  /// One of them by its name in any letter case.
+  package init?(word: String) {
+    let name = word.lowercased() == "temp" ? "TEMPORARY" : word.uppercased()
+    guard let found = Self.names.first(where: { $0.1 == name }) else { return nil }
+    self = found.0
+  }
+
   /// Their names in GRANT, in PostgreSQL's order.
   package var words: [String] { Privileges.names.filter { contains($0.0) }.map(\.1) }
 }
@@ -42,6 +49,51 @@ package enum PrivilegeTarget: String, Sendable, Hashable {
   }
 }
 
+/// What a grant on an object concerns.
+package enum PrivilegeScope: Sendable, Hashable, Comparable {
+  case object
+  case column(attribute: Int)
+  /// All relations in the schema or database, whenever they are made: MySQL's `db.*`. With CREATE, the grantee acts as their owner.
+  case contents
+  /// Tables and views that the role makes there later get the privileges: ALTER DEFAULT PRIVILEGES.
+  case newTables(of: ObjectID)
+  case newSequences(of: ObjectID)
+  /// Marks a schema or database on which something was granted or revoked; see `Image.isOpen`.
+  case closed
+
+  /// The privileges that can be granted with it.
+  package func all(on target: PrivilegeTarget) -> Privileges {
+    switch self {
+    case .object: target.all
+    case .column: target == .table ? [.select, .insert, .update, .references] : []
+    case _ where target != .schema && target != .database, .closed: []
+    case .contents: PrivilegeTarget.table.all.union([.usage, .create])
+    case .newTables: PrivilegeTarget.table.all
+    case .newSequences: PrivilegeTarget.sequence.all
+    }
+  }
+
+  /// The role whose new objects it concerns.
+  package var creator: ObjectID? {
+    switch self {
+    case .newTables(let role), .newSequences(let role): role
+    default: nil
+    }
+  }
+
+  /// For people, behind the grantee.
+  package var suffix: String {
+    switch self {
+    case .object: ""
+    case .column(let attribute): " (column \(attribute))"
+    case .contents: " (all relations)"
+    case .newTables(let role): " (new tables of role \(role))"
+    case .newSequences(let role): " (new sequences of role \(role))"
+    case .closed: " (no longer by default)"
+    }
+  }
+}
+
 /// The privileges of a grantee on an object.
 package struct PrivilegeGrant: Sendable, Hashable {
   package var objectID: ObjectID
@@ -50,7 +102,12 @@ package struct PrivilegeGrant: Sendable, Hashable {
   package var privileges: Privileges
   /// Those that the grantee may grant to others.
   package var grantOptions: Privileges
-  package init(objectID: ObjectID, grantee: ObjectID?, privileges: Privileges, grantOptions: Privileges = []) {
+  package var scope: PrivilegeScope
+  package init(
+    objectID: ObjectID, grantee: ObjectID?, privileges: Privileges, grantOptions: Privileges = [],
+    scope: PrivilegeScope = .object
+  ) {
+    self.scope = scope
     self.objectID = objectID
     self.grantee = grantee
     self.privileges = privileges
@@ -94,50 +151,9 @@ package enum PrivilegeEvent: Sendable, Hashable {
 /// Commands about privileges (privilege.proto).
 package enum PrivilegeCommand: Sendable, Hashable {
   /// `privileges` nil: all that the object's kind has. Grantees: nil is PUBLIC.
-  case grant(Privileges?, on: [ObjectID], to: [ObjectID?], withGrantOption: Bool)
+  case grant(Privileges?, on: [ObjectID], to: [ObjectID?], withGrantOption: Bool, scope: PrivilegeScope = .object)
   /// `grantOptionOnly`: the privileges remain, but can no longer be granted to others.
-  case revoke(Privileges?, on: [ObjectID], from: [ObjectID?], grantOptionOnly: Bool)
+  case revoke(Privileges?, on: [ObjectID], from: [ObjectID?], grantOptionOnly: Bool, scope: PrivilegeScope = .object)
   case grantRoles([ObjectID], to: [ObjectID], withAdminOption: Bool)
   case revokeRoles([ObjectID], from: [ObjectID], adminOptionOnly: Bool)
-}
-
-extension Image {
-  /// The object's kind for GRANT; nil: it has no privileges, or does not exist.
-  package func privilegeTarget(_ id: ObjectID) -> PrivilegeTarget? {
-    if tables[id] != nil || views[id] != nil { return .table }
-    if sequences[id] != nil { return .sequence }
-    if schemas[id] != nil { return .schema }
-    if databases[id] != nil { return .database }
-    return functions[id] != nil ? .function : nil
-  }
-
-  /// The role that owns an object.
-  package func owner(of id: ObjectID) -> ObjectID? {
-    tables[id]?.ownerID ?? views[id]?.ownerID ?? sequences[id]?.ownerID ?? schemas[id]?.ownerID
-      ?? databases[id]?.ownerID ?? functions[id]?.ownerID
-  }
-
-  /// The role itself and all roles of which it is a member, directly or not, in ascending order.
-  package func roles(of id: ObjectID) -> [ObjectID] {
-    var seen: Set<ObjectID> = [id]
-    var pending = [id]
-    while let role = pending.popLast() {
-      for membership in memberships[role] ?? [] where seen.insert(membership.roleID).inserted {
-        pending.append(membership.roleID)
-      }
-    }
-    return seen.sorted()
-  }
-
-  /// A role's privileges on an object: all for superusers and owners; else those granted to it, to roles of which it is
-  /// a member, and to PUBLIC.
-  package func privileges(of role: ObjectID, on object: ObjectID) -> Privileges {
-    guard let target = privilegeTarget(object), let definition = roles[role] else { return [] }
-    if definition.isSuperuser { return target.all }
-    let bearers = roles(of: role)
-    if let owner = owner(of: object), bearers.contains(owner) { return target.all }
-    return (grants[object] ?? []).reduce(into: []) { result, grant in
-      if grant.grantee.map(bearers.contains) ?? true { result.formUnion(grant.privileges) }
-    }
-  }
 }

@@ -126,7 +126,7 @@ extension Command {
     case .createSchema, .dropSchema, .createTable, .dropTables, .truncateTables, .setTableOptions, .alterTable,
       .alterObject, .createIndex, .dropIndexes, .createSequence, .alterSequence, .dropSequences, .reserveSequence,
       .setSequenceValue, .createView, .dropViews, .materializedView, .setComment, .type,
-      .schemaChange(.state):
+      .schemaChange(.state), .privilege(.grant), .privilege(.revoke):
       true
     default: false
     }
@@ -197,6 +197,9 @@ struct DefinitionClaims {
       if image.type(named: type.name, in: type.schemaID)?.id != type.id {
         names.insert(Name(schemaID: type.schemaID, name: type.name))
       }
+    case .privilege(.changed(let grant)):
+      changed.insert(grant.objectID)
+      needed.formUnion([grant.grantee, grant.scope.creator].compactMap { $0 })
     case .type(let event): changed.insert(event.objectID)
     default: break
     }

@@ -89,6 +89,8 @@ extension Decision {
   // What goes together.
 
   private struct Removal {
+    /// The ids of all sequences, by the table that owns them.
+    let owned: [ObjectID?: [ObjectID]]
     var tables: [ObjectID] = []
     var sequences: [ObjectID] = []
     var views: [ObjectID] = []
@@ -102,7 +104,8 @@ extension Decision {
   }
 
   mutating func drop(_ ids: [ObjectID], _ isCascade: Bool) throws(Rejection) {
-    var removal = Removal()
+    var removal = Removal(
+      owned: Dictionary(grouping: image.sequences.values, by: \.ownerTableID).mapValues { $0.map(\.id).sorted() })
     for id in ids { add(id, to: &removal) }
     try addDependents(to: &removal, targets: ids)
     if !isCascade, !removal.reasons.isEmpty {
@@ -122,7 +125,7 @@ extension Decision {
     if image.tables[id] != nil {
       removal.tables.append(id)
       for index in image.indexesOfTable[id] ?? [] { removal.members.insert(index) }
-      for sequence in ownedSequences(of: id) { add(sequence.id, to: &removal) }
+      for sequence in removal.owned[id] ?? [] { add(sequence, to: &removal) }
       for partition in image.partitionsOfTable[id] ?? [] { add(partition, to: &removal) }
     } else if image.sequences[id] != nil {
       removal.sequences.append(id)
@@ -149,7 +152,7 @@ extension Decision {
       }
     }
     for id in removal.tables { addForeignKeys(to: id, &removal) }
-    for id in removal.sequences { try addDefaults(fedBy: id, to: &removal) }
+    if !removal.sequences.isEmpty { try addDefaults(to: &removal) }
   }
 
   private func addForeignKeys(to id: ObjectID, _ removal: inout Removal) {
@@ -163,10 +166,14 @@ extension Decision {
     }
   }
 
-  private func addDefaults(fedBy id: ObjectID, to removal: inout Removal) throws(Rejection) {
-    guard let sequence = image.sequences[id] else { return }
-    for table in image.tables.values.sorted(by: { $0.id < $1.id }) where !removal.members.contains(table.id) {
-      for (position, column) in table.columns.enumerated() where column.sequenceID == id {
+  private func addDefaults(to removal: inout Removal) throws(Rejection) {
+    let members = removal.members
+    let fed = image.tables.values.filter {
+      !members.contains($0.id) && $0.columns.contains { $0.sequenceID.map(members.contains) == true }
+    }
+    for table in fed.sorted(by: { $0.id < $1.id }) {
+      for (position, column) in table.columns.enumerated() {
+        guard let id = column.sequenceID, members.contains(id), let sequence = image.sequences[id] else { continue }
         let subject = "column \(quotedIdentifier(column.name)) of \(description(.table(table)))"
         guard column.identity == nil else {
           throw Rejection(

@@ -4,26 +4,30 @@ import SQLTypes
 extension Decision {
   mutating func decide(_ command: PrivilegeCommand) throws(Rejection) {
     switch command {
-    case .grant(let privileges, let objects, let grantees, let withGrantOption):
+    case .grant(let privileges, let objects, let grantees, let withGrantOption, let scope):
       for object in objects {
-        let wanted = try checked(privileges, on: object)
+        let wanted = try checked(privileges, on: object, scope)
+        if scope.creator == nil { close(object) }
         for grantee in grantees {
           try checkGrantee(grantee, withGrantOption)
-          var grant = grant(on: object, to: grantee)
-          grant.privileges.formUnion(wanted)
-          if withGrantOption { grant.grantOptions.formUnion(wanted) }
-          change(to: grant)
+          add(
+            PrivilegeGrant(
+              objectID: object, grantee: grantee, privileges: wanted, grantOptions: withGrantOption ? wanted : [],
+              scope: scope))
         }
       }
-    case .revoke(let privileges, let objects, let grantees, let grantOptionOnly):
+    case .revoke(let privileges, let objects, let grantees, let grantOptionOnly, let scope):
+      for grantee in grantees { try checkGrantee(grantee, false) }
       for object in objects {
-        let unwanted = try checked(privileges, on: object)
-        for grantee in grantees {
-          try checkGrantee(grantee, false)
-          var grant = grant(on: object, to: grantee)
+        let unwanted = try checked(privileges, on: object, scope)
+        if scope.creator == nil { close(object) }
+        let includesColumns = scope == .object && image.privilegeTarget(object) == .table
+        for old in image.grants[object] ?? []
+        where grantees.contains(old.grantee) && (old.scope == scope || includesColumns) {
+          var grant = old
           grant.grantOptions.subtract(unwanted)
           if !grantOptionOnly { grant.privileges.subtract(unwanted) }
-          change(to: grant)
+          if grant != old { emit(.privilege(.changed(grant))) }
         }
       }
     case .grantRoles(let roles, let members, let isAdmin):
@@ -37,30 +41,66 @@ extension Decision {
     }
   }
 
-  private func grant(on object: ObjectID, to grantee: ObjectID?) -> PrivilegeGrant {
-    image.grants[object]?.first { $0.grantee == grantee }
-      ?? PrivilegeGrant(objectID: object, grantee: grantee, privileges: [])
+  private mutating func add(_ more: PrivilegeGrant) {
+    let old = image.grants[more.objectID]?.first { $0.grantee == more.grantee && $0.scope == more.scope }
+    var grant = more
+    grant.privileges.formUnion(old?.privileges ?? [])
+    grant.grantOptions.formUnion(old?.grantOptions ?? [])
+    if grant != old { emit(.privilege(.changed(grant))) }
   }
 
-  private mutating func change(to grant: PrivilegeGrant) {
-    if grant != self.grant(on: grant.objectID, to: grant.grantee) { emit(.privilege(.changed(grant))) }
+  /// Leaves PUBLIC what PostgreSQL gives it on a schema or database.
+  private mutating func close(_ id: ObjectID) {
+    guard image.featureLevel >= FeatureLevel.privileges, image.isOpen(id), let target = image.privilegeTarget(id),
+      target == .schema || target == .database
+    else { return }
+    add(PrivilegeGrant(objectID: id, grantee: nil, privileges: target.all, scope: .closed))
+    if target == .database || image.schemas[id]?.name == "public" {
+      add(PrivilegeGrant(objectID: id, grantee: nil, privileges: target.all.subtracting(.create)))
+    }
+  }
+
+  /// Gives new relations their default privileges.
+  mutating func grantDefaults(to events: ArraySlice<Event>) {
+    guard !image.grants.isEmpty else { return }
+    for (place, event) in zip(events.indices, events) {
+      let (id, schema, scope): (ObjectID, ObjectID, PrivilegeScope)
+      switch event {
+      case .tableCreated(let table): (id, schema, scope) = (table.id, table.schemaID, .newTables(of: table.ownerID))
+      case .viewCreated(let view): (id, schema, scope) = (view.id, view.schemaID, .newTables(of: view.ownerID))
+      case .sequenceCreated(let sequence):
+        // It takes the place of another one: see `restart`.
+        if case .sequenceDropped? = events[..<place].last { continue }
+        (id, schema, scope) = (sequence.id, sequence.schemaID, .newSequences(of: sequence.ownerID))
+      default: continue
+      }
+      for var grant in image.containers(of: schema).flatMap({ image.grants[$0] ?? [] }) where grant.scope == scope {
+        (grant.objectID, grant.scope) = (id, .object)
+        add(grant)
+      }
+    }
   }
 
   /// The requested privileges, which must be valid for the object's kind.
-  private func checked(_ privileges: Privileges?, on id: ObjectID) throws(Rejection) -> Privileges {
+  private func checked(_ privileges: Privileges?, on id: ObjectID, _ scope: PrivilegeScope) throws(Rejection)
+    -> Privileges
+  {
+    if scope != .object { try require(FeatureLevel.privileges, "such privileges") }
+    if let creator = scope.creator { try checkRole(creator) }
     guard let target = image.privilegeTarget(id) else {
       if let relation = image.relation(id) {
         throw Rejection(.wrongObjectType, "\"\(relation.name)\" is an \(relation.kindName)")
       }
       throw Rejection(.undefinedObject, "object with OID \(id) does not exist")
     }
-    guard let privileges else { return target.all }
-    let strange = privileges.subtracting(target.all)
+    let all = scope.all(on: target)
+    let privileges = privileges ?? all
+    let strange = privileges.subtracting(all)
     guard strange.isEmpty, !privileges.isEmpty else {
       throw Rejection(
         Decision.invalidGrantOperation,
         "invalid privilege type \(strange.words.first ?? "(none)") for \(target.rawValue)",
-        hint: "A \(target.rawValue) knows \(target.all.words.joined(separator: ", ")).")
+        hint: "A \(target.rawValue)\(scope.suffix) knows \(all.words.joined(separator: ", ")).")
     }
     return privileges
   }
@@ -106,7 +146,8 @@ extension Decision {
 
   /// The privileges granted to a role, in PostgreSQL's words: they prevent that it is dropped.
   func grantedObjects(_ role: ObjectID) -> [String] {
-    image.grants.filter { $0.value.contains { $0.grantee == role } }.map(\.key).sorted().map { id in
+    image.grants.filter { $0.value.contains { $0.grantee == role || $0.scope.creator == role } }.map(\.key).sorted().map
+    { id in
       if let relation = image.relation(id) { return "privileges for \(description(relation))" }
       if let schema = image.schemas[id] { return "privileges for schema \(quotedIdentifier(schema.name))" }
       if let database = image.databases[id] { return "privileges for database \(quotedIdentifier(database.name))" }

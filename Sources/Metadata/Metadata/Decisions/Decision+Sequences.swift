@@ -37,8 +37,13 @@ extension Decision {
     new.id = nextID
     (new.lastReserved, new.resumesAt) = (nil, value)
     let comments = image.comments[old] ?? []
+    let grants = image.grants[old] ?? []
     emit(.sequenceDropped(old))
     emit(.sequenceCreated(new))
+    for var grant in grants {
+      grant.objectID = new.id
+      emit(.privilege(.changed(grant)))
+    }
     for var comment in comments {
       comment.objectID = new.id
       emit(.commentChanged(comment))

@@ -91,6 +91,7 @@ struct Decision {
     {
       return try addDefinitions(owner, [command])
     }
+    let first = events.count
     switch command {
     case .createCluster: break
     case .setSetting(let name, let value): try setSetting(name, value)
@@ -138,6 +139,7 @@ struct Decision {
     case .shard(let command): try decide(command)
     case .node(let command): try decide(command)
     }
+    if command.isDefinition { grantDefaults(to: events[first...]) }
   }
 
   /// Refuses features that some of the cluster's programs may not support.

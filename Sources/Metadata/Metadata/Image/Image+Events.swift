@@ -109,9 +109,11 @@ extension Image {
 
   private func appendRevocations(to events: inout [Event], since older: Image) {
     for (object, list) in older.grants.sorted(by: { $0.key < $1.key }) where privilegeTarget(object) != nil {
-      for grant in list where grants[object]?.contains(where: { $0.grantee == grant.grantee }) != true {
+      for grant in list
+      where grants[object]?.contains(where: { $0.grantee == grant.grantee && $0.scope == grant.scope }) != true {
         events.append(
-          .privilege(.changed(PrivilegeGrant(objectID: object, grantee: grant.grantee, privileges: []))))
+          .privilege(
+            .changed(PrivilegeGrant(objectID: object, grantee: grant.grantee, privileges: [], scope: grant.scope))))
       }
     }
     for (member, list) in older.memberships.sorted(by: { $0.key < $1.key }) {

@@ -4,10 +4,10 @@ extension Image {
     switch event {
     case .changed(let grant):
       var list = grants[grant.objectID] ?? []
-      list.removeAll { $0.grantee == grant.grantee }
+      list.removeAll { $0.grantee == grant.grantee && $0.scope == grant.scope }
       if !grant.privileges.isEmpty {
         list.append(grant)
-        list.sort { ($0.grantee?.rawValue ?? 0) < ($1.grantee?.rawValue ?? 0) }
+        list.sort { ($0.scope, $0.grantee?.rawValue ?? 0) < ($1.scope, $1.grantee?.rawValue ?? 0) }
       }
       grants[grant.objectID] = list.isEmpty ? nil : list
     case .roleGranted(let membership):

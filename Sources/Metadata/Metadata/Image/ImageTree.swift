@@ -172,7 +172,7 @@ extension Image {
           .folder { [self] in
             list.map { grant in
               ImageEntry(
-                grant.grantee.map(roleName) ?? "PUBLIC",
+                (grant.grantee.map(roleName) ?? "PUBLIC") + grant.scope.suffix,
                 .folder {
                   [
                     ImageEntry("privileges", .list(grant.privileges.words)),

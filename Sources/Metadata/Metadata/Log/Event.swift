@@ -122,6 +122,7 @@ extension Event {
     case .tableAltered, .indexAltered, .schemaAltered: FeatureLevel.alterations
     case .databaseDropped, .commentChanged: FeatureLevel.comments
     case .type: FeatureLevel.userTypes
+    case .privilege(.changed(let grant)) where grant.scope != .object: FeatureLevel.privileges
     case .schemaCreated(let schema) where schema.databaseID != nil || schema.session != nil: FeatureLevel.comments
     case .indexCreated(let index) where !index.isPlain: FeatureLevel.indexOptions
     case .tableCreated(let table) where !table.foreignKeys.isEmpty || table.columns.contains(where: \.isGenerated):

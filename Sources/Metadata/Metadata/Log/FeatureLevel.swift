@@ -39,6 +39,8 @@ package enum FeatureLevel {
   package static let collations: UInt32 = 5
   /// What MySQL's clients need: verifiers, options of tables, functions on storage nodes.
   package static let mysql: UInt32 = 5
+  /// Privileges that compute nodes check, and their scopes (`PrivilegeScope`).
+  package static let privileges: UInt32 = 5
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).

@@ -11,6 +11,7 @@ extension PrivilegeEvent {
           $0.granteeID = grant.grantee?.rawValue ?? 0
           $0.privileges = grant.privileges.rawValue
           $0.grantOptions = grant.grantOptions.rawValue
+          if let kind = grant.scope.wire { $0.scope.kind = kind }
         })
     case .roleGranted(let membership):
       .roleGranted(
@@ -35,7 +36,8 @@ extension PrivilegeEvent {
       self = .changed(
         PrivilegeGrant(
           objectID: ObjectID(rawValue: event.objectID), grantee: wireGrantee(event.granteeID),
-          privileges: Privileges(rawValue: event.privileges), grantOptions: Privileges(rawValue: event.grantOptions)))
+          privileges: Privileges(rawValue: event.privileges), grantOptions: Privileges(rawValue: event.grantOptions),
+          scope: PrivilegeScope(event.scope)))
     case .roleGranted(let event):
       self = .roleGranted(
         RoleMembership(
@@ -56,21 +58,23 @@ private func wirePrivileges(_ wire: UInt32) -> Privileges? { wire == 0 ? nil : P
 extension PrivilegeCommand {
   var wireKind: Kunlog_Metadata_V1_Command.OneOf_Kind {
     switch self {
-    case .grant(let privileges, let objects, let grantees, let withGrantOption):
+    case .grant(let privileges, let objects, let grantees, let withGrantOption, let scope):
       .grantPrivileges(
         .with {
           $0.privileges = privileges?.rawValue ?? 0
           $0.objectIds = objects.map(\.rawValue)
           $0.granteeIds = grantees.map { $0?.rawValue ?? 0 }
           $0.withGrantOption = withGrantOption
+          if let kind = scope.wire { $0.scope.kind = kind }
         })
-    case .revoke(let privileges, let objects, let grantees, let grantOptionOnly):
+    case .revoke(let privileges, let objects, let grantees, let grantOptionOnly, let scope):
       .revokePrivileges(
         .with {
           $0.privileges = privileges?.rawValue ?? 0
           $0.objectIds = objects.map(\.rawValue)
           $0.granteeIds = grantees.map { $0?.rawValue ?? 0 }
           $0.grantOptionOnly = grantOptionOnly
+          if let kind = scope.wire { $0.scope.kind = kind }
         })
     case .grantRoles(let roles, let members, let withAdminOption):
       .grantRoles(
@@ -95,11 +99,13 @@ extension PrivilegeCommand {
     case .grantPrivileges(let command):
       self = .grant(
         wirePrivileges(command.privileges), on: command.objectIds.map(ObjectID.init),
-        to: command.granteeIds.map(wireGrantee), withGrantOption: command.withGrantOption)
+        to: command.granteeIds.map(wireGrantee), withGrantOption: command.withGrantOption,
+        scope: PrivilegeScope(command.scope))
     case .revokePrivileges(let command):
       self = .revoke(
         wirePrivileges(command.privileges), on: command.objectIds.map(ObjectID.init),
-        from: command.granteeIds.map(wireGrantee), grantOptionOnly: command.grantOptionOnly)
+        from: command.granteeIds.map(wireGrantee), grantOptionOnly: command.grantOptionOnly,
+        scope: PrivilegeScope(command.scope))
     case .grantRoles(let command):
       self = .grantRoles(
         command.roleIds.map(ObjectID.init), to: command.memberIds.map(ObjectID.init),
@@ -110,5 +116,30 @@ extension PrivilegeCommand {
         adminOptionOnly: command.adminOptionOnly)
     default: return nil
     }
+  }
+}
+
+extension PrivilegeScope {
+  fileprivate var wire: Kunlog_Metadata_V1_PrivilegeScope.OneOf_Kind? {
+    switch self {
+    case .object: nil
+    case .column(let attribute): .column(UInt32(clamping: attribute))
+    case .contents: .contents(true)
+    case .newTables(let role): .newTablesOf(role.rawValue)
+    case .newSequences(let role): .newSequencesOf(role.rawValue)
+    case .closed: .closed(true)
+    }
+  }
+
+  fileprivate init(_ wire: Kunlog_Metadata_V1_PrivilegeScope) {
+    self =
+      switch wire.kind {
+      case nil: .object
+      case .column(let attribute): .column(attribute: Int(attribute))
+      case .contents: .contents
+      case .newTablesOf(let role): .newTables(of: ObjectID(rawValue: role))
+      case .newSequencesOf(let role): .newSequences(of: ObjectID(rawValue: role))
+      case .closed: .closed
+      }
   }
 }

@@ -20,6 +20,78 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
+/// What privileges concern, if not the object itself. Since feature level 5.
+package nonisolated struct Kunlog_Metadata_V1_PrivilegeScope: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var kind: Kunlog_Metadata_V1_PrivilegeScope.OneOf_Kind? = nil
+
+  /// The column with this attribute number.
+  package var column: UInt32 {
+    get {
+      if case .column(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .column(newValue)}
+  }
+
+  /// All relations in the schema or database, whenever they are made. CREATE lets the grantee act as their owner.
+  package var contents: Bool {
+    get {
+      if case .contents(let v)? = kind {return v}
+      return false
+    }
+    set {kind = .contents(newValue)}
+  }
+
+  /// Tables and views that this role makes there later get the privileges.
+  package var newTablesOf: UInt32 {
+    get {
+      if case .newTablesOf(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .newTablesOf(newValue)}
+  }
+
+  /// The same for sequences.
+  package var newSequencesOf: UInt32 {
+    get {
+      if case .newSequencesOf(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .newSequencesOf(newValue)}
+  }
+
+  /// Marks a schema or database on which something was granted or revoked. Without it, everybody may use it.
+  package var closed: Bool {
+    get {
+      if case .closed(let v)? = kind {return v}
+      return false
+    }
+    set {kind = .closed(newValue)}
+  }
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated enum OneOf_Kind: Equatable, Sendable {
+    /// The column with this attribute number.
+    case column(UInt32)
+    /// All relations in the schema or database, whenever they are made. CREATE lets the grantee act as their owner.
+    case contents(Bool)
+    /// Tables and views that this role makes there later get the privileges.
+    case newTablesOf(UInt32)
+    /// The same for sequences.
+    case newSequencesOf(UInt32)
+    /// Marks a schema or database on which something was granted or revoked. Without it, everybody may use it.
+    case closed(Bool)
+
+  }
+
+  package init() {}
+}
+
 /// Event. Commands GrantPrivileges and RevokePrivileges. Compute nodes check statements by it. An object's privileges end with it.
 package nonisolated struct Kunlog_Metadata_V1_PrivilegesChanged: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -37,9 +109,20 @@ package nonisolated struct Kunlog_Metadata_V1_PrivilegesChanged: Sendable {
   /// Those of them that it may pass on.
   package var grantOptions: UInt32 = 0
 
+  package var scope: Kunlog_Metadata_V1_PrivilegeScope {
+    get {_scope ?? Kunlog_Metadata_V1_PrivilegeScope()}
+    set {_scope = newValue}
+  }
+  /// Returns true if `scope` has been explicitly set.
+  package var hasScope: Bool {self._scope != nil}
+  /// Clears the value of `scope`. Subsequent reads from it will return its default value.
+  package mutating func clearScope() {self._scope = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _scope: Kunlog_Metadata_V1_PrivilegeScope? = nil
 }
 
 /// Event. Command GrantRoles, or RevokeRoles of the admin option. Compute nodes give the member what the role has.
@@ -90,9 +173,20 @@ package nonisolated struct Kunlog_Metadata_V1_GrantPrivileges: Sendable {
 
   package var withGrantOption: Bool = false
 
+  package var scope: Kunlog_Metadata_V1_PrivilegeScope {
+    get {_scope ?? Kunlog_Metadata_V1_PrivilegeScope()}
+    set {_scope = newValue}
+  }
+  /// Returns true if `scope` has been explicitly set.
+  package var hasScope: Bool {self._scope != nil}
+  /// Clears the value of `scope`. Subsequent reads from it will return its default value.
+  package mutating func clearScope() {self._scope = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _scope: Kunlog_Metadata_V1_PrivilegeScope? = nil
 }
 
 /// Command.
@@ -111,9 +205,20 @@ package nonisolated struct Kunlog_Metadata_V1_RevokePrivileges: Sendable {
   /// The privileges stay, but cannot be passed on any more.
   package var grantOptionOnly: Bool = false
 
+  package var scope: Kunlog_Metadata_V1_PrivilegeScope {
+    get {_scope ?? Kunlog_Metadata_V1_PrivilegeScope()}
+    set {_scope = newValue}
+  }
+  /// Returns true if `scope` has been explicitly set.
+  package var hasScope: Bool {self._scope != nil}
+  /// Clears the value of `scope`. Subsequent reads from it will return its default value.
+  package mutating func clearScope() {self._scope = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _scope: Kunlog_Metadata_V1_PrivilegeScope? = nil
 }
 
 /// Command. Refused: a circle (0LP01).
@@ -154,9 +259,102 @@ package nonisolated struct Kunlog_Metadata_V1_RevokeRoles: Sendable {
 
 fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
+nonisolated extension Kunlog_Metadata_V1_PrivilegeScope: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".PrivilegeScope"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{1}contents\0\u{3}new_tables_of\0\u{3}new_sequences_of\0\u{1}closed\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .column(v)
+        }
+      }()
+      case 2: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .contents(v)
+        }
+      }()
+      case 3: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .newTablesOf(v)
+        }
+      }()
+      case 4: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .newSequencesOf(v)
+        }
+      }()
+      case 5: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .closed(v)
+        }
+      }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    switch self.kind {
+    case .column?: try {
+      guard case .column(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 1)
+    }()
+    case .contents?: try {
+      guard case .contents(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 2)
+    }()
+    case .newTablesOf?: try {
+      guard case .newTablesOf(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 3)
+    }()
+    case .newSequencesOf?: try {
+      guard case .newSequencesOf(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 4)
+    }()
+    case .closed?: try {
+      guard case .closed(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 5)
+    }()
+    case nil: break
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_PrivilegeScope, rhs: Kunlog_Metadata_V1_PrivilegeScope) -> Bool {
+    if lhs.kind != rhs.kind {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension Kunlog_Metadata_V1_PrivilegesChanged: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PrivilegesChanged"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}object_id\0\u{3}grantee_id\0\u{1}privileges\0\u{3}grant_options\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}object_id\0\u{3}grantee_id\0\u{1}privileges\0\u{3}grant_options\0\u{1}scope\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -168,12 +366,17 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegesChanged: SwiftProtobuf.Messag
       case 2: try { try decoder.decodeSingularUInt32Field(value: &self.granteeID) }()
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.privileges) }()
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.grantOptions) }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._scope) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.objectID != 0 {
       try visitor.visitSingularUInt32Field(value: self.objectID, fieldNumber: 1)
     }
@@ -186,6 +389,9 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegesChanged: SwiftProtobuf.Messag
     if self.grantOptions != 0 {
       try visitor.visitSingularUInt32Field(value: self.grantOptions, fieldNumber: 4)
     }
+    try { if let v = self._scope {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -194,6 +400,7 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegesChanged: SwiftProtobuf.Messag
     if lhs.granteeID != rhs.granteeID {return false}
     if lhs.privileges != rhs.privileges {return false}
     if lhs.grantOptions != rhs.grantOptions {return false}
+    if lhs._scope != rhs._scope {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -276,7 +483,7 @@ nonisolated extension Kunlog_Metadata_V1_RoleRevoked: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GrantPrivileges"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}privileges\0\u{3}object_ids\0\u{3}grantee_ids\0\u{3}with_grant_option\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}privileges\0\u{3}object_ids\0\u{3}grantee_ids\0\u{3}with_grant_option\0\u{1}scope\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -288,12 +495,17 @@ nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message,
       case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.objectIds) }()
       case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.granteeIds) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.withGrantOption) }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._scope) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.privileges != 0 {
       try visitor.visitSingularUInt32Field(value: self.privileges, fieldNumber: 1)
     }
@@ -306,6 +518,9 @@ nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message,
     if self.withGrantOption != false {
       try visitor.visitSingularBoolField(value: self.withGrantOption, fieldNumber: 4)
     }
+    try { if let v = self._scope {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -314,6 +529,7 @@ nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message,
     if lhs.objectIds != rhs.objectIds {return false}
     if lhs.granteeIds != rhs.granteeIds {return false}
     if lhs.withGrantOption != rhs.withGrantOption {return false}
+    if lhs._scope != rhs._scope {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -321,7 +537,7 @@ nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_RevokePrivileges: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".RevokePrivileges"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}privileges\0\u{3}object_ids\0\u{3}grantee_ids\0\u{3}grant_option_only\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}privileges\0\u{3}object_ids\0\u{3}grantee_ids\0\u{3}grant_option_only\0\u{1}scope\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -333,12 +549,17 @@ nonisolated extension Kunlog_Metadata_V1_RevokePrivileges: SwiftProtobuf.Message
       case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.objectIds) }()
       case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.granteeIds) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.grantOptionOnly) }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._scope) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.privileges != 0 {
       try visitor.visitSingularUInt32Field(value: self.privileges, fieldNumber: 1)
     }
@@ -351,6 +572,9 @@ nonisolated extension Kunlog_Metadata_V1_RevokePrivileges: SwiftProtobuf.Message
     if self.grantOptionOnly != false {
       try visitor.visitSingularBoolField(value: self.grantOptionOnly, fieldNumber: 4)
     }
+    try { if let v = self._scope {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -359,6 +583,7 @@ nonisolated extension Kunlog_Metadata_V1_RevokePrivileges: SwiftProtobuf.Message
     if lhs.objectIds != rhs.objectIds {return false}
     if lhs.granteeIds != rhs.granteeIds {return false}
     if lhs.grantOptionOnly != rhs.grantOptionOnly {return false}
+    if lhs._scope != rhs._scope {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

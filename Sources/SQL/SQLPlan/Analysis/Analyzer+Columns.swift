@@ -8,10 +8,11 @@ extension Analyzer {
     _ name: QualifiedName, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> Scope.Column {
     switch name.count {
-    case 1: return try unqualified(name[0], scope, at: location)
-    case 2: return try qualified(name[1], relation: name[0], schema: nil, scope, at: location)
-    case 3: return try qualified(name[2], relation: name[1], schema: name[0], scope, at: location)
-    case 4: return try qualified(name[3], relation: name[2], schema: name[1], scope, at: location)
+    case 1: return try requireReading([unqualified(name[0], scope, at: location)])[0]
+    case 2...4:
+      let (last, schema) = (name.count - 1, name.dropLast(2).last)
+      return try requireReading([qualified(name[last], relation: name[last - 1], schema: schema, scope, at: location)])[
+        0]
     default:
       throw failure(
         .syntaxError, "improper qualified name (too many dotted names): \(name.joined(separator: "."))", at: location)

@@ -133,6 +133,7 @@ extension Analyzer {
           source: .virtual(relation)))
     }
     relations[id] = found.oid
+    if case .relation(let relation) = found { guardAccess(to: id, relation.id, .select) }
     return (id, try scopeItem(id, name.name, alias, schema: name.schema, at: name.location))
   }
 
@@ -457,6 +458,7 @@ extension Analyzer {
     }
     let left = try only(leftColumns, "left")
     let right = try only(rightColumns, "right")
+    requireReading([left, right])
     let test = try operatorCall(["="], left.expression, right.expression, at: join.location)
     let type = try commonType(
       [left.expression, right.expression], context: "JOIN/USING", at: join.location)

@@ -135,7 +135,9 @@ extension Analyzer {
     let outerClause = clause
     text = nil
     viewDepth += 1
+    let outerOwner = exchange(&viewOwner, with: view.ownerID)
     defer {
+      viewOwner = outerOwner
       text = outerText
       viewDepth -= 1
       clause = outerClause

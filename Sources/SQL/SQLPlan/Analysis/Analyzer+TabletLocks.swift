@@ -91,6 +91,7 @@ extension Analyzer {
 
   /// The tables behind an entry: itself, or those of its subquery or view.
   private func collectAccesses(_ id: Int, _ conditions: [TypedExpression], _ accesses: inout [RelationAccess]) {
+    require(.update, on: id)
     switch rangeTable[id].source {
     case .table(let table):
       accesses.append(RelationAccess(table: table, image: planner.image, relation: id, conditions: conditions))

@@ -90,6 +90,7 @@ extension Analyzer {
   /// Adds the written table to the range table and to a scope.
   func addWritten(_ table: TableDefinition, alias: String?, _ scope: Scope) -> Int {
     let id = addTable(table, name: table.name)
+    guardAccess(to: id, table.id, [])
     if let alias { aliases[id] = alias }
     let columns = scopeColumns(id)
     scope.items.append(
@@ -134,6 +135,9 @@ extension Analyzer {
     let outer = clause
     clause = .updateSource
     defer { clause = outer }
+    for relation in scope.items[0].columns[0].expression.relations {
+      require(.update, on: relation, columns: items.flatMap(\.targets).compactMap { try? targetColumn($0, table) })
+    }
     var values = try mysql == nil ? postgresAssignments(items, table, scope) : mysqlAssignments(items, table, scope)
     try addUpdateTimes(to: &values, table, scope)
     try addGenerated(to: &values, table, scope)

@@ -16,6 +16,10 @@ final class Analyzer {
   /// The types of $1, $2 …: `unknown` until determined by a context.
   var parameterTypes: [SQLType]
   var dependencies = PlanDependencies()
+  /// For entries of the range table, their places in `dependencies.access`.
+  var accessPlaces: [Int: Int] = [:]
+  /// The owner of the view whose query is being analysed.
+  var viewOwner: ObjectID?
   /// Columns and names of common tables, by id.
   var commonTables: [(name: String, columns: [RangeTable.Column])] = []
   /// The clause being analysed, which determines messages and the allowed expressions.

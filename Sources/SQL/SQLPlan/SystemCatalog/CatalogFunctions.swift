@@ -5,12 +5,14 @@ import SQLTypes
 /// on the databases in which it runs statements, bound to the statement's image.
 package enum CatalogFunctions {
   /// Their signatures, for `FunctionCatalog.standard`. See `FunctionTableReader` for the format.
-  package static let signatures: [FunctionSignature] = table.split(separator: "\n").map {
+  package static let signatures: [FunctionSignature] = (table.split(separator: "\n") + PrivilegeQuestion.signatures).map
+  {
     FunctionTableReader.signature(.function, $0)
   }
 
   /// Their names in SQLite; each accepts any number of arguments.
-  package static let sqliteNames: [String] = Array(implementations.keys).sorted()
+  package static let sqliteNames: [String] =
+    implementations.keys.sorted() + PrivilegeQuestion.allCases.map(\.sqliteName)
 
   /// Calls one of them.
   /// - Parameter name: its SQLite name.
@@ -19,6 +21,9 @@ package enum CatalogFunctions {
     _ name: String, _ arguments: [StoredValue], in catalog: CatalogView
   ) throws(SQLError) -> StoredValue {
     guard let implementation = implementations[name] else {
+      if let question = PrivilegeQuestion.allCases.first(where: { $0.sqliteName == name }) {
+        return try question.answer(arguments, catalog)
+      }
       throw SQLError(.internalError, "unknown catalog function \(name)")
     }
     return try implementation(catalog, arguments)
@@ -72,36 +77,12 @@ package enum CatalogFunctions {
     to_regtype text => regtype stable pg_catalog_to_regtype
     to_regnamespace text => regnamespace stable pg_catalog_to_regnamespace
     to_regrole text => regrole stable pg_catalog_to_regrole
-    has_table_privilege text text => bool stable pg_catalog_has_table_privilege
-    has_table_privilege oid text => bool stable pg_catalog_has_table_privilege
-    has_table_privilege name text text => bool stable pg_catalog_has_table_privilege
-    has_table_privilege name oid text => bool stable pg_catalog_has_table_privilege
-    has_column_privilege oid int2 text => bool stable 1
-    has_column_privilege text text text => bool stable 1
-    has_any_column_privilege oid text => bool stable 1
-    has_schema_privilege text text => bool stable 1
-    has_schema_privilege oid text => bool stable 1
-    has_schema_privilege name text text => bool stable 1
-    has_schema_privilege name oid text => bool stable 1
-    has_database_privilege text text => bool stable 1
-    has_database_privilege oid text => bool stable 1
-    has_database_privilege name text text => bool stable 1
-    has_database_privilege name oid text => bool stable 1
     has_function_privilege oid text => bool stable 1
-    has_sequence_privilege oid text => bool stable 1
-    has_sequence_privilege text text => bool stable 1
     has_type_privilege oid text => bool stable 1
     has_tablespace_privilege oid text => bool stable 1
-    pg_has_role oid text => bool stable 1
-    pg_has_role name text => bool stable 1
-    pg_has_role name oid text => bool stable 1
-    pg_has_role name name text => bool stable 1
     has_function_privilege name oid text => bool stable 1
-    has_sequence_privilege name oid text => bool stable 1
     has_type_privilege name oid text => bool stable 1
     has_language_privilege oid text => bool stable 1
-    has_any_column_privilege name oid text => bool stable 1
-    has_column_privilege name oid int2 text => bool stable 1
     row_security_active oid => bool stable 0
     pg_is_other_temp_schema oid => bool stable 0
     pg_my_temp_schema => oid stable 0
@@ -142,7 +123,7 @@ package enum CatalogFunctions {
     },
     "pg_catalog_acldefault": { view, arguments throws(SQLError) in
       guard let kind = arguments.first?.textValue, let owner = oid(arguments, 1) else { return .null }
-      return try Privileges.standard(kind, owner: owner, view)
+      return try AccessList.standard(kind, owner: owner, view)
     },
     "pg_catalog_records": { view, arguments throws(SQLError) in try RecordFunction.values(view, arguments) },
 
@@ -208,12 +189,7 @@ package enum CatalogFunctions {
     "pg_catalog_to_regrole": { view, arguments in
       arguments.first?.textValue.flatMap { view.image.role(named: $0) }.map { .oid($0.id.rawValue) } ?? .null
     },
-    "pg_catalog_has_table_privilege": { view, arguments throws(SQLError) in
-      // In this version every role may use every table, but a missing table is still an error.
-      let table = arguments.count > 2 ? arguments[1] : arguments.first ?? .null
-      if let name = table.textValue { _ = try RelationNames.oid(name, view) }
-      return .boolean(true)
-    },
+
     "pg_sequence_last_value": { view, arguments in
       let sequence = oid(arguments).flatMap { view.image.sequences[ObjectID(rawValue: $0)] }
       return sequence?.lastReserved.map { .integer($0) } ?? .null

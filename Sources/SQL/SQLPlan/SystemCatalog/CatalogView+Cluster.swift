@@ -9,7 +9,7 @@ extension CatalogView {
         "oid": .oid($0.id.rawValue), "datname": .name($0.name), "datdba": .oid($0.ownerID.rawValue),
         "encoding": .integer(6),
         "datlocprovider": .text("c"), "datallowconn": .boolean(true), "datconnlimit": .integer(-1),
-        "dattablespace": .oid(1663),
+        "dattablespace": .oid(1663), "datacl": accessList($0.id),
         "datcollate": .text("C"), "datctype": .text("C.UTF-8"),
       ]
     }

@@ -10,7 +10,7 @@ extension CatalogView {
       let privileges = "{pg_database_owner=UC/pg_database_owner,=U/pg_database_owner}"
       return [
         "oid": .oid(schema.id.rawValue), "nspname": .name(schema.name), "nspowner": .oid(owner),
-        "nspacl": owner == Self.databaseOwnerOID ? .text(privileges) : .null,
+        "nspacl": owner == Self.databaseOwnerOID && image.isOpen(schema.id) ? .text(privileges) : accessList(schema.id),
       ]
     }
   }
@@ -53,7 +53,7 @@ extension CatalogView {
     [
       "oid": .oid(oid), "relname": .name(name), "relnamespace": .oid(schema),
       "reltype": .oid(oid < ObjectID.firstUser.rawValue ? 0 : oid),
-      "relowner": .oid(owner),
+      "relowner": .oid(owner), "relacl": accessList(ObjectID(rawValue: oid)),
       "relfilenode": .oid(kind == "v" || kind == "p" || kind == "I" ? 0 : oid), "reltuples": .real(-1),
       "relpersistence": .text(image.schemas[ObjectID(rawValue: schema)]?.session == nil ? "p" : "t"),
       "relkind": .text(kind), "relnatts": .number(columns),
@@ -161,6 +161,7 @@ extension CatalogView {
     return [
       "attrelid": .oid(relation), "attname": .name(name), "atttypid": .oid(type.oid), "attstattarget": .integer(-1),
       "attlen": .number(Int(entry?.lengthBytes ?? -1)), "attnum": .number(number), "attcacheoff": .integer(-1),
+      "attacl": accessList(ObjectID(rawValue: relation), .column(attribute: number)),
       "atttypmod": .integer(Int64(type.modifier)), "attbyval": .boolean(entry?.isByValue ?? false),
       "attalign": .text(Self.alignment(of: entry)),
       "attstorage": .text(Self.storage(of: type)), "attcompression": .text(""),

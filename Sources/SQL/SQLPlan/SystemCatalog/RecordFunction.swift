@@ -51,7 +51,7 @@ struct RecordFunction: Sendable {
 
   private func rows(_ elements: [String?], _ view: CatalogView) throws(SQLError) -> [[String?]] {
     switch name {
-    case "aclexplode": return elements.compactMap { $0 }.flatMap { Privileges.rows($0, view) }
+    case "aclexplode": return elements.compactMap { $0 }.flatMap { AccessList.rows($0, view) }
     case "pg_options_to_table":
       return elements.compactMap { $0 }.map { option in
         let parts = option.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)

@@ -524,6 +524,9 @@ package nonisolated struct Kunlog_Storage_V1_SessionContext: Sendable {
 
   package var extraFloatDigits: String = String()
 
+  /// Empty unless SET ROLE has made `user` another one.
+  package var sessionUser: String = String()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1879,7 +1882,7 @@ nonisolated extension Kunlog_Storage_V1_SnapshotPoint: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SessionContext"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1896,6 +1899,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
       case 7: try { try decoder.decodeSingularStringField(value: &self.intervalStyle) }()
       case 8: try { try decoder.decodeSingularStringField(value: &self.byteaOutput) }()
       case 9: try { try decoder.decodeSingularStringField(value: &self.extraFloatDigits) }()
+      case 10: try { try decoder.decodeSingularStringField(value: &self.sessionUser) }()
       default: break
       }
     }
@@ -1929,6 +1933,9 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if !self.extraFloatDigits.isEmpty {
       try visitor.visitSingularStringField(value: self.extraFloatDigits, fieldNumber: 9)
     }
+    if !self.sessionUser.isEmpty {
+      try visitor.visitSingularStringField(value: self.sessionUser, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1942,6 +1949,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if lhs.intervalStyle != rhs.intervalStyle {return false}
     if lhs.byteaOutput != rhs.byteaOutput {return false}
     if lhs.extraFloatDigits != rhs.extraFloatDigits {return false}
+    if lhs.sessionUser != rhs.sessionUser {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

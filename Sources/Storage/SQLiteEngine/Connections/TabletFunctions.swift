@@ -38,7 +38,7 @@ final class TabletFunctions {
         byteaOutput: session.formats.byteaOutput, extraFloatDigits: session.formats.extraFloatDigits)
     }
     context.user = session.user
-    context.sessionUser = session.user
+    context.sessionUser = session.sessionUser.isEmpty ? session.user : session.sessionUser
     context.database = session.database
     self.session = session
   }

@@ -102,6 +102,35 @@ def logins() -> None:
             ask(session, sql)
 
 
+def grants() -> None:
+    root = connect()
+    for sql in ("CREATE DATABASE app", "CREATE TABLE app.t (id serial, secret text, n int CHECK (n > 0))"):
+        ask(root, sql)
+    ask(root, "GRANT USAGE ON *.* TO bob@localhost IDENTIFIED BY 'abc'")
+    with fails(1044):
+        connect(user="bob", database="app")
+    ask(root, "INSERT app.t SET secret = 'hidden'")
+    ask(root, "GRANT SELECT (id), UPDATE (n) ON app.t TO bob")
+    bob = connect(user="bob", database="app")
+    same(ask(bob, "SELECT id FROM t"), [(1,)])
+    with fails(4025):
+        ask(bob, "UPDATE t SET n = 0")
+    same("hidden" in str(ask(bob, "SHOW ERRORS")), False)
+    refused = ("SELECT * FROM t", "REPLACE t (n) VALUES (1)", "DELETE a FROM t a, t b", "UPDATE t a, t b SET b.secret = 1",
+               "CREATE TABLE u (a int)", "ALTER TABLE t ADD x int, ADD KEY (n)", "TRUNCATE t", "DROP TABLE u")
+    for sql in refused[:-1] + ("GRANT ALL ON app.* TO bob", "DROP DATABASE app"):
+        with fails(1142):
+            ask(bob, sql)
+    ask(root, "REVOKE ALL ON app.t FROM bob")
+    ask(root, "GRANT ALL PRIVILEGES ON app.* TO bob")
+    same(ask(bob, "SHOW GRANTS")[1:], [("GRANT ALL PRIVILEGES ON `app`.* TO `bob`@`%`",)])
+    for sql in refused:
+        ask(bob, sql)
+    ask(root, "DROP USER bob")
+    with fails(1142):
+        ask(bob, "SELECT * FROM t")
+
+
 def texts() -> None:
     session = connect(local_infile=True)
     ask(session, "CREATE TABLE note (id int PRIMARY KEY, body text, raw blob)")
@@ -184,6 +213,6 @@ def reflection() -> None:
     same([(index.name, index.unique) for index in table.indexes], [("page", True)])
 
 
-for check in (both_protocols, logins, texts, counters, packets, bad_input, reflection):
+for check in (both_protocols, logins, grants, texts, counters, packets, bad_input, reflection):
     check()
     print(check.__name__, flush=True)

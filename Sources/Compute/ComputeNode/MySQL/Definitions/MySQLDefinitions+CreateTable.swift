@@ -154,7 +154,9 @@ extension MySQLDefinitions {
     else {
       throw SQLError(mysql: 1067, "Invalid default value for '\(column.name)'")
     }
-    return .string(text)
+    // PostgreSQL's dialect has no literals for durations in this type.
+    let isDuration = column.type.name == .time && !(0...MySQLMoment.dayLength).contains(fitted.integerValue ?? 0)
+    return isDuration ? written.stored(as: column.type.stored) : .string(text)
   }
 }
 

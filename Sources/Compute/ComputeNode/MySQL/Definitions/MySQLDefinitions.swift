@@ -46,7 +46,12 @@ struct MySQLDefinitions {
     case .createDatabase(let name, let ifNotExists, let collation):
       let isNew = session.image.schema(named: name) == nil
       try await run(.createSchema(CreateSchemaStatement(name: name, ifNotExists: ifNotExists)))
-      if isNew { try await define(.alterDatabase(name, collation)) }
+      if isNew {
+        try await run(
+          .grant(
+            GrantStatement(isGrant: false, [], on: .schema, .named([RelationName(name: name)]), grantees: ["public"])))
+        try await define(.alterDatabase(name, collation))
+      }
       backend.completion.affectedRows = isNew ? 1 : 0
     case .alterDatabase(let name, let collation):
       let schema = try session.catalog.creationSchema(RelationName(schema: name, name: ""))
@@ -84,6 +89,13 @@ struct MySQLDefinitions {
     case .setPassword(let user, let password):
       try await run(
         .alterRole(name: user ?? session.user, options: [DefinitionOption(name: "password", value: .string(password))]))
+    case .grant(let statement, let passwords):
+      for (user, password) in passwords.sorted(by: <) {
+        try await define(
+          session.image.role(named: user) == nil
+            ? .createUser(user, password: password, ifNotExists: false) : .setPassword(user: user, password))
+      }
+      try await session.atomically { () throws(SQLError) in try await grant(statement) }
     case .common(let statement): try await run(statement)
     }
   }

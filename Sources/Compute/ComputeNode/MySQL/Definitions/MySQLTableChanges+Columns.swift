@@ -56,6 +56,10 @@ extension MySQLTableChanges {
     if case .after(let other)? = column.position { _ = try self.column(other) }
     let declaration = try await definitions.declaration(of: column)
     var actions: [AlterTableAction] = []
+    // The new definition brings its own check.
+    if table.checks.contains(where: { $0.name == old.name }) {
+      actions.append(.dropConstraint(old.name, ifExists: false, isCascade: false))
+    }
     if old.isGenerated {
       actions.append(.dropExpression(old.name, ifExists: false))
     } else if old.identity != nil, !column.isAutoIncrement {
@@ -159,9 +163,11 @@ extension MySQLTableChanges {
 
   func convert(to collation: MySQLCollation) async throws(SQLError) {
     var changes: [MySQLDefinition.Change] = []
-    for case .addColumn(var column) in try definitions.copy(of: name).changes where column.type.isText {
+    let all = try definitions.copy(of: name).changes
+    for case .addColumn(var column) in all where column.type.isText {
       column.type.collation = collation
       changes.append(.changeColumn(column.name, column))
+      for case .addCheck(column.name, let check) in all { changes.append(.addCheck(name: column.name, check)) }
     }
     try await apply(changes)
   }

@@ -54,10 +54,7 @@ struct MySQLTableChanges {
     case .dropKey(let name): try await drop(index(name))
     case .addForeignKey(let name, let key): try await add(key, named: name)
     case .addCheck(let name, let check):
-      // That of a column takes the place of the one before.
-      if let name, table.columnNumber(name) != nil, table.checks.contains(where: { $0.name == name }) {
-        try await apply(.dropConstraint(name))
-      }
+
       try await alter(
         .addConstraint(
           ConstraintDeclaration(

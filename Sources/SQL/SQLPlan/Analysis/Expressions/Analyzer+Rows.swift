@@ -28,7 +28,7 @@ extension Analyzer {
 
   /// The row of an entry of FROM.
   func wholeRow(_ item: Scope.Item) throws(SQLError) -> TypedExpression {
-    let fields = item.columns.map(\.expression)
+    let fields = requireReading(item.columns).map(\.expression)
     let type = SQLType.record(of: item.columns.map { .init(name: $0.name, type: $0.expression.type) })
     let value = call(Self.rowFunction, [try row(fields)], type, .inline("($1)"))
     guard item.mayBeMissing, !fields.isEmpty else { return value }
@@ -42,7 +42,9 @@ extension Analyzer {
 
   /// The columns of `*`, `t.*` and `(value).*`; nil for other expressions.
   func expanded(_ expression: Expression, _ scope: Scope) throws(SQLError) -> [Scope.Column]? {
-    if case .column(let name, true, let location) = expression { return try starColumns(name, scope, at: location) }
+    if case .column(let name, true, let location) = expression {
+      return try requireReading(starColumns(name, scope, at: location))
+    }
     guard case .indirection(let inner, let steps, let location) = expression, case .star? = steps.last else {
       return nil
     }

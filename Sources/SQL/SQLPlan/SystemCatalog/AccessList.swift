@@ -2,9 +2,9 @@ import Metadata
 import SQLTypes
 
 /// Access privileges as text: `grantee=letters/grantor`, where `*` after a letter allows to grant it further.
-enum Privileges {
+enum AccessList {
   /// In the order in which PostgreSQL prints and lists them.
-  private static let names: [(letter: Character, name: String)] = [
+  static let names: [(letter: Character, name: String)] = [
     ("a", "INSERT"), ("r", "SELECT"), ("w", "UPDATE"), ("d", "DELETE"), ("D", "TRUNCATE"), ("x", "REFERENCES"),
     ("t", "TRIGGER"), ("X", "EXECUTE"), ("U", "USAGE"), ("C", "CREATE"), ("T", "TEMPORARY"), ("c", "CONNECT"),
     ("s", "SET"), ("A", "ALTER SYSTEM"),

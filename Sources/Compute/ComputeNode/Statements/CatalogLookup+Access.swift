@@ -1,0 +1,67 @@
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+// Whether the session's role may use objects. All throw 42501.
+
+extension CatalogLookup {
+  /// - Parameter schema: that of a relation; see `PrivilegeScope.contents`.
+  func checkOwner(_ owner: ObjectID, _ kind: String, _ name: String, in schema: ObjectID? = nil) throws(SQLError) {
+    let (image, role) = (session.image, session.roleID)
+    if image.acts(role, as: owner) { return }
+    guard let schema, image.privileges(of: role, on: schema, scope: .contents).contains(.create) else {
+      throw SQLError(.insufficientPrivilege, "must be owner of \(kind) \(name)")
+    }
+  }
+
+  /// One of the privileges is enough.
+  func check(_ privileges: Privileges, on id: ObjectID) throws(SQLError) {
+    if session.image.privileges(of: session.roleID, on: id).isDisjoint(with: privileges) { throw denial(id) }
+  }
+
+  func checkAccess(_ dependencies: PlanDependencies) throws(SQLError) {
+    let isSuperuser = session.isSuperuser
+    for access in dependencies.access where !isSuperuser || access.viewOwner != nil {
+      let (image, role) = (session.image, access.viewOwner ?? session.roleID)
+      let schema = image.containers(of: access.relation)[0]
+      if access.viewOwner == nil, !image.isOpen(schema) { try check(.usage, on: schema) }
+      let held = image.privileges(of: role, on: access.relation)
+      guard held.contains(access.privileges) || access.isMetByColumns(for: role, image) else {
+        throw denial(access.relation)
+      }
+      if !held.contains(.select) { session.hidesRows = true }
+    }
+  }
+
+  /// The sequence of an identity column comes with the right to write its table.
+  func checkNextValue(_ id: ObjectID) throws(SQLError) {
+    guard !session.isSuperuser, let sequence = session.image.sequences[id], sequence.ownerID != session.roleID else {
+      return
+    }
+    if let table = sequence.ownerTableID.flatMap({ session.image.tables[$0] }),
+      table.columns.contains(where: { $0.sequenceID == id && $0.identity != nil }),
+      !session.image.privileges(of: session.roleID, onAnyColumnOf: table.id).isDisjoint(with: [.insert, .update])
+    {
+      return
+    }
+    try check([.usage, .update], on: id)
+  }
+
+  /// The schema for a new object, if the role may create objects there.
+  func allowedSchema(_ name: RelationName) throws(SQLError) -> SchemaDefinition {
+    let schema = try creationSchema(name)
+    try check(.create, on: schema.id)
+    return schema
+  }
+
+  func denial(_ id: ObjectID) -> SQLError {
+    let image = session.image
+    let kind = image.views[id] != nil ? "view" : image.privilegeTarget(id)?.rawValue ?? "relation"
+    return SQLError(.insufficientPrivilege, "permission denied for \(kind) \(name(of: id))")
+  }
+
+  func name(of id: ObjectID) -> String {
+    session.image.relation(id)?.name ?? session.image.schemas[id]?.name ?? session.image.databases[id]?.name ?? "\(id)"
+  }
+}

@@ -1,0 +1,79 @@
+import Metadata
+import SQLTypes
+
+/// `has_table_privilege([role,] object, [column,] privileges)` and its kin. Each argument but the last is a name or a number.
+enum PrivilegeQuestion: String, CaseIterable {
+  case table, sequence, schema, database, column, role
+  case anyColumn = "any_column"
+
+  var sqliteName: String { "pg_catalog_has_\(rawValue)" }
+
+  /// Lines for `FunctionTableReader`.
+  static let signatures: [Substring] = allCases.flatMap { question in
+    let name = question == .role ? "pg_has_role" : "has_\(question.rawValue)_privilege"
+    let objects =
+      question == .column
+      ? ["text text", "text int2", "oid text", "oid int2"] : [question == .role ? "name" : "text", "oid"]
+    return ["", "name ", "oid "].flatMap { role in
+      objects.map { Substring("\(name) \(role)\($0) text => bool stable \(question.sqliteName)") }
+    }
+  }
+
+  func answer(_ given: [StoredValue], _ view: CatalogView) throws(SQLError) -> StoredValue {
+    let count = self == .column ? 4 : 3
+    let arguments = Array(([.text(view.session.user)] + given).suffix(count))
+    guard arguments.count == count, !arguments.contains(.null) else { return .null }
+    let (role, id, image) = (try Self.role.find(arguments[0], view), try find(arguments[1], view), view.image)
+    var scope = PrivilegeScope.object
+    if self == .column, image.privilegeTarget(id) != nil {
+      guard
+        let column = arguments[2].integerValue.map({ .column(attribute: Int($0)) })
+          ?? image.scope(ofColumn: arguments[2].textValue ?? "", of: id)
+      else {
+        throw SQLError(
+          .undefinedColumn,
+          "column \"\(arguments[2].textValue ?? "")\" of relation \"\(image.relation(id)?.name ?? "")\" does not exist")
+      }
+      scope = column
+    }
+    var isAllowed = false
+    for item in (arguments[count - 1].textValue ?? "").lowercased().split(separator: ",") {
+      let words = item.split(separator: " ").map(String.init)
+      let toGrant = words.last == "option"
+      guard let wanted = self == .role && words.first == "member" ? .usage : Privileges(word: words.first ?? "") else {
+        throw SQLError(.invalidParameterValue, "unrecognized privilege type: \"\(item)\"")
+      }
+      let held: Privileges
+      switch self {
+      case .role: held = (toGrant ? image.administers(role, id) : image.acts(role, as: id)) ? wanted : []
+      case _ where image.privilegeTarget(id) == nil:
+        guard id < .firstUser || image.indexes[id] != nil else { return .null }
+        held = image.roles[role]?.isSuperuser == true ? wanted : [.select, .usage]
+      case .anyColumn: held = image.privileges(of: role, onAnyColumnOf: id, toGrant: toGrant)
+      default: held = image.privileges(of: role, on: id, scope: scope, toGrant: toGrant)
+      }
+      if held.contains(wanted) { isAllowed = true }
+    }
+    return .boolean(isAllowed)
+  }
+
+  private func find(_ argument: StoredValue, _ view: CatalogView) throws(SQLError) -> ObjectID {
+    guard let name = argument.textValue else { return ObjectID(rawValue: UInt32(clamping: argument.integerValue ?? 0)) }
+    let (id, state): (ObjectID?, SQLState)
+    switch self {
+    case .role:
+      (id, state) = (
+        name == "public" || name == CatalogView.databaseOwnerName
+          ? ObjectID(rawValue: 0) : view.image.role(named: name)?.id, .undefinedObject
+      )
+    case .schema:
+      (id, state) = (
+        view.schemaOID(named: name) == 0 ? nil : ObjectID(rawValue: view.schemaOID(named: name)), .invalidSchemaName
+      )
+    case .database: (id, state) = (view.image.databases.values.first { $0.name == name }?.id, .invalidCatalogName)
+    default: return ObjectID(rawValue: try RelationNames.oid(name, view))
+    }
+    guard let id else { throw SQLError(state, "\(rawValue) \"\(name)\" does not exist") }
+    return id
+  }
+}
