@@ -8,7 +8,7 @@ import tempfile
 from .clusters import find_kunlog
 from .common import Failure, progress, require_disk
 from .postgresql import Database
-from .sharded import Kunlog, MySQLProtocol, START_BALANCE, one_mariadb, quick_start, spider
+from .sharded import START_BALANCE, Kunlog, MySQLProtocol, one_mariadb, quick_start, spider
 from .txn import measure
 from .watch import ROOT
 

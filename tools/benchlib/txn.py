@@ -23,7 +23,7 @@ SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "txn.lua")
 PEERS = ("mariadb-spider", "postgresql")
 SECTIONS = ("load", "visible", "doubt")
 # Name, sysbench's workload, what each system's connections run first; None: not of this system.
-WORKLOADS = (
+WORKLOADS: tuple[tuple[str, str, dict[str, str | None]], ...] = (
     ("read", "read", {}),
     ("update", "update", {}),
     ("one_shard", "one-shard", {}),

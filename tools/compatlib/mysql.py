@@ -33,7 +33,8 @@ class Session:
         self.connection: Any = mysql.connector.connect(
             host="127.0.0.1", port=port, user="abc", password="abc", autocommit=True, use_pure=True, ssl_disabled=True,
             collation="utf8mb4_general_ci", time_zone="+00:00", read_timeout=60)
-        self.connection.is_connected = lambda: True  # Otherwise each cursor begins with a ping, which resets ROW_COUNT().
+        # Otherwise each cursor begins with a ping, which resets ROW_COUNT().
+        vars(self.connection)["is_connected"] = lambda: True
         self.message = ""
         for sql in ("DROP DATABASE IF EXISTS compat", "CREATE DATABASE compat", "USE compat"):
             self.connection.cursor().execute(sql)

@@ -93,7 +93,7 @@ package struct Field: Sendable {
     // From the lowest bit on.
     let flags = [
       origin.isNotNull, origin.key == "PRI", origin.key == "UNI", origin.key == "MUL", number == .blob,
-      type.isUnsigned || number == .bit || number == .year, type.isZeroFilled,
+      type.isUnsigned || number == .bit || number == .year, type.isZeroFilled || number == .year,
       isText ? declared?.collation?.name.hasSuffix("_bin") == true && stored.collation != nil : !kind.isNumber,
       type.name == .enumeration, origin.isAutoIncrement, false, type.name == .set,
     ]

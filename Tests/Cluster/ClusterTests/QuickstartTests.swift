@@ -130,13 +130,14 @@ extension RealProcesses {
       #expect(answers.status == 0, "\(answers.output)\(answers.errors)")
     }
 
-@Test("MySQL's clients share rows and locks with PostgreSQL's, and get the answers of MariaDB")
-func mysql() throws {
-let cluster = try Cluster(nodePort: 16401, postgresPort: 15441)
-let clients = try Program.run(Program.python, [Program.clients + "/mysql_clients.py", "\(cluster.postgresPort)"])
-#expect(clients.status == 0, "\(clients.output)\(clients.errors)")
-let answers = try Program.run(Program.root + "/tools/compat", ["--mysql", "--port", "\(cluster.postgresPort + 3)"])
-#expect(answers.status == 0, "\(answers.output)\(answers.errors)")
-}
+    @Test("MySQL's clients share rows and locks with PostgreSQL's, and get the answers of MariaDB")
+    func mysql() throws {
+      let cluster = try Cluster(nodePort: 16401, postgresPort: 15441)
+      let clients = try Program.run(Program.python, [Program.clients + "/mysql_clients.py", "\(cluster.postgresPort)"])
+      #expect(clients.status == 0, "\(clients.output)\(clients.errors)")
+      let answers = try Program.run(
+        Program.root + "/tools/compat", ["--mysql", "--port", "\(cluster.postgresPort + 3)"])
+      #expect(answers.status == 0, "\(answers.output)\(answers.errors)")
+    }
   }
 }

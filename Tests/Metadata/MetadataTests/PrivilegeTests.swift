@@ -13,6 +13,20 @@ import Testing
     )
   }
 
+  @Test func aSchemaIsOpenUntilItsFirstGrantAndStaysClosed() throws {
+    var (fixture, table, a, b) = try cluster()
+    let schema = WellKnown.publicSchema
+    #expect(fixture.image.privileges(of: b, on: schema) == [.usage, .create])
+    try fixture.append(.privilege(.grant(.select, on: [schema], to: [a], withGrantOption: false, scope: .contents)))
+    #expect(fixture.image.privileges(of: a, on: table) == .select)
+    #expect(fixture.image.privileges(of: b, on: schema) == .usage)
+    try fixture.append(.privilege(.revoke(nil, on: [schema], from: [nil], grantOptionOnly: false)))
+    #expect(fixture.image.privileges(of: b, on: schema) == [])
+    #expect(
+      fixture.rejection(.privilege(.revoke(nil, on: [schema], from: [nil], grantOptionOnly: false, scope: .closed)))
+        != nil)
+  }
+
   @Test func whatIsGrantedToARoleItsMembersAndEverybodyAddsUp() throws {
     var (fixture, table, a, b) = try cluster()
     #expect(fixture.image.privileges(of: b, on: table) == [])

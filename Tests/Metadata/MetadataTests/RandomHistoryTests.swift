@@ -174,7 +174,11 @@ private func randomPrivilege(_ image: Image, _ table: ObjectID, _ chance: inout 
   let roles = image.roles.keys.sorted()
   let role = roles.randomElement(using: &chance) ?? WellKnown.firstRole
   let other = roles.randomElement(using: &chance) ?? WellKnown.firstRole
-  return switch chance.number(0...5) {
+  let scope = [PrivilegeScope.contents, .newTables(of: other), .newSequences(of: other)][Int(table.rawValue % 3)]
+  return switch chance.number(0...8) {
+  case 6: .privilege(.grant(nil, on: [table], to: [role], withGrantOption: false, scope: .column(attribute: 1)))
+  case 7: .privilege(.grant(nil, on: [WellKnown.publicSchema], to: [role], withGrantOption: false, scope: scope))
+  case 8: .privilege(.revoke(nil, on: [WellKnown.publicSchema], from: [role], grantOptionOnly: false, scope: scope))
   case 0: .privilege(.grant(nil, on: [table], to: [role, nil], withGrantOption: false))
   case 1: .privilege(.grant(.select, on: [table, WellKnown.publicSchema], to: [role], withGrantOption: true))
   case 2: .privilege(.revoke(nil, on: [table], from: [role], grantOptionOnly: chance.number(0...1) == 0))

@@ -95,7 +95,9 @@ GRANT app TO readers;
 
 -- A view has no more than its owner.
 ALTER VIEW names OWNER TO guest;
+SET ROLE app;
 SELECT * FROM names;
+RESET ROLE;
 
 -- Transactions and defaults.
 ALTER DEFAULT PRIVILEGES FOR ROLE keeper IN SCHEMA shop GRANT SELECT, UPDATE ON TABLES TO readers;

@@ -137,7 +137,8 @@ struct RoleCommands {
         change.connectionLimit = limit
       case ("password", .none): change.password = RoleChange.Password.none
       case ("password", .string(let password)): change.password = try .verifier(verifier(password))
-      case ("inherit", .boolean(true)), ("isreplication", .boolean(false)), ("bypassrls", .boolean(false)): break
+      // The last two allow what Kunlog does not have. Dumps set them for superusers.
+      case ("inherit", .boolean(true)), ("isreplication", _), ("bypassrls", _): break
       case ("validUntil", _): throw SQLError(.featureNotSupported, "VALID UNTIL is not supported")
 
       default: throw SQLError(.featureNotSupported, "role option \"\(option.name)\" is not supported")

@@ -147,7 +147,8 @@ struct TypeCommands {
       if isDomain { try checkIsDomain(type) }
       switch change {
       case .name(let new): type.name = new
-      case .schema(let schema): type.schemaID = try session.catalog.allowedSchema(RelationName(schema: schema, name: type.name)).id
+      case .schema(let schema):
+        type.schemaID = try session.catalog.allowedSchema(RelationName(schema: schema, name: type.name)).id
       case .owner(let role):
         guard let owner = session.image.role(named: role) else {
           throw SQLError(.undefinedObject, "role \"\(role)\" does not exist")

@@ -21,9 +21,10 @@ extension CatalogLookup {
   }
 
   func checkAccess(_ dependencies: PlanDependencies) throws(SQLError) {
-    let isSuperuser = session.isSuperuser
-    for access in dependencies.access where !isSuperuser || access.viewOwner != nil {
-      let (image, role) = (session.image, access.viewOwner ?? session.roleID)
+    guard !session.isSuperuser else { return }
+    let image = session.image
+    for access in dependencies.access {
+      let role = access.viewOwner ?? session.roleID
       let schema = image.containers(of: access.relation)[0]
       if access.viewOwner == nil, !image.isOpen(schema) { try check(.usage, on: schema) }
       let held = image.privileges(of: role, on: access.relation)

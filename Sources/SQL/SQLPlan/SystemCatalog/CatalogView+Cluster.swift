@@ -23,6 +23,7 @@ extension CatalogView {
       "oid": .oid(Self.databaseOwnerOID), "rolname": .name(Self.databaseOwnerName), "rolinherit": .boolean(true),
       "rolconnlimit": .integer(-1),
     ]
+    let showsVerifiers = image.role(named: session.user)?.isSuperuser == true
     return [databaseOwner]
       + sortedRoles.map {
         [
@@ -31,6 +32,7 @@ extension CatalogView {
           "rolcreaterole": .boolean($0.canCreateRole), "rolcreatedb": .boolean($0.canCreateDatabase),
           "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean($0.isSuperuser),
           "rolconnlimit": .integer(Int64($0.connectionLimit)),
+          "rolpassword": (showsVerifiers ? $0.verifier : nil).map { .text(RoleVerifier.parts($0).scram) } ?? .null,
         ]
       }
   }

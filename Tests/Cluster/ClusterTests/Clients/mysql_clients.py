@@ -20,8 +20,8 @@ PORT = int(sys.argv[1])
 LOGIN: dict[str, Any] = {"host": "127.0.0.1", "port": PORT + 3, "user": "abc", "password": "abc", "database": "public"}
 
 
-def connect(**options: Any) -> Any:
-    return pymysql.connect(**LOGIN | {"autocommit": True, "read_timeout": 120} | options)
+def connect(kind: Any = pymysql.connect, **options: Any) -> Any:
+    return kind(**LOGIN | options, autocommit=True, read_timeout=120)
 
 
 def connector(**options: Any) -> Any:
@@ -87,10 +87,10 @@ def logins() -> None:
         connect(database="missing")
     # By RSA or under TLS first, then from the cache.
     for node, is_plain in ((0, True), (0, True), (1, False), (1, False)):
-        sha2 = LOGIN | {"user": "ann", "ssl_disabled": is_plain, "port": PORT + 3 + node}
+        sha2 = {"kind": Sha2Connection, "user": "ann", "ssl_disabled": is_plain, "port": PORT + 3 + node}
         with fails(1045):
-            Sha2Connection(**sha2)
-        same(ask(Sha2Connection(**sha2 | {"password": "pässword".encode()}), "SELECT CURRENT_USER()"), [("ann@%",)])
+            connect(**sha2)
+        same(ask(connect(**sha2, password="pässword".encode()), "SELECT CURRENT_USER()"), [("ann@%",)])
     session = connector()
     ask(session, "SET @a = 1")
     session.cmd_reset_connection()

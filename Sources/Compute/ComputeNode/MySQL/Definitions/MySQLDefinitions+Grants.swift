@@ -19,14 +19,15 @@ extension MySQLDefinitions {
         schema == nil ? .database : .schema, .named([RelationName(name: schema ?? session.database)])
       )
       if names.remove("create") != nil || isAll && !written.isGrant {
-        container.privileges = [.init(name: "create"), .init(name: "usage")].dropLast(schema == nil ? 1 : 0)
+        container.privileges =
+          [.init(name: "create")] + (schema != nil && written.isGrant ? [.init(name: "usage")] : [])
       }
       // The two together make an owner.
       if written.isGrant ? names.isSuperset(of: ["alter", "drop"]) : !names.isDisjoint(with: ["alter", "drop"]) {
         statement.privileges += [.init(name: "create"), .init(name: "truncate")]
         names.subtract(["alter", "drop", "index", "create view"])
       }
-      if !written.isGrant { container.privileges.removeAll { $0.name == "usage" } }
+
     } else if written.isGrant, case .named(let tables) = written.objects {
       let schema = try session.catalog.relation(tables[0]).schemaID
       container.objects = .named([RelationName(name: session.catalog.name(of: schema))])
