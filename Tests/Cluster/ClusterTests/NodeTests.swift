@@ -66,14 +66,15 @@ extension RealProcesses {
       let data = ["--data", cluster.data]
       _ = try cluster.query("CREATE TABLE t (id int PRIMARY KEY)")
       let added = try cluster.kunlog(["compute", "add"] + data)
-      #expect(added == "compute-4 takes clients at 127.0.0.1:15644\n")
-      #expect(try cluster.query("INSERT INTO t VALUES (1); SELECT count(*) FROM t", node: 4) == "1")
+      // It gets the seventh port, after three for each protocol.
+      #expect(added == "compute-4 takes clients at 127.0.0.1:15647\n")
+      #expect(try cluster.query("INSERT INTO t VALUES (1); SELECT count(*) FROM t", node: 7) == "1")
       #expect(
         try refused(cluster, "compute", "remove", "storage-1-1").contains(
           "storage-1-1 is a storage node. Compute nodes:"))
       #expect(try refused(cluster, "compute", "remove", "compute-9").contains("There is no compute node compute-9"))
 
-      let session = try Session(cluster, port: 15644)
+      let session = try Session(cluster, port: 15647)
       try session.begin("BEGIN; INSERT INTO t VALUES (2);", cluster)
       let removal = Process()
       removal.executableURL = URL(filePath: Program.kunlog)
@@ -81,7 +82,7 @@ extension RealProcesses {
       removal.standardOutput = FileHandle.nullDevice
       try removal.run()
       try cluster.eventually("compute-4 takes no new clients") {
-        try cluster.psql("SELECT 1", node: 4).errors.contains("Connection refused")
+        try cluster.psql("SELECT 1", node: 7).errors.contains("Connection refused")
       }
       #expect(session.process.isRunning && removal.isRunning)
       session.say("INSERT INTO t VALUES (3); COMMIT;")

@@ -2,6 +2,7 @@ import Simulator
 
 /// `kunlog simulate --mutants`: which deliberate bugs the simulator finds, and how soon.
 struct MutantReport {
+  let mutants: [Mutant]
   let json: Bool
   let jobs: Int
 
@@ -20,7 +21,7 @@ struct MutantReport {
       )
     }
     let search = MutantSearch()
-    await inOrder(Mutant.allCases, jobs: jobs) { mutant in
+    await inOrder(mutants, jobs: jobs) { mutant in
       let start = processorSeconds()
       let row = search.run(mutant)
       return Item(row: row, seconds: processorSeconds() - start)
@@ -30,7 +31,7 @@ struct MutantReport {
       rows.append(document(item, isFound))
       print(json ? document(item, isFound) : line(item, isFound))
     }
-    let count = Mutant.allCases.count
+    let count = mutants.count
     if json {
       print("{\"mutants\":\(count),\"found\":\(found),\"rows\":[\(rows.joined(separator: ","))]}")
     } else {

@@ -35,7 +35,7 @@ struct SimulateCommand: AsyncParsableCommand {
   var maximumFaults: Int?
   @Option(help: "Put this mistake into the code under test.")
   var mutant: Mutant?
-  @Flag(help: "Put each mistake into the code, one after another, and look for the seed that shows it.")
+  @Flag(help: "Put each mistake (or that of --mutant) into the code, and look for the seed that shows it.")
   var mutants = false
   @Option(help: "Runs at the same time.")
   var jobs = max(1, ProcessInfo.processInfo.activeProcessorCount)
@@ -55,7 +55,10 @@ struct SimulateCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let isGood = mutants ? await MutantReport(json: json, jobs: jobs).run() : await runSeeds()
+    let isGood =
+      mutants
+      ? await MutantReport(mutants: mutant.map { [$0] } ?? Mutant.allCases, json: json, jobs: jobs).run()
+      : await runSeeds()
     if !isGood { throw ExitCode(1) }
   }
 
