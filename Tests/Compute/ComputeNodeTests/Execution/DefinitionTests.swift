@@ -173,7 +173,7 @@ import Testing
     let role = try #require(cluster.metadata.image.role(named: "bob"))
     #expect(role.canLogin)
     #expect(role.canCreateDatabase)
-    let verifier = try #require(role.verifier.flatMap { SCRAMVerifier($0) })
+    let verifier = try #require(role.verifier.flatMap { SCRAMVerifier(RoleVerifier.parts($0).scram) })
     #expect(verifier.matches("secret", cryptography: .openSSL))
     try await cluster.run("alter role bob password null nologin")
     #expect(cluster.metadata.image.role(named: "bob")?.verifier == nil)
