@@ -21,7 +21,7 @@ struct GrantCommands {
         of: statement.grantees, in: names.map(\.name), isGrant: statement.isGrant, hasOption: statement.hasOption)
     }
     let grantees = try statement.grantees.map { name throws(SQLError) in
-      name == "public" ? nil : try roles.role(name).id
+      name == "public" ? nil : try roles.grantee(name).id
     }
     var commands: [Command] = []
     for (id, scope) in try objects(statement) {
@@ -59,7 +59,7 @@ struct GrantCommands {
   }
 
   private func ownRole(_ name: String) throws(SQLError) -> ObjectID {
-    try session.definitions.owner(roles.role(name).name)
+    try session.definitions.owner(roles.grantee(name).name)
   }
 
   private func object(_ name: RelationName, _ kind: GrantStatement.Kind) throws(SQLError) -> ObjectID {

@@ -24,7 +24,7 @@ struct RoleCommands {
     if case .verifier(let verifier)? = change.password { draft.verifier = verifier }
     for option in memberships {
       guard case .names(let names) = option.value else { continue }
-      for name in names { _ = try option.name == "addroleto" ? administered(name) : role(name) }
+      for name in names { _ = try option.name == "addroleto" ? administered(name) : grantee(name) }
     }
     try await session.append([.createRole(draft)])
     for option in memberships {
@@ -39,7 +39,7 @@ struct RoleCommands {
 
   /// GRANT and REVOKE of roles.
   func setMembership(of members: [String], in roles: [String], isGrant: Bool, hasOption: Bool) async throws(SQLError) {
-    let (roles, members) = (try roles.map(administered).map(\.id), try members.map(role).map(\.id))
+    let (roles, members) = (try roles.map(administered).map(\.id), try members.map(grantee).map(\.id))
     try await session.append([
       .privilege(
         isGrant
@@ -50,7 +50,7 @@ struct RoleCommands {
 
   /// A role whose members the session may choose.
   private func administered(_ name: String) throws(SQLError) -> RoleDefinition {
-    let (role, image) = (try role(name), session.image)
+    let (role, image) = (try grantee(name), session.image)
     if image.roles(of: role.id).contains(where: { image.roles[$0]?.isSuperuser == true }) {
       try checkSuperuser("must be superuser to alter superusers")
     }
@@ -94,9 +94,11 @@ struct RoleCommands {
     if !commands.isEmpty { try await session.append(commands) }
   }
 
-  /// An empty name is CURRENT_USER.
-  func role(_ name: String) throws(SQLError) -> RoleDefinition {
-    guard let role = session.image.role(named: name.isEmpty ? session.user : name) else {
+  /// A role that GRANT or REVOKE names; the empty name is CURRENT_USER.
+  func grantee(_ name: String) throws(SQLError) -> RoleDefinition { try role(name.isEmpty ? session.user : name) }
+
+  private func role(_ name: String) throws(SQLError) -> RoleDefinition {
+    guard let role = session.image.role(named: name) else {
       throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
     }
     return role

@@ -83,6 +83,8 @@ def logins() -> None:
     for options in ({"password": "wrong"}, {"password": ""}, {"user": "nobody"}):
         with fails(1045):
             connect(**options)
+    with fails(1396):
+        ask(connect(), "SET PASSWORD FOR ''@localhost = 'not mine'")
     with fails(1049):
         connect(database="missing")
     # By RSA or under TLS first, then from the cache.
