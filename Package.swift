@@ -204,7 +204,7 @@ let package = Package(
             "MySQLParser", "MySQLValues", "MySQLWire", logging,
           ]),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
-        target("MySQLWire", ["MySQLValues", "SQLTypes", "SessionModel"]),
+        target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
         target("SessionModel", ["SQLTypes"]),
         tests(
           "ComputeNodeTests",

@@ -1,3 +1,4 @@
+import BinaryCoding
 import SQLTypes
 
 /// Checks a client's password by `mysql_native_password` or `caching_sha2_password`.
@@ -54,10 +55,11 @@ package struct Authentication {
     switch awaited {
     case .nativeProof:
       guard let native, answer.count == 20 else { return .refuse }
-      return Self.isSame(Digest.sha1(Self.mixed(answer, Digest.sha1(nonce + native))), native) ? .accept(nil) : .refuse
+      return constantTimeEqual(Digest.sha1(Self.mixed(answer, Digest.sha1(nonce + native))), native)
+        ? .accept(nil) : .refuse
     case .sha2Proof:
       guard answer.count == 32 else { return .refuse }
-      if let cached, Self.isSame(Digest.sha256(Self.mixed(answer, Digest.sha256(cached + nonce))), cached) {
+      if let cached, constantTimeEqual(Digest.sha256(Self.mixed(answer, Digest.sha256(cached + nonce))), cached) {
         return .accept([1, 3])
       }
       awaited = .password
@@ -74,8 +76,5 @@ package struct Authentication {
   private static func mixed(_ bytes: [UInt8], _ key: [UInt8]) -> [UInt8] {
     bytes.enumerated().map { $1 ^ key[$0 % key.count] }
   }
-  /// In a time that does not depend on where they differ.
-  private static func isSame(_ one: [UInt8], _ other: [UInt8]) -> Bool {
-    one.count == other.count && mixed(one, other).reduce(0, |) == 0
-  }
+
 }

@@ -47,7 +47,7 @@ struct DatabaseCommands {
   private func checkTemplate(_ name: String, at place: Int?) throws(SQLError) {
     guard !Self.emptyTemplates.contains(name), !name.isEmpty else { return }
     let image = session.services.metadata.image
-    guard let template = database(name) else {
+    guard let template = session.image.database(named: name) else {
       throw SQLError(.invalidCatalogName, "template database \"\(name)\" does not exist")
     }
     let seen = image.seen(from: template.id, temporarySchema: nil)
@@ -61,7 +61,7 @@ struct DatabaseCommands {
   func drop(_ statement: DropStatement) async throws(SQLError) {
     let name = statement.names.first?.last ?? ""
     try refuseBlock("DROP DATABASE")
-    guard let database = database(name) else {
+    guard let database = session.image.database(named: name) else {
       let message = "database \"\(name)\" does not exist"
       guard statement.ifExists else { throw SQLError(.invalidCatalogName, message) }
       return session.report(.skipped(.invalidCatalogName, message + ", skipping"))
@@ -78,10 +78,6 @@ struct DatabaseCommands {
           ? "There is 1 other session using the database." : "There are \(others) other sessions using the database.")
     }
     try await session.append([.dropDatabase(database.id)])
-  }
-
-  private func database(_ name: String) -> DatabaseDefinition? {
-    session.image.databases.values.first { $0.name == name }
   }
 
   private func refuseBlock(_ command: String) throws(SQLError) {

@@ -50,18 +50,12 @@ extension DefinitionCommands {
 
   /// ALTER TABLE takes views, indexes and sequences too, as long as it does what they allow.
   private func checkKind(_ relation: Relation, _ statement: AlterObjectStatement) throws(SQLError) {
-    let (kind, owner): (AlterObjectStatement.Kind, ObjectID?)
-    switch relation {
-    case .table(let table): (kind, owner) = (.table, table.ownerID)
-    case .index(let index): (kind, owner) = (.index, session.image.tables[index.tableID]?.ownerID)
-    case .sequence(let sequence): (kind, owner) = (.sequence, sequence.ownerID)
-    case .view(let view): (kind, owner) = (.view, view.ownerID)
-    }
+
     let article = statement.kind == .index ? "an" : "a"
-    guard statement.kind == kind || statement.kind == .table else {
+    guard statement.kind.rawValue == relation.kindWords || statement.kind == .table else {
       throw SQLError(.wrongObjectType, "\"\(relation.name)\" is not \(article) \(statement.kind.rawValue)")
     }
-    if let owner { try session.catalog.checkOwner(owner, kind.rawValue, relation.name, in: relation.schemaID) }
+    try session.catalog.checkOwner(of: relation)
   }
 
   private func alterSchema(_ statement: AlterObjectStatement) async throws(SQLError) {

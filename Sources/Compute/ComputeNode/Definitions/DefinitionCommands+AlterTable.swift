@@ -17,7 +17,7 @@ extension DefinitionCommands {
     }
     if case .attachIndex(let part)? = statement.actions.first { return try attachIndex(part, to: statement.name) }
     let table = try session.catalog.table(statement.name, text: text)
-    try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
+    try session.catalog.checkOwner(of: .table(table))
     guard !statement.actions.isEmpty else { return try await alterOptions(of: table, statement, text: text) }
     guard statement.set.isEmpty, statement.reset.isEmpty else {
       throw SQLError(

@@ -22,15 +22,15 @@ extension DefinitionCommands {
       guard (isMaterialized ? "materialized view" : relation.kindWords) == kind else {
         throw SQLError(.wrongObjectType, "\"\(name.name)\" is not \(kind == "index" ? "an" : "a") \(kind)")
       }
-      try checkOwner(of: relation)
+      try session.catalog.checkOwner(of: relation)
       return (relation.id, .object)
     case .column(let name, let column):
       let relation = try session.catalog.relation(name, text: text)
-      try checkOwner(of: relation)
+      try session.catalog.checkOwner(of: relation)
       return (relation.id, .column(try attributeNumber(column, of: relation)))
     case .constraint(let name, let constraint):
       let table = try session.catalog.table(name, text: text)
-      try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
+      try session.catalog.checkOwner(of: .table(table))
       guard
         table.checks.contains(where: { $0.name == constraint })
           || table.foreignKeys.contains(where: { $0.name == constraint })
@@ -45,7 +45,7 @@ extension DefinitionCommands {
       try session.catalog.checkOwner(schema.ownerID, "schema", name)
       return (schema.id, .object)
     case .database(let name):
-      guard let database = session.image.databases.values.first(where: { $0.name == name }) else {
+      guard let database = session.image.database(named: name) else {
         // A dump that is restored under another name must not fail, as in PostgreSQL.
         session.report(.warning(.invalidCatalogName, "database \"\(name)\" does not exist"))
         return nil
@@ -71,13 +71,6 @@ extension DefinitionCommands {
     case .other(let kind, let name):
       throw SQLError(.undefinedObject, "\(kind) \"\(name)\" does not exist")
     }
-  }
-
-  private func checkOwner(of relation: Relation) throws(SQLError) {
-    let id: ObjectID
-    if case .index(let index) = relation { id = index.tableID } else { id = relation.id }
-    guard let owner = session.image.owner(of: id) else { return }
-    try session.catalog.checkOwner(owner, relation.kindWords, relation.name, in: relation.schemaID)
   }
 
   private func attributeNumber(_ column: String, of relation: Relation) throws(SQLError) -> Int {

@@ -57,20 +57,10 @@ extension DefinitionCommands {
     }
     let isMaterialized = session.image.materializedViews[relation.id] != nil
     switch (relation, statement.kind) {
-    case (.table(let table), .table) where !isMaterialized, (.table(let table), .materializedView) where isMaterialized:
-      try session.catalog.checkOwner(table.ownerID, kind, table.name, in: table.schemaID)
-      return table.id
-    case (.index(let index), .index):
-      if let table = session.image.tables[index.tableID] {
-        try session.catalog.checkOwner(table.ownerID, kind, index.name, in: table.schemaID)
-      }
-      return index.id
-    case (.sequence(let sequence), .sequence):
-      try session.catalog.checkOwner(sequence.ownerID, kind, sequence.name, in: sequence.schemaID)
-      return sequence.id
-    case (.view(let view), .view):
-      try session.catalog.checkOwner(view.ownerID, kind, view.name, in: view.schemaID)
-      return view.id
+    case (.table, .table) where !isMaterialized, (.table, .materializedView) where isMaterialized, (.index, .index),
+      (.sequence, .sequence), (.view, .view):
+      try session.catalog.checkOwner(of: relation, kind: kind)
+      return relation.id
     default:
       let actual = isMaterialized ? "materialized view" : relation.kindWords
       throw SQLError(

@@ -16,7 +16,7 @@ extension DefinitionCommands {
         .activeSQLTransaction, "CREATE INDEX CONCURRENTLY cannot run inside a transaction block")
     }
     var table = try session.catalog.table(statement.table, text: text)
-    try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
+    try session.catalog.checkOwner(of: .table(table))
     try await session.awaitSchemaChange(of: table.id, scope)
     try checkMethod(statement)
     if statement.isUnique {

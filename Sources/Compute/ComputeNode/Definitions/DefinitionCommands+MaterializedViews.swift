@@ -24,7 +24,7 @@ extension DefinitionCommands {
     guard let view = session.image.materializedViews[table.id] else {
       throw SQLError(.featureNotSupported, "\"\(table.name)\" is not a materialized view")
     }
-    try session.catalog.checkOwner(table.ownerID, "materialized view", table.name, in: table.schemaID)
+    try session.catalog.checkOwner(of: .table(table), kind: "materialized view")
     let schema = session.image.schemas[table.schemaID]?.name ?? "public"
     session.transactions.beginImplicitly()
     session.filledView = table.id

@@ -35,7 +35,7 @@ extension DefinitionCommands {
     guard case .sequence(let sequence) = found else {
       throw SQLError(.wrongObjectType, "\"\(name.name)\" is not a sequence")
     }
-    try session.catalog.checkOwner(sequence.ownerID, "sequence", sequence.name, in: sequence.schemaID)
+    try session.catalog.checkOwner(of: .sequence(sequence))
     try await session.append([.alterSequence(sequence.id, try sequenceOptions(options, text: text))])
   }
 
@@ -118,7 +118,7 @@ extension DefinitionCommands {
         if statement.orReplace { throw SQLError(.wrongObjectType, "\"\(statement.name.name)\" is not a view") }
         throw SQLError(.duplicateTable, "relation \"\(statement.name.name)\" already exists")
       }
-      try session.catalog.checkOwner(view.ownerID, "view", view.name, in: view.schemaID)
+      try session.catalog.checkOwner(of: .view(view))
     }
     let planner = session.planner()
     try session.catalog.checkAccess(

@@ -59,7 +59,7 @@ extension DefinitionCommands {
     switch statement.object {
     case .table(let name):
       let table = try session.catalog.table(name)
-      try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
+      try session.catalog.checkOwner(of: .table(table))
       guard let index = statement.index, !session.image.indexes(of: table.id).contains(where: { $0.name == index })
       else { return }
       throw SQLError(.undefinedObject, "index \"\(index)\" for table \"\(table.name)\" does not exist")

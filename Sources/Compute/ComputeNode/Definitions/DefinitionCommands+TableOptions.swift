@@ -22,7 +22,7 @@ extension DefinitionCommands {
     }
     let namesClass = seen.contains(TableDefinition.classOption) || seen.contains(TableDefinition.coldAfterOption)
     let others = namesClass ? session.image.counterparts(of: table) : []
-    for other in others { try session.catalog.checkOwner(other.ownerID, "table", other.name, in: other.schemaID) }
+    for other in others { try session.catalog.checkOwner(of: .table(other)) }
     let events = try await session.append([
       .setTableOptions(table.id, set: set, reset: Set(statement.reset.map(\.name)))
     ])

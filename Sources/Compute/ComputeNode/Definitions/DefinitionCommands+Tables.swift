@@ -22,7 +22,7 @@ extension DefinitionCommands {
     var parent: TableDefinition?
     if let name = statement.partitionOf {
       let table = try session.catalog.table(name, text: text)
-      try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
+      try session.catalog.checkOwner(of: .table(table))
       let isTemporary = session.image.schemas[table.schemaID]?.session != nil
       guard isTemporary == (schema.session != nil) else {
         let (kind, other) = isTemporary ? ("permanent", "temporary") : ("temporary", "permanent")

@@ -121,7 +121,7 @@ struct DefinitionCommands {
     if isCascade { ids = try referencingTables(ids) }
     for table in ids.compactMap({ session.image.tables[$0] })
     where restartIdentity && table.columns.contains(where: { $0.sequenceID != nil }) {
-      try session.catalog.checkOwner(table.ownerID, "table", table.name, in: table.schemaID)
+      try session.catalog.checkOwner(of: .table(table))
     }
     try await session.append([.truncateTables(ids, restartsSequences: restartIdentity)])
   }

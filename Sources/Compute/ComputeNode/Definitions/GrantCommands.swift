@@ -41,7 +41,7 @@ struct GrantCommands {
   private func objects(_ statement: GrantStatement) throws(SQLError) -> [(ObjectID, PrivilegeScope)] {
     let (image, kind) = (session.image, statement.kind)
     switch statement.objects {
-    // Users have none.
+    // Users cannot define functions yet, so there is nothing to grant.
     case _ where kind == .function: return []
     case .named(let names): return try names.map { name throws(SQLError) in (try object(name, kind), .object) }
     case .contents(let schema): return [(try schema.map(session.catalog.schema)?.id ?? session.databaseID, .contents)]
@@ -65,7 +65,7 @@ struct GrantCommands {
   private func object(_ name: RelationName, _ kind: GrantStatement.Kind) throws(SQLError) -> ObjectID {
     if kind == .schema { return try session.catalog.schema(name.name).id }
     if kind == .database {
-      guard let database = session.image.databases.values.first(where: { $0.name == name.name }) else {
+      guard let database = session.image.database(named: name.name) else {
         throw SQLError(.invalidCatalogName, "database \"\(name.name)\" does not exist")
       }
       return database.id
@@ -119,7 +119,7 @@ struct GrantCommands {
     return part
   }
 
-  // MARK: Roles that go
+  // MARK: Before a role is dropped
 
   /// Revokes what the roles were granted.
   func dropOwned(by names: [String]) async throws(SQLError) {
@@ -136,7 +136,7 @@ struct GrantCommands {
     if !commands.isEmpty { try await session.append(commands) }
   }
 
-  /// Those for the session's database.
+  /// Commands that revoke the role's privileges on all databases, and on the objects in the session's database.
   func revocations(from role: ObjectID) -> [Command] {
     let image = session.image
     return image.grants.sorted { $0.key < $1.key }.flatMap(\.value).filter {

@@ -139,7 +139,7 @@ struct RoleCommands {
         change.connectionLimit = limit
       case ("password", .none): change.password = RoleChange.Password.none
       case ("password", .string(let password)): change.password = try .verifier(verifier(password))
-      // The last two allow what Kunlog does not have. Dumps set them for superusers.
+      // REPLICATION and BYPASSRLS have no effect here. Dumps set them for superusers.
       case ("inherit", .boolean(true)), ("isreplication", _), ("bypassrls", _): break
       case ("validUntil", _): throw SQLError(.featureNotSupported, "VALID UNTIL is not supported")
 

@@ -11,7 +11,7 @@ import TabletSQL
 extension TableAlteration {
   func attachPartition(_ name: RelationName, _ bound: PartitionBoundDeclaration) async throws(SQLError) {
     let partition = try session.catalog.table(name, text: text)
-    try session.catalog.checkOwner(partition.ownerID, "table", partition.name, in: partition.schemaID)
+    try session.catalog.checkOwner(of: .table(partition))
     guard table.partitioning != nil else {
       throw SQLError(.wrongObjectType, "table \"\(table.name)\" is not partitioned")
     }

@@ -9,7 +9,6 @@ import SessionModel
 /// Bounds: as in `PostgresSession`.
 @LoopActor
 final class MySQLSession: ClientSession {
-  private static let readAheadBytes = 256 << 10
 
   let connection: Connection
   let listener: ClientListener
@@ -58,7 +57,7 @@ final class MySQLSession: ClientSession {
   private func received(_ bytes: UnsafeRawBufferPointer) {
     guard !isGone else { return }
     stream.append(bytes)
-    if isBusy || hasUnreadOutput, stream.inputBytes > Self.readAheadBytes, !isReadingPaused {
+    if isBusy || hasUnreadOutput, stream.inputBytes > PostgresSession.readAheadBytes, !isReadingPaused {
       isReadingPaused = true
       connection.pauseReading()
     }

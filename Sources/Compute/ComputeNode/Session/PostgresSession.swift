@@ -14,7 +14,7 @@ import SessionModel
 @LoopActor
 final class PostgresSession: ClientSession {
   /// While a statement runs, reading from the socket stops at this many unread bytes.
-  private static let readAheadBytes = 256 << 10
+  static let readAheadBytes = 256 << 10
   /// Output is passed to the connection in pieces of about this size.
   static let flushBytes = 64 << 10
 

@@ -70,9 +70,9 @@ struct SessionSettings {
   }
 
   /// The settings that say who the session is. RESET ALL keeps them.
-  static let identity = ["role", "session_authorization", "is_superuser"]
+  private static let identity = ["role", "session_authorization", "is_superuser"]
 
-  /// That of SET ROLE.
+  /// The role that SET ROLE has chosen; nil if there is none.
   var role: String? { (local["role"] ?? values["role"]).flatMap { $0 == "none" ? nil : $0 } }
 
   var sessionUser: String? { value("session_authorization").flatMap { $0.isEmpty ? nil : $0 } }

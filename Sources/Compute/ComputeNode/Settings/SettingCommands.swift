@@ -78,7 +78,7 @@ struct SettingCommands {
     guard let role = image.role(named: name ?? own), let base = image.role(named: own) else {
       throw SQLError(.invalidParameterValue, "role \"\(name ?? own)\" does not exist")
     }
-    // A new role may have got the name of the one that has logged in.
+    // The login role must still exist: a new role of the same name must not lend it rights.
     guard image.roles[session.login.id] != nil,
       isSessionUser ? base.isSuperuser || role.id == base.id : image.acts(base.id, as: role.id)
     else {
@@ -86,12 +86,15 @@ struct SettingCommands {
         .insufficientPrivilege,
         "permission denied to set \(isSessionUser ? "session authorization" : "role") \"\(role.name)\"")
     }
-    let values = (isSessionUser ? ["none", role.name] : [name ?? "none", own]) + [role.isSuperuser ? "on" : "off"]
+    let reported =
+      (isSessionUser ? [("session_authorization", role.name)] : []) + [
+        ("is_superuser", role.isSuperuser ? "on" : "off")
+      ]
     if session.isInBlock { session.transactions.beginImplicitly() }
-    for (key, value) in zip(SessionSettings.identity, values) where isSessionUser || key != "session_authorization" {
+    for (key, value) in [("role", isSessionUser ? "none" : name ?? "none")] + reported {
       session.settings.store(key, value, isLocal: isLocal, isInTransaction: session.transaction != nil)
-      if key != "role" { session.client?.reportSetting(name: key, value: session.settings.known(key)) }
     }
+    for (key, _) in reported { session.client?.reportSetting(name: key, value: session.settings.known(key)) }
   }
 
   /// The value of SET as text. Several values become a list, with names quoted if necessary.

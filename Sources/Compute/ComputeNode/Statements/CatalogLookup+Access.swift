@@ -6,13 +6,25 @@ import SQLTypes
 // Whether the session's role may use objects. All throw 42501.
 
 extension CatalogLookup {
-  /// - Parameter schema: that of a relation; see `PrivilegeScope.contents`.
-  func checkOwner(_ owner: ObjectID, _ kind: String, _ name: String, in schema: ObjectID? = nil) throws(SQLError) {
-    let (image, role) = (session.image, session.roleID)
-    if image.acts(role, as: owner) { return }
-    guard let schema, image.privileges(of: role, on: schema, scope: .contents).contains(.create) else {
+  func checkOwner(_ owner: ObjectID, _ kind: String, _ name: String) throws(SQLError) {
+    guard session.image.acts(session.roleID, as: owner) else {
       throw SQLError(.insufficientPrivilege, "must be owner of \(kind) \(name)")
     }
+  }
+
+  /// An index belongs to the owner of its table. A grant on all of a schema can count as ownership: see
+  /// `PrivilegeScope.contents`.
+  func checkOwner(of relation: Relation, kind: String? = nil) throws(SQLError) {
+    let image = session.image
+    if image.privileges(of: session.roleID, on: relation.schemaID, scope: .contents).contains(.create) { return }
+    let owner: ObjectID? =
+      switch relation {
+      case .table(let table): table.ownerID
+      case .index(let index): image.tables[index.tableID]?.ownerID
+      case .sequence(let sequence): sequence.ownerID
+      case .view(let view): view.ownerID
+      }
+    if let owner { try checkOwner(owner, kind ?? relation.kindWords, relation.name) }
   }
 
   /// One of the privileges is enough.

@@ -48,7 +48,7 @@ final class ComputeSession: SessionBackend {
       cachedFormats = nil
       statementSettings = StatementSettings(settings)
       let role = settings.role ?? settings.sessionUser ?? login.name
-      // One that was dropped meanwhile may do what PUBLIC may.
+      // A dropped role gets id 0, which has only the privileges of PUBLIC.
       if role != user { (user, roleID) = (role, image.role(named: role)?.id ?? ObjectID(rawValue: 0)) }
       cachedConversion = nil
     }

@@ -49,7 +49,7 @@ package final class SessionFactory: SessionBackendFactory {
     guard role.canLogin else {
       throw SQLError(.invalidAuthorizationSpecification, "role \"\(user)\" is not permitted to log in")
     }
-    guard let opened = image.databases.values.first(where: { $0.name == database }) else {
+    guard let opened = image.database(named: database) else {
       throw SQLError(.invalidCatalogName, "database \"\(database)\" does not exist")
     }
     guard

@@ -81,7 +81,7 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
     }
   }
 
-  /// For people, behind the grantee.
+  /// The text that follows the grantee's name in audits and messages.
   package var suffix: String {
     switch self {
     case .object: ""

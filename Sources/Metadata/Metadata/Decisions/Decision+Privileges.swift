@@ -49,7 +49,7 @@ extension Decision {
     if grant != old { emit(.privilege(.changed(grant))) }
   }
 
-  /// Leaves PUBLIC what PostgreSQL gives it on a schema or database.
+  /// Closes an open schema or database. PUBLIC keeps only PostgreSQL's default privileges.
   private mutating func close(_ id: ObjectID) {
     guard image.featureLevel >= FeatureLevel.privileges, image.isOpen(id), let target = image.privilegeTarget(id),
       target == .schema || target == .database

@@ -353,6 +353,9 @@ extension Image {
 
   package func role(named name: String) -> RoleDefinition? { roleNames[name].flatMap { roles[$0] } }
 
+  /// The database of this name.
+  package func database(named name: String) -> DatabaseDefinition? { databases.values.first { $0.name == name } }
+
   /// The tablet with a table's rows; nil for a partitioned table.
   package func tablet(of tableID: ObjectID) -> TabletDefinition? { tabletOfTable[tableID].flatMap { tablets[$0] } }
 

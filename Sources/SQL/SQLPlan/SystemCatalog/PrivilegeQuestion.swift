@@ -70,7 +70,7 @@ enum PrivilegeQuestion: String, CaseIterable {
       (id, state) = (
         view.schemaOID(named: name) == 0 ? nil : ObjectID(rawValue: view.schemaOID(named: name)), .invalidSchemaName
       )
-    case .database: (id, state) = (view.image.databases.values.first { $0.name == name }?.id, .invalidCatalogName)
+    case .database: (id, state) = (view.image.database(named: name)?.id, .invalidCatalogName)
     default: return ObjectID(rawValue: try RelationNames.oid(name, view))
     }
     guard let id else { throw SQLError(state, "\(rawValue) \"\(name)\" does not exist") }

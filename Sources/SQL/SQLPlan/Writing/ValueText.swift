@@ -7,7 +7,7 @@ enum ValueText {
   }
 }
 
-/// An identifier for SQL: quoted unless it is plain lower case.
+/// An identifier for SQL: quoted if it is a keyword, or not plain lower case.
 func quoteIdentifier(_ name: String) -> String { TextFunctions.quoteIdentifier(name) }
 
 /// An identifier in double quotes.

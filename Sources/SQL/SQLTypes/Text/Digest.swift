@@ -1,6 +1,6 @@
 import BinaryCoding
 
-/// MD5 (RFC 1321), SHA-1 and SHA-2 (FIPS 180-4) for SQL's `md5` and `sha…` functions; not for security.
+/// MD5 (RFC 1321), SHA-1 and SHA-2 (FIPS 180-4) for SQL's `md5` and `sha…` functions, and for MySQL's logins.
 package enum Digest {
   /// SHA-1's 20 bytes.
   package static func sha1(_ message: [UInt8]) -> [UInt8] {

@@ -88,7 +88,7 @@ struct QuickstartPreparation {
     } else if isNew, let changed = layout.with(mysqlPort: layout.postgresPort + 3),
       (try? await checkPorts(changed)) != nil
     {
-      // Ports that nobody has asked for do not stand in the way of a start.
+      // If the default ports are taken, the cluster starts without MySQL's protocol.
       layout = changed
       try directory.save(layout)
     }

@@ -4,7 +4,7 @@ import SQLTree
 import SQLTypes
 
 extension MySQLDefinitions {
-  /// Words MySQL's privileges as PostgreSQL's.
+  /// Translates MySQL's GRANT or REVOKE into PostgreSQL's, and runs it.
   func grant(_ written: GrantStatement) async throws(SQLError) {
     var statement = written
     var names = Set(written.privileges.map(\.name)).subtracting(["usage"])
@@ -22,7 +22,7 @@ extension MySQLDefinitions {
         container.privileges =
           [.init(name: "create")] + (schema != nil && written.isGrant ? [.init(name: "usage")] : [])
       }
-      // The two together make an owner.
+      // ALTER and DROP together let the user act as the owner of all tables there.
       if written.isGrant ? names.isSuperset(of: ["alter", "drop"]) : !names.isDisjoint(with: ["alter", "drop"]) {
         statement.privileges += [.init(name: "create"), .init(name: "truncate")]
         names.subtract(["alter", "drop", "index", "create view"])
