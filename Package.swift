@@ -49,6 +49,10 @@ let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "sw
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let hashTrees: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 
+/// For `kunlog --version`. The scripts in tools/ name it, because SwiftPM does not read this file again after a commit.
+let commit =
+  Context.environment["KUNLOG_COMMIT"] ?? Context.gitInformation.map { String($0.currentCommit.prefix(7)) } ?? "unknown"
+
 let package = Package(
   name: "kunlog",
   products: [.executable(name: "kunlog", targets: ["kunlog"])],
@@ -57,6 +61,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
+    .package(url: "https://github.com/LebJe/TOMLKit", from: "0.6.0"),
   ],
   targets: [
     area(
@@ -71,6 +76,8 @@ let package = Package(
         target("AccessControl", ["EventLoop", "Metadata", "RPC", logging]),
         .systemLibrary(name: "CLibUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
+        .target(name: "CBuild", cSettings: [.define("KUNLOG_COMMIT", to: "\"\(commit)\"")]),
+        .systemLibrary(name: "CZstd", providers: [.apt(["libzstd-dev"])]),
         .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
         .systemLibrary(name: "CNGHTTP2", pkgConfig: "libnghttp2", providers: [.apt(["libnghttp2-dev"])]),
         tests("EventLoopTests", ["EventLoop"]),
@@ -96,7 +103,7 @@ let package = Package(
           [
             "MetadataRPC",
             "AccessControl", "EventLoop", "Metadata", "MetadataWire", "ProtocolMetadata", "RPC", "Raft", "Replica",
-            "SQLTypes", logging,
+            "SQLTypes", "SegmentedLog", logging,
           ]),
         target("ProtocolRaft", [protobuf]),
         tests("LogStoreTests", ["EventLoop", "LogStore", "Raft", "SegmentedLog"]),
@@ -132,7 +139,8 @@ let package = Package(
           "MetadataServiceTests",
           [
             "AccessControl", "Metadata", "MetadataClient", "MetadataService", "MetadataWire", "ProtocolMetadata",
-            "ProtocolRaft", "Raft", "Metrics", "EventLoop", "RPC", "SQLTypes", "LogStore", "SegmentedLog",
+            "ReplicationGroup", "ProtocolRaft", "Raft", "Metrics", "EventLoop", "RPC", "SQLTypes", "LogStore",
+            "SegmentedLog",
           ]),
         tests(
           "MetaFaultTests",
@@ -201,7 +209,7 @@ let package = Package(
             "AccessControl", "Coordination", "EventLoop", "Metadata", "MetadataClient", "Metrics", "PostgresWire",
             "ProtocolStorage", "RPC", "SessionModel", "StorageModel", "StorageWire",
             "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SQLite", "TabletSQL", "COpenSSL", "CZlib",
-            "MySQLParser", "MySQLValues", "MySQLWire", logging,
+            "OperationsWire", "ProtocolOperations", "MySQLParser", "MySQLValues", "MySQLWire", logging,
           ]),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
@@ -227,6 +235,14 @@ let package = Package(
             logging,
           ], unoptimized),
         target("Coordination", ["Metadata", "SQLTypes"]),
+        target(
+          "Backup",
+          [
+            "BinaryCoding", "CZstd", "EventLoop", "Metadata", "OperationsWire", "ProtocolStorage", "RPC", "SQLTypes",
+            "StorageWire", protobuf,
+          ]),
+        target("OperationsWire", ["EventLoop", "Metadata", "ProtocolOperations", "RPC"], unoptimized),
+        target("ProtocolOperations", [protobuf], unoptimized),
         tests("ClusterTests", ["kunlog"], exclude: ["Clients", "Releases"]),
         tests("CoordinationTests", ["Coordination", "Metadata", "SQLTypes"]),
       ]),
@@ -245,7 +261,8 @@ let package = Package(
           "ProtocolMetadata",
           "RPC", "SQLTypes", "SQLite", "SQLiteEngine", "SegmentedLog",
           "Simulator",
-          "StorageNode", "StorageWire", arguments, logging,
+          "Backup", "CBuild", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
+          "StorageNode", "StorageWire", arguments, logging, .product(name: "TOMLKit", package: "TOMLKit"),
         ],
         swiftSettings: strict + unchecked + unoptimized, linkerSettings: linking),
       tests("SimulatorTests", ["SegmentedLog", "Simulator"]),

@@ -1,3 +1,5 @@
+import Logging
+import Monitoring
 import BinaryCoding
 import ArgumentParser
 import EventLoop
@@ -10,12 +12,14 @@ import SegmentedLog
 struct Kunlog: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "kunlog", abstract: "A sharded SQL database around one replicated, event-sourced metadata log.",
+    version: BuildInformation.text,
     groupedSubcommands: [
       CommandGroup(name: "To begin", subcommands: [QuickstartCommand.self]),
       CommandGroup(
         name: "Operators",
         subcommands: [
-          ClusterCommand.self, TableCommand.self, ShardCommand.self, RebalanceCommand.self, MigrationCommands.self,
+          ClusterCommand.self, BackupCommand.self, TopCommand.self, TableCommand.self, ShardCommand.self,
+          RebalanceCommand.self, MigrationCommands.self,
           TxnCommand.self, LogCommand.self,
           CertCommand.self,
           AccessCommand.self,
@@ -23,7 +27,10 @@ struct Kunlog: AsyncParsableCommand {
         ]),
       CommandGroup(name: "Development", subcommands: [SimulateCommand.self]),
       CommandGroup(
-        name: "Roles", subcommands: [MetaCommand.self, StorageCommand.self, ComputeCommand.self, ManagerCommand.self]),
+        name: "Roles",
+        subcommands: [
+          MachineCommand.self, MetaCommand.self, StorageCommand.self, ComputeCommand.self, ManagerCommand.self,
+        ]),
     ])
 
   static func main() async {
@@ -31,7 +38,18 @@ struct Kunlog: AsyncParsableCommand {
     SHA256.accelerated = OpenSSLDigest.sha256
     CRC32C.accelerated = HardwareChecksum.crc32c
     FeatureLevel.current = olderLevel() ?? FeatureLevel.newest
-    await main(nil)
+    do {
+      var command = try CommandLineReader.command(Array(CommandLine.arguments.dropFirst()))
+      // What libraries log is no part of a command's answer.
+      if !(command is any RoleCommand) { NodeLog(format: .text, level: .critical, node: []).install() }
+      if var command = command as? any AsyncParsableCommand { try await command.run() } else { try command.run() }
+    } catch let error as ValidationError {
+      // The parser has accepted the options, so their list would not help.
+      StandardStream.error.write("Error: \(error.message)\n")
+      exit(withError: ExitCode.validationFailure)
+    } catch {
+      exit(withError: error)
+    }
   }
 
   /// For tests of upgrades, undocumented: KUNLOG_FEATURE_LEVEL makes the process behave like a program of that level,

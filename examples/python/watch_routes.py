@@ -89,7 +89,7 @@ class Watcher:
             # Without a position, the present is what to begin with; with one whose records are gone, it is all that there is.
             want_image=self.position.index is None,
             allow_image=True,
-            families=[] if self.arguments.table else ["placement"],
+            families=[] if self.arguments.table else ["placement", "migrations"],
             tables=self.arguments.table,
             include_partitions=bool(self.arguments.table),
             maximum_staleness_milliseconds=int(SILENCE_SECONDS * 1000)))
@@ -132,6 +132,12 @@ class Watcher:
                 tablet = type("Unknown", (), {
                     "id": event.tablet_dropped.tablet_id, "table_id": "?", "shard_id": "?", "epoch": "?"})
             self.line(index, "dropped", tablet)
+        elif kind == "tablet_routed":
+            route = event.tablet_routed
+            known = self.tablets.get(route.tablet_id)
+            self.tablets[route.tablet_id] = type("Moved", (), {
+                "id": route.tablet_id, "table_id": known.table_id if known else "?", "shard_id": route.shard_id, "epoch": route.epoch})
+            self.line(index, "moved", self.tablets[route.tablet_id])
         elif kind == "tablet_cleared":
             tablet = self.tablets.get(event.tablet_cleared.tablet_id)
             if tablet is not None:

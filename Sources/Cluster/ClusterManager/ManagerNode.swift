@@ -41,7 +41,7 @@ package final class ManagerNode {
 
   private let configuration: ManagerNodeConfiguration
   private let client: MetadataClient
-  private let server: RPCServer
+  package let server: RPCServer
   private let logger: Logger
   private var channels: [NodeID: RPCChannel] = [:]
   private var isServing: [NodeID: Bool] = [:]

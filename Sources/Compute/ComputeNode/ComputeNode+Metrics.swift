@@ -17,6 +17,7 @@ extension ComputeNode {
         ("kind", kind.name))
     }
     listener?.statistics.add(to: &set)
+    set.counter("kunlog_sql_failed_logins_total", "Clients that were not let in.", listener?.gate.failures ?? 0)
     let lookups = "Lookups in the plan cache."
     set.counter("kunlog_sql_plan_cache_lookups_total", lookups, plans.hits, ("result", "hit"))
     set.counter("kunlog_sql_plan_cache_lookups_total", lookups, plans.misses, ("result", "miss"))

@@ -33,6 +33,9 @@ package struct ComputeNodeConfiguration: Sendable {
   package var clientTLS: TLSConfiguration?
   /// Maximum number of concurrent sessions: `max_connections`.
   package var maximumSessions = Self.standardSessions
+  /// The file with the rules for logins; nil: everybody may, with a password.
+  package var accessFile: String?
+
   /// Default of `maximumSessions`.
   package static let standardSessions = 200
   package init(
@@ -63,7 +66,7 @@ package final class ComputeNode {
   package let metadata: MetadataClient
   let storage: StorageClient
   let local: SQLiteLocalEngine
-  let server: RPCServer
+  package let server: RPCServer
   private let factory: SessionFactory
   private let services: ExecutionServices
   private let log = Logger(label: "compute")
@@ -120,6 +123,8 @@ package final class ComputeNode {
   /// metadata log cannot be reached.
   package func start() async throws {
     server.health.set("", .notServing)
+    let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
+    services.activity.serve(on: server, tls: configuration.nodeTLS)
     try server.start()
     metadata.observe { [weak self] _ in self?.storage.meetTargets() }
     metadata.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
@@ -132,6 +137,7 @@ package final class ComputeNode {
     coordinator.abandonLeftovers(of: configuration.nodeID)
     let listener = try ClientListener(configuration: listenerConfiguration, factory: factory)
     self.listener = listener
+    if let gate { listener.gate = gate }
     if let (host, port) = configuration.mysql { try listener.listenForMySQL(host: host, port: port, factory: factory) }
     try await register()
     do {
@@ -192,6 +198,7 @@ package final class ComputeNode {
     var result = ClientListener.Configuration(
       host: configuration.postgresHost, port: configuration.postgresPort, tls: configuration.clientTLS)
     result.maximumSessions = configuration.maximumSessions
+    result.nodeNumber = configuration.nodeID.rawValue
     return result
   }
 
@@ -215,6 +222,17 @@ package final class ComputeNode {
     }
   }
 
+  /// Takes no new clients, and ends each session when it is between transactions. Returns when none is left, or the time is over.
+  package func drain(seconds: Int) async {
+    let since = Loop.now
+    leavesSince = since
+    tellHealth()
+    listener?.drain()
+    while sessionCount > 0, Loop.now - since < UInt64(seconds) * 1_000_000_000 {
+      try? await loopSleep(milliseconds: 10)
+    }
+  }
+
   /// Ends all sessions, then stops everything else.
   package func stop(graceMilliseconds: Int = 1000) async {
     guard !isStopped else { return }
@@ -227,6 +245,7 @@ package final class ComputeNode {
       try? await loopSleep(milliseconds: 10)
     }
     await server.shutdown(graceMilliseconds: graceMilliseconds)
+    services.activity.close()
     storage.close()
     metadata.stop()
     local.shutdown()

@@ -104,7 +104,7 @@ package struct StartupMachine: Sendable {
   private var isEncrypted = false
   private var hasAskedGSS = false
   private var hasAskedTLS = false
-  private var request = Request(user: "", database: "", settings: [])
+  package private(set) var request = Request(user: "", database: "", settings: [])
   private var exchange: SCRAMExchange?
   /// NegotiateProtocolVersion is sent with the first answer to the startup packet.
   private var pendingNegotiation: [BackendMessage] = []
@@ -164,6 +164,12 @@ package struct StartupMachine: Sendable {
     return Step(
       replies: pendingNegotiation + [.authenticationSASL(mechanisms: [SCRAMExchange.mechanism])],
       effect: .awaitMessage)
+  }
+
+  /// In place of `verifierFound`: the client needs no password.
+  package mutating func trusted() -> Step {
+    state = .openingSession
+    return Step(replies: pendingNegotiation + [.authenticationOK], effect: .openSession(request))
   }
 
   /// Handles a tagged message.

@@ -12,19 +12,21 @@ package enum NewReplicaDirectory {
   ///   - snapshot: the last entry that the snapshot contains.
   ///   - pieces: returns the snapshot's bytes, then nil.
   ///  - history: returns entries up to the snapshot's, in order and without gaps, then nil; or just nil.
-  ///   - following: entries after the snapshot's.
+  ///   - following: the same for entries after the snapshot's.
   @LoopActor
   package static func create(
     _ configuration: ReplicaConfiguration, at snapshot: LogPosition, pieces: () throws -> [UInt8]?,
-    history: () throws -> [Entry]?, following: [Entry]
+    history: () throws -> [Entry]?, following: () throws -> [Entry]?
   ) throws {
     let directory = configuration.dataDirectory
     try FileSystem.createDirectory(directory + "/snapshots")
     let members = Configuration(voters: configuration.members)
     let metadata = SnapshotMetadata(index: snapshot.index, term: snapshot.term, configuration: members)
     let temporary = directory + "/snapshots/new.temporary"
-    try FileSystem.write(temporary, syncedEveryBytes: 1 << 20, pieces: pieces)
-    try SnapshotStore.keep(temporary, metadata, in: directory + "/snapshots")
+    if snapshot.index > 0 {
+      try FileSystem.write(temporary, syncedEveryBytes: 1 << 20, pieces: pieces)
+      try SnapshotStore.keep(temporary, metadata, in: directory + "/snapshots")
+    }
 
     let log = try OpenedLog.open(configuration.log, on: try FileDisk(path: directory + "/log"))
     func write(_ writes: [LogWrite]) throws {
@@ -34,7 +36,7 @@ package enum NewReplicaDirectory {
       }
       if result.wantsSpare { try log.writer.prepareSpare() }
     }
-    try write([.hardState(HardState(term: following.last?.term ?? snapshot.term))])
+    try write([.hardState(HardState(term: snapshot.term))])
     var base = metadata
     var isFirst = true
     while let entries = try history() {
@@ -47,10 +49,23 @@ package enum NewReplicaDirectory {
       }
       try write([.entries(entries)])
     }
-    try write([
-      isFirst ? .reset(LogBase(snapshot: metadata, base: base)) : .compaction(LogBase(snapshot: metadata, base: base))
-    ])
-    try write([.entries(following)])
+    if snapshot.index > 0 {
+      try write([
+        isFirst ? .reset(LogBase(snapshot: metadata, base: base)) : .compaction(LogBase(snapshot: metadata, base: base))
+      ])
+    }
+    while let entries = try following() {
+      if let last = entries.last { try write([.hardState(HardState(term: last.term)), .entries(entries)]) }
+    }
     try log.writer.close()
+  }
+
+  /// The entries from `next` on, with empty ones where consensus had its own.
+  package static func withoutGaps(_ commands: [CommittedEntry], next: inout UInt64) -> [Entry] {
+    commands.flatMap { command in
+      defer { next = command.index + 1 }
+      return stride(from: next, to: command.index, by: 1).map { Entry(index: $0, term: command.term, kind: .noOp) }
+        + [Entry(index: command.index, term: command.term, payload: command.payload)]
+    }
   }
 }

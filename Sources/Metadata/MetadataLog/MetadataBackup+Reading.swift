@@ -6,6 +6,11 @@ extension MetadataBackup {
   package struct SealedRecord: Sendable {
     package var record: Record
     package var body: [UInt8]
+
+    package init(record: Record, body: [UInt8]) {
+      self.record = record
+      self.body = body
+    }
   }
 
   /// The contents of a complete backup.

@@ -86,7 +86,7 @@ package final class MetaNode {
   /// Called once if the node cannot continue; the process should end.
   package var onFailure: (@LoopActor (String) -> Void)?
 
-  private let server: RPCServer
+  package let server: RPCServer
   private let machine: MetadataMachine
   private let replica: Replica<MetadataMachine>
   private let service: MetadataService
@@ -180,6 +180,11 @@ package final class MetaNode {
     server.health.set(MetadataMethods.service, .serving)
   }
 
+  /// Hands the leadership over, if it has it and another member can take it.
+  package func drain() async {
+    if replica.isLeader { try? await replica.transferLeadership() }
+  }
+
   /// Leaves the group, ends all streams and releases the data directory.
   package func stop() async {
     removalWatch?.stop()
@@ -195,13 +200,8 @@ package final class MetaNode {
 
   /// Whether the member was removed permanently: by a forced recovery of this node, or in the metadata.
   private func isOut(_ member: UInt64) -> Bool {
-    if let recovery, recovery.isOut(member, node: configuration.nodeID.rawValue),
-      // The decision is written before the entry that applies it.
-      replica.status.lastIndex >= recovery.index, replica.status.term >= recovery.term
-    {
-      return true
-    }
-    return machine.image.removedNodes.contains(Metadata.NodeID(rawValue: member))
+    recovery?.excludes(member, from: replica) == true
+      || machine.image.removedNodes.contains(Metadata.NodeID(rawValue: member))
   }
 
   private func leads() {

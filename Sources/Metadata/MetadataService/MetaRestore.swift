@@ -23,9 +23,10 @@ package struct MetaRestore {
   ///   - contents: of the verified backup.
   ///   - clusterID: the new cluster's, random.
   ///   - members: the new group; their ids must not be those of other nodes, or of removed ones.
+  ///   - further: more events for the first record.
   package init(
     _ contents: MetadataBackup.Contents, clusterID: ClusterID, clusterName: String? = nil,
-    members: [MetaNodeConfiguration.Member], principal: String
+    members: [MetaNodeConfiguration.Member], principal: String, further: [Event] = []
   ) throws(MetaNodeError) {
     self.contents = contents
     for member in members {
@@ -57,7 +58,7 @@ package struct MetaRestore {
     do throws(WireError) {
       body = try RecordBody(
         after: header.index, header.hash, timeMicroseconds: Loop.wallClockMicroseconds(), principal: principal,
-        requestID: nil, cause: nil, events: events
+        requestID: nil, cause: nil, events: events + further
       ).encoded()
       record = try Record(body: body, index: header.index + 1, term: header.term + 1)
     } catch { throw MetaNodeError(description: "\(error)") }
@@ -75,26 +76,20 @@ package struct MetaRestore {
       clusterID: clusterID.rawValue, groupID: "metadata", nodeID: node.rawValue, members: members,
       dataDirectory: directory + "/metadata")
     var snapshot = ImageSnapshot.Writer(contents.image)
-    var next = contents.header.historyAfter.map { $0 + 1 }
+    var next = (contents.header.historyAfter ?? 0) + 1
+    var following = [[Entry(index: record.index, term: record.term, payload: body)]]
     try NewReplicaDirectory.create(
       configuration, at: LogPosition(index: contents.header.index, term: contents.header.term),
       pieces: { try snapshot.next() },
       history: {
-        guard next != nil else { return nil }
-        var entries: [Entry] = []
+        guard contents.header.historyAfter != nil else { return nil }
+        var entries: [CommittedEntry] = []
         var bytes = 0
         while bytes < 1 << 20, let sealed = try records() {
-          // Between records, consensus had its own entries.
-          let place = sealed.record
-          while let index = next, index < place.index {
-            entries.append(Entry(index: index, term: place.term, kind: .noOp))
-            next = index + 1
-          }
-          entries.append(Entry(index: place.index, term: place.term, payload: sealed.body))
-          next = place.index + 1
+          entries.append(CommittedEntry(index: sealed.record.index, term: sealed.record.term, payload: sealed.body))
           bytes += sealed.body.count
         }
-        return entries.isEmpty ? nil : entries
-      }, following: [Entry(index: record.index, term: record.term, payload: body)])
+        return entries.isEmpty ? nil : NewReplicaDirectory.withoutGaps(entries, next: &next)
+      }, following: { following.popLast() })
   }
 }

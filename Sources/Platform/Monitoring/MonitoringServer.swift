@@ -8,6 +8,8 @@ package struct MonitoringSource {
   package var metrics: @LoopActor () async -> MetricSet
   /// Why it is not ready; nil if it is.
   package var unreadiness: @LoopActor () -> String?
+  /// The JSON of `/targets`, if it knows the cluster.
+  package var targets: (@LoopActor () async -> String)?
 
   package init(
     metrics: @escaping @LoopActor () async -> MetricSet, unreadiness: @escaping @LoopActor () -> String?
@@ -91,7 +93,9 @@ package final class MonitoringServer {
 
   /// Answers a request.
   func answer(_ head: HTTPRequestHead) async -> HTTPResponse {
-    guard ["/", "/metrics", "/healthz", "/readyz"].contains(head.path) else {
+    guard
+      ["/", "/metrics", "/healthz", "/readyz"].contains(head.path) || (head.path == "/targets" && source.targets != nil)
+    else {
       return HTTPResponse(404, "There is /metrics, /healthz and /readyz.")
     }
     guard head.method == "GET" || head.method == "HEAD" else {
@@ -104,6 +108,10 @@ package final class MonitoringServer {
       var set = process.collect()
       set.add(await source.metrics())
       return HTTPResponse(PrometheusText.contentType, PrometheusText.render(set))
+    case "/targets":
+      // A node that is cut off would list nodes that have left.
+      if let reason = source.unreadiness() { return HTTPResponse(503, reason) }
+      return HTTPResponse("application/json", Array((await source.targets?() ?? "[]").utf8))
     case "/healthz": return HTTPResponse(200, "alive")
     case "/readyz":
       let reason = source.unreadiness()

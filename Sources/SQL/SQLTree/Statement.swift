@@ -236,3 +236,16 @@ package struct DropStatement: Sendable, Hashable {
     self.isCascade = isCascade
   }
 }
+
+extension Statement {
+  /// The table or view whose rows it changes.
+  package var writtenRelation: RelationName? {
+    switch self {
+    case .insert(let insert): insert.table
+    case .update(let update): update.table
+    case .delete(let delete): delete.table
+    case .copy(let copy): if copy.isFrom, case .table(let table, _) = copy.source { table } else { nil }
+    default: nil
+    }
+  }
+}

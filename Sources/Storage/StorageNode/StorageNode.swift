@@ -16,7 +16,7 @@ package final class StorageNode {
   package let configuration: StorageNodeConfiguration
   let engine: any StorageEngine
   private let feed: any MetadataFeed
-  let server: RPCServer
+  package let server: RPCServer
   private let logger: Logger
   private var directoryLock: DirectoryLock?
   private var machine: ShardStateMachine?
@@ -70,7 +70,8 @@ package final class StorageNode {
     let opened = try await engine.open()
     let machine = try ShardStateMachine(
       engine: engine, opened: opened, nodeID: configuration.nodeID.rawValue, logger: logger)
-    let replica = Replica(configuration: replicaConfiguration, machine: machine, server: server, tls: configuration.tls)
+    let replica = Replica(
+      configuration: configuration.replica, machine: machine, server: server, tls: configuration.tls)
     let reconciler = SchemaReconciler(
       feed: feed, machine: machine, shardID: configuration.shardID, logger: logger,
       propose: { (payload) async throws(ReplicaError) in try await replica.propose(payload) })
@@ -80,7 +81,7 @@ package final class StorageNode {
     let shadows = ShadowKeeper(
       feed: feed, machine: machine, reconciler: reconciler, shardID: configuration.shardID, logger: logger,
       propose: { (payload) async throws(ReplicaError) in try await replica.propose(payload) })
-    let members = ShardMembers(configuration, replica: replica, feed: feed)
+    let members = try ShardMembers(configuration, replica: replica, feed: feed)
     members.register(at: server)
     members.onRemoval = { [weak self] reason in
       self?.isRemoved = true
@@ -98,6 +99,8 @@ package final class StorageNode {
     replica.onFailure = { [weak self] error in self?.onFailure?("\(error)") }
     machine.onFailure = { [weak self] in self?.onFailure?($0) }
     service.register(on: server)
+    BackupSource(service).register(on: server)
+    machine.knownMetadataIndex = { [feed] in feed.image.index }
     server.addDescriptors(ProtocolStorageDescriptors.fileDescriptorSet)
     self.machine = machine
     self.replica = replica
@@ -148,20 +151,10 @@ package final class StorageNode {
     replica?.setMachineFull(isWaitingForSpace)
   }
 
-  private var replicaConfiguration: ReplicaConfiguration {
-    var replica = ReplicaConfiguration(
-      clusterID: configuration.clusterID.rawValue, groupID: "shard-\(configuration.shardID)",
-      nodeID: configuration.nodeID.rawValue,
-      members: configuration.members.map { .init(id: $0.id.rawValue, address: "\($0.host):\($0.port)") },
-      dataDirectory: "\(configuration.dataDirectory)/log")
-    // Longer than for meta nodes, because the loop also serves statements and may be delayed by them.
-    replica.raft.electionTimeoutMilliseconds = 300
-    replica.raft.announcesCommits = false
-    replica.raft.leaseMilliseconds = 40
-    replica.raft.spareIntervalMilliseconds = 10
-    replica.applyDelayMilliseconds = 40
-    configuration.tune(&replica)
-    return replica
+  /// Gives open transactions, which a change of leader would roll back, half a second to end. New ones wait meanwhile.
+  package func drain() async {
+    service?.isDraining = true
+    for _ in 0..<100 where isLeader && service?.transactions.count != 0 { try? await loopSleep(milliseconds: 5) }
   }
 
   /// Stops serving, hands over the leadership if possible, makes everything durable and closes.

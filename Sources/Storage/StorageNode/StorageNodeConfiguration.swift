@@ -53,6 +53,22 @@ package struct StorageNodeConfiguration: Sendable {
     self.tune = tune
   }
 
+  var replica: ReplicaConfiguration {
+    var replica = ReplicaConfiguration(
+      clusterID: clusterID.rawValue, groupID: "shard-\(shardID)",
+      nodeID: nodeID.rawValue,
+      members: members.map { .init(id: $0.id.rawValue, address: "\($0.host):\($0.port)") },
+      dataDirectory: "\(dataDirectory)/log")
+    // Longer than for meta nodes, because the loop also serves statements and may be delayed by them.
+    replica.raft.electionTimeoutMilliseconds = 300
+    replica.raft.announcesCommits = false
+    replica.raft.leaseMilliseconds = 40
+    replica.raft.spareIntervalMilliseconds = 10
+    replica.applyDelayMilliseconds = 40
+    tune(&replica)
+    return replica
+  }
+
   /// The directory for an engine that keeps its tablets on this node's disk.
   package var engineDirectory: String { "\(dataDirectory)/tablets" }
 }

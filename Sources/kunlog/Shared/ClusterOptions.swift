@@ -6,7 +6,9 @@ import MetadataClient
 
 /// How a command finds the cluster: the data directory of a quick start, or addresses and a credential.
 struct ClusterOptions: ParsableArguments {
-  @Option(name: .long, help: "Data directory of a quick start.")
+  @Option(
+    name: .long,
+    help: "Directory of a quick start, or of kunlog cluster create (default: KUNLOG_DATA, or ~/.kunlog/cluster).")
   var data: String?
 
   @Option(name: .long, help: "Addresses of meta nodes: host:port,host:port,…")
@@ -24,7 +26,10 @@ struct ClusterOptions: ParsableArguments {
   @Option(name: .long, help: "File with a token, instead of a certificate; or KUNLOG_TOKEN in the environment.")
   var tokenFile: String?
 
-  func validate() throws {
+  mutating func validate() throws {
+    if data == nil, endpoints == nil, FileSystem.exists(ClusterDirectory.operatorPath) {
+      data = ClusterDirectory.operatorPath
+    }
     guard data != nil || endpoints != nil else {
       throw ValidationError(
         "Specify the cluster: --data DIR of a quick start, or --endpoints HOST:PORT,… with --certificate, --key and --authority."
@@ -56,12 +61,12 @@ struct ClusterOptions: ParsableArguments {
   /// Initial addresses of meta nodes: the last known ones, then those of the quick start's layout.
   func metaEndpoints() throws -> [MetadataEndpoint] {
     if let endpoints { return try MetadataEndpoint.list(endpoints) }
-    return try QuickstartDirectory(path: data!).metaEndpoints()
+    return try ClusterDirectory(path: data!).metaEndpoints()
   }
 
   /// File that remembers known meta nodes for the next command; nil without a quick start.
   private var endpointsFile: String? {
-    endpoints == nil ? data.map { QuickstartDirectory(path: $0).metaEndpointsFile } : nil
+    endpoints == nil ? data.map { ClusterDirectory(path: $0).metaEndpointsFile } : nil
   }
 
   /// Saves the meta nodes for the next command.
@@ -74,7 +79,7 @@ struct ClusterOptions: ParsableArguments {
   func tls() throws -> TLSConfiguration {
     if let token = try token() {
       var result = TLSConfiguration(
-        authorityFile: authority ?? data.map { QuickstartDirectory(path: $0).authorityFile },
+        authorityFile: authority ?? data.map { ClusterDirectory(path: $0).authorityFile },
         requirePeerCertificate: true, alpn: ["h2"])
       result.token = token
       return result
@@ -82,10 +87,7 @@ struct ClusterOptions: ParsableArguments {
     if let certificate, let key, let authority {
       return TLSConfiguration.node(certificateFile: certificate, keyFile: key, authorityFile: authority)
     }
-    let directory = QuickstartDirectory(path: data!)
-    return TLSConfiguration.node(
-      certificateFile: directory.certificateFile("operator"), keyFile: directory.keyFile("operator"),
-      authorityFile: directory.authorityFile)
+    return ClusterDirectory(path: data!).tls("operator")
   }
 
   /// A client that has received its image.

@@ -1,7 +1,7 @@
 import ArgumentParser
 
 /// A host and a port.
-struct Endpoint: Hashable, Sendable, CustomStringConvertible {
+struct Endpoint: Codable, Hashable, Sendable, CustomStringConvertible {
   var host: String
   var port: Int
   var description: String { "\(host):\(port)" }

@@ -1,7 +1,7 @@
 import Raft
 import Testing
 
-@testable import MetadataService
+@testable import ReplicationGroup
 
 /// What a forced recovery leaves in a node's directory.
 @Suite struct QuorumRecoveryTests {

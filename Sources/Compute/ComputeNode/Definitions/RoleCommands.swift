@@ -153,7 +153,6 @@ struct RoleCommands {
     guard !password.isEmpty else {
       throw SQLError(.invalidParameterValue, "the empty string is not a valid password")
     }
-    let both = session.dialect.passwordVerifier(password)
-    return session.image.featureLevel >= FeatureLevel.mysql ? both : RoleVerifier.parts(both).scram
+    return session.dialect.verifier(password, session.image)
   }
 }

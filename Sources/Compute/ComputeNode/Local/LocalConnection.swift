@@ -230,13 +230,10 @@ final class LocalConnection {
         guard let functions = current.context?.functions else { throw noSession }
         return try functions.mysqlCall(arguments.all)
       },
-      function("pg_cancel_backend", 1, current) { (arguments, functions) throws(SQLError) in
-        .boolean(try functions.stopSession(arguments[0].integerValue ?? 0, ends: false))
-      },
-      function("pg_terminate_backend", -1, current) { (arguments, functions) throws(SQLError) in
-        .boolean(try functions.stopSession(arguments[0].integerValue ?? 0, ends: true))
-      },
     ]
+      + SessionFunctions.names.map { name in
+        function(name, -1, current) { (arguments, functions) throws(SQLError) in try functions.call(name, arguments) }
+      }
   }
 
   private static func advisoryFunctions(_ current: CurrentContext) -> [ScalarFunction] {

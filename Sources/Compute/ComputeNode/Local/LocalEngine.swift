@@ -107,6 +107,6 @@ package protocol LocalSessionFunctions: Sendable {
   func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue
   /// The sizes of tablets in bytes.
   func tabletSizes() throws(SQLError) -> [TabletID: UInt64]
-  /// Cancels the statement of another session of this node, or ends the session; false if there is none.
-  func stopSession(_ processID: Int64, ends: Bool) throws(SQLError) -> Bool
+  /// One of `SessionFunctions.names`.
+  func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue
 }

@@ -63,23 +63,27 @@ final class SessionFunctions: LocalSessionFunctions {
     }
   }
 
-  func stopSession(_ processID: Int64, ends: Bool) throws(SQLError) -> Bool {
+  /// The names that `call` knows.
+  static let names = ["pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset"]
+
+  func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
     try ask { (session) throws(SQLError) in
-      guard let client = session.client, let number = Int32(exactly: processID),
-        let owner = client.user(ofSession: number)
-      else {
-        session.report(.warning(.warning, "PID \(processID) is not a PostgreSQL server process"))
-        return false
+      let (activity, pid) = (session.services.activity, arguments.first?.integerValue ?? 0)
+      switch name {
+      case "pg_blocking_pids":
+        let blockers = await activity.blockers(activity.allSessions())[Int32(clamping: pid)] ?? []
+        return .text("{" + blockers.map(String.init).joined(separator: ",") + "}")
+      case "pg_stat_statements_reset":
+        guard session.isSuperuser else {
+          throw SQLError(.insufficientPrivilege, "permission denied for function \(name)")
+        }
+        _ = await activity.all(resets: true)
+        return .text("")
+      default:
+        let isFound = try await activity.stop(pid, ends: name == "pg_terminate_backend", by: session)
+        if !isFound { session.report(.warning(.warning, "PID \(pid) is not a PostgreSQL server process")) }
+        return .boolean(isFound)
       }
-      guard session.isSuperuser || owner == session.user else {
-        throw SQLError(
-          .insufficientPrivilege,
-          ends
-            ? "must be a member of the role whose process is being terminated or member of pg_signal_backend"
-            : "must be a member of the role whose query is being canceled or member of pg_signal_backend")
-      }
-      client.stopSession(number, ends: ends)
-      return true
     }
   }
 

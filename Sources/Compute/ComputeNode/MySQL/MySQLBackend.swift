@@ -165,7 +165,7 @@ final class MySQLBackend {
       _ = try preparedText(name)
       prepared[name] = nil
     case .lockTables(let read, let write): try await lockTables(read: read, write: write)
-    case .kill(let id, let onlyQuery): try kill(await evaluate([id])[0].integer(), onlyQuery: onlyQuery)
+    case .kill(let id, let onlyQuery): try await kill(evaluate([id])[0].integer(), onlyQuery: onlyQuery)
     case .load(let load): try await self.load(load)
     case .maintenance(let verb, let names):
       var rows: [[String]] = []
@@ -190,14 +190,11 @@ final class MySQLBackend {
     try await client.send(RowBatch(columnCount: names.count, rows: rows), columns, self)
   }
 
-  func kill(_ id: Int64, onlyQuery: Bool) throws(SQLError) {
-    guard let number = Int32(exactly: id), let owner = client.user(ofSession: number) else {
-      throw SQLError(mysql: 1094, "Unknown thread id: \(id)")
-    }
-    guard session.isSuperuser || owner == session.user else {
+  func kill(_ id: Int64, onlyQuery: Bool) async throws(SQLError) {
+    guard let isFound = try? await session.services.activity.stop(id, ends: !onlyQuery, by: session) else {
       throw SQLError(mysql: 1095, "You are not owner of thread \(id)")
     }
-    client.stopSession(number, ends: !onlyQuery)
+    guard isFound else { throw SQLError(mysql: 1094, "Unknown thread id: \(id)") }
   }
 
   // MARK: PREPARE and EXECUTE

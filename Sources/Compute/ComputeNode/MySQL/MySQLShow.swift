@@ -1,3 +1,4 @@
+import ProtocolOperations
 import EventLoop
 import Metadata
 import MySQLParser
@@ -140,12 +141,14 @@ struct MySQLShow {
   }
 
   private func processes() async throws(SQLError) {
-    let rows = backend.client.listener.allSessions.filter { session.isSuperuser || $0.user == session.user }.map {
+    let rows = await session.services.activity.allSessions().filter { session.acts(as: $0.user) }.map {
       other -> [StoredValue] in
-      let database = (other as? MySQLSession)?.backend?.variables.database
+      let isActive = other.state == "active"
       return [
-        .integer(Int64(other.processID)), .text(other.user ?? ""), .text(other.peerAddress),
-        database.map(StoredValue.text) ?? .null, .null, .null, .null, .null,
+        .integer(Int64(other.pid)), .text(other.user), .text(other.client),
+        other.schema.isEmpty ? .null : .text(other.schema), .text(isActive ? "Query" : "Sleep"),
+        .integer((session.services.clock() - other.stateChange) / 1_000_000), .text(other.state),
+        isActive ? .text(other.query) : .null,
       ]
     }
     try await backend.send(["Id", "User", "Host", "db", "Command", "Time", "State", "Info"], rows)

@@ -25,9 +25,11 @@ extension StatementPlans {
       session.services.planCache.insert(key, planned)
     }
     guard let values = values(of: literals, entry.analyzed.parameterTypes) else { return nil }
-    return PreparedCommand(
+    let command = PreparedCommand(
       text: sql, tree: entry.tree, columns: entry.analyzed.resultColumns, analyzed: entry.analyzed,
       searchPath: session.info.searchPath, literals: values)
+    command.sharedText = literals.text
+    return command
   }
 
   private func literalText(_ sql: String) -> LiteralText? {

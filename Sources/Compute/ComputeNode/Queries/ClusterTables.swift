@@ -13,6 +13,7 @@ struct ClusterTables {
   func rows(of relation: VirtualRelation) async -> [[StoredValue]]? {
     if relation.schema == "pg_catalog", relation.name == "pg_cursors" { return cursorRows() }
     if relation.schema == "pg_catalog", relation.name == "pg_locks" { return await lockRows() }
+    if relation.schema == "pg_catalog" { return await ActivityTables(session: session).rows(of: relation) }
     guard relation.schema == "kunlog" else { return nil }
     switch relation.name {
     case "transactions": return await transactionRows()
@@ -36,16 +37,15 @@ struct ClusterTables {
   private func lockRows() async -> [[StoredValue]] {
     let image = session.image
     var rows: [[StoredValue]] = []
+    let sessions = await session.services.activity.allSessions()
     for (_, shard) in await session.services.shards.transactions(onlyBlocking: false).sorted(by: { $0.key < $1.key }) {
       for transaction in shard.transactions {
-        let isOwn =
-          transaction.name.bytes == session.transaction?.id
-          || session.usedAdvisoryLocks?.isOwn(transaction.name.bytes) == true
+        let owner = sessions.owner(of: transaction.name)
         func add(_ type: String, _ object: [StoredValue], _ mode: String, isGranted: Bool) {
           var row: [StoredValue] = [.text(type)]
           row += object
           row.append(.text("\(transaction.name)"))
-          row.append(isOwn ? .integer(Int64(session.client?.processID ?? 0)) : .null)
+          row.append(owner.map { .integer(Int64($0)) } ?? .null)
           row += [.text(mode), .integer(isGranted ? 1 : 0), .integer(0), .null]
           if !rows.contains(row) { rows.append(row) }
         }

@@ -44,6 +44,7 @@ extension ComputeSession {
       lookUp.cancel = nil
       let answer = self.answer(answers, request, columns, lookUp.scope)
       lookUp.scope.giveBack(lookUp)
+      if case .rows(_, let rows) = answer { lookUp.scope.run?.outcome = .selected(rows: rows.rowCount) }
       finish(lookUp.scope)
       then(answer)
     }
@@ -51,6 +52,7 @@ extension ComputeSession {
       lookUp.scope.finish()
       return false
     }
+    began(command, parameters, lookUp.scope)
     scope = lookUp.scope
     lookUp.scope.take(lookUp, .shardRequest)
     return true

@@ -112,6 +112,7 @@ struct QueryExecution {
     _ groups: [[Fragment]], _ scope: StatementScope
   ) async throws(AttemptFailure) -> [ShardReader] {
     let shards = groups.map { $0[0].shardID }
+    if !shards.isEmpty { try await session.transactions.takeClusterSnapshot(scope, readsRows: true) }
     guard session.transactions.needsSnapshot(shards) else { return try await readers(groups, scope, snapshot: nil) }
     try failing { () throws(SQLError) in try session.transactions.checkSnapshot() }
     return try await session.services.snapshots.take(shards, scope) { (point) async throws(AttemptFailure) in

@@ -25,6 +25,8 @@ package final class ClientListener {
     /// How long a client may leave results unread before its connection is closed; 0 for no limit. TCP detects clients
     /// that are gone.
     package var stallTimeoutMilliseconds = 0
+    /// Process IDs begin with it, so that they differ from those of other nodes.
+    package var nodeNumber: UInt64 = 0
     /// Maximum sizes of messages.
     package var limits = FrontendDecoder.Limits()
 
@@ -50,6 +52,9 @@ package final class ClientListener {
   private var sessions: [Int32: any ClientSession] = [:]
   private var lastProcessID: Int32 = 0
   private var isClosed = false
+  var gate = LoginGate()
+  /// Whether sessions end as soon as they are between transactions.
+  private(set) var isDraining = false
 
   /// Starts to listen.
   package init(configuration: Configuration, factory: any SessionBackendFactory) throws(NetworkError) {
@@ -100,10 +105,11 @@ package final class ClientListener {
   static let terminatedByCommand = SQLError(
     .adminShutdown, "terminating connection due to administrator command")
 
-  /// The session with a process ID.
-  func session(_ processID: Int32) -> (any ClientSession)? { sessions[processID] }
-
-  var allSessions: [any ClientSession] { sessions.values.sorted { $0.processID < $1.processID } }
+  func drain() {
+    isDraining = true
+    stopAccepting()
+    for session in sessions.values { session.endIfDrained() }
+  }
 
   /// Maximum number of connections that have not logged in yet.
   private static let maximumNewcomers = 1000
@@ -122,7 +128,7 @@ package final class ClientListener {
 
   func nextProcessID() -> Int32 {
     repeat {
-      lastProcessID = lastProcessID == Int32.max ? 1 : lastProcessID + 1
+      lastProcessID = Int32(configuration.nodeNumber % 2000) * 1_000_000 + lastProcessID % 1_000_000 % 999_999 + 1
     } while sessions[lastProcessID] != nil
     return lastProcessID
   }

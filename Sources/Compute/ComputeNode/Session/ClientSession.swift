@@ -6,8 +6,8 @@ import SQLTypes
 protocol ClientSession: SessionClient {
   var connection: Connection { get }
   var listener: ClientListener { get }
-  /// The role that has logged in.
-  var user: String? { get }
+  /// Whether it has answered everything, and has no open transaction.
+  var isBetweenTransactions: Bool { get }
 
   func start()
   func cancelStatement()
@@ -18,11 +18,14 @@ protocol ClientSession: SessionClient {
 extension ClientSession {
   var peerAddress: String { connection.peerAddress }
 
-  func user(ofSession processID: Int32) -> String? { listener.session(processID)?.user }
+  var host: String { peerAddress.hostOfAddress }
 
-  func stopSession(_ processID: Int32, ends: Bool) {
-    guard let session = listener.session(processID) else { return }
-    guard ends else { return session.cancelStatement() }
-    session.terminate(ClientListener.terminatedByCommand)
-  }
+  func stop(ends: Bool) { if ends { terminate(ClientListener.terminatedByCommand) } else { cancelStatement() } }
+
+  func endIfDrained() { if listener.isDraining, isBetweenTransactions { stop(ends: true) } }
+}
+
+extension String {
+  /// The host of `host:port`, without brackets.
+  var hostOfAddress: String { self[..<(lastIndex(of: ":") ?? endIndex)].filter { $0 != "[" && $0 != "]" } }
 }

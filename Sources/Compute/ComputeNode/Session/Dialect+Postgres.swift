@@ -1,3 +1,4 @@
+import Metadata
 import MySQLParser
 import MySQLWire
 import SQLTree
@@ -15,6 +16,12 @@ extension Dialect {
       return SCRAMVerifier(password: password, salt: salt, cryptography: .openSSL).text + " "
         + Authentication.nativeVerifier(password.utf8)
     })
+
+  /// The verifier that a cluster at the image's feature level can keep.
+  package func verifier(_ password: String, _ image: Image) -> String {
+    image.featureLevel >= FeatureLevel.mysql
+      ? passwordVerifier(password) : RoleVerifier.parts(passwordVerifier(password)).scram
+  }
 
   /// Parses a text of the catalog. Views may be of either dialect.
   @Sendable static func parseStored(_ text: String) throws(SQLError) -> [ParsedStatementText] {

@@ -101,7 +101,7 @@ extension MySQLSession {
     case .ping, .execute: break
     case .query(let bytes): return try await run(script: bytes, backend)
     case .useDatabase(let name): try backend.use(name)
-    case .kill(let id): try backend.kill(Int64(id), onlyQuery: false)
+    case .kill(let id): try await backend.kill(Int64(id), onlyQuery: false)
     case .statistics: return stream.send(Array("Uptime: \(uptimeSeconds)  Threads: \(listener.sessionCount)".utf8))
     case .resetConnection:
       return try open(

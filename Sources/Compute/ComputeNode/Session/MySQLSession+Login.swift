@@ -28,13 +28,17 @@ extension MySQLSession {
   }
 
   func logIn(_ request: LoginRequest) async throws(SQLError) {
-    guard try await authenticate(request) else {
-      throw SQLError(mysql: 1045, "Access denied for user '\(request.user)'@'\(host)' (using password: YES)")
+    do throws(SQLError) {
+      let database = logins.factory.image.databases[WellKnown.firstDatabase]?.name ?? ""
+      if try !listener.gate.trusts(self, user: request.user, database: database), try await !authenticate(request) {
+        throw SQLError(mysql: 1045, "Access denied for user '\(request.user)'@'\(host)' (using password: YES)")
+      }
+      try open(user: request.user, database: request.database, request.collation)
+    } catch {
+      listener.gate.failed(self, error)
+      throw error
     }
-    try open(user: request.user, database: request.database, request.collation)
   }
-
-  var host: String { String(peerAddress[..<(peerAddress.lastIndex(of: ":") ?? peerAddress.endIndex)]) }
 
   /// Begins a new session in place of the present one.
   func open(user: String, database: String, _ collation: MySQLCollation) throws(SQLError) {

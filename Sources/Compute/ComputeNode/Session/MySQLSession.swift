@@ -94,6 +94,7 @@ final class MySQLSession: ClientSession {
   func commandEnded() {
     flush()
     isBusy = false
+    endIfDrained()
     wake()
   }
 
@@ -149,6 +150,7 @@ final class MySQLSession: ClientSession {
 
   // MARK: ClientSession
 
+  var isBetweenTransactions: Bool { !isBusy && backend?.session.isInTransaction == false }
   var user: String? { backend?.session.login.name }
 
   func terminate(_ error: SQLError) {

@@ -22,8 +22,11 @@ extension PostgresSession {
   func proceed() -> Halt {
     while !isGone {
       guard let step = nextStep else {
+        endIfDrained()
+        if isGone { break }
         do {
           guard let message = try decoder.nextMessage() else { return .waiting }
+          isBetweenTransactions = false
           if case .bind = message, let backend { machine.conversionContext = backend.conversionContext }
           if case .describe(.portal(let name)) = message { machine.cursorColumns = backend?.cursorColumns(name) }
           nextStep = machine.receive(message)
@@ -36,6 +39,7 @@ extension PostgresSession {
       nextStep = nil
       for id in step.dropped { drop(id) }
       for reply in step.replies { output.append(reply) }
+      if case .readyForQuery(.idle)? = step.replies.last { isBetweenTransactions = true }
       switch step.effect {
       case .awaitMessage: break
       case .flush:

@@ -14,6 +14,7 @@ extension PostgresSession {
     var step = StartupMachine.Step(replies: [], effect: .awaitPacket)
     while true {
       for reply in step.replies { output.append(reply) }
+      if case .errorResponse(_, let error)? = step.replies.last { listener.gate.failed(self, error) }
       switch step.effect {
       case .awaitPacket:
         decoder.phase = .startup
@@ -36,6 +37,7 @@ extension PostgresSession {
         return false
       case .begin:
         decoder.phase = .session
+        isBetweenTransactions = true
         flush()
         return !isGone
       case .close: return false
@@ -73,6 +75,7 @@ extension PostgresSession {
       return startup.failed(ClientListener.tooManyClients)
     }
     do {
+      if try listener.gate.trusts(self, user: user, database: startup.request.database) { return startup.trusted() }
       let text = try await listener.factory.authenticationVerifier(user: user)
       return startup.verifierFound(
         text.flatMap { SCRAMVerifier($0) }, serverNonce: SecureRandom.bytes(18))
@@ -89,7 +92,7 @@ extension PostgresSession {
         user: request.user, database: request.database,
         parameters: request.settings.map { ($0.name, $0.value) }, client: self)
       self.backend = backend
-      user = request.user
+
       return startup.sessionOpened(
         processID: processID, secretKey: secretKey, status: backend.transactionStatus)
     } catch {

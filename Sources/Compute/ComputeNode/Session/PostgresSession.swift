@@ -27,8 +27,7 @@ final class PostgresSession: ClientSession {
   var output = MessageWriter()
   var machine = SessionMachine()
   var backend: (any SessionBackend)?
-  /// The role that has logged in.
-  var user: String?
+  var isBetweenTransactions = false
   /// Statements and cursors by the machine's numbers.
   var statements: [Int: any ParsedStatement] = [:]
   var cursors: [Int: RowCursor] = [:]

@@ -174,6 +174,9 @@ struct StatementSettings {
   let lockTimeoutMilliseconds: Int
   let idleMilliseconds: Int
   let idleInTransactionMilliseconds: Int
+  /// From how long on statements are logged, and logged with their plans.
+  let slowMilliseconds: Double
+  let explainMilliseconds: Double
   let isolation: String
   let isReadOnly: Bool
 
@@ -182,6 +185,11 @@ struct StatementSettings {
     lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
     idleMilliseconds = settings.milliseconds("idle_session_timeout")
     idleInTransactionMilliseconds = settings.milliseconds("idle_in_transaction_session_timeout")
+    func limit(_ name: String) -> Double {
+      settings.known(name).hasPrefix("-") ? .infinity : Double(settings.milliseconds(name))
+    }
+    explainMilliseconds = limit("auto_explain.log_min_duration")
+    slowMilliseconds = min(explainMilliseconds, limit("log_min_duration_statement"))
     isolation = settings.known("default_transaction_isolation")
     isReadOnly = settings.flag("default_transaction_read_only")
   }

@@ -59,6 +59,7 @@ struct SettingCommands {
     if ["role", "session_authorization"].contains(name.lowercased()) {
       return try become(value, isSessionUser: name.lowercased() != "role", isLocal: isLocal)
     }
+    try checkMaySet(name)
     let isInTransaction = session.transaction != nil
     let reported: String
     if let value {
@@ -69,6 +70,11 @@ struct SettingCommands {
     if SettingTable.reportedNames.contains(reported) {
       session.client?.reportSetting(name: reported, value: session.settings.known(reported))
     }
+  }
+
+  func checkMaySet(_ name: String) throws(SQLError) {
+    guard SettingTable.definitions[name.lowercased()]?.isForSuperusers == true, !session.isSuperuser else { return }
+    throw SQLError(.insufficientPrivilege, "permission denied to set parameter \"\(name)\"")
   }
 
   /// SET ROLE and SET SESSION AUTHORIZATION; nil resets.

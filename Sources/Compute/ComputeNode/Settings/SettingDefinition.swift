@@ -24,6 +24,7 @@ struct SettingDefinition: Sendable {
   var standard: String
   /// Can be shown but not set.
   var isReadOnly = false
+  var isForSuperusers = false
   var summary = ""
 
   /// The value as it is stored and shown.

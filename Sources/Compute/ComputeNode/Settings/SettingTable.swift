@@ -60,6 +60,13 @@ enum SettingTable {
     SettingDefinition(
       name: "lock_timeout", kind: .integer(minimum: 0, maximum: noLimit, unit: .milliseconds), standard: "0",
       summary: "Longest wait for a lock; 0: no limit."),
+    SettingDefinition(
+      name: "log_min_duration_statement", kind: .integer(minimum: -1, maximum: noLimit, unit: .milliseconds),
+      standard: "-1", isForSuperusers: true, summary: "Logs statements that take this long; -1: none."),
+    SettingDefinition(
+      name: "auto_explain.log_min_duration", kind: .integer(minimum: -1, maximum: noLimit, unit: .milliseconds),
+      standard: "-1", isForSuperusers: true, summary: "Logs statements that take this long, with their plans; -1: none."
+    ),
     SettingDefinition(name: "search_path", kind: .searchPath, standard: "\"$user\", public"),
     SettingDefinition(
       name: "statement_timeout", kind: .integer(minimum: 0, maximum: noLimit, unit: .milliseconds), standard: "0",

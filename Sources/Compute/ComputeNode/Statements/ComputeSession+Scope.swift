@@ -26,6 +26,7 @@ extension ComputeSession {
   }
 
   func finish(_ scope: StatementScope) {
+    if let run = scope.run.take() { ended(run) }
     scope.finish()
     if self.scope === scope { self.scope = nil }
   }

@@ -83,6 +83,7 @@ final class ComputeSession: SessionBackend {
   /// Open cursors of SQL, by name.
   var cursors: [String: SessionCursor] = [:]
   var sequences = SessionSequences()
+  var activity = SessionActivity()
   /// The scope of the running statement.
   var scope: StatementScope?
   private(set) var isClosed = false
@@ -153,6 +154,7 @@ final class ComputeSession: SessionBackend {
     hidesRows = false
     let scope = newScope()
     self.scope = scope
+    began(command, parameters, scope)
     // A statement that is a transaction of its own is repeated if a move has ended it: the client has seen nothing yet.
     var repeats = transaction == nil && endsTransaction && [.insert, .update, .delete].contains(command.kind) ? 3 : 0
     while true {
@@ -160,6 +162,7 @@ final class ComputeSession: SessionBackend {
         let result = try await run(command, tree, parameters, scope, endsTransaction: endsTransaction)
         if endsTransaction { try await commit(with: result) }
         if statementsLeft > 0 { statementsLeft -= 1 }
+        if case .done(let outcome) = result { scope.run?.outcome = outcome }
         if !result.isUnderWay { finish(scope) }
         return result
       } catch {

@@ -21,7 +21,9 @@ package final class ExecutionServices {
   var openSessions: [ObjectID: Int] = [:]
   /// Open sessions per database.
   var databaseSessions: [ObjectID: Int] = [:]
-  private let nodeID: NodeID
+  let tallies = StatementTallies()
+  private(set) lazy var activity = ClusterActivity(self)
+  let nodeID: NodeID
   /// The start of this process, which tells its sessions from those of the node's earlier ones.
   let incarnation: UInt64
   private var lastSession: UInt64 = 0

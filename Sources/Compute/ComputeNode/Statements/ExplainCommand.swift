@@ -61,6 +61,9 @@ struct ExplainCommand {
     guard format != .text else {
       var lines = explanation.lines
       if isVerbose, case .query(let plan) = analyzed.plan { lines += try await accessPaths(plan, parameters, scope) }
+      lines += (scope.shardWork ?? [:]).sorted { $0.key < $1.key }.map {
+        "Shard \($0): requests=\($1.requests) rows=\($1.rows) time=\(Double($1.nanoseconds / 1000) / 1000) ms"
+      }
       if let run { lines += ["Rows: \(run.rowCount)", "Execution Time: \(run.milliseconds) ms"] }
       return .rows(self.explanation(lines, .text, scope))
     }
@@ -93,6 +96,7 @@ struct ExplainCommand {
   ) async throws(SQLError) -> (rowCount: Int, milliseconds: String) {
     session.transactions.beginImplicitly()
     let start = Loop.now
+    scope.shardWork = [:]
     var rowCount = 0
     switch analyzed.plan {
     case .query(let plan):

@@ -23,6 +23,9 @@ final class PreparedCommand: ParsedStatement {
   let isInner: Bool
   /// The last metadata index at which `analyzed` was found to be valid.
   @LoopActor var validAtIndex: UInt64?
+  /// `text` with parameters in place of `literals`.
+  @LoopActor var sharedText: String?
+  @LoopActor var tally: StatementTallies.Tally?
 
   init(
     text: String, tree: Statement?, declaredTypes: [UInt32] = [], parameterTypes: [SQLType] = [],

@@ -10,6 +10,7 @@ final class ResultRows: RowSource {
   private let outcome: @Sendable (Int) -> StatementOutcome
   private var pending: RowBatch?
   private var offset = 0
+  private var given = 0
   private var isOver = false
   private var isPaused = false
   private let scope: StatementScope
@@ -50,12 +51,14 @@ final class ResultRows: RowSource {
       throw scope.reason(for: error)
     }
     guard let batch = pending else {
+      scope.run?.outcome = outcome(given)
       end()
       return nil
     }
     let count = min(max(1, maximumRows), batch.rowCount - offset)
     let rows = batch.slice(offset, count)
     offset += count
+    given += count
     if offset == batch.rowCount { pending = nil }
     return rows
   }

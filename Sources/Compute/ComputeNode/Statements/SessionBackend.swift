@@ -145,15 +145,11 @@ package protocol SessionClient: AnyObject {
   /// For `EXECUTE`: a statement that the client prepared by message.
   func preparedStatement(named name: String) -> (any ParsedStatement)?
 
-  /// The user of a session of this node; nil if there is none with this process ID.
-  func user(ofSession processID: Int32) -> String?
-
-  /// Cancels that session's statement, or ends the session with 57P01.
-  func stopSession(_ processID: Int32, ends: Bool)
+  /// Cancels the session's statement, or ends the session with 57P01.
+  func stop(ends: Bool)
 }
 
 extension SessionClient {
   package func preparedStatement(named name: String) -> (any ParsedStatement)? { nil }
-  package func user(ofSession processID: Int32) -> String? { nil }
-  package func stopSession(_ processID: Int32, ends: Bool) {}
+  package func stop(ends: Bool) {}
 }

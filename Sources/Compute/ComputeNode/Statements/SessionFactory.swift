@@ -62,10 +62,16 @@ package final class SessionFactory: SessionBackendFactory {
     try session.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
     try session.settings.setDefault("session_authorization", to: user, isTrusted: true)
     try session.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)
-    for (name, value) in parameters { try session.settings.setDefault(name, to: value) }
+    for (name, value) in parameters {
+      try session.settingCommands.checkMaySet(name)
+      try session.settings.setDefault(name, to: value)
+    }
     services.openSessions[role.id, default: 0] += 1
     services.databaseSessions[opened.id, default: 0] += 1
-    session.onClose = { [services] in
+    session.activity.start = services.clock()
+    services.activity.sessions[session.reference] = session
+    session.onClose = { [services, reference = session.reference] in
+      services.activity.sessions[reference] = nil
       services.openSessions[role.id, default: 1] -= 1
       services.databaseSessions[opened.id, default: 1] -= 1
     }

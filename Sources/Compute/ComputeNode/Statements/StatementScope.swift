@@ -1,3 +1,4 @@
+import Metadata
 import EventLoop
 import SQLTypes
 
@@ -25,6 +26,10 @@ package final class StatementScope {
   private var isOver = false
   /// Whether its effect is committed.
   private var isSettled = false
+  /// Set for a client's statement.
+  var run: StatementRun?
+  /// What each shard has done, if EXPLAIN ANALYZE asks.
+  var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
   /// State of the local engine for this statement; only the engine uses it.
   var localShare = LocalShare()
 

@@ -32,6 +32,8 @@ final class ShardReader: StatementResource {
   private let errors: ConstraintErrors
   private var pending: [ShardAnswer] = []
   private var isOver = false
+  private let start = Loop.now
+  private var rowCount = 0
   /// Number of changed rows so far, by fragment.
   private(set) var affected: [Int: Int] = [:]
   private(set) var isCommitted = false
@@ -78,7 +80,12 @@ final class ShardReader: StatementResource {
   private func take() async throws(ShardFailure) -> ShardAnswer? {
     do {
       let answer = try await call.next()
-      if answer == nil { end() }
+      switch answer {
+      case nil: end()
+      case .rows(_, let count, _)?: rowCount += count
+      case .done(let fragment, let count)?: if request.fragments[fragment].resultColumns == 0 { rowCount += count }
+      case .committed?: break
+      }
       return answer
     } catch {
       end()
@@ -89,6 +96,10 @@ final class ShardReader: StatementResource {
   private func end() {
     isOver = true
     scope.giveBack(self)
+    guard let before = scope.shardWork?[request.shardID, default: (0, 0, 0)] else { return }
+    scope.shardWork?[request.shardID] = (
+      before.requests + 1, before.rows + rowCount, before.nanoseconds + Loop.now - start
+    )
   }
 
   func interrupt() { call.cancel() }

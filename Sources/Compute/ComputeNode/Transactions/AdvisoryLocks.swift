@@ -46,7 +46,7 @@ final class AdvisoryLocks {
   private var timer: LoopTimer?
   /// What the names of the session's transactions begin with since it took its first lock, so that deadlock detection sees
   /// that they belong together.
-  private var prefix: [UInt8]?
+  private(set) var prefix: [UInt8]?
   private var counter: UInt64 = 0
   /// Another session may have a lock that this one had.
   private var loss: SQLError?
@@ -59,9 +59,6 @@ final class AdvisoryLocks {
     counter += 1
     return withUnsafeBytes(of: counter.bigEndian) { prefix + $0 }
   }
-
-  /// Whether shards know a transaction of the session, or its locks, by this name.
-  func isOwn(_ name: [UInt8]) -> Bool { prefix.map { name.starts(with: $0) } ?? false }
 
   /// Throws once if locks were lost.
   func check() throws(SQLError) {

@@ -130,7 +130,7 @@ extension ComputeSession {
 
 extension TabletTarget {
   /// The tablet on each shard that has a copy of it.
-  fileprivate var everyCopy: [TabletTarget] {
+  var everyCopy: [TabletTarget] {
     guard !copies.isEmpty else { return [self] }
     return copies.map { shard in
       var copy = self

@@ -40,6 +40,8 @@ final class SessionTransaction {
   var references = DeferredReferences()
   /// Whether all shards have joined with one common snapshot (REPEATABLE READ).
   var hasClusterSnapshot = false
+  /// Tables that it has named in LOCK TABLE, to read them as of one moment, as pg_dump does.
+  var announcedTables: Set<ObjectID> = []
   /// Route epochs of the tablets that it has written and, under REPEATABLE READ, read.
   private var epochs: [TabletID: UInt64] = [:]
   /// Whether a statement has run. The isolation level can then no longer change.

@@ -1,3 +1,5 @@
+import StorageModel
+import SQLPlan
 import EventLoop
 import Metadata
 import SQLTypes
@@ -26,21 +28,30 @@ extension TransactionControl {
   }
 
   /// Under REPEATABLE READ, the first statement of a block takes one snapshot of all shards for the whole block.
-  func takeClusterSnapshot(_ scope: StatementScope) async throws(AttemptFailure) {
+  /// If the block has announced tables, its first read of rows does, and the shards keep those tables as they are then.
+  func takeClusterSnapshot(_ scope: StatementScope, readsRows: Bool = false) async throws(AttemptFailure) {
     guard let transaction = session.transaction, transaction.isBlock, transaction.isRepeatableRead,
       !transaction.hasClusterSnapshot,
-      transaction.joined.isEmpty, wantsClusterSnapshots
+      transaction.joined.isEmpty, transaction.announcedTables.isEmpty ? wantsClusterSnapshots : readsRows
     else { return }
     let all = session.image.shards.values.filter { !$0.replicas.isEmpty }.map(\.id).sorted()
+    let image = session.image
+    let kept = Set(transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves }.flatMap(\.everyCopy))
     try await session.services.snapshots.take(all, scope) { (point) async throws(AttemptFailure) in
       for shard in all {
         var request = ShardRequest(
           shardID: shard, metadataIndex: session.services.metadata.schemaIndex, transactionID: transaction.id,
-          fragments: [],
+          fragments: kept.filter { $0.shardID == shard }.map {
+            ShardFragment(
+              tablets: [$0.reference], sql: "SELECT 1 WHERE 0", parameters: [], parameterColumns: 0, parameterRows: 0,
+              isWrite: false, resultColumns: 1)
+          },
           isReadOnly: transaction.isReadOnly, isRepeatableRead: true, session: session.shardSession)
         request.isSerializable = transaction.isSerializable
         request.snapshot = point
+        request.snapshot?.tablets = kept.map(\.reference)
         transaction.join(shard)
+        transaction.used(request.fragments)
         let reader = ShardReader(
           request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
         do throws(ShardFailure) {
@@ -49,6 +60,7 @@ extension TransactionControl {
           rollback(transaction)
           transaction.restart(id: session.transactionName())
           if case .transactionLost = error { throw .snapshotLost }
+          if case .staleRoute(let index) = error { throw .replan(atLeast: index) }
           throw .failed(reader.sqlError(error))
         }
       }

@@ -22,6 +22,7 @@ extension WriteExecution {
       guard case .table(let table) = relation else {
         throw SQLError(.wrongObjectType, "\"\(name.name)\" is not a table or view")
       }
+      if session.transaction?.isReadOnly == true { session.transaction?.announcedTables.insert(table.id) }
       guard mode >= Self.firstExclusiveMode else { continue }
       try session.catalog.check([.update, .delete, .truncate], on: table.id)
       try session.transactions.checkWritable("LOCK TABLE")

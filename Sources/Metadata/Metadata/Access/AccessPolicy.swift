@@ -16,7 +16,7 @@ package enum AccessPolicy {
       .setShardClass, .drainNode:
       Rule(always: [.admin, .operator])
     case .registerNode, .updateNodeAddress: Rule(always: [.admin, .operator], own: .nodes)
-    case .recordNote: Rule(always: [.meta, .manager, .admin, .operator])
+    case .recordNote: Rule(always: [.meta, .storage, .manager, .admin, .operator])
     case .createShard: Rule(always: [.manager, .admin, .operator])
     // A shard's leader reports its members.
     case .addReplica, .removeReplica: Rule(always: [.storage, .manager, .admin, .operator])
@@ -133,6 +133,12 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case moveStep = "kunlog.storage.v1.Moves/Step"
   case readMovedRows = "kunlog.storage.v1.Moves/ReadRows"
   case readMovedChanges = "kunlog.storage.v1.Moves/ReadChanges"
+  case keepForBackup = "kunlog.storage.v1.Backups/Keep"
+  case readSnapshot = "kunlog.storage.v1.Backups/ReadSnapshot"
+  case readShardLog = "kunlog.storage.v1.Backups/ReadLog"
+  case describeNode = "kunlog.operations.v1.Node/Describe"
+  case sessionActivity = "kunlog.operations.v1.Sessions/Activity"
+  case stopSession = "kunlog.operations.v1.Sessions/Stop"
   case healthCheck = "grpc.health.v1.Health/Check"
   case healthWatch = "grpc.health.v1.Health/Watch"
   case reflection = "grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
@@ -155,7 +161,9 @@ extension AccessPolicy {
     case .moveStep: [.manager, .admin]
     case .readMovedRows, .readMovedChanges: .storage
     case .transactions: [.compute, .manager, .admin, .operator, .reader]
-    case .storageStatus, .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
+    case .keepForBackup, .readSnapshot, .readShardLog: .admin
+    case .sessionActivity, .stopSession: [.compute, .admin]
+    case .describeNode, .storageStatus, .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
     }
   }
 }

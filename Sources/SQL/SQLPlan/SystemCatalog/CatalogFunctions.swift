@@ -91,7 +91,8 @@ package enum CatalogFunctions {
     pg_stat_get_numscans oid => int8 stable 0
     pg_stat_reset_single_table_counters oid => void volatile ''
     pg_stat_reset => void volatile ''
-    pg_blocking_pids int4 => int4[] volatile '{}'
+    pg_blocking_pids int4 => int4[] volatile pg_blocking_pids
+    pg_stat_statements_reset => void volatile pg_stat_statements_reset
     pg_is_wal_replay_paused => bool volatile 0
     pg_get_function_arg_default oid int4 => text stable NULL
     """

@@ -28,68 +28,82 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
 /// An entry. In the log, 24 bytes precede it, little-endian: the id of the proposing node, a random number of its
 /// process, and the number of the proposal. By them a node recognizes its own proposals, whose transactions are still
 /// open, without decoding the entry.
-package nonisolated struct Kunlog_Storage_V1_ShardEntry: Sendable {
+package nonisolated struct Kunlog_Storage_V1_ShardEntry: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var kind: Kunlog_Storage_V1_ShardEntry.OneOf_Kind? = nil
+  package var kind: OneOf_Kind? {
+    get {return _storage._kind}
+    set {_uniqueStorage()._kind = newValue}
+  }
 
   package var transaction: Kunlog_Storage_V1_TransactionEntry {
     get {
-      if case .transaction(let v)? = kind {return v}
+      if case .transaction(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_TransactionEntry()
     }
-    set {kind = .transaction(newValue)}
+    set {_uniqueStorage()._kind = .transaction(newValue)}
   }
 
   package var schema: Kunlog_Storage_V1_SchemaEntry {
     get {
-      if case .schema(let v)? = kind {return v}
+      if case .schema(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_SchemaEntry()
     }
-    set {kind = .schema(newValue)}
+    set {_uniqueStorage()._kind = .schema(newValue)}
   }
 
   package var part: Kunlog_Storage_V1_TransactionPart {
     get {
-      if case .part(let v)? = kind {return v}
+      if case .part(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_TransactionPart()
     }
-    set {kind = .part(newValue)}
+    set {_uniqueStorage()._kind = .part(newValue)}
   }
 
   /// Drops the parts of a transaction that will not be completed, by its number.
   package var abandoned: UInt64 {
     get {
-      if case .abandoned(let v)? = kind {return v}
+      if case .abandoned(let v)? = _storage._kind {return v}
       return 0
     }
-    set {kind = .abandoned(newValue)}
+    set {_uniqueStorage()._kind = .abandoned(newValue)}
   }
 
   package var finish: Kunlog_Storage_V1_FinishEntry {
     get {
-      if case .finish(let v)? = kind {return v}
+      if case .finish(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_FinishEntry()
     }
-    set {kind = .finish(newValue)}
+    set {_uniqueStorage()._kind = .finish(newValue)}
   }
 
   package var fence: Kunlog_Storage_V1_FenceEntry {
     get {
-      if case .fence(let v)? = kind {return v}
+      if case .fence(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_FenceEntry()
     }
-    set {kind = .fence(newValue)}
+    set {_uniqueStorage()._kind = .fence(newValue)}
   }
 
   package var arrival: Kunlog_Storage_V1_ArrivalEntry {
     get {
-      if case .arrival(let v)? = kind {return v}
+      if case .arrival(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_ArrivalEntry()
     }
-    set {kind = .arrival(newValue)}
+    set {_uniqueStorage()._kind = .arrival(newValue)}
+  }
+
+  /// For restores: the leader's clock (since 1970), and the last record of the metadata log that it knew of.
+  package var timeMicroseconds: Int64 {
+    get {_storage._timeMicroseconds}
+    set {_uniqueStorage()._timeMicroseconds = newValue}
+  }
+
+  package var metadataIndex: UInt64 {
+    get {_storage._metadataIndex}
+    set {_uniqueStorage()._metadataIndex = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -107,6 +121,8 @@ package nonisolated struct Kunlog_Storage_V1_ShardEntry: Sendable {
   }
 
   package init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// Concerns a tablet that is moving away. After this entry, the log has no changes of its rows until the fence is lifted
@@ -1023,146 +1039,196 @@ fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
 
 nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ShardEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}transaction\0\u{1}schema\0\u{1}part\0\u{1}abandoned\0\u{1}finish\0\u{1}fence\0\u{1}arrival\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}transaction\0\u{1}schema\0\u{1}part\0\u{1}abandoned\0\u{1}finish\0\u{1}fence\0\u{1}arrival\0\u{3}time_microseconds\0\u{3}metadata_index\0")
+
+  fileprivate class _StorageClass {
+    var _kind: Kunlog_Storage_V1_ShardEntry.OneOf_Kind?
+    var _timeMicroseconds: Int64 = 0
+    var _metadataIndex: UInt64 = 0
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _kind = source._kind
+      _timeMicroseconds = source._timeMicroseconds
+      _metadataIndex = source._metadataIndex
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try {
-        var v: Kunlog_Storage_V1_TransactionEntry?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .transaction(let m) = current {v = m}
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try {
+          var v: Kunlog_Storage_V1_TransactionEntry?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .transaction(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .transaction(v)
+          }
+        }()
+        case 2: try {
+          var v: Kunlog_Storage_V1_SchemaEntry?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .schema(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .schema(v)
+          }
+        }()
+        case 3: try {
+          var v: Kunlog_Storage_V1_TransactionPart?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .part(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .part(v)
+          }
+        }()
+        case 4: try {
+          var v: UInt64?
+          try decoder.decodeSingularUInt64Field(value: &v)
+          if let v = v {
+            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
+            _storage._kind = .abandoned(v)
+          }
+        }()
+        case 5: try {
+          var v: Kunlog_Storage_V1_FinishEntry?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .finish(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .finish(v)
+          }
+        }()
+        case 6: try {
+          var v: Kunlog_Storage_V1_FenceEntry?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .fence(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .fence(v)
+          }
+        }()
+        case 7: try {
+          var v: Kunlog_Storage_V1_ArrivalEntry?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .arrival(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .arrival(v)
+          }
+        }()
+        case 8: try { try decoder.decodeSingularInt64Field(value: &_storage._timeMicroseconds) }()
+        case 9: try { try decoder.decodeSingularUInt64Field(value: &_storage._metadataIndex) }()
+        default: break
         }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .transaction(v)
-        }
-      }()
-      case 2: try {
-        var v: Kunlog_Storage_V1_SchemaEntry?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .schema(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .schema(v)
-        }
-      }()
-      case 3: try {
-        var v: Kunlog_Storage_V1_TransactionPart?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .part(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .part(v)
-        }
-      }()
-      case 4: try {
-        var v: UInt64?
-        try decoder.decodeSingularUInt64Field(value: &v)
-        if let v = v {
-          if self.kind != nil {try decoder.handleConflictingOneOf()}
-          self.kind = .abandoned(v)
-        }
-      }()
-      case 5: try {
-        var v: Kunlog_Storage_V1_FinishEntry?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .finish(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .finish(v)
-        }
-      }()
-      case 6: try {
-        var v: Kunlog_Storage_V1_FenceEntry?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .fence(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .fence(v)
-        }
-      }()
-      case 7: try {
-        var v: Kunlog_Storage_V1_ArrivalEntry?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .arrival(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .arrival(v)
-        }
-      }()
-      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    switch self.kind {
-    case .transaction?: try {
-      guard case .transaction(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    }()
-    case .schema?: try {
-      guard case .schema(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    }()
-    case .part?: try {
-      guard case .part(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
-    }()
-    case .abandoned?: try {
-      guard case .abandoned(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
-    }()
-    case .finish?: try {
-      guard case .finish(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
-    }()
-    case .fence?: try {
-      guard case .fence(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
-    }()
-    case .arrival?: try {
-      guard case .arrival(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
-    }()
-    case nil: break
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      switch _storage._kind {
+      case .transaction?: try {
+        guard case .transaction(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      }()
+      case .schema?: try {
+        guard case .schema(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      }()
+      case .part?: try {
+        guard case .part(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      }()
+      case .abandoned?: try {
+        guard case .abandoned(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 4)
+      }()
+      case .finish?: try {
+        guard case .finish(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+      }()
+      case .fence?: try {
+        guard case .fence(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+      }()
+      case .arrival?: try {
+        guard case .arrival(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      }()
+      case nil: break
+      }
+      if _storage._timeMicroseconds != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._timeMicroseconds, fieldNumber: 8)
+      }
+      if _storage._metadataIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._metadataIndex, fieldNumber: 9)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_ShardEntry, rhs: Kunlog_Storage_V1_ShardEntry) -> Bool {
-    if lhs.kind != rhs.kind {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._kind != rhs_storage._kind {return false}
+        if _storage._timeMicroseconds != rhs_storage._timeMicroseconds {return false}
+        if _storage._metadataIndex != rhs_storage._metadataIndex {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

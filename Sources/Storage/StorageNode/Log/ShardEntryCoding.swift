@@ -46,6 +46,9 @@ struct ShardEntry: Equatable {
 
   var origin: Origin
   var kind: Kind
+  /// The leader's clock, and the last record of the metadata log that it knew of; 0 in entries of older versions.
+  var timeMicroseconds: Int64 = 0
+  var metadataIndex: UInt64 = 0
 }
 
 /// The bytes are no entry and no state that this version can read.
@@ -62,6 +65,7 @@ extension ShardEntry {
       withUnsafeBytes(of: number.littleEndian) { bytes.append(contentsOf: $0) }
     }
     let message = Kunlog_Storage_V1_ShardEntry.with {
+      ($0.timeMicroseconds, $0.metadataIndex) = (timeMicroseconds, metadataIndex)
       switch kind {
       case .transactions(let members, let changesets, let preparation):
         $0.transaction = Self.message(members, changesets, preparation)
@@ -101,6 +105,7 @@ extension ShardEntry {
   init(encoded bytes: [UInt8]) throws {
     origin = try Self.origin(of: bytes)
     let message = try Kunlog_Storage_V1_ShardEntry(serializedBytes: Array(bytes[Origin.lengthBytes...]))
+    (timeMicroseconds, metadataIndex) = (message.timeMicroseconds, message.metadataIndex)
     switch message.kind {
     case .transaction(let entry):
       let body = try Self.body(of: entry)

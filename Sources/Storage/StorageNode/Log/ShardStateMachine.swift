@@ -65,8 +65,10 @@ final class ShardStateMachine: StateMachine {
   var onFences: (@LoopActor () -> Void)?
   /// Called after entries were applied.
   var onApplied: (@LoopActor () -> Void)?
-  /// First entry still needed for tablets that are moving away, see `StateMachine.heldIndex`.
-  var oldestNeededIndex: (@LoopActor () -> UInt64?)?
+  /// The first entries that moves and backups still need, see `StateMachine.heldIndex`.
+  var neededIndexes: [@LoopActor () -> UInt64?] = []
+  /// The last record of the metadata log that this node has.
+  var knownMetadataIndex: @LoopActor () -> UInt64 = { 0 }
 
   /// Entries that the engine still applies in the background, with their waiters.
   private var underWay: [UInt64: [@LoopActor (ReplicaError?) -> Void]] = [:]
@@ -126,7 +128,7 @@ final class ShardStateMachine: StateMachine {
   func finish(
     _ id: GlobalTransactionID, _ outcome: TransactionOutcome, decisionIndex: UInt64
   ) throws -> [UInt8] {
-    try entry(.finish(id, outcome, decisionIndex: decisionIndex))
+    try entry(.finish(id, outcome, decisionIndex: decisionIndex), after: decisionIndex)
   }
 
   /// Cuts a large transaction into pieces of about 256 KiB, on a worker thread.
@@ -163,10 +165,11 @@ final class ShardStateMachine: StateMachine {
   /// Makes an entry that drops the parts of an abandoned transaction.
   func abandon(_ transaction: UInt64) throws -> [UInt8] { try entry(.abandoned(transaction: transaction)) }
 
-  private func entry(_ kind: ShardEntry.Kind) throws -> [UInt8] {
+  private func entry(_ kind: ShardEntry.Kind, after record: UInt64 = 0) throws -> [UInt8] {
     sequence += 1
     return try ShardEntry(
-      origin: ShardEntry.Origin(nodeID: nodeID, life: life, sequence: sequence), kind: kind
+      origin: ShardEntry.Origin(nodeID: nodeID, life: life, sequence: sequence), kind: kind,
+      timeMicroseconds: Loop.wallClockMicroseconds(), metadataIndex: max(record, knownMetadataIndex())
     ).encoded()
   }
 
@@ -188,7 +191,7 @@ final class ShardStateMachine: StateMachine {
 
   // MARK: StateMachine
 
-  var heldIndex: UInt64? { oldestNeededIndex?() }
+  var heldIndex: UInt64? { neededIndexes.compactMap { $0() }.min() }
 
   func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
     await demotion?.value

@@ -55,7 +55,7 @@ final class MoveSource {
     self.machine = machine
     self.replica = replica
     machine.onApplied = { [applied] in applied.wake() }
-    machine.oldestNeededIndex = { [weak self] in self?.oldestNeededIndex }
+    machine.neededIndexes.append { [weak self] in self?.oldestNeededIndex }
   }
 
   /// The oldest log entry still needed for tablets that are leaving.

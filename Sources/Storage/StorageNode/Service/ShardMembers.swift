@@ -15,6 +15,9 @@ final class ShardMembers {
   private let admin: GroupAdmin<ShardStateMachine>
   private let logger = Logger(label: "storage-members")
   private var isWatching = false
+  private let replica: Replica<ShardStateMachine>
+  /// The last forced recovery of this node, until the metadata log has it.
+  private var recovery: QuorumRecovery?
   private var isStopped = false
   private var start: LoopTimer?
   /// Called with the reason when this node was removed.
@@ -26,7 +29,10 @@ final class ShardMembers {
   private static let startMilliseconds = 100
   private static let pauseMilliseconds = 200
 
-  init(_ configuration: StorageNodeConfiguration, replica: Replica<ShardStateMachine>, feed: any MetadataFeed) {
+  init(_ configuration: StorageNodeConfiguration, replica: Replica<ShardStateMachine>, feed: any MetadataFeed) throws {
+    let recovery = try QuorumRecovery.read(configuration.dataDirectory)
+    self.recovery = recovery
+    self.replica = replica
     self.configuration = configuration
     self.feed = feed
     let shard = configuration.shardID
@@ -37,7 +43,9 @@ final class ShardMembers {
     admin = GroupAdmin(.shard(shard), clusterID: configuration.clusterID, replica: replica, recorder: recorder) {
       feed.image
     }
-    replica.refuse { feed.image.removedNodes.contains(NodeID(rawValue: $0)) }
+    replica.refuse { [unowned replica] in
+      feed.image.removedNodes.contains(NodeID(rawValue: $0)) || recovery?.excludes($0, from: replica) == true
+    }
     feed.observe { [weak self] in self?.look() }
   }
 
@@ -59,7 +67,20 @@ final class ShardMembers {
   }
 
   /// Records membership changes that are missing in the metadata log.
-  func record() { recorder.wake(principal: configuration.name) }
+  func record() {
+    recorder.wake(principal: configuration.name)
+    guard var pending = recovery, !pending.isRecorded, replica.isLeader, replica.status.term > pending.term else {
+      return
+    }
+    recovery = nil
+    let note = Command.recordNote(
+      topic: QuorumRecovery.topic, content: Array(pending.note(node: configuration.nodeID.rawValue).utf8))
+    LoopActor.start { [self] in
+      guard case .recorded = await feed.record([note]) else { return recovery = pending }
+      pending.isRecorded = true
+      try? pending.write(configuration.dataDirectory)
+    }
+  }
 
   private func look() {
     guard isWatching, !isStopped else { return }

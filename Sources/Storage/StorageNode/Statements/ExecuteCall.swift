@@ -377,6 +377,7 @@ final class ExecuteCall {
             detail: "Its leader has changed, or nothing was heard of the transaction for too long.",
             hint: "Retry the transaction."), isTransactionLost: true))
     }
+    guard !service.isDraining else { throw .notLeader }
     var options = TransactionOptions(
       isReadOnly: request.readOnly, isRepeatableRead: request.repeatableRead,
       lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds))

@@ -8,8 +8,8 @@ import MetadataClient
 /// `kunlog access`: access without certificates.
 struct AccessCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "access", abstract: "Tokens for people and tools: make, list and revoke them.",
-    subcommands: [AccessTokenCommand.self])
+    commandName: "access", abstract: "Tokens for people and tools: make, list and revoke them. Passwords of SQL roles.",
+    subcommands: [AccessTokenCommand.self, AccessPassword.self])
 }
 
 /// `kunlog access token`.

@@ -1,3 +1,6 @@
+import OperationsWire
+import ProtocolOperations
+import Coordination
 import ComputeNode
 import EventLoop
 import Metadata
@@ -9,17 +12,15 @@ import StorageNode
 @LoopActor
 final class ClusterProbe {
   private let client: MetadataClient
-  private let tls: TLSConfiguration
-  private var channels: [MetadataEndpoint: RPCChannel] = [:]
+  private let channels: NodeChannels
 
   init(client: MetadataClient, tls: TLSConfiguration) {
     self.client = client
-    self.tls = tls
+    channels = NodeChannels(tls: tls)
   }
 
   func close() {
-    for channel in channels.values { channel.close() }
-    channels = [:]
+    channels.close()
   }
 
   func report(timeoutMilliseconds: Int = 1000) async -> ClusterReport {
@@ -47,15 +48,8 @@ final class ClusterProbe {
     }
     return ClusterReport(
       clusterID: image.clusterID?.hexadecimal ?? "", metadataIndex: image.index, metadataLeader: leader("meta", nil),
-      nodes: nodes, shards: shards)
-  }
-
-  private func channel(_ definition: NodeDefinition) -> RPCChannel {
-    let endpoint = MetadataEndpoint(host: definition.host, port: definition.port)
-    if let channel = channels[endpoint] { return channel }
-    let channel = RPCChannel(host: definition.host, port: definition.port, tls: tls)
-    channels[endpoint] = channel
-    return channel
+      nodes: nodes, shards: shards
+    ).judged()
   }
 
   private func ask(_ definition: NodeDefinition, in image: Image, _ timeout: Int) async -> ClusterReport.Node {
@@ -65,7 +59,7 @@ final class ClusterProbe {
       address: "\(definition.host):\(definition.port)",
       postgresAddress: definition.postgresPort.map { "\(definition.host):\($0)" }, shard: shard?.id.rawValue,
       state: "down", failure: definition.failure, drainSeconds: definition.drainSeconds)
-    let channel = channel(definition)
+    let channel = channels[definition]
     do {
       switch definition.role {
       case .meta:
@@ -76,6 +70,7 @@ final class ClusterProbe {
         node.appliedIndex = status.appliedIndex
         node.lastIndex = status.lastIndex
         node.metadataIndex = status.recordIndex
+        if status.isDiskFull { node.warnings.append("The disk of \(node.name) is full.") }
         node.state = "up"
       case .storage:
         let status = try await StorageStatus.ask(channel, timeoutMilliseconds: timeout)
@@ -87,6 +82,9 @@ final class ClusterProbe {
         node.metadataIndex = status.metadataIndex
         node.tablets = status.tablets
         node.sizeBytes = status.sizeBytes
+        if let space = status.space, space.isLow {
+          node.warnings.append("The disk of \(node.name) is nearly full: \(ByteText.size(space.freeBytes)) are free.")
+        }
         node.state = "up"
       case .compute where try await !RPCHealth.isServing(channel, timeoutMilliseconds: timeout):
         let hasStarted = try? await RPCHealth.isServing(
@@ -97,7 +95,14 @@ final class ClusterProbe {
         node.state = try await RPCHealth.isServing(channel, timeoutMilliseconds: timeout) ? "up" : "starting"
       }
     } catch {
-      node.state = "down"
+      return node
+    }
+    let asked = Loop.wallClockMicroseconds()
+    if let described = try? await channel.unary(OperationMethods.describe, .init(), timeoutMilliseconds: timeout) {
+      node.version = described.version
+      if let problem = ClockCheck.problem(of: node.name, described.timeMicroseconds, asked: asked) {
+        node.warnings.append(problem)
+      }
     }
     return node
   }

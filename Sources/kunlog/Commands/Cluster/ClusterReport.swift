@@ -29,9 +29,13 @@ struct ClusterReport: Codable, Sendable {
     var failure: String?
     /// It is being drained; seconds left for its sessions.
     var drainSeconds: UInt32?
+    /// Its program; nil if it does not say.
+    var version: String?
+    /// What is wrong with its disk or its clock.
+    var warnings: [String] = []
 
     enum CodingKeys: String, CodingKey {
-      case id, name, role, address, shard, state, term, tablets, failure
+      case id, name, role, address, shard, state, term, tablets, failure, version
       case postgresAddress = "postgres_address"
       case groupRole = "group_role"
       case commitIndex = "commit_index"
@@ -68,9 +72,32 @@ struct ClusterReport: Codable, Sendable {
   var shards: [Shard]
   /// Whether the report comes from a past image, without answers from the nodes.
   var isPast = false
+  /// What does not serve, and what needs care.
+  var outages: [String] = []
+  var warnings: [String] = []
+
+  var absences: [String] {
+    nodes.filter { $0.state != "up" }.map {
+      "\($0.name) at \($0.address) \($0.state == "down" ? "does not answer" : "is " + $0.state)."
+    }
+  }
+
+  /// The report with what follows from the nodes' answers.
+  func judged() -> ClusterReport {
+    var report = self
+    report.outages = shards.filter { $0.leader == nil }.map {
+      "Shard \($0.id) has no leader: start a majority of its replicas."
+    }
+    if metadataLeader == nil { report.outages.append("The meta nodes have no leader: start a majority of them.") }
+    if !nodes.contains(where: { $0.role == "compute" && $0.state == "up" }) {
+      report.outages.append("No compute node takes clients.")
+    }
+    report.warnings = absences + nodes.flatMap(\.warnings)
+    return report
+  }
 
   enum CodingKeys: String, CodingKey {
-    case nodes, shards
+    case nodes, shards, outages, warnings
     case clusterID = "cluster_id"
     case metadataIndex = "metadata_index"
     case metadataLeader = "metadata_leader"
@@ -108,7 +135,7 @@ struct ClusterReport: Codable, Sendable {
       guard let failure = node.failure else { continue }
       lines.append("\(node.name) has failed: \(failure)." + (node.advice.map { " \($0)" } ?? ""))
     }
-    return lines.joined(separator: "\n")
+    return (lines + outages + warnings).joined(separator: "\n")
   }
 }
 

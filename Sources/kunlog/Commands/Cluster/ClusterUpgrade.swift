@@ -18,13 +18,27 @@ struct ClusterUpgrade: AsyncParsableCommand {
 
   @OptionGroup var cluster: ClusterOptions
 
-  @Flag(name: .long, help: "Upgrade although nodes are older or do not answer: they stop.")
+  @Flag(
+    name: .long,
+    help:
+      "Upgrade although nodes are older or do not answer: they stop. With --binary: also restart nodes that have its version."
+  )
   var force = false
+
+  @Option(
+    name: .long,
+    help: "Restart all nodes with this program instead, one at a time. On real machines, install it there first.",
+    completion: .file())
+  var binary: String?
+
+  @Option(name: .long, help: "With --binary: give up when a node has taken so many seconds.")
+  var timeout: UInt16 = 600
 
   @LoopActor
   func run() async throws {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
+    if let binary { return try await roll(to: binary, client) }
     let level = FeatureLevel.current
     if client.image.featureLevel < level, !force {
       let older = await olderNodes(client, than: level)

@@ -128,7 +128,7 @@ struct LogVerify: AsyncParsableCommand {
 enum StoppedLogs {
   /// nil if it is the directory of a running quick start.
   static func directories(_ data: String) throws -> [(name: String, path: String)]? {
-    let root = QuickstartDirectory(path: data).path
+    let root = ClusterDirectory(path: data).path
     if FileSystem.exists(root + "/metadata/log") {
       return [(root.split(separator: "/").last.map(String.init) ?? root, root)]
     }

@@ -15,7 +15,7 @@ struct MetaBackup: AsyncParsableCommand {
     discussion: """
       The cluster goes on meanwhile: the backup is that of one index. It holds the state there and every record that led to it, \
       and is read again and checked before it gets its name. It holds the verifiers of passwords: keep it as safe as the cluster.
-      Rows are not in it: they are the shards'. See docs/audit.md.
+      Rows are not in it: kunlog backup has them too.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -36,22 +36,22 @@ struct MetaBackup: AsyncParsableCommand {
     let tls = try cluster.tls()
     try await client.catchUp()
     let image = client.image
-    guard let clusterID = image.clusterID, image.index > 0 else {
+    guard image.clusterID != nil, image.index > 0 else {
       throw CommandFailure(description: "The log does not contain a cluster yet: there is nothing to back up.")
     }
     let path = self.path(image)
     guard !FileSystem.exists(path) else {
       throw CommandFailure(description: "\(path) exists. A backup overwrites nothing: name another file.")
     }
-    var after: UInt64?
-    if !withoutHistory { after = try await historyStart(client, tls) }
-    let header = MetadataBackup.Header(
-      clusterID: clusterID, clusterName: image.clusterName, index: image.index, hash: image.hash,
-      term: try await term(client, tls), historyAfter: after, timeMicroseconds: Loop.wallClockMicroseconds(),
-      principal: "operator")
+
     let temporary = "\(path).partial-\(getpid())"
     do {
-      try await write(temporary, header, image, client, tls)
+      var length = 0
+      try await Self.write(image, withHistory: !withoutHistory, client, tls) { bytes in
+        try FileSystem.write(temporary, bytes, at: length)
+        length += bytes.count
+      }
+      try FileSystem.syncFile(temporary)
       // Keep only what can be read back.
       let contents = try BackupFile.read(temporary)
       try FileSystem.rename(temporary, path)
@@ -71,7 +71,7 @@ struct MetaBackup: AsyncParsableCommand {
 
   /// The record before the first one kept; 0 if all are kept.
   @LoopActor
-  private func historyStart(_ client: MetadataClient, _ tls: TLSConfiguration) async throws -> UInt64? {
+  private static func historyStart(_ client: MetadataClient, _ tls: TLSConfiguration) async throws -> UInt64? {
     var after: UInt64?
     try await LogHistory.read(client, tls: tls, from: nil) { record in
       after = record.previousIndex
@@ -81,30 +81,23 @@ struct MetaBackup: AsyncParsableCommand {
   }
 
   @LoopActor
-  private func term(_ client: MetadataClient, _ tls: TLSConfiguration) async throws -> UInt64 {
+  private static func term(_ client: MetadataClient, _ tls: TLSConfiguration) async throws -> UInt64 {
     guard let endpoint = client.followed ?? client.configuration.endpoints.first else { return 1 }
     let channel = RPCChannel(host: endpoint.host, port: endpoint.port, tls: tls)
     defer { channel.close() }
     return try await MetadataStatus.ask(channel, timeoutMilliseconds: 5_000).term
   }
 
+  /// Gives the bytes of a backup of the image to `put`.
   @LoopActor
-  private func write(
-    _ temporary: String, _ header: MetadataBackup.Header, _ image: Image, _ client: MetadataClient,
-    _ tls: TLSConfiguration
+  static func write(
+    _ image: Image, withHistory: Bool, _ client: MetadataClient, _ tls: TLSConfiguration, put: ([UInt8]) throws -> Void
   ) async throws {
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw FileError("create", temporary) }
-    defer { close(descriptor) }
-    func put(_ bytes: [UInt8]) throws {
-      var done = 0
-      while done < bytes.count {
-        let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress! + done, $0.count - done) }
-        if count < 0, errno == EINTR { continue }
-        guard count > 0 else { throw FileError("write", temporary) }
-        done += count
-      }
-    }
+    let header = MetadataBackup.Header(
+      clusterID: image.clusterID ?? ClusterID(rawValue: []), clusterName: image.clusterName, index: image.index,
+      hash: image.hash, term: try await term(client, tls),
+      historyAfter: withHistory ? try await historyStart(client, tls) : nil,
+      timeMicroseconds: Loop.wallClockMicroseconds(), principal: "operator")
     var writer = MetadataBackup.Writer()
     try put(writer.begin(header))
     var snapshot = ImageSnapshot.Writer(image)
@@ -128,7 +121,7 @@ struct MetaBackup: AsyncParsableCommand {
       }
     }
     try put(writer.end())
-    guard fsync(descriptor) == 0 else { throw FileError("sync", temporary) }
+
   }
 }
 

@@ -119,8 +119,10 @@ struct MemberReplace: AsyncParsableCommand {
   @Argument(help: "The number of the node that goes.")
   var node: UInt64
 
-  @Option(name: .customLong("with"), help: "The new node: id=host:port.")
-  var new: Member
+  @Option(
+    name: .customLong("with"),
+    help: "The new node: id=host:port. Without it, a quick start starts one and keeps it running.")
+  var new: Member?
 
   @Option(name: .long, help: "The new node's name, for people (default: meta-ID).")
   var name: String?
@@ -128,14 +130,32 @@ struct MemberReplace: AsyncParsableCommand {
   @OptionGroup var options: MetaGroupOptions
 
   func validate() throws {
-    guard node != new.id else {
+    guard new != nil || options.cluster.data != nil else {
+      throw ValidationError("Specify the new node: --with ID=HOST:PORT.")
+    }
+    guard node != new?.id else {
       throw ValidationError(
         "The new node needs a new id: ids are never reused. "
           + "(If the node has moved: kunlog meta member set-address.)")
     }
   }
 
+  @LoopActor
   func run() async throws {
+    if let new { return try await replace(by: new, name: name) }
+    let growth = try QuickstartGrowth(options.cluster.data!)
+    let client = try await options.cluster.connect(principal: "operator")
+    defer { client.stop() }
+    guard client.image.nodes[NodeID(rawValue: node)]?.role == .meta else {
+      throw CommandFailure(description: "There is no meta node \(node). See kunlog meta member list.")
+    }
+    let process = try await growth.addMeta(client.image)
+    try await replace(
+      by: Member(id: process.nodeID, endpoint: Endpoint(host: process.host, port: process.port)), name: process.name)
+    try growth.directory.noteBegun(process.name)
+  }
+
+  private func replace(by new: Member, name: String?) async throws {
     let old = NodeID(rawValue: node)
     try await options.run { group in
       try await group.requireReplaceable(old, by: new.nodeID)

@@ -61,7 +61,7 @@ struct MetaRestoreCommand: AsyncParsableCommand {
       StandardStream.output.write((json ? JSONDocument.text(report) : report.text) + "\n")
       return
     }
-    let directory = QuickstartDirectory(path: into).path
+    let directory = ClusterDirectory(path: into).path
     guard !FileSystem.exists(directory) else {
       throw CommandFailure(
         description: "\(directory) exists. A restore overwrites nothing: name a directory that is not there yet.")

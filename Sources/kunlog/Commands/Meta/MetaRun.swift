@@ -4,7 +4,7 @@ import MetadataService
 import Monitoring
 
 /// `kunlog meta [run]`: runs one replica of the metadata log.
-struct MetaRun: AsyncParsableCommand {
+struct MetaRun: RoleCommand {
   static let configuration = CommandConfiguration(commandName: "run", abstract: "Run a meta node.")
 
   @OptionGroup var node: NodeOptions
@@ -85,10 +85,14 @@ struct MetaRun: AsyncParsableCommand {
     try await NodeProcess.run(node, role: "meta") { fail in
       let meta = MetaNode(configuration)
       meta.onFailure = fail
+      let targets = MonitoringTargets(tls: node.tls)
+      var monitoring = MonitoringSource(metrics: { meta.metrics }, unreadiness: { meta.unreadiness })
+      monitoring.targets = { await targets.json(meta.image) }
       return NodeRole(
+        server: meta.server, drain: { await meta.drain() },
         start: { try await meta.start() }, stop: { await meta.stop() },
         failureCode: { meta.isRemoved ? removedExitCode : 1 },
-        monitoring: MonitoringSource(metrics: { meta.metrics }, unreadiness: { meta.unreadiness }))
+        monitoring: monitoring)
     }
   }
 }

@@ -6,7 +6,7 @@ import MetadataClient
 import Monitoring
 
 /// `kunlog compute [run]`: accepts clients, plans and runs their statements.
-struct ComputeRun: AsyncParsableCommand {
+struct ComputeRun: RoleCommand {
   static let configuration = CommandConfiguration(commandName: "run", abstract: "Run a compute node.")
 
   @OptionGroup var node: NodeOptions
@@ -26,6 +26,12 @@ struct ComputeRun: AsyncParsableCommand {
   @Option(name: .long, help: "Clients at the same time; one more is refused (SQLSTATE 53300).")
   var maxConnections = ComputeNodeConfiguration.standardSessions
 
+  @Option(name: .long, help: "After SIGTERM, open transactions have so many seconds to end.")
+  var drainSeconds: UInt16 = 10
+
+  @Option(name: .long, help: "Who may log in from where, in the form of pg_hba.conf; it is read again when it changes.")
+  var accessFile: String?
+
   func validate() throws {
     guard (1...100_000).contains(maxConnections) else {
       throw ValidationError("--max-connections must be between 1 and 100000.")
@@ -42,6 +48,7 @@ struct ComputeRun: AsyncParsableCommand {
       metadataEndpoints: try MetadataEndpoint.list(metadata), nodeTLS: node.tls,
       clientTLS: TLSConfiguration(certificateFile: node.certificate, keyFile: node.key))
     configuration.maximumSessions = maxConnections
+    configuration.accessFile = accessFile
     configuration.mysql = try mysql.map(Endpoint.init).map { ($0.host, $0.port) }
     configuration.metadataEndpointsFile = data + "/meta-nodes"
     try? FileSystem.createDirectory(data)
@@ -49,6 +56,7 @@ struct ComputeRun: AsyncParsableCommand {
       let compute = ComputeNode(configuration)
       compute.onFailure = fail
       return NodeRole(
+        server: compute.server, drain: { await compute.drain(seconds: Int(drainSeconds)) },
         start: { try await compute.start() }, stop: { await compute.stop() },
         failureCode: { compute.isRemoved ? removedExitCode : 1 },
         monitoring: MonitoringSource(metrics: { compute.metrics }, unreadiness: { compute.unreadiness }))

@@ -5,7 +5,7 @@ import MetadataClient
 import Monitoring
 
 /// `kunlog manager`: monitors the nodes.
-struct ManagerCommand: AsyncParsableCommand {
+struct ManagerCommand: RoleCommand {
   static let configuration = CommandConfiguration(commandName: "manager", abstract: "Run a cluster manager.")
 
   @OptionGroup var node: NodeOptions
@@ -28,6 +28,7 @@ struct ManagerCommand: AsyncParsableCommand {
       let manager = ManagerNode(configuration)
       manager.onFailure = fail
       return NodeRole(
+        server: manager.server,
         start: { try await manager.start() }, stop: { await manager.stop() },
         monitoring: MonitoringSource(metrics: { manager.metrics }, unreadiness: { manager.unreadiness }))
     }

@@ -1,3 +1,5 @@
+import CBuild
+import Backup
 import ArgumentParser
 import EventLoop
 import Logging
@@ -40,7 +42,7 @@ struct MonitoringOptions: ParsableArguments {
   @LoopActor
   func serve(_ node: NodeOptions, role: String, _ source: MonitoringSource) throws -> MonitoringServer? {
     guard let metricsPort else { return nil }
-    let own = MonitoringSource(
+    var own = MonitoringSource(
       metrics: {
         var set = await source.metrics()
         set.gauge(
@@ -52,6 +54,7 @@ struct MonitoringOptions: ParsableArguments {
         set.gauge("kunlog_ready", "Whether the node serves, as /readyz says.", source.unreadiness() == nil)
         return set
       }, unreadiness: source.unreadiness)
+    own.targets = source.targets
     let server = try MonitoringServer(host: metricsHost, port: metricsPort, source: own)
     Logger(label: node.name).info("metrics at http://\(metricsHost):\(server.port)/metrics")
     return server
@@ -62,6 +65,12 @@ struct MonitoringOptions: ParsableArguments {
 enum BuildInformation {
   /// The source's version.
   static let version = "0.1.0"
+  /// Tells programs apart.
+  static let name = "kunlog \(version) (commit \(String(cString: kunlog_commit())), \(configuration))"
+  /// What `kunlog --version` prints.
+  static var text: String {
+    "\(name)\nformats: feature level \(FeatureLevel.current), directory \(ClusterLayout.currentFormat), backup \(Repository.format)"
+  }
 
   static var configuration: String {
     #if DEBUG

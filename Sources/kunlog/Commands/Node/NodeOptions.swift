@@ -1,3 +1,6 @@
+import RPC
+import OperationsWire
+import ProtocolOperations
 import ArgumentParser
 import EventLoop
 import Glibc
@@ -8,6 +11,8 @@ import Monitoring
 
 /// Options common to all nodes.
 struct NodeOptions: ParsableArguments {
+  @OptionGroup var file: ConfigurationOption
+
   @Option(name: .long, help: "This node's number in the cluster; never used twice.")
   var nodeID: UInt64
 
@@ -54,9 +59,15 @@ struct NodeOptions: ParsableArguments {
   }
 }
 
+/// A command that runs a node, and has a log of its own.
+protocol RoleCommand: AsyncParsableCommand {}
+
 /// A role of this process, ready to start.
 @LoopActor
 struct NodeRole {
+  var server: RPCServer
+  /// Before the stop, after SIGTERM: lets clients and leadership move away.
+  var drain: @LoopActor () async -> Void = {}
   var start: @LoopActor () async throws -> Void
   var stop: @LoopActor () async -> Void
   /// The process's exit code if the role ends by itself.
@@ -75,6 +86,7 @@ final class NodeProcess {
   private var waiter: CheckedContinuation<Void, Never>?
   private var failure: String?
   private var isAsked = false
+  private var drains = false
   private var isStarted = false
 
   private init(_ name: String) { logger = Logger(label: name) }
@@ -94,6 +106,15 @@ final class NodeProcess {
       // Started before the role, so that monitoring shows a role that is waiting.
       let monitoring = try node.monitoring.serve(node, role: name, role.monitoring)
       defer { monitoring?.close() }
+      let host =
+        ["0.0.0.0", "::"].contains(node.monitoring.metricsHost) ? try node.endpoint().host : node.monitoring.metricsHost
+      role.server.addDescriptors(ProtocolOperationsDescriptors.fileDescriptorSet)
+      role.server.handle(OperationMethods.describe) { _, _ in
+        .with {
+          ($0.version, $0.timeMicroseconds) = (BuildInformation.name, Loop.wallClockMicroseconds())
+          $0.metricsAddress = monitoring.map { "\(host):\($0.port)" } ?? ""
+        }
+      }
       // Starting may take long, waiting for space or for other nodes.
       let watch = process.watch(parent: node.parent)
       defer { watch?.cancel() }
@@ -106,6 +127,7 @@ final class NodeProcess {
       } else {
         process.logger.info("stopping")
       }
+      if process.drains { await role.drain() }
       // A role that hangs while stopping must not keep the process alive.
       let limit = LoopTimer(afterMilliseconds: 10_000) { _exit(1) }
       await role.stop()
@@ -137,7 +159,12 @@ final class NodeProcess {
   }
 
   private func untilEnd() async {
-    let handlers = [SIGTERM, SIGINT].map { SignalHandler($0) { self.end(failure: nil) } }
+    let handlers = [SIGTERM, SIGINT].map { signal in
+      SignalHandler(signal) {
+        self.drains = signal == SIGTERM
+        self.end(failure: nil)
+      }
+    }
     if !isAsked { await withCheckedContinuation { waiter = $0 } }
     for handler in handlers { handler.cancel() }
   }

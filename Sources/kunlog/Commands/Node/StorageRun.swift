@@ -7,7 +7,7 @@ import SQLiteEngine
 import StorageNode
 
 /// `kunlog storage [run]`: one replica of one shard.
-struct StorageRun: AsyncParsableCommand {
+struct StorageRun: RoleCommand {
   static let configuration = CommandConfiguration(commandName: "run", abstract: "Run a storage node.")
 
   @OptionGroup var node: NodeOptions
@@ -62,6 +62,7 @@ struct StorageRun: AsyncParsableCommand {
       storage.onFailure = fail
       client.onOutdated = fail
       return NodeRole(
+        server: storage.server, drain: { await storage.drain() },
         start: {
           client.start()
           try await storage.start()

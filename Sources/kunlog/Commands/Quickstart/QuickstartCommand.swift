@@ -18,5 +18,5 @@ struct QuickstartLocation: ParsableArguments {
   @Option(name: .long, help: "Data directory (default: ~/.kunlog/quickstart).")
   var data: String?
 
-  var directory: QuickstartDirectory { QuickstartDirectory(path: data ?? QuickstartDirectory.standardPath) }
+  var directory: ClusterDirectory { ClusterDirectory(path: data ?? ClusterDirectory.standardPath) }
 }

@@ -6,7 +6,7 @@ import Metadata
 /// Adds processes to a running quick start and removes them. Its supervisor follows the layout: it starts new processes
 /// and stops those that are gone.
 struct QuickstartGrowth {
-  let directory: QuickstartDirectory
+  let directory: ClusterDirectory
 
   /// How long the supervisor may take to start or stop processes.
   private static let patienceMilliseconds = 20_000
@@ -15,8 +15,11 @@ struct QuickstartGrowth {
 
   /// - Throws: if no quick start is running there.
   init(_ path: String) throws {
-    directory = QuickstartDirectory(path: path)
-    _ = try directory.requireLayout()
+    directory = ClusterDirectory(path: path)
+    guard try directory.requireLayout().machines == nil else {
+      throw CommandFailure(
+        description: "This cluster has a description. Add the nodes there, then: kunlog cluster apply")
+    }
     guard directory.runningProcess("supervisor") != nil else {
       throw CommandFailure(
         description:
@@ -27,7 +30,7 @@ struct QuickstartGrowth {
   /// Changes the layout under a lock.
   @LoopActor
   private static func change<Result>(
-    _ directory: QuickstartDirectory, _ body: @LoopActor (inout ClusterLayout) throws -> Result
+    _ directory: ClusterDirectory, _ body: @LoopActor (inout ClusterLayout) throws -> Result
   ) async throws -> Result {
     let deadline = Loop.now + UInt64(lockMilliseconds) * 1_000_000
     while true {
@@ -76,6 +79,16 @@ struct QuickstartGrowth {
     }
   }
 
+  /// Adds a meta node, or continues an interrupted addition.
+  @LoopActor
+  func addMeta(_ image: Image) async throws -> ProcessLayout {
+    try await Self.change(directory) { layout in
+      if let begun = layout.processes(role: "meta").first(where: { !directory.hasBegun($0) }) { return begun }
+      var free = FreePlaces(layout, image)
+      return try add([try free.meta()], to: &layout)[0]
+    }
+  }
+
   /// Adds a compute node.
   @LoopActor
   func addCompute(_ image: Image) async throws -> ProcessLayout {
@@ -88,7 +101,7 @@ struct QuickstartGrowth {
   private func add(_ processes: [ProcessLayout], to layout: inout ClusterLayout) throws -> [ProcessLayout] {
     for process in processes { try checkIsNew(process) }
     layout.processes += processes
-    try QuickstartPreparation.createCertificates(layout, in: directory)
+    try directory.createCertificates(layout)
     return processes
   }
 
@@ -116,7 +129,7 @@ struct QuickstartGrowth {
       }
       return node
     } ended: { old, new in
-      let directory = QuickstartDirectory(path: path)
+      let directory = ClusterDirectory(path: path)
       guard let layout = try directory.loadLayout() else { return }
       for process in layout.processes where process.nodeID == new.rawValue { try directory.noteBegun(process.name) }
       try await end(layout.processes.filter { $0.nodeID == old.rawValue }, in: directory, what: "The replica")
@@ -139,9 +152,9 @@ struct QuickstartGrowth {
   /// Ends the process of a removed node; false if no quick start is given, or it has no such node.
   @LoopActor
   static func endProcess(of node: NodeID, _ cluster: ClusterOptions) async throws -> Bool {
-    guard let data = cluster.data, let layout = try QuickstartDirectory(path: data).loadLayout() else { return false }
+    guard let data = cluster.data, let layout = try ClusterDirectory(path: data).loadLayout() else { return false }
     let processes = layout.processes.filter { $0.nodeID == node.rawValue }
-    let end = try await end(processes, in: QuickstartDirectory(path: data), what: "The node")
+    let end = try await end(processes, in: ClusterDirectory(path: data), what: "The node")
     if let end { print(end) }
     return !processes.isEmpty
   }
@@ -151,9 +164,10 @@ struct QuickstartGrowth {
   @discardableResult
   @LoopActor
   static func end(
-    _ processes: [ProcessLayout], in directory: QuickstartDirectory, what: String
+    _ processes: [ProcessLayout], in directory: ClusterDirectory, what: String
   ) async throws -> String? {
-    guard !processes.isEmpty else { return nil }
+    // Machines learn of it by kunlog cluster apply.
+    guard !processes.isEmpty, processes[0].machine == nil else { return nil }
     try await change(directory) { layout in layout.processes.removeAll { processes.contains($0) } }
     guard directory.runningProcess("supervisor") != nil else {
       for process in processes { _ = try directory.putAside(process.name) }
@@ -201,6 +215,13 @@ private struct FreePlaces {
     return ProcessLayout(
       role: "storage", name: name, nodeID: id, host: host, port: try port(from: layout.nodePort), shard: shard,
       metricsPort: try layout.metricsPort.map { try port(from: $0) }, isAdded: true)
+  }
+
+  mutating func meta() throws -> ProcessLayout {
+    let (id, name) = node(above: 0, limit: 9, "meta-")
+    return ProcessLayout(
+      role: "meta", name: name, nodeID: id, host: host, port: try port(from: layout.nodePort),
+      metricsPort: try layout.metricsPort.map { try port(from: $0) }, isAdded: true, joins: true)
   }
 
   mutating func compute() throws -> ProcessLayout {

@@ -11,7 +11,7 @@ import PostgresWire
 /// and stops everything on request.
 @LoopActor
 final class QuickstartSession {
-  private let directory: QuickstartDirectory
+  private let directory: ClusterDirectory
   private var layout: ClusterLayout
   private let isInTerminal: Bool
   private let supervisor: Supervisor
@@ -20,11 +20,11 @@ final class QuickstartSession {
   private var layoutTimer: LoopTimer?
   private var stopWaiter: CheckedContinuation<Void, Never>?
 
-  init(directory: QuickstartDirectory, layout: ClusterLayout, isInTerminal: Bool) {
+  init(directory: ClusterDirectory, layout: ClusterLayout, isInTerminal: Bool) {
     self.directory = directory
     self.layout = layout
     self.isInTerminal = isInTerminal
-    supervisor = Supervisor(layout: layout, directory: directory, executable: KunlogExecutable.path)
+    supervisor = Supervisor(layout: layout, directory: directory)
   }
 
   func run() async throws {
@@ -75,8 +75,7 @@ final class QuickstartSession {
     layoutTimer = LoopTimer(afterMilliseconds: 200, repeatMilliseconds: 200) { [weak self] in
       guard let self, let layout = try? directory.loadLayout(), layout != self.layout else { return }
       self.layout = layout
-      supervisor.retire(absentFrom: layout)
-      supervisor.extend(to: layout)
+      supervisor.follow(layout)
     }
   }
 
@@ -102,16 +101,14 @@ final class QuickstartSession {
   }
 
   private var tls: TLSConfiguration {
-    .node(
-      certificateFile: directory.certificateFile("operator"), keyFile: directory.keyFile("operator"),
-      authorityFile: directory.authorityFile)
+    directory.tls("operator")
   }
 
   /// Registers all nodes in the metadata log, then waits until each compute node accepts clients.
   private func becomeReady(_ client: MetadataClient) async throws {
     client.start()
     let verifier = Dialect.postgres.passwordVerifier(Bootstrap.password)
-    try await Bootstrap(layout: layout, client: client, roleVerifier: verifier).run()
+    try await Bootstrap(layout: layout, client: client, role: Bootstrap.role, roleVerifier: verifier).run()
     for process in layout.processes {
       // A draining node accepts no clients.
       guard let port = process.postgresPort,

@@ -50,7 +50,8 @@ struct QuickstartStart: AsyncParsableCommand {
     }
     let layout = try directory.requireLayout()
     if detach {
-      try await DetachedSupervisor(directory: directory, layout: layout).start()
+      try await DetachedSupervisor(directory: directory, command: ["quickstart", "start", "--supervise"]).start()
+      print(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: true))
     } else {
       try await QuickstartSession(directory: directory, layout: layout, isInTerminal: !supervise && isatty(1) == 1)
         .run()
@@ -60,7 +61,7 @@ struct QuickstartStart: AsyncParsableCommand {
 
 /// Checks and creates what the processes need: an unused directory, free ports, the layout and certificates.
 struct QuickstartPreparation {
-  var directory: QuickstartDirectory
+  var directory: ClusterDirectory
   var nodePort: Int?
   var postgresPort: Int?
   var mysqlPort: Int?
@@ -73,6 +74,10 @@ struct QuickstartPreparation {
       throw ValidationError(
         "A quick start is running in \(directory.path) (process \(pid)). "
           + "Stop it first: kunlog quickstart stop --data \(directory.path)")
+    }
+    guard (try? directory.loadLayout())?.machines == nil else {
+      throw ValidationError(
+        "\(directory.path) belongs to a cluster on real machines, not to a quick start. Choose another --data.")
     }
     if fresh { try directory.erase() }
     try directory.createFolders()
@@ -107,12 +112,7 @@ struct QuickstartPreparation {
       }
     }
     try await checkPorts(layout)
-    try createCertificates(layout)
-  }
-
-  /// Creates certificates for processes that lack one.
-  static func createCertificates(_ layout: ClusterLayout, in directory: QuickstartDirectory) throws {
-    try QuickstartPreparation(directory: directory, fresh: false).createCertificates(layout)
+    try directory.createCertificates(layout)
   }
 
   private func existingOrNewLayout() throws -> ClusterLayout {
@@ -127,12 +127,11 @@ struct QuickstartPreparation {
       }
       return layout
     }
-    var random = SystemRandomNumberGenerator()
-    let identity = (0..<4).map { _ in String(random.next() as UInt32, radix: 16) }
-      .map { String(repeating: "0", count: 8 - $0.count) + $0 }.joined()
+
     let firstPort = nodePort ?? 6001
     let layout = ClusterLayout.standard(
-      clusterID: identity, host: "127.0.0.1", nodePort: firstPort, postgresPort: postgresPort ?? 5401,
+      clusterID: ClusterLayout.empty().clusterID, host: "127.0.0.1", nodePort: firstPort,
+      postgresPort: postgresPort ?? 5401,
       metricsPort: metricsPort ?? firstPort + 100)
     guard let highest = layout.ports.max(), highest <= 65535, layout.ports.allSatisfy({ $0 > 0 }) else {
       throw ValidationError(
@@ -167,38 +166,4 @@ struct QuickstartPreparation {
     }
   }
 
-  /// Creates a development authority and a certificate per process, once. Certificates that expire soon, or lack an
-  /// identity, are renewed.
-  private func createCertificates(_ layout: ClusterLayout) throws {
-    let manager = FileManager.default
-    let identities = try layout.processes.map { try $0.identity() } + [Self.operatorIdentity()]
-    let missing = identities.filter { !isCurrent($0) }
-    guard !missing.isEmpty else { return }
-    let authorityKey = directory.certificates + "/ca.key"
-    let authority =
-      manager.fileExists(atPath: authorityKey)
-      ? CertificateAuthority(certificateFile: directory.authorityFile, keyFile: authorityKey)
-      : try CertificateAuthority.create(
-        commonName: "Kunlog development authority", certificateFile: directory.authorityFile, keyFile: authorityKey)
-    for identity in missing {
-      try authority.issue(
-        identity, certificateFile: directory.certificateFile(identity.name), keyFile: directory.keyFile(identity.name))
-    }
-  }
-
-  /// Whether a certificate and key for the identity exist and are valid for another month.
-  private func isCurrent(_ identity: AccessIdentity) -> Bool {
-    guard FileManager.default.fileExists(atPath: directory.keyFile(identity.name)),
-      let certificate = try? CertificateDetails.read(directory.certificateFile(identity.name)).first
-    else { return false }
-    return certificate.subject == identity.subject && certificate.secondsLeft > 30 * 86_400
-  }
-
-  /// Anyone who can read the data directory has full access.
-  private static func operatorIdentity() throws -> AccessIdentity {
-    guard let identity = AccessIdentity(name: "operator", role: .admin, nodeID: nil) else {
-      throw ValidationError("'operator' is not a valid certificate name.")
-    }
-    return identity
-  }
 }

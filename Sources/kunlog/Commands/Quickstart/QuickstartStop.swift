@@ -10,26 +10,31 @@ struct QuickstartStop: AsyncParsableCommand {
   @OptionGroup var location: QuickstartLocation
 
   func run() async throws {
-    let directory = location.directory
-    let layout = try directory.requireLayout()
-    let names = ["supervisor"] + layout.processes.map(\.name)
-    let pids = { names.compactMap { directory.runningProcess($0) } }
+    _ = try location.directory.requireLayout()
+    print(try await location.directory.stopProcesses() ?? "No quick start is running in \(location.directory.path).")
+  }
+}
+
+extension ClusterDirectory {
+  /// Ends the supervisor and its nodes, and says how that went; nil if none was running.
+  func stopProcesses() async throws -> String? {
+    let names = ["supervisor"] + (try loadLayout()?.processes.map(\.name) ?? [])
+    let pids = { names.compactMap { runningProcess($0) } }
     guard !pids().isEmpty else {
-      print("No quick start is running in \(directory.path).")
-      return
+      return nil
     }
     // The supervisor stops the others in order; without it, they are signalled directly.
-    if let supervisor = directory.runningProcess("supervisor") {
+    if let supervisor = runningProcess("supervisor") {
       kill(supervisor, SIGTERM)
-      if await ended(pids, within: .seconds(30)) { return print("Stopped.") }
+      if await ended(pids, within: .seconds(30)) { return "Stopped." }
     }
     for pid in pids() { kill(pid, SIGTERM) }
-    if await ended(pids, within: .seconds(10)) { return print("Stopped.") }
+    if await ended(pids, within: .seconds(10)) { return "Stopped." }
     for pid in pids() { kill(pid, SIGKILL) }
     guard await ended(pids, within: .seconds(10)) else {
       throw ValidationError("These processes did not end: \(pids().map(String.init).joined(separator: ", ")).")
     }
-    print("Stopped; some processes had to be killed.")
+    return "Stopped; some processes had to be killed."
   }
 
   private func ended(_ pids: () -> [Int32], within limit: Duration) async -> Bool {

@@ -80,12 +80,12 @@ struct ShardRemove: AsyncParsableCommand {
 
   @LoopActor
   private func endProcesses(_ id: ShardID, nodes: [String]) async throws {
-    guard let data = cluster.data, let layout = try QuickstartDirectory(path: data).loadLayout() else {
+    guard let data = cluster.data, let layout = try ClusterDirectory(path: data).loadLayout() else {
       if !nodes.isEmpty { print("End its storage nodes: \(nodes.joined(separator: ", ")). Nothing needs their files.") }
       return
     }
     let processes = layout.processes.filter { $0.role == "storage" && $0.shard == id.rawValue }
-    let end = try await QuickstartGrowth.end(processes, in: QuickstartDirectory(path: data), what: "The shard")
+    let end = try await QuickstartGrowth.end(processes, in: ClusterDirectory(path: data), what: "The shard")
     if let end { print(end) }
   }
 }

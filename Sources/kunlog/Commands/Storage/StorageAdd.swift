@@ -71,7 +71,7 @@ struct StorageAdd: AsyncParsableCommand {
 struct NewReplica {
   var node: NodeDefinition
   var endpoint: MetadataEndpoint
-  private var directory: QuickstartDirectory?
+  private var directory: ClusterDirectory?
 
   static func provide(
     _ options: ReplicaOptions, _ client: MetadataClient, _ group: ShardReplicas, member: Member?

@@ -7,7 +7,10 @@ import MetadataClient
 struct StorageCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "storage", abstract: "Run a storage node, or look after the replicas of shards.",
-    subcommands: [StorageRun.self, StorageList.self, StorageAdd.self, StorageRemove.self, StorageRebuild.self],
+    subcommands: [
+      StorageRun.self, StorageList.self, StorageAdd.self, StorageRemove.self, StorageRebuild.self, StorageRecover.self,
+      StorageSetAddress.self,
+    ],
     defaultSubcommand: StorageRun.self)
 }
 

@@ -122,6 +122,9 @@ enum CatalogViews {
     n_dead_tup:int8 n_mod_since_analyze:int8 n_ins_since_vacuum:int8 last_vacuum:timestamptz \
     last_autovacuum:timestamptz last_analyze:timestamptz last_autoanalyze:timestamptz vacuum_count:int8 \
     autovacuum_count:int8 analyze_count:int8 autoanalyze_count:int8
+    pg_catalog pg_stat_statements 12999 | userid:oid dbid:oid toplevel:bool queryid:int8 query:text calls:int8 \
+    total_exec_time:float8 min_exec_time:float8 max_exec_time:float8 mean_exec_time:float8 stddev_exec_time:float8 \
+    rows:int8 shared_blks_hit:int8 shared_blks_read:int8
     pg_catalog pg_stat_wal 12293 | wal_records:int8 wal_fpi:int8 wal_bytes:numeric wal_buffers_full:int8 \
     wal_write:int8 wal_sync:int8 wal_write_time:float8 wal_sync_time:float8 stats_reset:timestamptz
     pg_catalog pg_stat_wal_receiver 12236 | pid:int4 status:text receive_start_lsn:pg_lsn receive_start_tli:int4 \

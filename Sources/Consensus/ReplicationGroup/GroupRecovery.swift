@@ -4,8 +4,8 @@ import Raft
 import Replica
 import SegmentedLog
 
-/// `kunlog meta recover`: the data directory of a stopped meta node. Blocks: for commands only.
-package final class MetaRecovery {
+/// The data directory of a stopped meta or storage node, which is to go on alone. Blocks: for commands only.
+package final class GroupRecovery {
   /// The node's id.
   package let nodeID: UInt64
   /// The last durable entry.
@@ -30,21 +30,22 @@ package final class MetaRecovery {
   private let earlier: QuorumRecovery?
 
   /// Opens the directory.
-  /// - Throws: if it contains no meta node's log, or a process uses it.
-  package init(dataDirectory: String) throws(MetaNodeError) {
+  /// - Throws: if it contains no log of such a node, or a process uses it.
+  package init(dataDirectory: String, role: String) throws(RecoveryError) {
+    let folder = role == "meta" ? "metadata" : "log"
     self.dataDirectory = dataDirectory
-    guard FileSystem.isDirectory(dataDirectory + "/metadata/log") else {
-      throw MetaNodeError(
+    guard FileSystem.isDirectory("\(dataDirectory)/\(folder)/log") else {
+      throw RecoveryError(
         description:
-          "\(dataDirectory) is not the data directory of a meta node: it contains no metadata/log. "
-          + "Name the one that the node is started with (kunlog meta --data)")
+          "\(dataDirectory) is not the data directory of a \(role) node: it contains no \(folder)/log. "
+          + "Name the one that the node is started with (kunlog \(role) --data)")
     }
     do {
       lock = try DirectoryLock(dataDirectory)
-      log = try ForcedRecovery(dataDirectory: dataDirectory + "/metadata")
-    } catch { throw MetaNodeError(description: "\(error)") }
-    guard log.identity.groupID == "metadata", let forced = log.forced else {
-      throw MetaNodeError(
+      log = try ForcedRecovery(dataDirectory: "\(dataDirectory)/\(folder)")
+    } catch { throw RecoveryError(description: "\(error)") }
+    guard let forced = log.forced else {
+      throw RecoveryError(
         description:
           "node \(log.identity.nodeID) in \(dataDirectory) belongs to no group: it was never added to one, or was "
           + "removed. Nothing can be recovered from it; use another survivor")
@@ -66,7 +67,7 @@ package final class MetaRecovery {
   package var isAlone: Bool { forced.before.voters == [nodeID] && !forced.before.isJoint && members.count == 1 }
 
   /// Makes this node the only voter.
-  package func force(principal: String) throws(MetaNodeError) {
+  package func force(principal: String) throws(RecoveryError) {
     var former = Set(earlier?.formerMembers ?? [])
     for member in earlier?.members ?? [] where member.id != nodeID { former.insert(member.id) }
     let recovery = QuorumRecovery(
@@ -79,7 +80,7 @@ package final class MetaRecovery {
     do throws(LogStoreError) {
       try log.force(forced)
       try log.close()
-    } catch { throw MetaNodeError(description: "\(error)") }
+    } catch { throw RecoveryError(description: "\(error)") }
   }
 
   /// Leaves everything unchanged.

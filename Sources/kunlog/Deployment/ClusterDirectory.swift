@@ -1,15 +1,17 @@
+import EventLoop
 import ArgumentParser
 import FoundationEssentials
 import Glibc
 import MetadataClient
 
-/// The data directory of a quick start: `cluster.json` (the layout), `certificates/`, `run/` (process ids), `log/`, and
-/// a directory per process.
-struct QuickstartDirectory: Sendable {
+/// The directory of a quick start, of a machine, or of the operator of machines: `cluster.json` (the layout),
+/// `certificates/`, `run/` (process ids), `log/`, and a directory per process.
+struct ClusterDirectory: Sendable {
   var path: String
 
   init(path: String) {
-    self.path = path.hasPrefix("/") ? path : FileManager.default.currentDirectoryPath + "/" + path
+    let whole = path.hasPrefix("/") ? path : FileManager.default.currentDirectoryPath + "/" + path
+    self.path = "/" + whole.split(separator: "/").joined(separator: "/")
   }
 
   /// The default data directory.
@@ -17,6 +19,16 @@ struct QuickstartDirectory: Sendable {
     (ProcessInfo.processInfo.environment["HOME"] ?? "/tmp") + "/.kunlog/quickstart"
   }
 
+  /// Where commands look for a cluster if none is named.
+  static var operatorPath: String {
+    let environment = ProcessInfo.processInfo.environment
+    return environment["KUNLOG_DATA"] ?? (environment["HOME"] ?? "/root") + "/.kunlog/cluster"
+  }
+
+  /// The first superuser's first password.
+  var passwordFile: String { path + "/password" }
+  /// The token by which a machine has joined.
+  var joinedFile: String { path + "/token" }
   var layoutFile: String { path + "/cluster.json" }
   var certificates: String { path + "/certificates" }
   var authorityFile: String { certificates + "/ca.pem" }
@@ -65,6 +77,14 @@ struct QuickstartDirectory: Sendable {
     return layout
   }
 
+  /// The layout of a cluster on real machines.
+  func requireMachines() throws -> ClusterLayout {
+    guard let layout = try loadLayout(), layout.machines != nil, !FileSystem.exists(joinedFile) else {
+      throw CommandFailure(description: "\(path) is no directory that 'kunlog cluster create' has made.")
+    }
+    return layout
+  }
+
   /// Addresses of meta nodes: the last known ones, then those of the layout.
   func metaEndpoints() throws -> [MetadataEndpoint] {
     let began = try requireLayout().processes(role: "meta").map { MetadataEndpoint(host: $0.host, port: $0.port) }
@@ -75,7 +95,7 @@ struct QuickstartDirectory: Sendable {
   func save(_ layout: ClusterLayout) throws {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
-    try encoder.encode(layout).write(to: URL(filePath: layoutFile), options: .atomic)
+    try FileSystem.atomicReplace(layoutFile, Array(try encoder.encode(layout)))
   }
 
   func createFolders() throws {
@@ -125,7 +145,8 @@ struct QuickstartDirectory: Sendable {
     else { return nil }
     let words = commandLine.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
     // A pid may have been reused by another program, but only ours have the data directory on their command line.
-    return words.contains { $0 == path || $0.hasPrefix(path + "/") } ? pid : nil
+    return words.dropFirst().starts(with: ["machine", "run"])
+      || words.contains { $0 == path || $0.hasPrefix(path + "/") } ? pid : nil
   }
 
   func writePID(_ pid: Int32, name: String) throws {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import Glibc
-import MetadataService
+import ReplicationGroup
 
 /// `kunlog meta recover`: the last resort when a majority of the meta nodes is permanently lost.
 struct MetaRecover: AsyncParsableCommand {
@@ -14,7 +14,28 @@ struct MetaRecover: AsyncParsableCommand {
       The lost nodes must never be started again. Afterwards start this node as before, and add new ones: kunlog meta member add.
       """)
 
-  @Option(name: .long, help: "The node's own data directory (of a quick start: DIR/meta-1).")
+  @OptionGroup var options: RecoveryOptions
+
+  func run() async throws { try options.recover("meta", adding: "kunlog meta member add") }
+}
+
+/// `kunlog storage recover`: the same for a shard.
+struct StorageRecover: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "recover", abstract: "Go on with one replica of a shard whose majority is lost for good. Offline.",
+    discussion: """
+      Stop the node first. Transactions that only the lost replicas knew are lost here, even if other shards have their parts. \
+      Of several survivors choose the one whose log ends last: --dry-run shows it. Afterwards start this node as before, add \
+      new replicas, and create a new backup.
+      """)
+
+  @OptionGroup var options: RecoveryOptions
+
+  func run() async throws { try options.recover("storage", adding: "kunlog storage add, or kunlog cluster apply") }
+}
+
+struct RecoveryOptions: ParsableArguments {
+  @Option(name: .long, help: "The node's own data directory (of a quick start: DIR/NAME).")
   var data: String
 
   @Flag(name: .long, help: "Only show what is there.")
@@ -35,10 +56,10 @@ struct MetaRecover: AsyncParsableCommand {
     }
   }
 
-  func run() async throws {
-    let directory = QuickstartDirectory(path: data).path
-    let recovery: MetaRecovery
-    do throws(MetaNodeError) { recovery = try MetaRecovery(dataDirectory: directory) } catch {
+  func recover(_ role: String, adding: String) throws {
+    let directory = ClusterDirectory(path: data).path
+    let recovery: GroupRecovery
+    do throws(RecoveryError) { recovery = try GroupRecovery(dataDirectory: directory, role: role) } catch {
       throw CommandFailure(description: error.description)
     }
     var report = RecoveryReport(recovery, data: directory)
@@ -53,7 +74,7 @@ struct MetaRecover: AsyncParsableCommand {
       say(json ? report.json : "Nothing was changed.")
       return
     }
-    do throws(MetaNodeError) { try recovery.force(principal: principal ?? Self.operatorName) } catch {
+    do throws(RecoveryError) { try recovery.force(principal: principal ?? Self.operatorName) } catch {
       throw CommandFailure(description: error.description)
     }
     report.isDone = true
@@ -62,14 +83,14 @@ struct MetaRecover: AsyncParsableCommand {
         ? report.json
         : """
         Done: node \(recovery.nodeID) is the only voter, by entry \(recovery.forcedIndex) of term \(recovery.forcedTerm).
-        Start it as before; it records this in the metadata log. Then add new nodes: kunlog meta member add.
+        Start it as before; it records this in the metadata log. Then add new nodes: \(adding).
         Never start the others again; delete their data directories.
         """)
   }
 
   private func say(_ text: String) { StandardStream.output.write(text + "\n") }
 
-  private func isConfirmed(_ recovery: MetaRecovery) -> Bool {
+  private func isConfirmed(_ recovery: GroupRecovery) -> Bool {
     StandardStream.output.write("To go on, type the node's number (\(recovery.nodeID)): ")
     return readLine()?.trimmingCharacters(in: .whitespaces) == String(recovery.nodeID)
   }
@@ -81,7 +102,7 @@ struct MetaRecover: AsyncParsableCommand {
   }
 }
 
-/// What `kunlog meta recover` found and did.
+/// What a recovery found and did.
 struct RecoveryReport: Codable, Sendable {
   struct Node: Codable, Sendable {
     var id: UInt64
@@ -123,7 +144,7 @@ struct RecoveryReport: Codable, Sendable {
     case isDone = "is_done"
   }
 
-  init(_ recovery: MetaRecovery, data: String) {
+  init(_ recovery: GroupRecovery, data: String) {
     self.data = data
     nodeID = recovery.nodeID
     lastIndex = recovery.last.index

@@ -1,6 +1,10 @@
+import ComputeNode
+import MetadataClient
+import EventLoop
+import SQLTypes
 import Metadata
 
-/// One process of a quick start.
+/// One supervised process.
 struct ProcessLayout: Codable, Hashable, Sendable {
   var role: String
   var name: String
@@ -18,11 +22,23 @@ struct ProcessLayout: Codable, Hashable, Sendable {
   var metricsPort: Int?
   /// Added after the first start (`kunlog shard add`, `storage add`, `compute add`).
   var isAdded: Bool?
-  /// A storage node that joined an existing shard.
+  /// A meta or storage node that joined an existing group.
   var joins: Bool?
+  /// nil in a quick start.
+  var machine: String?
+  /// Further words of its command line.
+  var options: [String]?
+
+  var id: NodeID { NodeID(rawValue: nodeID) }
+  var endpoint: MetadataEndpoint { MetadataEndpoint(host: host, port: port) }
+  /// Everywhere it listens.
+  var endpoints: [Endpoint] {
+    [port, postgresPort, mysqlPort, metricsPort].compactMap { $0 }.map { Endpoint(host: host, port: $0) }
+  }
+  var replicates: Bool { role == "meta" || role == "storage" }
 
   enum CodingKeys: String, CodingKey {
-    case role, name, host, port, shard, joins
+    case role, name, host, port, shard, joins, machine, options
     case isAdded = "is_added"
     case nodeID = "node_id"
     case postgresPort = "postgres_port"
@@ -31,7 +47,7 @@ struct ProcessLayout: Codable, Hashable, Sendable {
   }
 }
 
-/// The processes of a quick start and their ports: a pure function of the options, written to the data directory once.
+/// The processes of a quick start, or of a cluster on several machines, and their ports.
 struct ClusterLayout: Codable, Hashable, Sendable {
   /// Incremented when the directory's format changes; other formats are refused.
   static let currentFormat = 1
@@ -42,11 +58,24 @@ struct ClusterLayout: Codable, Hashable, Sendable {
   var processes: [ProcessLayout]
   /// Per compute node; nil: the default.
   var maxConnections: Int?
+  /// These come from a description: where supervisors listen, the classes of shards by their numbers, and the highest
+  /// number that a node has had.
+  var name: String?
+  var machines: [String: Endpoint]?
+  var shardClasses: [String: String]?
+  var lastNodeID: UInt64?
 
   enum CodingKeys: String, CodingKey {
-    case format, processes
+    case format, processes, name, machines
+    case shardClasses = "shard_classes"
+    case lastNodeID = "last_node_id"
     case maxConnections = "max_connections"
     case clusterID = "cluster_id"
+  }
+
+  /// A new identity without processes.
+  static func empty() -> ClusterLayout {
+    ClusterLayout(format: currentFormat, clusterID: ByteaText.hexadecimal(SecureRandom.bytes(16)), processes: [])
   }
 
   /// Three meta nodes, two shards of three storage nodes, three compute nodes, one manager. Node ports count up from
@@ -80,7 +109,7 @@ struct ClusterLayout: Codable, Hashable, Sendable {
   var metricsPort: Int? { processes.compactMap(\.metricsPort).first }
   /// All TCP ports that the processes listen on.
   var ports: [Int] {
-    processes.flatMap { [$0.port] + [$0.postgresPort, $0.mysqlPort, $0.metricsPort].compactMap { $0 } }
+    processes.flatMap(\.endpoints).map(\.port)
   }
 
   var mysqlPort: Int? { processes.compactMap(\.mysqlPort).first }

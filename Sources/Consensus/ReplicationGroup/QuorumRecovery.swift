@@ -5,7 +5,7 @@ import RPC
 import Raft
 import Replica
 
-/// An operator's decision to continue with one meta node after the quorum was lost, kept in the node's data directory:
+/// An operator's decision to continue with one member after the quorum was lost, kept in the node's data directory:
 /// the node records it in the metadata log at its next start, and ignores the former members from then on.
 package struct QuorumRecovery: Sendable, Equatable {
   /// The entry that made the node the only voter.
@@ -24,30 +24,35 @@ package struct QuorumRecovery: Sendable, Equatable {
   package var isRecorded = false
 
   /// The topic of its note in the metadata log.
-  static let topic = "QuorumRecovered"
+  package static let topic = "QuorumRecovered"
 
   static func file(_ dataDirectory: String) -> String { dataDirectory + "/quorum-recovery" }
 
   /// Reads the decision from the directory; nil if there is none.
-  static func read(_ dataDirectory: String) throws(MetaNodeError) -> QuorumRecovery? {
+  package static func read(_ dataDirectory: String) throws(RecoveryError) -> QuorumRecovery? {
     let path = file(dataDirectory)
     guard FileSystem.exists(path) else { return nil }
     do {
       if let recovery = QuorumRecovery(text: try FileSystem.readText(path)) { return recovery }
-    } catch { throw MetaNodeError(description: "\(error)") }
-    throw MetaNodeError(
+    } catch { throw RecoveryError(description: "\(error)") }
+    throw RecoveryError(
       description:
-        "\(path) is damaged. It lists the members excluded by a forced recovery; run kunlog meta "
-        + "recover again, which rewrites it")
+        "\(path) is damaged. It lists the members excluded by a forced recovery; run the "
+        + "recovery again, which rewrites it")
   }
 
-  func write(_ dataDirectory: String) throws(MetaNodeError) {
+  package func write(_ dataDirectory: String) throws(RecoveryError) {
     do {
       try FileSystem.atomicReplace(Self.file(dataDirectory), Array(text.utf8))
-    } catch { throw MetaNodeError(description: "\(error)") }
+    } catch { throw RecoveryError(description: "\(error)") }
   }
 
-  /// Whether the member must be ignored.
+  /// Whether the replica must ignore the member. The decision is written before the entry that carries it out.
+  @LoopActor
+  package func excludes(_ id: UInt64, from replica: Replica<some StateMachine>) -> Bool {
+    isOut(id, node: replica.configuration.nodeID) && replica.status.lastIndex >= index && replica.status.term >= term
+  }
+
   func isOut(_ id: UInt64, node: UInt64) -> Bool {
     id != node && (formerMembers.contains(id) || members.contains { $0.id == id })
   }
@@ -107,7 +112,7 @@ package struct QuorumRecovery: Sendable, Equatable {
   }
 
   /// The content of the note in the metadata log: one JSON document.
-  func note(node: UInt64) -> String {
+  package func note(node: UInt64) -> String {
     func quoted(_ text: String) -> String {
       let safe = text.unicodeScalars.map { $0 == "\"" || $0 == "\\" ? "\\\($0)" : $0.value < 32 ? " " : String($0) }
       return "\"" + safe.joined() + "\""
@@ -117,4 +122,9 @@ package struct QuorumRecovery: Sendable, Equatable {
       + "\"last_term\":\(last.term),\"principal\":\(quoted(principal)),\"time_microseconds\":\(timeMicroseconds),"
       + "\"old_members\":[\(members)]}"
   }
+}
+
+/// Why a group cannot be recovered from a directory.
+package struct RecoveryError: Error, Sendable, CustomStringConvertible {
+  package let description: String
 }

@@ -1,9 +1,11 @@
+import OperationsWire
+import ProtocolOperations
 import EventLoop
 import FoundationEssentials
 import Glibc
 import Metadata
 
-/// Keeps the processes of a quick start alive: starts all, restarts those that end (the first time at once, then after
+/// Keeps the processes of a quick start or a machine alive: starts all, restarts those that end (the first time at once, then after
 /// a delay that doubles up to 5 s while it keeps failing), and stops all in reverse order.
 @LoopActor
 final class Supervisor {
@@ -12,37 +14,67 @@ final class Supervisor {
     var process: ChildProcess?
     var startedAt: UInt64 = 0
     var pauseMilliseconds = 0
-    var restarts = 0
+    /// What it was started with.
+    var started: ProcessLayout?
+    /// Why it has ended last.
+    var failure = ""
     var retry: LoopTimer?
     /// It was removed from the cluster.
     var isRetired = false
   }
 
-  private let directory: QuickstartDirectory
+  private let directory: ClusterDirectory
   private var commandLine: NodeCommandLine
-  private let executable: String
+  private let machine: String?
   private var children: [Child]
   private var isStopping = false
   private var onChildEnd: [CheckedContinuation<Void, Never>] = []
   /// Receives messages for the user, such as restarts.
   var onEvent: (@LoopActor (String) -> Void)?
 
-  init(layout: ClusterLayout, directory: QuickstartDirectory, executable: String) {
+  init(layout: ClusterLayout, directory: ClusterDirectory, machine: String? = nil) {
     self.directory = directory
-    self.executable = executable
+    self.machine = machine
     commandLine = NodeCommandLine(layout: layout, directory: directory)
-    children = layout.processes.map { Child(layout: $0) }
+    children = layout.processes.filter { $0.machine == machine }.map { Child(layout: $0) }
   }
 
   func startAll() throws {
     for index in children.indices { try start(index) }
   }
 
-  /// Starts the processes that a new layout adds.
-  func extend(to layout: ClusterLayout) {
+  /// Starts and ends processes as a new layout says. Changed options count from a process's next start.
+  func follow(_ layout: ClusterLayout) {
+    retire(absentFrom: layout)
+    for index in children.indices {
+      if let process = layout.processes.first(where: { $0.id == children[index].layout.id }) {
+        children[index].layout = process
+      }
+    }
+    extend(to: layout)
+  }
+
+  func restart(_ name: String) { children.last { $0.layout.name == name }?.process?.signal(SIGTERM) }
+
+  var processes: [String: MachineStatus.Process] {
+    children.filter { !$0.isRetired }.reduce(into: [:]) { all, child in
+      all[child.layout.name] = .with {
+        ($0.pid, $0.isStale) = (child.process?.pid ?? 0, child.started != child.layout)
+        if Loop.now - child.startedAt < 2_000_000_000 || child.process == nil { $0.failure = child.failure }
+      }
+    }
+  }
+
+  private func lastLine(of name: String) -> String {
+    let file = directory.logFile(name)
+    let end = (try? FileSystem.read(file, at: max(0, FileSystem.size(file) - 1000), count: 1000)) ?? []
+    return String(decoding: end.split(separator: 10).last ?? [], as: UTF8.self)
+  }
+
+  private func extend(to layout: ClusterLayout) {
     commandLine = NodeCommandLine(layout: layout, directory: directory)
     let known = Set(children.filter { !$0.isRetired }.map(\.layout.name))
-    for process in layout.processes where !known.contains(process.name) {
+    for process in layout.processes where process.machine == machine && !known.contains(process.name) {
       children.append(Child(layout: process))
       do {
         try start(children.count - 1)
@@ -52,7 +84,7 @@ final class Supervisor {
   }
 
   /// Stops the processes that a new layout lacks, and moves their files aside.
-  func retire(absentFrom layout: ClusterLayout) {
+  private func retire(absentFrom layout: ClusterLayout) {
     let named = Set(layout.processes.map(\.name))
     for index in children.indices where !children[index].isRetired && !named.contains(children[index].layout.name) {
       children[index].isRetired = true
@@ -77,12 +109,12 @@ final class Supervisor {
 
   /// Stops all processes: compute nodes first, so that no client sees a shard disappear; meta nodes last. Kills those
   /// that do not end within the grace period.
-  func stopAll(graceMilliseconds: Int = 5000) async {
+  func stopAll(_ signal: Int32 = SIGINT, graceMilliseconds: Int = 5000) async {
     isStopping = true
     for child in children { child.retry?.cancel() }
     for role in ["compute", "manager", "storage", "meta"] {
       let group = children.indices.filter { children[$0].layout.role == role }
-      for index in group { children[index].process?.signal(SIGTERM) }
+      for index in group { children[index].process?.signal(signal) }
       let kill = LoopTimer(afterMilliseconds: graceMilliseconds) { [weak self] in
         for index in group { self?.children[index].process?.signal(SIGKILL) }
       }
@@ -96,11 +128,12 @@ final class Supervisor {
   private func start(_ index: Int) throws {
     let layout = children[index].layout
     let process = try ChildProcess.spawn(
-      executable: executable, arguments: commandLine.arguments(for: layout, parent: getpid()),
+      executable: KunlogExecutable.path, arguments: commandLine.arguments(for: layout, parent: getpid()),
       output: .append(directory.logFile(layout.name)), errors: .append(directory.logFile(layout.name)), detached: true
     ) { [weak self] status in self?.ended(index, status: status) }
     children[index].process = process
     children[index].startedAt = Loop.now
+    children[index].started = layout
     try directory.writePID(process.pid, name: layout.name)
   }
 
@@ -122,7 +155,7 @@ final class Supervisor {
     let livedMilliseconds = (Loop.now - children[index].startedAt) / 1_000_000
     let pause = livedMilliseconds > 10_000 ? 0 : min(5000, max(100, children[index].pauseMilliseconds * 2))
     children[index].pauseMilliseconds = pause
-    children[index].restarts += 1
+    children[index].failure = status == .code(0) ? "" : lastLine(of: children[index].layout.name)
     onEvent?("\(children[index].layout.name) ended (\(status)); starting it again\(pause > 0 ? " in \(pause) ms" : "")")
     children[index].retry = LoopTimer(afterMilliseconds: max(1, pause)) { [weak self] in
       guard let self, !self.isStopping else { return }

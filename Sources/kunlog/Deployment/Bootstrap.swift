@@ -9,7 +9,8 @@ import MetadataClient
 struct Bootstrap {
   var layout: ClusterLayout
   var client: MetadataClient
-  /// The verifier of the first role's password.
+  /// The first role, and the verifier of its password.
+  var role: String
   var roleVerifier: String
 
   static let role = "abc"
@@ -18,11 +19,16 @@ struct Bootstrap {
   func run() async throws {
     guard let clusterID = layout.clusterIdentity else { return }
     try await append([
-      .createCluster(ClusterDraft(id: clusterID, name: "quickstart", roleName: Self.role, roleVerifier: roleVerifier))
+      .createCluster(
+        ClusterDraft(id: clusterID, name: layout.name ?? "quickstart", roleName: role, roleVerifier: roleVerifier))
     ])
-    // Nodes removed since (kunlog meta member remove, storage remove) are not registered again.
+    // Nodes removed since (kunlog meta member remove, storage remove) are not registered again. A meta node that
+    // joins is registered by its leader.
     let removed = client.image.removedNodes
-    try await append(layout.processes.map(\.definition).filter { !removed.contains($0.id) }.map { .registerNode($0) })
+    try await append(
+      layout.processes.filter { $0.role != "meta" || $0.joins != true }.map(\.definition).filter {
+        !removed.contains($0.id) && client.image.nodes[$0.id] == nil
+      }.map { .registerNode($0) })
     // An existing shard keeps the replicas in the log.
     let shards = Set(layout.processes.compactMap(\.shard)).filter { shard in
       let id = ShardID(rawValue: shard)
@@ -39,7 +45,8 @@ struct Bootstrap {
   }
 
   private func append(_ commands: [Command]) async throws {
-    _ = try await client.append(commands, principal: "quickstart", timeoutMilliseconds: 30_000)
+    guard !commands.isEmpty else { return }
+    _ = try await client.append(commands, principal: client.configuration.principal, timeoutMilliseconds: 30_000)
   }
 }
 

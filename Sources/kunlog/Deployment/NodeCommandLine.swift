@@ -1,9 +1,9 @@
 import MetadataClient
 
-/// The command line of a quick start's process, as an operator would type it.
+/// The command line of a supervised process, as an operator would type it.
 struct NodeCommandLine {
   var layout: ClusterLayout
-  var directory: QuickstartDirectory
+  var directory: ClusterDirectory
 
   func arguments(for process: ProcessLayout, parent: Int32) -> [String] {
     var line = [
@@ -13,25 +13,22 @@ struct NodeCommandLine {
       "--authority", directory.authorityFile, "--parent", "\(parent)",
     ]
     if let port = process.metricsPort { line += ["--metrics-port", "\(port)", "--metrics-host", process.host] }
-    if directory.hasBegun(process), process.role == "meta" || process.role == "storage" { line.append("--existing") }
+    if directory.hasBegun(process), process.replicates { line.append("--existing") }
     switch process.role {
     case "meta":
-      line += ["--data", directory.dataDirectory(process.name)] + members(layout.processes(role: "meta"))
+      line += ["--data", directory.dataDirectory(process.name)] + members(of: process)
     case "storage":
       line += ["--data", directory.dataDirectory(process.name), "--shard", "\(process.shard ?? 0)"] + metadata
-      line +=
-        process.joins == true
-        ? ["--join"]
-        : members(layout.processes(role: "storage").filter { $0.shard == process.shard && $0.joins != true })
+      line += members(of: process)
     case "compute":
       line += ["--data", directory.dataDirectory(process.name)] + metadata
       line += ["--postgres", "\(process.host):\(process.postgresPort ?? 0)"]
       if let port = process.mysqlPort { line += ["--mysql", "\(process.host):\(port)"] }
       if let maximum = layout.maxConnections { line += ["--max-connections", "\(maximum)"] }
     default:
-      line += metadata + ["--quickstart", directory.path]
+      line += metadata + (process.machine == nil ? ["--quickstart", directory.path] : [])
     }
-    return line
+    return line + (process.options ?? [])
   }
 
   private var metadata: [String] {
@@ -40,7 +37,9 @@ struct NodeCommandLine {
     return ["--metadata", endpoints.map(\.description).joined(separator: ",")]
   }
 
-  private func members(_ processes: [ProcessLayout]) -> [String] {
-    processes.flatMap { ["--member", "\($0.nodeID)=\($0.host):\($0.port)"] }
+  private func members(of process: ProcessLayout) -> [String] {
+    guard process.joins != true else { return ["--join"] }
+    return layout.processes.filter { $0.role == process.role && $0.shard == process.shard && $0.joins != true }.flatMap
+    { ["--member", "\($0.nodeID)=\($0.host):\($0.port)"] }
   }
 }

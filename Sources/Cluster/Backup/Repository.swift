@@ -1,0 +1,145 @@
+import BinaryCoding
+import CZstd
+import ProtocolStorage
+import SQLTypes
+import Synchronization
+
+package typealias BackupStep = Kunlog_Storage_V1_BackupStep
+package typealias LogEntries = Kunlog_Storage_V1_LogEntries
+
+/// The backups in a store. Its functions block. There are two kinds of files, and none is ever changed:
+///
+/// - `<SHA-256>.zst`: a piece of a snapshot or a log. Backups share equal pieces.
+/// - `<backup>-<time>.step`: a line with the format, one with the SHA-256 of the rest, and a `BackupStep` as JSON. It is
+///   written after its pieces, so a backup that was cut off does not exist.
+package final class Repository: Sendable {
+  /// A backup, by the times of its steps, ascending.
+  package struct Backup: Sendable {
+    package var first: Int64
+    package var times: [Int64]
+    package var last: Int64 { times.last ?? first }
+  }
+
+  package static let format = 1
+  private static let firstLine = "kunlog backup \(format)"
+  private let store: any BackupStore
+  /// Files that need not be written again.
+  private let present = Mutex(Set<String>())
+  private let written = Atomic(0)
+
+  package init(_ store: any BackupStore) { self.store = store }
+
+  /// What this process has added to the store.
+  package var writtenBytes: Int { written.load(ordering: .relaxed) }
+
+  /// From now on, pieces of this step that the store has are not written again. Other files may be the remains of a
+  /// transfer that was cut off.
+  package func reuse(_ step: BackupStep) throws {
+    let names = Set(step.pieces.map(Self.name)).intersection(try store.names())
+    present.withLock { $0 = names }
+  }
+
+  // MARK: Pieces
+
+  package func put(_ bytes: [UInt8]) throws -> BackupStep.Piece {
+    let piece = BackupStep.Piece.with { ($0.sha256, $0.sizeBytes) = (Self.digest(bytes), UInt64(bytes.count)) }
+    guard !present.withLock({ $0.contains(Self.name(piece)) }) else { return piece }
+    let packed = try Self.zstd(ZSTD_compressBound(bytes.count)) { ZSTD_compress($0, $1, bytes, bytes.count, 1) }
+    try store.put(Self.name(piece), packed)
+    written.add(packed.count, ordering: .relaxed)
+    return piece
+  }
+
+  package func get(_ piece: BackupStep.Piece) throws -> [UInt8] {
+    let packed = try file(Self.name(piece))
+    guard let bytes = try? Self.zstd(Int(piece.sizeBytes), { ZSTD_decompress($0, $1, packed, packed.count) }),
+      Self.digest(bytes) == piece.sha256
+    else { throw Self.damaged(Self.name(piece)) }
+    return bytes
+  }
+
+  // MARK: Steps
+
+  /// Oldest first.
+  package func backups() throws -> [Backup] {
+    var times: [Int64: [Int64]] = [:]
+    for name in try store.names() where name.hasSuffix(".step") {
+      let numbers = name.dropLast(5).split(separator: "-").compactMap { Int64($0) }
+      if numbers.count == 2 { times[numbers[0], default: []].append(numbers[1]) }
+    }
+    return times.map { Backup(first: $0, times: $1.sorted()) }.sorted { $0.first < $1.first }
+  }
+
+  package func put(_ step: BackupStep) throws {
+    let json: [UInt8] = try step.jsonUTF8Bytes()
+    try store.put(Self.name(step.backup, step.time), Array("\(Self.firstLine)\n\(Self.digest(json))\n".utf8) + json)
+  }
+
+  package func step(of backup: Backup, at time: Int64) throws -> BackupStep {
+    let name = Self.name(backup.first, time)
+    let lines = try file(name).split(separator: 10, maxSplits: 2).map { String(decoding: $0, as: UTF8.self) }
+    guard lines.count == 3, lines[1] == Self.digest(Array(lines[2].utf8)) else { throw Self.damaged(name) }
+    guard lines[0] == Self.firstLine else {
+      throw BackupError(
+        "\(name) is damaged, or a newer version has written it: it does not begin with '\(Self.firstLine)'.")
+    }
+    guard let step = try? BackupStep(jsonString: lines[2]), step.time == time, step.previous < time,
+      step.pieces.allSatisfy({ $0.sha256.allSatisfy(\.isHexDigit) && $0.sizeBytes < 1 << 30 })
+    else { throw Self.damaged(name) }
+    return step
+  }
+
+  /// The steps that lead to one of a backup's steps, in order. Two archivers at once give branches.
+  package func chain(of backup: Backup, to time: Int64) throws -> [BackupStep] {
+    var steps = [try step(of: backup, at: time)]
+    while let previous = steps.last?.previous, previous != 0 { steps.append(try step(of: backup, at: previous)) }
+    return steps.reversed()
+  }
+
+  /// Deletes all but the newest backups, and the pieces that only those have used. Returns their number.
+  package func prune(keeping count: Int) throws -> Int {
+    let all = try backups()
+    let old = all.dropLast(count)
+    guard !old.isEmpty else { return 0 }
+    var unused = Set(old.flatMap { backup in backup.times.flatMap { (try? step(of: backup, at: $0).pieces) ?? [] } })
+    for backup in all.suffix(count) {
+      for time in backup.times { unused.subtract(try step(of: backup, at: time).pieces) }
+    }
+    for backup in old { for time in backup.times.reversed() { try store.delete(Self.name(backup.first, time)) } }
+    for name in Set(unused.map(Self.name)).intersection(try store.names()) { try store.delete(name) }
+    return old.count
+  }
+
+  private func file(_ name: String) throws -> [UInt8] {
+    do { return try store.get(name) } catch {
+      throw BackupError("\(name) is missing or cannot be read (\(error)). \(Self.advice)")
+    }
+  }
+
+  private static let advice =
+    "Bring it back from a copy, or use another backup; 'kunlog backup create --full' makes a whole one."
+  private static func damaged(_ name: String) -> BackupError { BackupError("\(name) is damaged. \(advice)") }
+  private static func name(_ piece: BackupStep.Piece) -> String { piece.sha256 + ".zst" }
+  private static func name(_ backup: Int64, _ time: Int64) -> String { "\(backup)-\(time).step" }
+
+  private static func digest(_ bytes: [UInt8]) -> String {
+    var digest = [UInt8](repeating: 0, count: 32)
+    bytes.withUnsafeBytes { bytes in
+      digest.withUnsafeMutableBytes { SHA256.digest(bytes, UnsafeRawBufferPointer(start: nil, count: 0), into: $0) }
+    }
+    return ByteaText.hexadecimal(digest)
+  }
+
+  private static func zstd(_ capacity: Int, _ call: (UnsafeMutableRawPointer?, Int) -> Int) throws -> [UInt8] {
+    try [UInt8](unsafeUninitializedCapacity: capacity) { buffer, count in
+      let result = call(buffer.baseAddress, capacity)
+      guard ZSTD_isError(result) == 0 else { throw BackupError(String(cString: ZSTD_getErrorName(result))) }
+      count = result
+    }
+  }
+}
+
+extension BackupStep {
+  package var logs: [Log] { [metadata] + shards.sorted { $0.key < $1.key }.map(\.value) }
+  package var pieces: [Piece] { logs.flatMap { $0.snapshot + $0.entries } }
+}

@@ -1,0 +1,91 @@
+import EventLoop
+import FoundationEssentials
+import Metadata
+import OperationsWire
+import ProtocolStorage
+import RPC
+import StorageWire
+import SwiftProtobuf
+
+/// Fetches a shard's snapshot or log for a backup: from a follower if one can give it, else from the leader.
+@LoopActor
+package struct ShardCopy {
+  private let repository: Repository
+  private let channels: NodeChannels
+  private let replicas: [NodeDefinition]
+  private let request: BackupMethods.Request
+
+  /// - Parameter holder: the name under which replicas keep their logs for it.
+  package init(
+    _ shard: ShardDefinition, _ image: Image, holder: Int64, _ channels: NodeChannels, into repository: Repository
+  ) {
+    self.repository = repository
+    self.channels = channels
+    replicas = shard.replicas.compactMap { image.nodes[$0] }
+    request = .with {
+      ($0.clusterID, $0.shardID, $0.backup) = (Data(image.clusterID?.rawValue ?? []), shard.id.rawValue, holder)
+    }
+  }
+
+  /// - Parameter progress: is told the length of each part, and that of the whole snapshot.
+  package func snapshot(progress: (Int, UInt64) -> Void) async throws -> BackupStep.Log {
+    try await fetch(BackupMethods.readSnapshot, BackupStep.Log(), seen: { progress($0.content.count, $0.sizeBytes) }) {
+      part, copy in
+      try copy.add(snapshot: part.content, at: part.index)
+    }
+  }
+
+  /// Adds the entries that follow.
+  package func entries(after log: BackupStep.Log) async throws -> BackupStep.Log {
+    try await fetch(BackupMethods.readLog, log, seen: { _ in }) { part, copy in
+      for entry in part.entries { try copy.add(entry) }
+    }
+  }
+
+  /// Lets the replicas forget their logs, which they have kept for this holder.
+  package func release() async {
+    var request = request
+    request.after = .max - 1
+    _ = await channels.ask(replicas, BackupMethods.keep, request)
+  }
+
+  private func fetch<Part>(
+    _ method: RPCMethod<BackupMethods.Request, Part>, _ log: BackupStep.Log, seen: (Part) -> Void,
+    _ add: @escaping @Sendable (Part, LogCopy) throws -> Void
+  ) async throws -> BackupStep.Log {
+    var request = request
+    request.after = log.through
+    let worker = WorkerThread(name: "backup")
+    defer { worker.shutdown() }
+    var reasons: [String] = []
+    for node in try await sources(request) {
+      let copy = LogCopy(repository, continuing: log)
+      let reader = channels[node].serverStream(method, request)
+      defer { reader.cancel() }
+      do {
+        while let part = try await reader.next() {
+          seen(part)
+          try await worker.run { try add(part, copy) }
+        }
+        return try await worker.run { try copy.finish() }
+      } catch let error as RPCError {
+        reasons.append("\(node.name): \(error.message)")
+      }
+    }
+    throw BackupError("No replica gives the data of shard \(request.shardID).\n" + reasons.joined(separator: "\n"))
+  }
+
+  /// Tells all replicas what to keep, and returns them: followers, the leader, then those that do not answer. The order is
+  /// stable, because only the files of one replica give the same pieces again.
+  private func sources(_ request: BackupMethods.Request) async throws -> [NodeDefinition] {
+    let asked = Loop.wallClockMicroseconds()
+    let answers = await channels.ask(replicas, BackupMethods.keep, request)
+    for (node, answer) in answers {
+      if let problem = ClockCheck.problem(of: node.name, answer.timeMicroseconds, asked: asked) {
+        throw BackupError(problem)
+      }
+    }
+    let heard = answers.filter { !$0.answer.isLeader }.map(\.node) + answers.filter(\.answer.isLeader).map(\.node)
+    return heard + replicas.filter { !heard.contains($0) }
+  }
+}

@@ -1,0 +1,25 @@
+import ProtocolOperations
+import RPC
+
+package typealias NodeDescription = Kunlog_Operations_V1_NodeDescription
+package typealias MachineStatus = Kunlog_Operations_V1_MachineStatus
+package typealias NodeActivity = Kunlog_Operations_V1_NodeActivity
+
+/// The methods of the services in `kunlog.operations.v1`.
+package enum OperationMethods {
+  package static let describe = RPCMethod<Kunlog_Operations_V1_DescribeRequest, NodeDescription>(
+    service: "kunlog.operations.v1.Node", method: "Describe")
+
+  private static let machine = "kunlog.operations.v1.Machine"
+  package static let machineStatus = RPCMethod<Kunlog_Operations_V1_DescribeRequest, MachineStatus>(
+    service: machine, method: "Status")
+  package static let put = RPCMethod<Kunlog_Operations_V1_FilePart, MachineStatus>(service: machine, method: "Put")
+  package static let restart = RPCMethod<Kunlog_Operations_V1_RestartRequest, MachineStatus>(
+    service: machine, method: "Restart")
+
+  private static let sessions = "kunlog.operations.v1.Sessions"
+  package static let activity = RPCMethod<Kunlog_Operations_V1_ActivityRequest, NodeActivity>(
+    service: sessions, method: "Activity")
+  package static let stopSession = RPCMethod<Kunlog_Operations_V1_StopRequest, Kunlog_Operations_V1_StopResponse>(
+    service: sessions, method: "Stop")
+}

@@ -1,0 +1,95 @@
+import EventLoop
+import Metadata
+import OperationsWire
+import ProtocolOperations
+import SQLPlan
+import SQLTypes
+
+/// `pg_stat_activity`, `pg_stat_statements` and `pg_stat_user_tables`, over all compute nodes.
+@LoopActor
+struct ActivityTables {
+  private typealias Row = [String: StoredValue]
+  private static let hidden = StoredValue.text("<insufficient privilege>")
+  let session: ComputeSession
+
+  /// nil for other relations.
+  func rows(of relation: VirtualRelation) async -> [[StoredValue]]? {
+    let rows: [Row]
+    switch relation.name {
+    case "pg_stat_activity": rows = await sessions()
+    case "pg_stat_statements": rows = await statements()
+    case "pg_stat_user_tables", "pg_stat_all_tables": rows = await tables()
+    default: return nil
+    }
+    return rows.map { row in relation.columns.map { row[$0.name] ?? .null } }
+  }
+
+  private func oid(_ id: ObjectID?) -> StoredValue { id.map { .integer(Int64($0.rawValue)) } ?? .null }
+
+  private func sessions() async -> [Row] {
+    let all = await session.services.activity.allSessions()
+    let (waiting, image) = (await session.services.activity.blockers(all), session.image)
+    func time(_ value: Int64) -> StoredValue {
+      value == 0 ? .null : .integer(value - ExecutionServices.epochMicroseconds)
+    }
+    return all.map { other in
+      var row: Row = [
+        "datid": oid(image.database(named: other.database)?.id), "datname": .text(other.database),
+        "pid": .integer(Int64(other.pid)),
+        "usesysid": oid(image.role(named: other.user)?.id), "usename": .text(other.user),
+        "application_name": .text(other.application),
+        "query": Self.hidden,
+      ]
+      guard session.acts(as: other.user) else { return row }
+      (row["query"], row["state"], row["backend_type"]) = (
+        .text(other.query), .text(other.state), .text("client backend")
+      )
+      (row["backend_start"], row["xact_start"]) = (time(other.sessionStart), time(other.transactionStart))
+      (row["query_start"], row["state_change"]) = (time(other.queryStart), time(other.stateChange))
+      row["client_addr"] = NetworkAddress(other.client.hostOfAddress, isNetwork: false)?.stored
+      row["client_port"] = other.client.split(separator: ":").last.flatMap { Int64($0) }.map { .integer($0) }
+      if waiting[other.pid] != nil {
+        (row["wait_event_type"], row["wait_event"]) = (.text("Lock"), .text("transactionid"))
+      }
+      if other.state != "active" {
+        (row["wait_event_type"], row["wait_event"]) = (.text("Client"), .text("ClientRead"))
+      }
+      return row
+    }
+  }
+
+  private func statements() async -> [Row] {
+    let all = await session.services.activity.all(withStatements: true).map(\.activity)
+    let image = session.image
+    return NodeActivity.statements(of: all).values.map { sum in
+      let mean = sum.total / Double(max(1, sum.calls))
+      // FNV-1a: the same on every node.
+      let id = sum.query.utf8.reduce(UInt64(0xcbf2_9ce4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
+      let isShown = session.acts(as: sum.user)
+      return [
+        "userid": oid(image.role(named: sum.user)?.id), "dbid": oid(image.database(named: sum.database)?.id),
+        "toplevel": .boolean(true),
+        "queryid": isShown ? .integer(Int64(bitPattern: id)) : .null, "query": isShown ? .text(sum.query) : Self.hidden,
+        "calls": .integer(Int64(sum.calls)), "rows": .integer(Int64(sum.rows)), "total_exec_time": .real(sum.total),
+        "min_exec_time": .real(sum.minimum), "max_exec_time": .real(sum.maximum), "mean_exec_time": .real(mean),
+        "stddev_exec_time": .real(max(0, sum.sumOfSquares / Double(max(1, sum.calls)) - mean * mean).squareRoot()),
+      ]
+    }
+  }
+
+  private func tables() async -> [Row] {
+    let all = await session.services.activity.all(withStatements: true).map(\.activity.tables)
+    let image = session.image
+    return image.tables.values.compactMap { table in
+      guard let schema = image.schemas[table.schemaID] else { return nil }
+      func sum(_ count: (NodeActivity.Table) -> UInt64) -> StoredValue {
+        .integer(Int64(all.compactMap { $0[table.id.rawValue] }.map(count).reduce(0, +)))
+      }
+      return [
+        "relid": oid(table.id), "schemaname": .text(schema.name), "relname": .text(table.name),
+        "n_tup_ins": sum(\.inserted),
+        "n_tup_upd": sum(\.updated), "n_tup_del": sum(\.deleted), "n_dead_tup": .integer(0),
+      ]
+    }
+  }
+}

@@ -1,0 +1,3 @@
+#include "build.h"
+
+const char *kunlog_commit(void) { return KUNLOG_COMMIT; }

@@ -1,0 +1,2 @@
+// Zstandard, for the compression of backups.
+#include <zstd.h>

@@ -1,0 +1,111 @@
+import EventLoop
+import FoundationEssentials
+import ProtocolStorage
+import RPC
+import Replica
+import StorageWire
+
+/// Gives the shard's state and log to backups, and keeps the entries that they have not fetched yet.
+@LoopActor
+final class BackupSource {
+  private static let keepNanoseconds: UInt64 = 3600 * 1_000_000_000
+  private nonisolated static let messageBytes = 256 << 10
+
+  private unowned let service: StorageService
+  private var holds: [Int64: (after: UInt64, until: UInt64)] = [:]
+  private var isSending = false
+  private var scratch: String { service.configuration.dataDirectory + "/backup" }
+
+  init(_ service: StorageService) {
+    self.service = service
+    service.machine.neededIndexes.append { [weak self] in
+      self?.holds.values.filter { $0.until > Loop.now }.map { $0.after &+ 1 }.min()
+    }
+    try? FileSystem.remove(scratch)
+  }
+
+  func register(on server: RPCServer) {
+    server.handle(BackupMethods.keep) { [self] request, _ in
+      try service.check(request.clusterID, request.shardID)
+      keep(after: request.after, for: request.backup)
+      return .with {
+        $0.isLeader = service.machine.isLeader
+        $0.timeMicroseconds = Loop.wallClockMicroseconds()
+      }
+    }
+    server.handleStream(BackupMethods.readSnapshot) { [self] request, writer, _ in
+      try await catchUp(request)
+      try await sendSnapshot(for: request.backup, writer)
+    }
+    server.handleStream(BackupMethods.readLog) { [self] request, writer, _ in
+      try await catchUp(request)
+      try await sendLog(after: request.after, writer)
+    }
+  }
+
+  private func keep(after index: UInt64, for backup: Int64) {
+    holds = holds.filter { $0.value.until > Loop.now }
+    holds[backup] = (index, Loop.now + Self.keepNanoseconds)
+  }
+
+  private func catchUp(_ request: BackupMethods.Request) async throws(RPCError) {
+    try service.check(request.clusterID, request.shardID)
+    do throws(ReplicaError) { try await service.replica.readIndex() } catch { throw RPCError(.unavailable, "\(error)") }
+  }
+
+  private func sendSnapshot(for backup: Int64, _ writer: RPCWriter<Kunlog_Storage_V1_SnapshotBytes>) async throws {
+    guard !isSending else { throw RPCError(.resourceExhausted, "it gives its state to another backup") }
+    isSending = true
+    let (worker, scratch) = (WorkerThread(name: "backup"), scratch)
+    defer {
+      worker.run {
+        try? FileSystem.remove(scratch)
+      } then: { [self] _ in
+        isSending = false
+      }
+      worker.shutdown()
+    }
+    try await requireRoom()
+    try FileSystem.createDirectory(scratch)
+    let path = scratch + "/snapshot"
+    keep(after: service.machine.appliedIndex, for: backup)
+    let index = try await service.machine.writeSnapshot(to: path)
+    let size = try FileSystem.size(path)
+    for offset in stride(from: 0, to: size, by: Self.messageBytes) {
+      let content = try await worker.run { Data(try FileSystem.read(path, at: offset, count: Self.messageBytes)) }
+      keep(after: index, for: backup)
+      try await writer.send(.with { ($0.index, $0.sizeBytes, $0.content) = (index, UInt64(size), content) })
+    }
+  }
+
+  /// A backup must not fill the disk of the shard's log.
+  private func requireRoom() async throws {
+    let sizes = await service.engine.statistics().sizes.values
+    let needed = sizes.reduce(0, +) + (sizes.max() ?? 0) + (64 << 20)
+    let free = try FileSystem.space(service.configuration.dataDirectory).freeBytes
+    guard free >= needed else {
+      throw RPCError(.resourceExhausted, "its disk has \(free >> 20) MB free, and a snapshot needs \(needed >> 20) MB")
+    }
+  }
+
+  private func sendLog(after: UInt64, _ writer: RPCWriter<Kunlog_Storage_V1_LogEntries>) async throws {
+    let end = service.replica.appliedIndex
+    var last = after
+    while last < end {
+      let entries: [CommittedEntry]
+      do throws(ReplicaError) {
+        entries = try await service.replica.entries(from: last + 1, limitBytes: Self.messageBytes)
+      } catch {
+        guard case .compacted(let first) = error else { throw RPCError(.unavailable, "\(error)") }
+        throw RPCError(.outOfRange, "its log begins at entry \(first), not at \(last + 1): create a new backup")
+      }
+      last = entries.last?.index ?? end
+      try await writer.send(
+        .with {
+          $0.entries = entries.map { entry in
+            .with { ($0.index, $0.term, $0.payload) = (entry.index, entry.term, Data(entry.payload)) }
+          }
+        })
+    }
+  }
+}

@@ -1,0 +1,13 @@
+import ProtocolStorage
+import RPC
+
+/// The methods of the service `kunlog.storage.v1.Backups`.
+package enum BackupMethods {
+  private static let service = "kunlog.storage.v1.Backups"
+  package typealias Request = Kunlog_Storage_V1_BackupRequest
+
+  package static let keep = RPCMethod<Request, Kunlog_Storage_V1_KeepResponse>(service: service, method: "Keep")
+  package static let readSnapshot = RPCMethod<Request, Kunlog_Storage_V1_SnapshotBytes>(
+    service: service, method: "ReadSnapshot")
+  package static let readLog = RPCMethod<Request, Kunlog_Storage_V1_LogEntries>(service: service, method: "ReadLog")
+}

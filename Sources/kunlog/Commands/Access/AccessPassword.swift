@@ -1,0 +1,39 @@
+import ArgumentParser
+import ComputeNode
+import EventLoop
+import Glibc
+import Metadata
+
+/// `kunlog access password`.
+struct AccessPassword: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "password", abstract: "Set the password of a SQL role and let it log in, without a session.",
+    discussion:
+      "It asks for the password, or reads one line of standard input. It needs an admin's certificate or token.")
+
+  @OptionGroup var cluster: ClusterOptions
+  @Argument(help: "The role.")
+  var role: String
+
+  @LoopActor
+  func run() async throws {
+    let client = try await cluster.connect(principal: "operator")
+    defer { client.stop() }
+    try await client.catchUp()
+    guard let found = client.image.role(named: role) else {
+      throw CommandFailure(
+        description:
+          "There is no role \(role).\(Spelling.suggestion(role, among: client.image.roles.values.map(\.name)))")
+    }
+    guard let password = isatty(0) == 1 ? getpass("New password: ").map({ String(cString: $0) }) : readLine(),
+      !password.isEmpty
+    else {
+      throw CommandFailure(description: "The password is empty. Nothing was changed.")
+    }
+    _ = try await client.append([
+      .alterRole(
+        found.id, RoleChange(canLogin: true, password: .verifier(Dialect.postgres.verifier(password, client.image))))
+    ])
+    print("\(role) has the new password")
+  }
+}

@@ -1,0 +1,208 @@
+import ArgumentParser
+import Backup
+import Coordination
+import EventLoop
+import MetadataAudit
+import ProtocolStorage
+
+/// `kunlog backup`.
+struct BackupCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "backup", abstract: "Back up rows and metadata, and restore them as of any moment.",
+    subcommands: [BackupCreate.self, BackupArchive.self, BackupList.self, BackupVerify.self, BackupRestore.self])
+}
+
+/// Where backups are kept.
+struct RepositoryOptions: ParsableArguments {
+  @OptionGroup var file: ConfigurationOption
+  @Option(name: .long, help: "The folder with the backups of this cluster.")
+  var folder: String?
+  @Option(name: .long, help: "In place of a folder: a shell command that stores the local file %p under the name %f.")
+  var putCommand: String?
+  @Option(name: .long, help: "A command that fetches %f into the local file %p.")
+  var getCommand: String?
+  @Option(name: .long, help: "A command that prints a line for each stored file, which ends with its name.")
+  var listCommand: String?
+  @Option(name: .long, help: "A command that deletes %f; only --keep needs it.")
+  var deleteCommand: String?
+
+  private var commands: [String: String] {
+    ["put": putCommand, "get": getCommand, "list": listCommand, "delete": deleteCommand].compactMapValues { $0 }
+  }
+
+  func validate() throws {
+    guard folder == nil ? listCommand != nil && getCommand != nil : commands.isEmpty else {
+      throw ValidationError("Specify either --folder, or --put-command, --get-command and --list-command.")
+    }
+    for (verb, command) in commands
+    where verb != "list" && !(command.contains("%f") && (verb == "delete" || command.contains("%p"))) {
+      throw ValidationError("--\(verb)-command must contain \(verb == "delete" ? "%f" : "%f and %p").")
+    }
+  }
+
+  func open() -> Repository { Repository(folder.map(FolderStore.init) ?? CommandStore(commands)) }
+}
+
+extension Repository {
+  /// Never empty.
+  func requireBackups() throws -> [Backup] {
+    let all = try backups()
+    guard !all.isEmpty else {
+      throw CommandFailure(description: "There is no backup in that place. To make one: kunlog backup create")
+    }
+    return all
+  }
+}
+
+extension Repository.Backup {
+  var span: String { "\(AuditTime.text(first)) to \(AuditTime.text(last))" }
+}
+
+/// `kunlog backup create`.
+struct BackupCreate: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "create", abstract: "Back up all shards and the metadata as of one moment, while clients write.",
+    discussion:
+      "Followers give the rows. Only what differs from the last backup is stored. It needs an admin's certificate or token."
+  )
+
+  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var place: RepositoryOptions
+  @Flag(name: .long, help: "Store every piece again, also those that the last backup has.")
+  var full = false
+  @Option(name: .long, help: "Afterwards delete all but so many backups, with their archived logs.")
+  var keep: Int?
+
+  func validate() throws {
+    guard keep ?? 1 > 0 else { throw ValidationError("--keep must be at least 1.") }
+  }
+
+  @LoopActor
+  func run() async throws {
+    let repository = place.open()
+    let writer = try await BackupWriter(cluster, repository)
+    defer { writer.close() }
+    let previous = try repository.backups().last
+    if let previous, let base = try? repository.step(of: previous, at: previous.first) {
+      try writer.requireOwn(base)
+      if !full { try repository.reuse(base) }
+    }
+    let step = try await writer.create()
+    print(
+      "backup of \(AuditTime.text(step.time)): \(step.shards.count) shards, \(ByteText.size(step.pieces.reduce(0) { $0 + $1.sizeBytes })); "
+        + "\(ByteText.size(UInt64(repository.writtenBytes))) were written")
+    if let previous {
+      do { try await writer.extend(previous) } catch {
+        StandardStream.error.write(
+          "No moment between \(AuditTime.text(previous.last)) and this backup can be restored: \(error)\n")
+      }
+      await writer.release(previous.first)
+    }
+    if let keep { print("\(try repository.prune(keeping: keep)) older backups are deleted") }
+  }
+}
+
+/// `kunlog backup archive`.
+struct BackupArchive: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "archive",
+    abstract: "Add the logs up to now to the last backup, so that any moment since can be restored.")
+
+  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var place: RepositoryOptions
+  @Option(name: .long, help: "Go on, with a pause of so many seconds, also after failures.")
+  var every: Int?
+
+  func validate() throws {
+    guard (1...3000).contains(every ?? 1) else { throw ValidationError("--every must be between 1 and 3000 seconds.") }
+  }
+
+  @LoopActor
+  func run() async throws {
+    let repository = place.open()
+    let writer = try await BackupWriter(cluster, repository)
+    defer { writer.close() }
+    while true {
+      do {
+        let step = try await writer.extend(try repository.requireBackups().last!)
+        StandardStream.output.write("archived up to \(AuditTime.text(step.time))\n")
+      } catch  where every != nil {
+        StandardStream.error.write("Nothing was archived: \(error)\n")
+      }
+      guard let every else { return }
+      try await loopSleep(milliseconds: every * 1000)
+    }
+  }
+}
+
+/// `kunlog backup list`.
+struct BackupList: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "list", abstract: "Show the backups, and the moments that each can restore.")
+
+  @OptionGroup var place: RepositoryOptions
+  @Flag(name: .long, help: "One JSON document on standard output.")
+  var json = false
+
+  private struct Listed: Encodable {
+    var from: String
+    var until: String
+    /// The first and the last metadata index.
+    var indexes: [UInt64]
+    var shards: Int
+    var bytes: UInt64
+  }
+
+  func run() async throws {
+    let repository = place.open()
+    let listed = try repository.backups().map { backup in
+      let (first, last) = (
+        try repository.step(of: backup, at: backup.first), try repository.step(of: backup, at: backup.last)
+      )
+      return Listed(
+        from: AuditTime.text(first.time), until: AuditTime.text(last.time),
+        indexes: [first.metadata.through, last.metadata.through],
+        shards: first.shards.count, bytes: first.pieces.reduce(0) { $0 + $1.sizeBytes })
+    }
+    var table = TextTable(header: ["from", "until", "indexes", "shards", "size"])
+    for row in listed {
+      table.add([
+        row.from, row.until, "\(row.indexes[0]) to \(row.indexes[1])", "\(row.shards)", ByteText.size(row.bytes),
+      ])
+    }
+    print(json ? JSONDocument.text(listed) : table.text)
+  }
+}
+
+/// `kunlog backup verify`.
+struct BackupVerify: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "verify", abstract: "Read every piece of every backup and compare its checksum.")
+
+  @OptionGroup var place: RepositoryOptions
+
+  @LoopActor
+  func run() async throws {
+    let repository = place.open()
+    var good: Set<BackupStep.Piece> = []
+    var isWhole = true
+    for backup in try repository.requireBackups() {
+      do {
+        let pieces = Set(try repository.chain(of: backup, to: backup.last).flatMap(\.pieces)).subtracting(good)
+        let progress = ProgressBar("pieces")
+        defer { progress.finish() }
+        for (number, piece) in pieces.enumerated() {
+          _ = try repository.get(piece)
+          good.insert(piece)
+          progress.update(fraction: Double(number) / Double(pieces.count), count: number)
+        }
+      } catch {
+        isWhole = false
+        print("\(backup.span): \(error)")
+        continue
+      }
+      print("\(backup.span): whole")
+    }
+    guard isWhole else { throw ExitCode(1) }
+  }
+}

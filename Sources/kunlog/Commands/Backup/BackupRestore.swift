@@ -1,0 +1,129 @@
+import ArgumentParser
+import EventLoop
+import Metadata
+import MetadataAudit
+import MetadataService
+import StorageNode
+
+/// `kunlog backup restore`.
+struct BackupRestore: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "restore", abstract: "Make a new cluster from a backup, as of a moment.",
+    discussion: """
+      Without --description it is a quick start on this machine, with one node for each role and shard. With it, this command \
+      takes the place of 'kunlog cluster create'. The new cluster has an identity and certificates of its own.
+      """)
+
+  @OptionGroup var place: RepositoryOptions
+  @Option(name: .long, help: "The new cluster's directory, which must not exist.")
+  var into: String
+  @Option(name: .long, help: "The moment (default: the last one): \(AuditTime.help).")
+  var time: String?
+  @Option(name: .long, help: "The last moment at which the metadata log was at this index, or before it.")
+  var index: UInt64?
+  @Option(name: .long, help: "The description of the new cluster's machines, with the shards of the old one.")
+  var description: String?
+  @Option(name: .long, help: "Of a quick start: the port for psql; the next one is for MySQL's clients.")
+  var postgresPort = 5501
+  @Option(name: .long, help: "Of a quick start: the first port of its nodes.")
+  var nodePort = 7001
+
+  func validate() throws {
+    guard time == nil || index == nil else { throw ValidationError("Specify --time or --index, not both.") }
+    guard [postgresPort, nodePort].allSatisfy((2...65_000).contains) else {
+      throw ValidationError("Ports must lie between 2 and 65000.")
+    }
+  }
+
+  @LoopActor
+  func run() async throws {
+    let directory = ClusterDirectory(path: into)
+    guard !FileSystem.exists(directory.path) else {
+      throw CommandFailure(
+        description: "\(directory.path) exists. A restore overwrites nothing: name a directory that is not there yet.")
+    }
+    let moment = try time.map { text in
+      guard let moment = AuditTime.parse(text, nowMicroseconds: Loop.wallClockMicroseconds()) else {
+        throw ValidationError("--time '\(text)' is no time. Write \(AuditTime.help).")
+      }
+      return moment
+    }
+    let described = try description.map(ClusterDescription.init(file:))
+    let point = try RestorePoint(place.open(), time: moment, index: index)
+    let image = point.contents.image
+    let layout = try layout(described, image)
+    let partial = ClusterDirectory(path: "\(directory.path).partial-\(layout.clusterID.prefix(8))")
+    defer { try? FileSystem.remove(partial.path) }
+    try partial.create(layout)
+    try write(point, layout, into: partial)
+    try FileSystem.rename(partial.path, directory.path)
+    print("Restored \(AuditTime.text(point.time)) (metadata index \(image.index)) into \(directory.path).")
+    print(
+      description.map { ClusterCreate.nextSteps(layout, directory, file: $0) }
+        ?? "Start it: kunlog quickstart --data \(directory.path)")
+  }
+
+  private func layout(_ described: ClusterDescription?, _ image: Image) throws -> ClusterLayout {
+    let shards = image.shards.keys.map(\.rawValue).sorted()
+    var empty = ClusterLayout.empty()
+    empty.lastNodeID = image.highestNodeID
+    if let described {
+      guard described.shards.keys.sorted() == shards else {
+        throw CommandFailure(
+          description:
+            "The description must have the shards of the backup: \(shards.map { "[shards.\($0)]" }.joined(separator: ", "))."
+        )
+      }
+      return try described.layout(from: empty)
+    }
+    var layout = try ClusterDescription(localShards: shards, nodePort: nodePort, postgresPort: postgresPort).layout(
+      from: empty)
+    layout.machines = nil
+    for place in layout.processes.indices { layout.processes[place].machine = nil }
+    return layout
+  }
+
+  @LoopActor
+  private func write(_ point: RestorePoint, _ layout: ClusterLayout, into directory: ClusterDirectory) throws {
+    let clusterID = layout.clusterIdentity!
+    let metas = layout.processes(role: "meta")
+    let restore = try MetaRestore(
+      point.contents, clusterID: clusterID, clusterName: layout.name,
+      members: metas.map { .init(nodeID: $0.id, host: $0.host, port: $0.port) },
+      principal: "restore", further: try Self.replacingNodes(of: point.contents.image, by: layout))
+    for meta in metas { try point.write(restore, node: meta.id, to: directory.dataDirectory(meta.name)) }
+    for process in layout.processes {
+      guard let shard = process.shard else { continue }
+      try point.write(
+        StorageNodeConfiguration(
+          clusterID: clusterID, shardID: ShardID(rawValue: shard), nodeID: process.id,
+          members: layout.processes.filter { $0.shard == shard }.map { .init(id: $0.id, host: $0.host, port: $0.port) },
+          dataDirectory: directory.dataDirectory(process.name), host: process.host, port: process.port,
+          name: process.name))
+    }
+  }
+
+  /// The events that end the old cluster's nodes, with their sessions, and put the new ones in their place.
+  private static func replacingNodes(of image: Image, by layout: ClusterLayout) throws -> [Event] {
+    let aborts = image.transactions.definitions.keys.sorted().map {
+      Command.transaction(.decide($0, .abort, participants: []))
+    }
+    let removals = image.nodes.keys.sorted().filter { image.shard(of: $0) == nil }.map(Command.removeNode)
+    var events = try [aborts, removals].filter { !$0.isEmpty }.flatMap {
+      try decide(AppendRequest(principal: "restore", commands: $0), image).get()
+    }
+    for shard in image.shards.values.sorted(by: { $0.id < $1.id }) {
+      events += shard.replicas.flatMap { [Event.replicaRemoved(shard.id, $0), .nodeRemoved($0)] }
+    }
+    for process in layout.processes {
+      events.append(.nodeRegistered(process.definition))
+      if let shard = process.shard { events.append(.replicaAdded(ShardID(rawValue: shard), process.id)) }
+    }
+    return events
+  }
+}
+
+extension Image {
+  /// No node has ever had a higher number.
+  var highestNodeID: UInt64 { (nodes.keys.map(\.rawValue) + removedNodes.map(\.rawValue)).max() ?? 0 }
+}

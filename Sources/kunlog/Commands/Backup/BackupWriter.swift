@@ -1,0 +1,140 @@
+import ReplicationGroup
+import Backup
+import EventLoop
+import FoundationEssentials
+import Metadata
+import MetadataClient
+import MetadataWire
+import OperationsWire
+import ProtocolStorage
+
+/// Writes the steps of backups. Each reads the clock, then the metadata, then the shards' logs: so it has all that was
+/// committed by its time, and all that its metadata rely on.
+@LoopActor
+final class BackupWriter {
+  private let repository: Repository
+  private let client: MetadataClient
+  private let tls: TLSConfiguration
+  private let channels: NodeChannels
+
+  init(_ cluster: ClusterOptions, _ repository: Repository) async throws {
+    self.repository = repository
+    tls = try cluster.tls()
+    channels = NodeChannels(tls: tls)
+    client = try await cluster.connect(principal: "backup")
+  }
+
+  func close() {
+    channels.close()
+    client.stop()
+  }
+
+  func requireOwn(_ step: BackupStep) throws {
+    guard Array(step.clusterID) == client.image.clusterID?.rawValue else {
+      throw CommandFailure(
+        description:
+          "The backups there are those of another cluster. Give each cluster a place of its own, a restored one too.")
+    }
+  }
+
+  func create() async throws -> BackupStep {
+    try await client.catchUp()
+    let holder = Loop.wallClockMicroseconds()
+    let progress = ProgressBar("MB")
+    var (done, sizes) = (0, [UInt32: UInt64]())
+    let snapshots = try await forShards(client.image, holder) { shard, copy in
+      try await copy.snapshot { count, size in
+        done += count
+        sizes[shard] = size
+        progress.update(fraction: Double(done) / Double(sizes.values.reduce(1, +)), count: done >> 20)
+      }
+    }
+    progress.finish()
+    var (step, image) = try await begin()
+    step.backup = step.time
+    let metadata = LogCopy(repository)
+    try await MetaBackup.write(image, withHistory: true, client, tls) { [index = image.index] in
+      try metadata.add(snapshot: Data($0), at: index)
+    }
+    step.metadata = try metadata.finish()
+    step.shards = try await forShards(image, step.backup) {
+      try await $1.entries(after: snapshots[$0] ?? BackupStep.Log())
+    }
+    try repository.put(step)
+    await release(holder)
+    return step
+  }
+
+  /// Adds a step to a backup.
+  @discardableResult
+  func extend(_ backup: Repository.Backup) async throws -> BackupStep {
+    let last = try repository.step(of: backup, at: backup.last)
+    try requireOwn(last)
+    var (step, image) = try await begin()
+    guard step.time > last.time else {
+      throw CommandFailure(description: "The backup is newer than this machine's clock. Set the clock.")
+    }
+    (step.backup, step.previous) = (last.backup, last.time)
+    step.metadata = try await records(after: last.metadata.through, through: image.index)
+    step.shards = try await forShards(image, step.backup) { shard, copy in
+      try await copy.entries(after: .with { $0.through = last.shards[shard]?.through ?? 0 })
+    }
+    try repository.put(step)
+    return step
+  }
+
+  func release(_ holder: Int64) async {
+    _ = try? await forShards(client.image, holder) { await $1.release() }
+  }
+
+  private func begin() async throws -> (BackupStep, Image) {
+    // Whole milliseconds, as times are printed.
+    let time = (Loop.wallClockMicroseconds() / 1000 + 1) * 1000
+    try await loopSleep(milliseconds: 2)
+    try await client.catchUp()
+    let image = client.image
+    return (.with { ($0.time, $0.clusterID) = (time, Data(image.clusterID?.rawValue ?? [])) }, image)
+  }
+
+  private func records(after first: UInt64, through end: UInt64) async throws -> BackupStep.Log {
+    let copy = LogCopy(repository, continuing: .with { $0.through = first })
+    var last = first
+    try await LogHistory.read(client, tls: tls, from: first + 1, isQuiet: true) { record in
+      guard record.previousIndex == last, record.index <= end else { return false }
+      // A lost quorum ends a history: what was archived before may not be part of the one that follows.
+      for case .noteRecorded(topic: QuorumRecovery.topic, _) in record.events { return false }
+      let body = try RecordBody(
+        after: record.previousIndex, record.previousHash, timeMicroseconds: record.timeMicroseconds,
+        principal: record.principal,
+        requestID: record.requestID, cause: record.cause, events: record.events
+      ).encoded()
+      try copy.add(.with { ($0.index, $0.term, $0.payload) = (record.index, record.term, Data(body)) })
+      last = record.index
+      return last < end
+    }
+    guard last == end else {
+      throw CommandFailure(
+        description:
+          "The records after \(last) are not kept, or a lost quorum was recovered since. Create a new backup.")
+    }
+    return try copy.finish()
+  }
+
+  /// Runs the body for all shards side by side.
+  private func forShards<Result: Sendable>(
+    _ image: Image, _ holder: Int64, _ body: @escaping @LoopActor (UInt32, ShardCopy) async throws -> Result
+  ) async throws -> [UInt32: Result] {
+    let tasks = image.shards.values.map { shard in
+      (
+        shard.id.rawValue,
+        Task { @LoopActor in
+          try await body(shard.id.rawValue, ShardCopy(shard, image, holder: holder, channels, into: repository))
+        }
+      )
+    }
+    defer { for (_, task) in tasks { task.cancel() } }
+    var results: [UInt32: Result] = [:]
+    for (shard, task) in tasks { results[shard] = try await task.value }
+    return results
+  }
+}

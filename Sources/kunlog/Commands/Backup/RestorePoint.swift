@@ -1,0 +1,111 @@
+import Backup
+import EventLoop
+import Metadata
+import MetadataAudit
+import MetadataLog
+import MetadataService
+import MetadataWire
+import ProtocolStorage
+import Replica
+import StorageNode
+
+/// A moment in a backup, from which the data directories of a new cluster are written. Blocks.
+@LoopActor
+struct RestorePoint {
+  private let repository: Repository
+  private var steps: [BackupStep]
+  /// The metadata of that moment.
+  private(set) var contents: MetadataBackup.Contents
+  private(set) var time: Int64
+
+  /// The last moment that is not after the time, and not after the time at which the metadata were at the index.
+  init(_ repository: Repository, time: Int64?, index: UInt64?) throws {
+    self.repository = repository
+    let backups = try repository.requireBackups()
+    let unreachable = CommandFailure(
+      description: "No backup has that moment. They reach from:\n"
+        + backups.map { "  " + $0.span }.joined(separator: "\n")
+        + "\nFor a later one, run 'kunlog backup archive' first; 'kunlog backup list' shows the indexes.")
+    let found = try backups.last { backup in
+      try index.map { try repository.step(of: backup, at: backup.first).metadata.through <= $0 }
+        ?? (backup.first <= time ?? .max)
+    }
+    guard let backup = found, let end = backup.times.first(where: { $0 >= time ?? backup.last }) else {
+      throw unreachable
+    }
+    steps = try repository.chain(of: backup, to: end)
+    self.time = time ?? end
+    guard index ?? 0 <= steps.last?.metadata.through ?? 0 else { throw unreachable }
+    var reader = MetadataBackup.Reader()
+    for piece in steps[0].metadata.snapshot { try reader.add(try repository.get(piece)) }
+    contents = try reader.finish()
+    try advance(to: index ?? .max)
+    let needed = steps.first { $0.time >= self.time } ?? steps[0]
+    if let shard = contents.image.shards.keys.first(where: { needed.shards[$0.rawValue] == nil }) {
+      throw CommandFailure(
+        description:
+          "Shard \(shard) was removed before its log was archived up to that moment. Restore \(AuditTime.text(needed.time))."
+      )
+    }
+  }
+
+  private mutating func advance(to index: UInt64) throws {
+    for piece in steps.flatMap(\.metadata.entries) {
+      for record in try records(piece).map(\.record) {
+        guard record.index <= index, record.timeMicroseconds <= time else {
+          return time = min(time, record.timeMicroseconds - 1)
+        }
+        guard record.continues(contents.image) else {
+          throw CommandFailure(
+            description: "The archived metadata are broken at record \(record.index). Restore an earlier moment.")
+        }
+        contents.image = contents.image.applying(record)
+        (contents.header.index, contents.header.hash, contents.header.term) = (record.index, record.hash, record.term)
+      }
+    }
+  }
+
+  private func entries(_ piece: BackupStep.Piece) throws -> [CommittedEntry] {
+    try LogEntries(serializedBytes: try repository.get(piece)).entries.map {
+      CommittedEntry(index: $0.index, term: $0.term, payload: Array($0.payload))
+    }
+  }
+
+  private func records(_ piece: BackupStep.Piece) throws -> [MetadataBackup.SealedRecord] {
+    try entries(piece).map {
+      .init(record: try Record(body: $0.payload, index: $0.index, term: $0.term), body: $0.payload)
+    }
+  }
+
+  func write(_ restore: MetaRestore, node: NodeID, to directory: String) throws {
+    var (base, later) = (steps[0].metadata.snapshot[...], steps.flatMap(\.metadata.entries)[...])
+    var reader = MetadataBackup.Reader()
+    var waiting: ArraySlice<MetadataBackup.SealedRecord> = []
+    try restore.write(directory, node: node) {
+      while waiting.isEmpty, let piece = base.popFirst() {
+        try reader.add(try repository.get(piece)) { waiting.append($0) }
+      }
+      while waiting.isEmpty, let piece = later.popFirst() { waiting = try records(piece)[...] }
+      return waiting.first?.record.index ?? .max <= contents.header.index ? waiting.popFirst() : nil
+    }
+  }
+
+  func write(_ node: StorageNodeConfiguration) throws {
+    let logs = steps.compactMap { $0.shards[node.shardID.rawValue] }
+    var (snapshot, pieces) = (logs[0].snapshot[...], logs.flatMap(\.entries)[...])
+    var cut = ShardCut(contents.image, timeMicroseconds: time)
+    let (progress, all) = (ProgressBar("pieces for \(node.name)"), snapshot.count + pieces.count)
+    defer { progress.finish() }
+    func show() {
+      let done = all - snapshot.count - pieces.count
+      progress.update(fraction: Double(done) / Double(all + 1), count: done)
+    }
+    try node.restore(at: logs[0].snapshotIndex) {
+      show()
+      return try snapshot.popFirst().map(repository.get)
+    } entries: {
+      show()
+      return try (cut.isReached ? nil : pieces.popFirst()).map { try entries($0).flatMap { try cut.admit($0) } }
+    }
+  }
+}

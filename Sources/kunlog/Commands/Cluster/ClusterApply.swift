@@ -1,0 +1,47 @@
+import ArgumentParser
+import EventLoop
+
+/// `kunlog cluster apply`.
+struct ClusterApply: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "apply", abstract: "Bring the cluster to its description: start, replace, restart and remove nodes.",
+    discussion:
+      "It says first what it will do, and asks before it removes a node. A command that was cut off is given again: it goes on."
+  )
+
+  @OptionGroup var location: ClusterLocation
+  @Flag(name: .long, help: "Only say what would be done.")
+  var dryRun = false
+  @Flag(name: .long, help: "Do not ask.")
+  var yes = false
+  @Option(name: .long, help: "Give up when a step has taken so many seconds.")
+  var timeout: UInt16 = 600
+  @Argument(help: "The cluster's description (TOML).", completion: .file())
+  var description: String
+
+  @LoopActor
+  func run() async throws {
+
+    let change = try await ClusterChange(
+      location.directory, to: try ClusterDescription(file: description), timeoutSeconds: Int(timeout))
+    defer { change.close() }
+    StandardStream.output.write(
+      (change.plan.isEmpty ? ["The nodes are as described."] : change.plan).map { $0 + "\n" }.joined())
+    guard !dryRun else { return }
+    try await change.checkMachines()
+    if !change.leaving.isEmpty, !yes {
+      StandardStream.output.write("To remove these nodes for ever, type yes: ")
+      guard readLine()?.lowercased() == "yes" else {
+        throw CommandFailure(description: "Nothing was changed. Scripts say --yes.")
+      }
+    }
+    try await change.carryOut()
+    let compute = change.wanted.processes(role: "compute")
+    print(
+      "Kunlog is ready. Clients connect to port \(change.wanted.postgresPort) of \(compute.map(\.host).joined(separator: ", "))."
+    )
+    if FileSystem.exists(location.directory.passwordFile) {
+      print("The first password of the superuser \(ClusterChange.superuser) is in \(location.directory.passwordFile).")
+    }
+  }
+}

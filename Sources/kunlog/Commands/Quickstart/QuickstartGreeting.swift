@@ -1,0 +1,22 @@
+/// The text shown when a quick start is ready.
+enum QuickstartGreeting {
+  static func text(layout: ClusterLayout, directory: ClusterDirectory, isDetached: Bool) -> String {
+    let compute = layout.processes(role: "compute")
+    let ports = compute.compactMap(\.postgresPort).map(String.init).joined(separator: ", ")
+    let host = compute.first?.host ?? "127.0.0.1"
+    var lines = [
+      "Kunlog is ready: \(compute.count) compute nodes listen on \(host), ports \(ports).",
+      "  psql -h \(host) -p \(layout.postgresPort) -U abc postgres      # password abc",
+      "  kunlog cluster status --data \(directory.path)",
+      "  kunlog log tail --data \(directory.path)",
+    ]
+    lines.insert(
+      layout.mysqlPort.map { "  mysql -h \(host) -P \($0) -u abc -pabc public" }
+        ?? "  (MySQL's clients need a start with --mysql-port.)", at: 2)
+    if let port = layout.metricsPort {
+      lines.append("  curl http://\(host):\(port)/metrics      # of meta-1; docs/monitoring.md")
+    }
+    lines.append(isDetached ? "  kunlog quickstart stop --data \(directory.path)" : "Ctrl-C stops everything.")
+    return lines.joined(separator: "\n")
+  }
+}

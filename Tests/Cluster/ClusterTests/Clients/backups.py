@@ -1,0 +1,109 @@
+"""Backups beside writers, restores to a moment, and a shard that loses its quorum: backups.py KUNLOG DATA PORT"""
+import contextlib
+import datetime
+import json
+import os
+import pathlib
+import shutil
+import sys
+import time
+
+from operating import TOTAL, Writers, connect, eventually, run
+
+kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
+folder = pathlib.Path(data, "backups")
+HERE, CLUSTER = ("--folder", folder), ("--data", data)
+os.environ["PGPASSWORD"] = "abc"
+
+
+@contextlib.contextmanager
+def restored(*options):
+    place = f"{data}/restored"
+    run(kunlog, "backup", "restore", "--into", place, "--postgres-port", port + 20, "--node-port", port + 30, *options)
+    try:
+        run(kunlog, "quickstart", "--data", place, "--detach")
+        with connect(port + 20) as copy:
+            yield copy
+        run(kunlog, "log", "verify", "--data", place)
+        run(kunlog, "backup", "create", *HERE, "--data", place, status=1, says="another cluster")
+    finally:
+        run(kunlog, "quickstart", "stop", "--data", place)
+    shutil.rmtree(place)
+
+
+def mistake():
+    writers = Writers(lambda: connect(port), 16)
+    writers.go_on()
+    run(kunlog, "backup", "create", *HERE, *CLUSTER, says="2 shards")
+    dump = run("pg_dump", "-h", "127.0.0.1", "-p", port, "-U", "abc", "-a", "-t", "money*", "postgres")
+    assert sum(int(line.split("\t")[1]) for line in dump.splitlines() if "\t" in line) == TOTAL
+    run(kunlog, "shard", "add", "--replicas", 1, *CLUSTER)
+    run(kunlog, "table", "move", "money2", "--to", 3, *CLUSTER)
+    run(kunlog, "backup", "archive", *HERE, *CLUSTER)
+    db.execute("create table later (id serial primary key); insert into later default values")
+    writers.go_on()
+    moment = datetime.datetime.now(datetime.UTC)
+    time.sleep(1)
+    db.execute("drop table ledger")
+    writers.stop()
+    when = ("--time", moment.strftime("%Y-%m-%dT%H:%M:%S.%fZ"))
+    run(kunlog, "backup", "restore", *HERE, "--into", f"{data}/early", *when, status=1, says="run 'kunlog backup archive' first")
+    run(kunlog, "backup", "archive", *HERE, *CLUSTER)
+    with restored(*HERE, *when) as copy:
+        count = writers.check(copy, moment.timestamp())
+        print(f"restored {count} of {len(writers.acknowledged)} acknowledged rows")
+        assert count < len(writers.acknowledged)
+        assert copy.execute("insert into later default values returning id").fetchone()[0] > 1
+        run("sh", "-c", f"pg_dump -h 127.0.0.1 -p {port + 20} -U abc -t ledger postgres | psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -p {port} -U abc postgres")
+        assert db.execute("select count(*) from ledger").fetchone()[0] == count
+
+
+def damage():
+    run(kunlog, "backup", "restore", *HERE, "--into", data, status=1, says="overwrites nothing")
+    for file in (max(folder.glob("*.zst"), key=os.path.getsize), sorted(folder.glob("*.step"))[1]):
+        whole = file.read_bytes()
+        file.write_bytes(whole[:200] + bytes([whole[200] ^ 4]) + whole[201:])
+        run(kunlog, "backup", "verify", *HERE, status=1, says=f"{file.name} is damaged")
+        file.unlink()
+        run(kunlog, "backup", "restore", *HERE, "--into", f"{data}/none", status=1, says=f"{file.name} is missing")
+        assert not list(pathlib.Path(data).glob("none*"))
+        file.write_bytes(whole)
+    run(kunlog, "backup", "verify", *HERE, says="whole")
+
+
+def commands():
+    file = pathlib.Path(data, "backup.toml")
+    file.write_text(f'data = "{data}"\nput-command = "cp %p {folder}/%f"\nget-command = "cp {folder}/%f %p"\n'
+                    f'list-command = "ls -l {folder}"\ndelete-command = "rm {folder}/%f"\n')
+    run(kunlog, "backup", "create", "--config", file, "--put-command", "cp %p /dev/full # %f", status=1, says="--put-command has failed")
+    run(kunlog, "backup", "create", "--config", file, "--keep", 1, says="1 older backups are deleted")
+    db.execute("insert into later values (7)")
+    index = json.loads(run(kunlog, "cluster", "status", "--json", *CLUSTER))["metadata_index"]
+    db.execute("drop table later")
+    run(kunlog, "backup", "archive", "--config", file)
+    assert len(json.loads(run(kunlog, "backup", "list", "--config", file, "--json"))) == 1
+    with restored("--config", file, "--index", index) as copy:
+        assert copy.execute("select max(id) from later").fetchone()[0] == 7
+
+
+def lost_quorum():
+    count = db.execute("select count(*) from ledger").fetchone()
+    run(kunlog, "storage", "recover", "--data", f"{data}/storage-1-1", "--yes", status=1, says="in use")
+    run(kunlog, "quickstart", "stop", *CLUSTER)
+    for name in ("storage-1-2", "storage-1-3"):
+        shutil.rmtree(f"{data}/{name}")
+    run(kunlog, "quickstart", "--detach", *CLUSTER)
+    run(kunlog, "cluster", "status", *CLUSTER, status=3, says="Shard 1 has no leader")
+    run(kunlog, "quickstart", "stop", *CLUSTER)
+    run(kunlog, "storage", "recover", "--data", f"{data}/storage-1-1", "--yes", says="What may be lost")
+    run(kunlog, "quickstart", "--detach", *CLUSTER)
+    run(kunlog, "access", "password", "abc", *CLUSTER, input="sécret\n")
+    eventually("the recovery is recorded", lambda: "QuorumRecovered" in run(kunlog, "log", "show", *CLUSTER))
+    assert connect(port, password="sécret").execute("select count(*) from ledger").fetchone() == count
+    run(kunlog, "storage", "add", "--shard", 1, *CLUSTER, says="its replicas are storage-1-1, storage-1-4")
+    run(kunlog, "backup", "archive", *HERE, *CLUSTER, status=1, says="Create a new backup")
+
+
+db = connect(port)
+for part in (mistake, damage, commands, lost_quorum):
+    part()

@@ -1,0 +1,85 @@
+"""What the tests of operations share: commands that must succeed or be refused, and clients that write meanwhile."""
+import random
+import subprocess
+import threading
+import time
+
+import psycopg
+
+TOTAL = 200 * 1000
+
+
+def run(*words, status=0, says="", **options):
+    """The output of a command, which must end with this status and contain these words."""
+    done = subprocess.run([str(word) for word in words], capture_output=True, text=True, timeout=200, check=False, **options)
+    assert done.returncode == status and says in done.stdout + done.stderr, (words, done.returncode, done.stdout, done.stderr)
+    return done.stdout
+
+
+def connect(port, user="abc", password="abc", host="127.0.0.1"):
+    return psycopg.connect(host=host, port=port, user=user, password=password, dbname="postgres", autocommit=True, connect_timeout=10)
+
+
+def eventually(what, condition):
+    end = time.monotonic() + 60
+    while not (found := condition()):
+        assert time.monotonic() < end, what
+        time.sleep(0.05)
+    return found
+
+
+class Writers:
+    """Clients that move money between two shards and keep a ledger. Like a pool, they connect again when a session has ended."""
+
+    def __init__(self, opener, count):
+        self.opener, self.is_over = opener, False
+        self.begun, self.acknowledged, self.errors = {}, {}, []
+        with opener() as db:
+            for shard in (1, 2):
+                db.execute(f"create table money{shard} (id int primary key, amount int) with (shard = {shard})")
+                db.execute(f"insert into money{shard} select g, 1000 from generate_series(0, 99) g")
+            db.execute("create table ledger (id int primary key, amount int) with (shard = 1)")
+        self.threads = [threading.Thread(target=self.write, args=(number,), daemon=True) for number in range(count)]
+        for thread in self.threads:
+            thread.start()
+
+    def write(self, number):
+        db, key, chance = None, number * 10_000_000, random.Random(number)
+        while not self.is_over:
+            key += 1
+            amount, step = chance.randrange(3), "first"
+            try:
+                db = db if db and not db.closed else self.opener()
+                self.begun[key] = time.time()
+                if amount:
+                    db.execute("begin")
+                    step = "later"
+                    db.execute("update money1 set amount = amount - %s where id = %s", (amount, number))
+                    db.execute("update money2 set amount = amount + %s where id = %s", (amount, number))
+                db.execute("insert into ledger values (%s, %s)", (key, amount))
+                if amount:
+                    db.execute("commit")
+                self.acknowledged[key] = time.time()
+            except psycopg.Error as error:
+                self.errors.append((step, error.sqlstate, str(error)[:120]))
+                if db:
+                    db.close()
+            time.sleep(0.02)
+
+    def go_on(self):
+        count = len(self.acknowledged)
+        eventually(f"writes go on: {self.errors[-1:]}", lambda: len(self.acknowledged) > count + 50)
+
+    def stop(self):
+        self.is_over = True
+        for thread in self.threads:
+            thread.join()
+
+    def check(self, db, moment=float("inf")):
+        """The database shows that moment."""
+        rows = dict(db.execute("select id, amount from ledger").fetchall())
+        sums = [db.execute(f"select sum(amount) from money{shard}").fetchone()[0] for shard in (1, 2)]
+        assert sums == [TOTAL // 2 - sum(rows.values()), TOTAL // 2 + sum(rows.values())], sums
+        assert rows and not [key for key, at in self.acknowledged.items() if at <= moment and key not in rows], "acknowledged rows are missing"
+        assert not [key for key in rows if self.begun[key] > moment], "later rows are there"
+        return len(rows)
