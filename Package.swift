@@ -163,6 +163,7 @@ let package = Package(
         target("MySQLParser", ["MySQLValues", "SQLTree", "SQLTypes"]),
         target("SQLPlan", ["MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"]),
         target("SQLite", ["MySQLValues", "SQLTypes", "CICU", "CSQLite"]),
+        target("SQLRoutines", ["Metadata", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),
         target("TabletSQL", ["Metadata", "SQLTypes"]),
         .systemLibrary(name: "CICU", providers: [.apt(["libicu-dev"])]),
         .systemLibrary(name: "CPgQuery", providers: [.apt(["libpg-query-dev"])]),
@@ -208,7 +209,7 @@ let package = Package(
           [
             "AccessControl", "Coordination", "EventLoop", "Metadata", "MetadataClient", "Metrics", "PostgresWire",
             "ProtocolStorage", "RPC", "SessionModel", "StorageModel", "StorageWire",
-            "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SQLite", "TabletSQL", "COpenSSL", "CZlib",
+            "SQLRoutines", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SQLite", "TabletSQL", "COpenSSL", "CZlib",
             "OperationsWire", "ProtocolOperations", "MySQLParser", "MySQLValues", "MySQLWire", logging,
           ]),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),

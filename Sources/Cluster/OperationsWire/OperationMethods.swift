@@ -20,6 +20,8 @@ package enum OperationMethods {
   private static let sessions = "kunlog.operations.v1.Sessions"
   package static let activity = RPCMethod<Kunlog_Operations_V1_ActivityRequest, NodeActivity>(
     service: sessions, method: "Activity")
-  package static let stopSession = RPCMethod<Kunlog_Operations_V1_StopRequest, Kunlog_Operations_V1_StopResponse>(
+  package static let stopSession = RPCMethod<Kunlog_Operations_V1_StopRequest, Kunlog_Operations_V1_Done>(
     service: sessions, method: "Stop")
+  package static let notify = RPCMethod<Kunlog_Operations_V1_Notifications, Kunlog_Operations_V1_Done>(
+    service: sessions, method: "Notify")
 }

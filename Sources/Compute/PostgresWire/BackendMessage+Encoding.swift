@@ -29,6 +29,12 @@ extension MessageWriter {
         $0.append(Int32(unknownOptions.count))
         for option in unknownOptions { $0.append(terminated: option) }
       }
+    case .notification(let processID, let channel, let payload):
+      appendMessage("A") {
+        $0.append(processID)
+        $0.append(terminated: channel)
+        $0.append(terminated: payload)
+      }
     case .parameterStatus(let name, let value):
       appendMessage("S") {
         $0.append(terminated: name)

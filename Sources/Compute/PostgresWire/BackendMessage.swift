@@ -18,6 +18,7 @@ package enum BackendMessage: Sendable, Equatable {
   case negotiateProtocolVersion(newest: UInt32, unknownOptions: [String])
   /// `S`: the value of a reported setting.
   case parameterStatus(name: String, value: String)
+  case notification(processID: Int32, channel: String, payload: String)
   /// `K`: the keys that a cancel request must carry.
   case backendKeyData(processID: Int32, secretKey: Int32)
   /// `Z`: the server is ready for the next command.

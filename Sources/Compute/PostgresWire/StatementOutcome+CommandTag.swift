@@ -8,6 +8,7 @@ extension StatementOutcome {
     case .inserted(let rows, _): "INSERT 0 \(rows)"
     case .updated(let rows): "UPDATE \(rows)"
     case .deleted(let rows): "DELETE \(rows)"
+    case .merged(let rows): "MERGE \(rows)"
     case .copied(let rows): "COPY \(rows)"
     case .command(let name): name
     }

@@ -5,6 +5,7 @@ package enum StatementOutcome: Sendable, Equatable {
   case inserted(rows: Int, firstID: Int64? = nil)
   case updated(rows: Int)
   case deleted(rows: Int)
+  case merged(rows: Int)
   case copied(rows: Int)
   /// A command without a row count, by its SQL name: `CREATE TABLE`.
   case command(String)

@@ -25,6 +25,7 @@ extension Event {
     case .node(let event): [.node(event.nodeID)]
     case .databaseCreated(let database): [.object(database.id)]
     case .databaseDropped(let id): [.object(id)]
+    case .attachment(let change): [.object(change.parentID)]
     case .commentChanged(let comment): [.object(comment.objectID)]
     case .schemaCreated(let schema), .schemaAltered(let schema): [.object(schema.id)]
     case .tableCreated(let table), .tableAltered(let table, _):
@@ -107,7 +108,8 @@ extension Event {
       // From here on the tablet belongs to another shard.
       DefinedObject(
         identity: .tablet(route.tabletID), kind: .tablet, name: "\(route.tabletID)", owners: [.shard(route.shardID)])
-    case .databaseDropped, .commentChanged, .featureLevelRaised, .clusterRestored, .nodeAddressChanged, .nodeRemoved,
+    case .databaseDropped, .commentChanged, .attachment, .featureLevelRaised, .clusterRestored, .nodeAddressChanged,
+      .nodeRemoved,
       .replicaAdded, .replicaRemoved,
       .schemaDropped,
       .tableDropped, .tableOptionsChanged, .columnDefaultChanged, .indexDropped, .sequenceDropped, .sequenceReserved,

@@ -89,7 +89,8 @@ package struct ImageDiff: Sendable, Equatable, Codable {
         .union(old.compactMap { new[$0.key] == nil ? $0.key : nil })
     }
     return differing(\.grants).union(differing(\.memberships)).union(differing(\.materializedViews)).union(
-      differing(\.comments))
+      differing(\.comments)
+    ).union(differing(\.attachments))
   }
 
   private mutating func compareCluster(_ before: Image, _ after: Image) {

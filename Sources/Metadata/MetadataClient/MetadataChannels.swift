@@ -30,7 +30,10 @@ final class MetadataChannels {
 
   func channel(_ endpoint: MetadataEndpoint) -> RPCChannel {
     if let channel = channels[endpoint] { return channel }
-    let channel = RPCChannel(host: endpoint.host, port: endpoint.port, tls: tls)
+    var options = RPCOptions()
+    // A lost machine refuses no connection. Commands must get to the next node before they give up.
+    options.connectTimeoutMilliseconds = 1500
+    let channel = RPCChannel(host: endpoint.host, port: endpoint.port, tls: tls, options: options)
     channels[endpoint] = channel
     return channel
   }

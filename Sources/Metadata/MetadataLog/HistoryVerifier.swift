@@ -108,6 +108,7 @@ package enum ImageDifference {
     compare("extensions", one.extensions == other.extensions)
     compare("materialized views", one.materializedViews == other.materializedViews)
     compare("roles", one.roles == other.roles)
+    compare("attachments", one.attachments == other.attachments)
     compare("comments", one.comments == other.comments)
     compare("privileges", one.grants == other.grants && one.memberships == other.memberships)
     compare("tablets", one.tablets == other.tablets)

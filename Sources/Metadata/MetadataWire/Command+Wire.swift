@@ -55,6 +55,7 @@ extension Command {
     case .privilege(let command): command.wireKind
     case .materializedView(let command): command.wireKind
     case .function(let command): command.wireKind
+    case .attachment(let change): change.commandKind
     case .type(let command): command.wireKind
     case .schemaChange(let command): command.wireKind
     case .shard(let command): command.wireKind
@@ -219,6 +220,8 @@ extension Command {
         SessionReference(wire: command.session), ownerID: ObjectID(rawValue: command.ownerID),
         databaseID: ObjectID(rawValue: command.databaseID))
     case .setComment(let comment): .setComment(Comment(wire: comment))
+    case .setAttachment(let change): .attachment(AttachmentChange(wire: change))
+    case .dropAttachment(let change): .attachment(AttachmentChange(wire: change))
     case .dropSchema(let command):
       .dropSchema(ObjectID(rawValue: command.schemaID), isCascade: command.cascade)
     case .createTable(let draft): .createTable(try TableDraft(wire: draft))

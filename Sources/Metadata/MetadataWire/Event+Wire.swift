@@ -77,6 +77,7 @@ extension Event {
     case .privilege(let event): event.wireKind
     case .materializedView(let event): event.wireKind
     case .function(let event): event.wireKind
+    case .attachment(let change): change.eventKind
     case .type(let event): event.wireKind
     case .schemaChange(let event): event.wireKind
     case .shard(let event): event.wireKind
@@ -219,6 +220,8 @@ extension Event {
     case .databaseCreated(let database): .databaseCreated(DatabaseDefinition(wire: database))
     case .databaseDropped(let event): .databaseDropped(ObjectID(rawValue: event.databaseID))
     case .commentChanged(let comment): .commentChanged(Comment(wire: comment))
+    case .attachmentSet(let change): .attachment(AttachmentChange(wire: change))
+    case .attachmentDropped(let change): .attachment(AttachmentChange(wire: change))
     case .schemaCreated(let schema): .schemaCreated(SchemaDefinition(wire: schema))
     case .schemaDropped(let event): .schemaDropped(ObjectID(rawValue: event.schemaID))
     case .tableCreated(let table): .tableCreated(try TableDefinition(wire: table))

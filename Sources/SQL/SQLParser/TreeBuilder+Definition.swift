@@ -158,16 +158,29 @@ extension TreeBuilder {
 
   func createView(_ body: JSONValue) throws(SQLError) -> Statement {
     guard let view = body["view"] else { throw SQLError(.internalError, "CREATE VIEW without a name") }
-    let check = body.string("withCheckOption")
-    if !check.isEmpty, check != "NO_CHECK_OPTION" { throw unsupported("WITH CHECK OPTION") }
+
     let query = try selectNode(body["query"])
-    if let table = query.with?.tables.first, query.with?.location == -1, table.location == -1 {
-      throw unsupported("CREATE RECURSIVE VIEW")
-    }
+
     var statement = CreateViewStatement(
       name: relationName(view), columnNames: body.names("aliases"), query: query, queryText: textBehindAs(),
       orReplace: body.flag("replace"))
     statement.isTemporary = view.string("relpersistence") == "t"
+    statement.options = options(body.list("options"))
+    let tokens = ownTokens
+    if let check = ["LOCAL_CHECK_OPTION": "local", "CASCADED_CHECK_OPTION": "cascaded"][body.string("withCheckOption")],
+      let start = tokens.firstIndex(where: { $0.keyword == "as" }),
+      let end = tokens.lastIndex(where: { $0.keyword == "with" })
+    {
+      statement.options.append(DefinitionOption(name: "check_option", value: .string(check)))
+      statement.queryText = text(tokens[start + 1].start, tokens[end - 1].end)
+    }
+    if query.with?.location == -1, let open = tokens.firstIndex(where: { $0.keyword == "(" }),
+      let close = tokens.first(where: { $0.keyword == ")" })
+    {
+      let name = tokens[open - 1]
+      statement.queryText =
+        "WITH RECURSIVE \(text(name.start, close.end)) AS (\(statement.queryText)\n) TABLE \(text(name.start, name.end))"
+    }
     return .createView(statement)
   }
 

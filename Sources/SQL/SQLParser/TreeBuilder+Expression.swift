@@ -222,13 +222,14 @@ extension TreeBuilder {
   }
 
   /// A type, from an object without the surrounding node name.
-  func typeName(_ value: JSONValue?) throws(SQLError) -> TypeName {
+  func typeName(_ value: JSONValue?, inRoutine: Bool = false) throws(SQLError) -> TypeName {
     guard let value else { throw SQLError(.internalError, "a type is missing") }
-    if value.flag("setof") { throw unsupported("SETOF", at: value.location) }
-    if value.flag("pct_type") { throw unsupported("%TYPE", at: value.location) }
-    return TypeName(
+    if !inRoutine, value.flag("setof") { throw unsupported("SETOF", at: value.location) }
+    var type = TypeName(
       name: value.names("names"), modifiers: try expressions(value.list("typmods")),
       arrayDimensions: value.list("arrayBounds").count, location: value.location)
+    type.isOfColumn = value.flag("pct_type")
+    return type
   }
 
   /// A function call with its aggregate and window clauses.

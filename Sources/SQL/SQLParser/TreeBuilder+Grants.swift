@@ -30,7 +30,9 @@ extension TreeBuilder {
     case ("ACL_TARGET_DEFAULTS", _):
       statement.objects = .future(of: names("roles") ?? [""], inSchemas: names("schemas") ?? [])
     case ("ACL_TARGET_ALL_IN_SCHEMA", _): statement.objects = .all(inSchemas: body.names("objects"))
-    case (_, .function): throw unsupported("a privilege on a function")
+    case (_, .function):
+      statement.objects = .routines(
+        try all(body.list("objects")) { (object) throws(SQLError) in try routineReference(object, kind: word) })
     case (_, .table), (_, .sequence): statement.objects = .named(body.list("objects").map(relationNode))
     default: statement.objects = .named(body.names("objects").map { RelationName(name: $0) })
     }

@@ -10,6 +10,7 @@ extension TreeBuilder {
     case "InsertStmt": return try insert(body)
     case "UpdateStmt": return try update(body)
     case "DeleteStmt": return try delete(body)
+    case "MergeStmt": return try merge(body)
     case "CopyStmt": return try copy(body)
     case "TransactionStmt": return transaction(body)
     case "ExplainStmt":
@@ -27,6 +28,7 @@ extension TreeBuilder {
     case "ExecuteStmt": return .execute(name: body.string("name"), parameters: try expressions(body.list("params")))
     case "DeallocateStmt": return .deallocate(name: body.optionalString("name"))
     default:
+      if let statement = try routineStatement(type, body) { return statement }
       return try definition(type, body) ?? session(type, body)
         ?? .unsupported(
           Self.statementName(type, body), location: statementStart)
@@ -130,8 +132,7 @@ extension TreeBuilder {
     case "FetchStmt":
       return .cursor(.fetch(name: body.string("portalname"), direction(body), isMove: body.flag("ismove")))
     case "ClosePortalStmt": return .cursor(.close(name: body.optionalString("portalname")))
-    // There are no notification channels; connection pools send this command to reset a session.
-    case "UnlistenStmt": return .maintenance("UNLISTEN")
+
     case "LockStmt":
       return .lockTables(
         body.list("relations").map(relationNode), mode: Int(body.integer("mode")), isNoWait: body.flag("nowait"))
@@ -159,7 +160,7 @@ extension TreeBuilder {
     }
   }
 
-  private func set(_ body: JSONValue) throws(SQLError) -> Statement {
+  func set(_ body: JSONValue) throws(SQLError) -> Statement {
     let name = body.string("name")
     let isLocal = body.flag("is_local")
     switch body.string("kind") {

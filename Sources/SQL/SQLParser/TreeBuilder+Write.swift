@@ -11,11 +11,7 @@ extension TreeBuilder {
       columns: try all(body.list("cols")) { (value) throws(SQLError) in try self.assignmentTarget(value) },
       source: source)
     statement.with = try withClause(body["withClause"])
-    switch body.string("override") {
-    case "OVERRIDING_USER_VALUE": statement.overriding = .userValue
-    case "OVERRIDING_SYSTEM_VALUE": statement.overriding = .systemValue
-    default: statement.overriding = .none
-    }
+    statement.overriding = overriding(body)
     statement.onConflict = try onConflict(body["onConflictClause"])
     statement.returning = try targets(body.list("returningList"))
     return .insert(statement)
@@ -41,6 +37,35 @@ extension TreeBuilder {
     statement.condition = try optionalExpression(body["whereClause"])
     statement.returning = try targets(body.list("returningList"))
     return .delete(statement)
+  }
+
+  func merge(_ body: JSONValue) throws(SQLError) -> Statement {
+    guard let relation = body["relation"], let source = body["sourceRelation"] else {
+      throw SQLError(.internalError, "MERGE without a table")
+    }
+    var statement = MergeStatement(
+      table: relationName(relation), source: try fromItems([source])[0], condition: try required(body["joinCondition"]))
+    (statement.with, statement.alias) = (try withClause(body["withClause"]), alias(relation["alias"])?.name)
+    for clause in body.list("mergeWhenClauses").compactMap({ $0["MergeWhenClause"] }) {
+      let action: MergeStatement.Action =
+        switch clause.string("commandType") {
+        case "CMD_INSERT":
+          .insert(
+            try all(clause.list("targetList"), assignmentTarget), try expressions(clause.list("values")),
+            overriding(clause))
+        case "CMD_UPDATE": .update(try assignments(clause.list("targetList")))
+        case "CMD_DELETE": .delete
+        default: .nothing
+        }
+      statement.clauses.append(
+        .init(isMatched: clause.flag("matched"), condition: try optionalExpression(clause["condition"]), action: action)
+      )
+    }
+    return .merge(statement)
+  }
+
+  private func overriding(_ body: JSONValue) -> InsertStatement.Overriding {
+    ["OVERRIDING_USER_VALUE": .userValue, "OVERRIDING_SYSTEM_VALUE": .systemValue][body.string("override")] ?? .none
   }
 
   private func assignmentTarget(_ value: JSONValue) throws(SQLError) -> AssignmentTarget {

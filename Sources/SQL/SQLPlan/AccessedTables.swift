@@ -6,6 +6,7 @@ extension AnalyzedStatement {
     switch plan {
     case .query: nil
     case .write(.insert(let plan)): plan.tableID
+    case .write(.rowwise(let plan)): plan.table.id
     case .write(.modify(let plan)): plan.relation.tableID
     case .write(.modifyByKey(let plan)): plan.relation.tableID
     }
@@ -16,6 +17,11 @@ extension AnalyzedStatement {
     let relations: [RelationAccess]
     switch plan {
     case .query(let plan): relations = plan.relations
+    case .write(.rowwise(let plan)):
+      relations =
+        if case .rows(.query(let query, _), _) = plan.source { query.relations } else {
+          plan.search?.query.relations ?? []
+        }
     case .write(.insert(let plan)):
       if case .query(let query, _) = plan.source { relations = query.relations } else { relations = [] }
     case .write(.modify(let plan)): relations = [plan.relation] + plan.others

@@ -62,6 +62,12 @@ private struct Builder {
       }
       return node
     case .write(.insert(let plan)): return insert(plan)
+    case .write(.rowwise(let plan)):
+      let word = [.insert: "Insert", .update: "Update", .delete: "Delete"][statement.command] ?? "Merge"
+      var node = write(word, plan.table.name, suffix: " by row")
+      if case .rows(.query(let source, _), _) = plan.source { node.children = [query(source)] }
+      if let search = plan.search { node.children.append(query(search.query)) }
+      return node
     case .write(.modify(let plan)): return modify(plan, statement.command)
     case .write(.modifyByKey(let plan)):
       let word = statement.command == .delete ? "Delete" : "Update"

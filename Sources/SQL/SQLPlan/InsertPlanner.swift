@@ -9,18 +9,23 @@ struct InsertPlanner {
   let statement: InsertStatement
   let table: TableDefinition
   /// The statement's target columns in its order, as indexes from 0.
-  private let given: [Int]
+  let given: [Int]
   /// See `InsertPlan.AutoIncrement`.
   private let remembersExisting: Bool
+  private let isRowwise: Bool
   /// Columns whose values are sent as unchanged parameters: the tablet applies the column's type modifier.
   private let fittedAtTablet = FittedColumns()
 
   /// Filled while rows are analysed, read when the SQL is written.
   private final class FittedColumns { var indexes: Set<Int> = [] }
 
-  init(_ statement: InsertStatement, _ analyzer: Analyzer, isCopy: Bool = false) throws(SQLError) {
+  /// - Parameter known: for `RowwisePlanner`, which has found the table and needs rows with their final values.
+  init(_ statement: InsertStatement, _ analyzer: Analyzer, isCopy: Bool = false, into known: TableDefinition? = nil)
+    throws(SQLError)
+  {
     self.analyzer = analyzer
-    table = try analyzer.writtenTable(statement.table)
+    table = if let known { known } else { try analyzer.writtenTable(statement.table) }
+    isRowwise = known != nil
     var statement = statement
     remembersExisting = statement.mysql != nil && statement.resolveDuplicates(in: table, analyzer.planner.image)
     self.statement = statement
@@ -50,8 +55,8 @@ struct InsertPlanner {
     return try finish(source)
   }
 
-  /// The plan for COPY: rows contain stored values of the target columns.
-  func copyPlan() throws(SQLError) -> InsertPlan {
+  /// The source for COPY: rows contain stored values of the target columns.
+  func copySource() throws(SQLError) -> InsertPlan.Source {
     var slots: [InsertSlot] = []
     for index in table.columns.indices {
       if let source = given.firstIndex(of: index) {
@@ -60,12 +65,12 @@ struct InsertPlanner {
         slots.append(try defaultSlot(index))
       }
     }
-    return try finish(.rows(slots: slots)).0
+    return .rows(slots: slots)
   }
 
   // MARK: - Rows
 
-  private func source(_ scope: Scope, _ common: [CommonTableQuery]) throws(SQLError) -> InsertPlan.Source {
+  func source(_ scope: Scope, _ common: [CommonTableQuery]) throws(SQLError) -> InsertPlan.Source {
     switch statement.source {
     case .defaultValues:
       var row: [PlanParameter] = []
@@ -142,7 +147,8 @@ struct InsertPlanner {
 
   /// $n for a `varchar(n)` or the like: the tablet checks the length, so rows need no SQLite on the compute node.
   private func unfitted(_ value: TypedExpression, _ index: Int) -> PlanParameter? {
-    guard case .call(let call) = value, call.arguments.count == 3, !analyzer.partitionColumns(table).contains(index),
+    guard !isRowwise, case .call(let call) = value, call.arguments.count == 3,
+      !analyzer.partitionColumns(table).contains(index),
       case .sqlite(let name) = call.signature.implementation,
       name == analyzer.catalog.modifierCoercion(of: table.columns[index].type),
       case .parameter(let number, _) = call.arguments[0]
@@ -151,7 +157,7 @@ struct InsertPlanner {
     return .parameter(number)
   }
 
-  private func checkCount(_ count: Int, extra: SourceLocation) throws(SQLError) {
+  func checkCount(_ count: Int, extra: SourceLocation) throws(SQLError) {
     if statement.mysql != nil, count != given.count, count > 0 || !statement.columns.isEmpty {
       throw SQLError(mysql: 1136, "Column count doesn't match value count")
     }
@@ -164,7 +170,7 @@ struct InsertPlanner {
     }
   }
 
-  private func value(
+  func value(
     _ source: Expression, _ index: Int, _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
@@ -277,7 +283,7 @@ struct InsertPlanner {
 
   // MARK: - The tablet's SQL
 
-  private func finish(_ source: InsertPlan.Source) throws(SQLError) -> (InsertPlan, [Query.Column]) {
+  func finish(_ source: InsertPlan.Source) throws(SQLError) -> (InsertPlan, [Query.Column]) {
     let scope = Scope(parent: nil)
     let id = analyzer.addWritten(table, alias: statement.alias, scope)
     analyzer.require(.insert, on: id, columns: given)
@@ -338,7 +344,7 @@ struct InsertPlanner {
     return (plan, columns)
   }
 
-  private var autoIncrement: InsertPlan.AutoIncrement? {
+  var autoIncrement: InsertPlan.AutoIncrement? {
     guard let mode = statement.mysql, let (column, sequence) = MySQLTable(table, analyzer.planner.image).autoIncrement
     else { return nil }
     analyzer.dependencies.sequences.insert(sequence.id)
@@ -438,7 +444,7 @@ struct InsertPlanner {
   }
 
   /// The unique index that the clause refers to; nil if it names none.
-  private func arbiter(_ conflict: OnConflict, _ scope: Scope) throws(SQLError) -> IndexDefinition? {
+  func arbiter(_ conflict: OnConflict, _ scope: Scope) throws(SQLError) -> IndexDefinition? {
     let indexes = analyzer.planner.image.indexes(of: table.id).filter(\.isUnique)
     let found: IndexDefinition?
     switch conflict.target {

@@ -47,6 +47,9 @@ struct ModifyPlanner {
   ) throws(SQLError) {
     self.analyzer = analyzer
     table = try analyzer.writtenTable(name)
+    if mysql?.targets.isEmpty == false, try analyzer.isRowwise(name, [.update, .delete]) {
+      throw analyzer.unsupported("a change over several tables with triggers or policies")
+    }
     if !name.includesDescendants, table.partitioning != nil {
       throw analyzer.unsupported("ONLY on a partitioned table", at: name.location)
     }

@@ -8,7 +8,7 @@ import TabletSQL
 /// A statement with resolved names and types, and its plan.
 package struct AnalyzedStatement: Sendable {
   /// The command in the CommandComplete tag; for INSERT, the tag also has the oid 0.
-  package enum Command: Sendable, Hashable { case select, insert, update, delete }
+  package enum Command: Sendable, Hashable { case select, insert, update, delete, merge, call }
   package var command: Command
   /// Types of $1, $2 …, given or inferred.
   package var parameterTypes: [SQLType]
@@ -389,6 +389,7 @@ package indirect enum WritePlan: Sendable {
   case modify(ModifyPlan)
   /// UPDATE or DELETE that finds its rows by a query, then changes them by key.
   case modifyByKey(KeyedModifyPlan)
+  case rowwise(RowwisePlan)
 }
 
 /// INSERT: the compute node makes and routes the rows; each tablet gets one fragment with them as parameter rows.

@@ -23,6 +23,23 @@ package struct PlanDependencies: Sendable, Hashable {
   /// What roles must be allowed for the plan to run.
   package var access: [RequiredAccess] = []
 
+  /// Triggers, policies and options, by their relations.
+  package var attachments: [ObjectID: [Attachment]] = [:]
+  /// All routines of each name that is called, those that were chosen, and the privileges on them.
+  package var functions: [String: [FunctionDefinition]] = [:]
+  package var called: Set<ObjectID> = []
+  /// Whether one of them is not inlined.
+  package var runsRoutines = false
+  /// The schemas of those that the statement names itself.
+  package var routineSchemas: Set<ObjectID> = []
+  package var grants: [ObjectID: [PrivilegeGrant]] = [:]
+  /// With row security: the user that the plan is for, the roles that policies were chosen for, and a table that they hold for.
+  package var user: String?
+  package var roles: [ObjectID: RoleStanding] = [:]
+  package var securedTable: String?
+  /// Within a routine: the indexes of `RoutineVariables.places` that it reads.
+  package var variables: Set<Int> = []
+
   package init() {}
 
   /// The same with the indexes of the tables.
@@ -32,12 +49,18 @@ package struct PlanDependencies: Sendable, Hashable {
       all.tableIndexes[table] = image.indexesOfTable[table] ?? []
       all.tableOptions[table] = image.tables[table]?.options
     }
+    for id in Array(tables.keys) + views.keys { all.attachments[id] = image.attachments[id] ?? [] }
     return all
   }
 
   /// Whether all of these are unchanged in the image.
   package func hold(in image: Image) -> Bool {
-    tables.allSatisfy { image.tables[$0.key]?.version == $0.value }
+    guard attachments.allSatisfy({ image.attachments[$0.key] ?? [] == $0.value }),
+      functions.allSatisfy({ image.functions(named: $0.key) == $0.value }),
+      grants.allSatisfy({ image.grants[$0.key] ?? [] == $0.value }),
+      roles.allSatisfy({ RoleStanding($0.key, image) == $0.value })
+    else { return false }
+    return tables.allSatisfy { image.tables[$0.key]?.version == $0.value }
       && tableIndexes.allSatisfy { (image.indexesOfTable[$0.key] ?? []) == $0.value }
       && tableOptions.allSatisfy { image.tables[$0.key]?.options == $0.value }
       && partitions.allSatisfy { (image.partitionsOfTable[$0.key] ?? []) == $0.value }

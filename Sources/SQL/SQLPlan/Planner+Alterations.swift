@@ -96,12 +96,16 @@ extension Planner {
 
   /// A view's query with the schemas of the relations that it names: it then reads the same in every session.
   package func qualified(_ query: String) throws(SQLError) -> String {
-    try replacingNames(in: query) { place in
-      guard let relation = image.relation(place.id), let schema = image.schemas[relation.schemaID],
-        schema.session == nil
-      else { return nil }
-      return quoteIdentifier(schema.name) + "." + quoteIdentifier(relation.name)
-    }
+    try replacingNames(in: query, qualifiedName)
+  }
+
+  func qualifiedName(_ place: Analyzer.Reference) -> String? {
+    guard
+      let (id, name) = image.relation(place.id).map({ ($0.schemaID, $0.name) })
+        ?? image.functions[place.id].map({ ($0.schemaID, $0.name) }),
+      let schema = image.schemas[id], schema.session == nil
+    else { return nil }
+    return quoteIdentifier(schema.name) + "." + quoteIdentifier(name)
   }
 
   /// The query with other texts for the relations that FROM names; where `replacement` returns nil, the name stays.
@@ -111,8 +115,17 @@ extension Planner {
     let analyzer = Analyzer(planner: self, text: query)
     guard case .select(let select)? = try parse(query).first?.statement else { return query }
     _ = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
+    return replacingNames(in: query, analyzer, replacement)
+  }
+
+  /// The same for a text that is analysed.
+  func replacingNames(in query: String, _ analyzer: Analyzer, _ replacement: (Analyzer.Reference) -> String?) -> String
+  {
     var bytes = Array(query.utf8)
-    for place in analyzer.references.sorted(by: { $0.location > $1.location }) where place.location >= 0 {
+    let calls = analyzer.routineReferences.map { Analyzer.Reference(id: $1, location: $0, hasAlias: true) }
+    // Some parts are analysed twice.
+    let places = Dictionary((analyzer.references + calls).map { ($0.location, $0) }) { $1 }.values
+    for place in places.sorted(by: { $0.location > $1.location }) where place.location >= 0 {
       guard let text = replacement(place) else { continue }
       bytes.replaceSubrange(place.location..<Self.endOfName(bytes, from: place.location), with: text.utf8)
     }

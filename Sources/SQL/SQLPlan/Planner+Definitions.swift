@@ -25,7 +25,9 @@ extension Planner {
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: analyzer.location(expression))
     }
-    guard !typed.mustStayLocal else { throw analyzer.unsupported("a function of the catalog in CHECK") }
+    guard !typed.mustStayLocal else {
+      throw analyzer.unsupported("a function that only compute nodes can run in CHECK")
+    }
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
     writer.inlinesConstants = true
     let storage = try writer.expression(typed)
@@ -62,6 +64,9 @@ extension Planner {
     }
     _ = try analyzer.coerce(typed, to: type, .assignment, at: analyzer.location(expression))
     let written = try ExpressionText.text(expression)
+    if !analyzer.dependencies.called.isEmpty {
+      return String(try qualified("SELECT " + written).dropFirst("SELECT ".count))
+    }
     // A plain literal is shown with its type.
     if case .constant(.string, _) = expression { return "\(written)::\(DefinitionWriter.name(of: type.base))" }
     return written
@@ -128,7 +133,7 @@ extension Planner {
     _ = try QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query).plan()
     let tables = analyzer.dependencies.tables.keys.filter { !isPartitionOf($0, analyzer.dependencies) }
     let all = Set(tables).union(analyzer.dependencies.views.keys).union(analyzer.dependencies.sequences)
-    return (columns, all.sorted())
+    return (columns, all.union(analyzer.dependencies.called).sorted())
   }
 
   /// Partitions that are read because their parent is named: the view depends only on the parent.

@@ -32,12 +32,44 @@ package struct Planner: Sendable {
   package func analyze(
     _ statement: Statement, text: String, parameterTypes: [SQLType] = []
   ) throws(SQLError) -> AnalyzedStatement {
+    do { return try analyze(statement, text, parameterTypes, byRow: false) } catch {
+      // The compute node can do much of what tablets cannot, such as a subquery in RETURNING.
+      guard error.sqlState == .featureNotSupported, statement.writtenRelation != nil,
+        image.featureLevel >= FeatureLevel.rowLocks,
+        let plan = try? analyze(statement, text, parameterTypes, byRow: true)
+      else { throw error }
+      return plan
+    }
+  }
+
+  private func analyze(_ statement: Statement, _ text: String, _ parameterTypes: [SQLType], byRow: Bool)
+    throws(SQLError) -> AnalyzedStatement
+  {
     let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
+    analyzer.appliesPolicies = !session.ignoresPolicies
+    let (command, events): (AnalyzedStatement.Command, Trigger.Kind) =
+      switch statement {
+      case .insert(let insert):
+        (.insert, insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete])
+      case .update: (.update, .update)
+      case .delete: (.delete, .delete)
+      case .merge: (.merge, [])
+      case .call: (.call, [])
+      default: (.select, [])
+      }
+    var byRow = byRow || command == .merge
     analyzer.mysql = statement.mysqlMode
     let plan: Plan
     let columns: [Query.Column]
-    let command: AnalyzedStatement.Command
+    if let name = statement.writtenRelation, try analyzer.isRowwise(name, events) { byRow = true }
     switch statement {
+    case _ where byRow:
+      let (rowwise, returning) = try RowwisePlanner.plan(statement, analyzer)
+      (plan, columns) = (.write(.rowwise(rowwise)), returning)
+    case .call(let call):
+      let query = try analyzer.query(of: call)
+      plan = .query(try QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query).plan())
+      columns = query.columns.filter { $0.type != .void }
     case .select(let select):
       var plain = select
       plain.locking = []
@@ -55,16 +87,16 @@ package struct Planner: Sendable {
       planned.locks = locks
       planned.rowLocks = rowLocks.flatMap { $0.placed(by: queryPlanner) }
       plan = .query(planned)
-      (columns, command) = (query.columns, .select)
+      columns = query.columns
     case .insert(let insert):
       let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()
-      (plan, columns, command) = (.write(.insert(insertion)), returning, .insert)
+      (plan, columns) = (.write(.insert(insertion)), returning)
     case .update(let update):
       let planners = try ModifyPlanner.each(update, analyzer)
-      (plan, columns, command) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns, .update)
+      (plan, columns) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns)
     case .delete(let delete):
       let planners = try ModifyPlanner.each(delete, analyzer)
-      (plan, columns, command) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns, .delete)
+      (plan, columns) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns)
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
     }
     try analyzer.checkParameters()
@@ -80,15 +112,22 @@ package struct Planner: Sendable {
   /// returned.
   package func planCopyFrom(
     _ table: RelationName, columns: [String], text: String
-  ) throws(SQLError) -> (plan: InsertPlan, columns: [OutputColumn], dependencies: PlanDependencies) {
+  ) throws(SQLError) -> (plan: WritePlan, columns: [OutputColumn], dependencies: PlanDependencies) {
     let analyzer = Analyzer(planner: self, text: text)
     // COPY may set identity columns.
     var statement = InsertStatement(
       table: table, columns: columns.map { AssignmentTarget(column: $0) }, source: .defaultValues)
     statement.overriding = .systemValue
-    let planner = try InsertPlanner(statement, analyzer, isCopy: true)
-    let plan = try planner.copyPlan()
-    let definitions = planner.table.columns
+    analyzer.appliesPolicies = true
+    let (plan, named): (WritePlan, TableDefinition)
+    if try analyzer.isRowwise(table, .insert) {
+      let planner = try RowwisePlanner(table, alias: nil, nil, .insert, analyzer)
+      (plan, named) = (.rowwise(try planner.plan(statement, isCopy: true)), planner.target.named)
+    } else {
+      let planner = try InsertPlanner(statement, analyzer, isCopy: true)
+      (plan, named) = (.insert(try planner.finish(planner.copySource()).0), planner.table)
+    }
+    let definitions = named.columns
     if let column = definitions.first(where: { $0.isGenerated && columns.contains($0.name) }) {
       throw analyzer.failure(
         .invalidColumnReference, "column \"\(column.name)\" is a generated column",
@@ -96,9 +135,9 @@ package struct Planner: Sendable {
     }
     let chosen = columns.isEmpty ? definitions.filter { !$0.isGenerated }.map(\.name) : columns
     let outputs = chosen.compactMap { name in
-      planner.table.columnNumber(name).map { number in
+      named.columnNumber(name).map { number in
         OutputColumn(
-          name: name, type: definitions[number - 1].type, tableOID: planner.table.id.rawValue, columnNumber: number)
+          name: name, type: definitions[number - 1].type, tableOID: named.id.rawValue, columnNumber: number)
       }
     }
     return (plan, outputs, analyzer.dependencies)

@@ -36,6 +36,8 @@ package enum PlannerFunctions {
     pg_cancel_backend int4 => bool volatile pg_cancel_backend
     pg_terminate_backend int4 => bool volatile pg_terminate_backend
     pg_terminate_backend int4 int8 => bool volatile pg_terminate_backend
+    pg_notify text text => void volatile nonstrict pg_notify
+    pg_trigger_depth => int4 volatile pg_trigger_depth
     txid_current_if_assigned => int8 stable pg_txid_current
     pg_current_xact_id => int8 stable pg_txid_current
     pg_advisory_lock int8 => void volatile pg_advisory_lock
@@ -95,6 +97,7 @@ package enum PlannerFunctions {
 
   /// Whether only the compute node can evaluate this call.
   static func isComputeNodeOnly(_ call: TypedExpression.Call) -> Bool {
+    if call.isRoutine { return true }
     if let name = implementationName(call.signature), implementations.contains(name) { return true }
     // Names of regclass and similar types are looked up in the catalog.
     let isConversion: Bool

@@ -78,6 +78,7 @@ extension WritePlan {
     switch self {
     case .insert(let plan): plan.checks
     case .modify(let plan): plan.checks
+    case .rowwise: nil
     case .modifyByKey(let plan): plan.checks
     }
   }

@@ -27,19 +27,19 @@ extension Analyzer {
   /// - Parameter columns: indexes from 0.
   func require(_ privilege: Privileges, on entry: Int, columns: [Int] = []) {
     guard let place = accessPlaces[entry] else { return }
+    let table = planner.image.tables[dependencies.access[place].relation]
+    require(privilege, at: place, attributes: columns.map { table?.attributeNumber(ofColumn: $0 + 1) ?? $0 + 1 })
+  }
+
+  func require(_ privilege: Privileges, at place: Int, attributes: [Int]) {
     dependencies.access[place].privileges.formUnion(privilege)
-    for column in columns {
-      let attribute =
-        if case .table(let table) = rangeTable[entry].source { table.attributeNumber(ofColumn: column + 1) } else {
-          column + 1
-        }
-      dependencies.access[place].columns[attribute, default: []].formUnion(privilege)
-    }
+    for attribute in attributes { dependencies.access[place].columns[attribute, default: []].formUnion(privilege) }
   }
 
   @discardableResult
   func requireReading(_ columns: [Scope.Column]) -> [Scope.Column] {
     for column in columns where clause != .generation {
+      if let (place, attribute) = column.access { require(.select, at: place, attributes: [attribute]) }
       if case .column(let entry, let index, _) = column.expression { require(.select, on: entry, columns: [index]) }
     }
     return columns

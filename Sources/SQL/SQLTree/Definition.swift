@@ -187,6 +187,8 @@ package struct CreateViewStatement: Sendable, Hashable {
   package var query: SelectStatement
   /// The text of the query as written, for the catalog.
   package var queryText: String
+  /// With `check_option` for WITH CHECK OPTION.
+  package var options: [DefinitionOption] = []
   package var orReplace: Bool
   package var isTemporary = false
   package init(name: RelationName, columnNames: [String], query: SelectStatement, queryText: String, orReplace: Bool) {

@@ -92,6 +92,8 @@ package struct TypeName: Sendable, Hashable {
   package var modifiers: [Expression]
   /// Number of `[]`.
   package var arrayDimensions: Int
+  /// `table.column%TYPE`.
+  package var isOfColumn = false
   package var location: SourceLocation
   package init(
     name: QualifiedName, modifiers: [Expression] = [], arrayDimensions: Int = 0, location: SourceLocation = -1

@@ -4,6 +4,7 @@ package struct GrantStatement: Sendable, Hashable {
 
   package enum Objects: Sendable, Hashable {
     case named([RelationName])
+    case routines([RoutineStatement.Reference])
     /// Those that are there now.
     case all(inSchemas: [String])
     /// Those that these roles make later; without schemas, anywhere in the database.

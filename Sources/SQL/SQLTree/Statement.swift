@@ -4,6 +4,18 @@ package indirect enum Statement: Sendable, Hashable {
   case insert(InsertStatement)
   case update(UpdateStatement)
   case delete(DeleteStatement)
+  case merge(MergeStatement)
+  case call(FunctionCall)
+  /// DO.
+  case block(String)
+  case routine(RoutineStatement)
+  case attachment(AttachmentStatement)
+  /// ALTER ROLE, ALTER DATABASE or (without both) ALTER SYSTEM, with a SET or RESET.
+  case storeSetting(role: String?, database: String?, Statement)
+  case listen(String)
+  /// nil: all channels.
+  case unlisten(String?)
+  case notify(String, payload: String)
   case createTable(CreateTableStatement)
   case alterTable(AlterTableStatement)
   case alterObject(AlterObjectStatement)
@@ -47,7 +59,7 @@ package indirect enum Statement: Sendable, Hashable {
   /// LOCK TABLE; the mode as PostgreSQL numbers them, from 1 (ACCESS SHARE) to 8 (ACCESS EXCLUSIVE).
   case lockTables([RelationName], mode: Int, isNoWait: Bool)
   case reorganize(ReorganizeStatement)
-  /// VACUUM or ANALYZE (rows are stored in SQLite), UNLISTEN: accepted without effect; the command tag.
+  /// VACUUM or ANALYZE (rows are stored in SQLite): accepted without effect; the command tag.
   case maintenance(String)
   /// An unsupported statement: its PostgreSQL name ("ALTER TABLE"), for SQLSTATE 0A000.
   case unsupported(String, location: SourceLocation)
@@ -238,6 +250,14 @@ package struct DropStatement: Sendable, Hashable {
 }
 
 extension Statement {
+  /// The expression of a SELECT that has nothing else.
+  package var onlyExpression: Expression? {
+    guard case .select(let select) = self, case .select(let core) = select.body, core.targets.count == 1,
+      select == SelectStatement(body: .select(SelectCore(targets: core.targets)))
+    else { return nil }
+    return core.targets[0].expression
+  }
+
   /// The table or view whose rows it changes.
   package var writtenRelation: RelationName? {
     switch self {

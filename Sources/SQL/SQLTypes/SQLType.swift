@@ -161,6 +161,7 @@ extension SQLType {
   package static let anyarray = SQLType(oid: 2277)
   /// The type `void`.
   package static let void = SQLType(oid: 2278)
+  package static let trigger = SQLType(oid: 2279)
   /// The type `anyelement`.
   package static let anyelement = SQLType(oid: 2283)
   /// The type `anynonarray`.
@@ -187,6 +188,7 @@ extension SQLType {
   package static let uuid = SQLType(oid: 2950)
   /// The type `jsonb`.
   package static let jsonb = SQLType(oid: 3802)
+  package static let jsonpath = SQLType(oid: 4072)
   /// The type `regnamespace`.
   package static let regnamespace = SQLType(oid: 4089)
   /// The type `regrole`.

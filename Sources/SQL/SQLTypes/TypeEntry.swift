@@ -130,6 +130,8 @@ package enum TypeTable {
     scalar(2277, "anyarray", -1, .pseudo),
     scalar(2278, "void", 4, .pseudo),
     scalar(2279, "trigger", 4, .pseudo),
+    scalar(1790, "refcursor", -1, .userDefined, array: 2201, form: NameForm()),
+    scalar(4072, "jsonpath", -1, .userDefined, array: 4073, form: JSONPathForm()),
     scalar(2281, "internal", 8, .pseudo),
     scalar(2283, "anyelement", 4, .pseudo),
     scalar(2776, "anynonarray", 4, .pseudo),

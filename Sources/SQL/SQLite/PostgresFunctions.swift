@@ -15,7 +15,7 @@ package enum PostgresFunctions {
     + DateTimeScalarFunctions.all
     + TimeWithZoneFunctions.all + SessionFunctions.all + JSONFunctions.all + ArrayFunctions.all + RegexFunctions.all
     + TemplateFunctions.all + RowFunctions.all + JSONMemberFunctions.all
-    + EnumFunctions.all + NetworkFunctions.all + RangeFunctions.all
+    + EnumFunctions.all + NetworkFunctions.all + JSONPathFunctions.all + RangeFunctions.all
     + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all + MySQLCalls.all
   static let aggregates: [AggregateFunction] = AggregateFunctions.all
 

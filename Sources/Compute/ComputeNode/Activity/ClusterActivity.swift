@@ -20,6 +20,10 @@ final class ClusterActivity {
   func serve(on server: RPCServer, tls: TLSConfiguration?) {
     channels = NodeChannels(tls: tls)
     server.handle(OperationMethods.activity) { [self] request, _ in own(request) }
+    server.handle(OperationMethods.notify) { [self] request, _ in
+      notifyOwn(request)
+      return .init()
+    }
     server.handle(OperationMethods.stopSession) { [self] request, _ in
       stopOwn(request.pid, ends: request.ends)
       return .init()
@@ -36,6 +40,20 @@ final class ClusterActivity {
     }
   }
 
+  private var others: [NodeDefinition] {
+    services.metadata.image.nodes.values.filter { $0.role == .compute && $0.id != services.nodeID }
+  }
+
+  private func notifyOwn(_ sent: Kunlog_Operations_V1_Notifications) {
+    for session in sessions.values { session.notifications.receive(sent) }
+  }
+
+  /// A node that does not answer in time may miss them.
+  func notify(_ sent: Kunlog_Operations_V1_Notifications) async {
+    notifyOwn(sent)
+    _ = await channels?.ask(others, OperationMethods.notify, sent, timeoutMilliseconds: 500)
+  }
+
   private func stopOwn(_ pid: Int32, ends: Bool) {
     sessions.values.first { $0.client?.processID == pid }?.client?.stop(ends: ends)
   }
@@ -47,7 +65,7 @@ final class ClusterActivity {
     let request = Kunlog_Operations_V1_ActivityRequest.with {
       ($0.withStatements, $0.resets) = (withStatements, resets)
     }
-    let others = services.metadata.image.nodes.values.filter { $0.role == .compute && $0.id != services.nodeID }
+
     return [(nil, own(request))]
       + (await channels?.ask(others, OperationMethods.activity, request) ?? []).map { ($0.node, $0.answer) }
   }

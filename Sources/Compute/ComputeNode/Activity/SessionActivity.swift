@@ -48,7 +48,7 @@ extension ComputeSession {
     tally.add(milliseconds: milliseconds, rows: outcome.rowCount)
     guard let table = tally.table?.rawValue else { return }
     switch outcome {
-    case .updated(let rows): tallies.tables[table, default: .init()].updated += UInt64(rows)
+    case .updated(let rows), .merged(let rows): tallies.tables[table, default: .init()].updated += UInt64(rows)
     case .deleted(let rows): tallies.tables[table, default: .init()].deleted += UInt64(rows)
     default: tallies.tables[table, default: .init()].inserted += UInt64(outcome.rowCount)
     }
@@ -105,7 +105,9 @@ extension PreparedCommand {
 extension StatementOutcome {
   var rowCount: Int {
     switch self {
-    case .selected(let rows), .inserted(let rows, _), .updated(let rows), .deleted(let rows), .copied(let rows): rows
+    case .selected(let rows), .inserted(let rows, _), .updated(let rows), .deleted(let rows), .merged(let rows),
+      .copied(let rows):
+      rows
     case .command: 0
     }
   }

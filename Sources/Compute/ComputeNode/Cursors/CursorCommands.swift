@@ -67,7 +67,7 @@ struct CursorCommands {
         guard case .query(let plan) = analyzed.plan else {
           throw .failed(SQLError(.internalError, "the cursor's statement is not a query"))
         }
-        let source = try await session.queries.openLocking(plan, parameters, lasting)
+        let source = try await session.queries.open(plan, of: analyzed, parameters, lasting)
         return SessionCursor(
           declaration, columns: analyzed.columns.map(\.resultColumn), text: command.text, source: source,
           scope: lasting, session: session)

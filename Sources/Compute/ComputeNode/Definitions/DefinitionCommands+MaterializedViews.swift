@@ -37,7 +37,10 @@ extension DefinitionCommands {
     }
     if isFilled, case .select(let query)? = try Dialect.postgres.parse(view.query).first?.statement {
       let insert = InsertStatement(table: RelationName(schema: schema, name: table.name), source: .query(query))
+      // Its functions and policies are those of its owner.
+      try session.settings.enter(as: session.image.roles[table.ownerID]?.name)
       _ = try await fill(insert, PreparedCommand(text: view.query, tree: .select(query)), [], scope)
+      session.settings.leave()
     }
     try await noteRefresh(of: table.id, isFilled: isFilled)
   }

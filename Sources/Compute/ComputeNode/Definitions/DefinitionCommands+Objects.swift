@@ -128,7 +128,9 @@ extension DefinitionCommands {
       schemaID: schema.id, name: statement.name.name, ownerID: session.roleID,
       query: try session.alterationPlanner(session.image).qualified(statement.queryText),
       columns: view.columns, dependencies: view.dependencies)
-    try await session.append([.createView(draft, orReplace: statement.orReplace)])
+    let options = try AttachmentCommands(session: session).options(
+      statement.options, ofView: session.image.relation(named: draft.name, in: schema.id)?.id, keepsOthers: false)
+    try await session.append([.createView(draft, orReplace: statement.orReplace)] + options)
   }
 
   /// Whether a view's query depends on a temporary object, with which the view has to go.

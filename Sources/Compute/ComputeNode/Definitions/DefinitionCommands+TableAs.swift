@@ -1,3 +1,4 @@
+import SQLRoutines
 import EventLoop
 import Metadata
 import SQLPlan
@@ -90,7 +91,9 @@ extension DefinitionCommands {
       text: query.text, tree: tree, declaredTypes: types, parameterTypes: analyzed.parameterTypes,
       analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
     session.transactions.beginImplicitly()
-    let result = try await session.runPlanned(command, tree, parameters, scope, endsTransaction: false)
+    let result = try await session.runPlanned(
+      command, tree, parameters.isEmpty ? session.routines.statement?.values ?? [] : parameters, scope,
+      endsTransaction: false)
     guard case .done(.inserted(let rows, _)) = result else {
       throw SQLError(.internalError, "the rows were not inserted")
     }

@@ -1,3 +1,4 @@
+import SQLRoutines
 import EventLoop
 import Metadata
 import SQLPlan
@@ -53,6 +54,10 @@ struct DefinitionCommands {
     case .type(let statement): try await TypeCommands(session: session).run(statement, text: command.text)
     case .createExtension(let statement):
       try await TypeCommands(session: session).createExtension(statement, text: command.text)
+    case .routine(let statement): try await RoutineCommands(session: session).run(statement, text: command.text)
+    case .attachment(let statement): try await AttachmentCommands(session: session).run(statement, text: command.text)
+    case .storeSetting(let role, let database, let change):
+      try await session.settingCommands.store(change, role: role, database: database)
     case .comment(let statement): try await comment(statement, text: command.text)
     case .createDatabase(let name, let options):
       try await DatabaseCommands(session: session).create(name, options, text: command.text)
@@ -66,7 +71,7 @@ struct DefinitionCommands {
     case .alterRole(let name, let options): try await RoleCommands(session: session).alter(name, options)
     case .dropRole(let names, let ifExists):
       // A role goes at once. So what a query of several statements has dropped before it must be gone too.
-      if session.hasOwnCatalog {
+      if session.hasOwnCatalog, session.routines.depth == 0 {
         try await session.commitImplicitTransaction()
         session.transactions.beginImplicitly()
       }
@@ -92,6 +97,10 @@ struct DefinitionCommands {
     case .type(let statement): statement.commandName
     case .createExtension: "CREATE EXTENSION"
     case .comment: "COMMENT"
+    case .routine(let statement): statement.commandName
+    case .attachment(let statement): statement.commandName
+    case .storeSetting(let role, let database, _):
+      role != nil ? "ALTER ROLE" : database != nil ? "ALTER DATABASE" : "ALTER SYSTEM"
     case .createDatabase: "CREATE DATABASE"
     case .truncate: "TRUNCATE TABLE"
     case .createRole: "CREATE ROLE"
@@ -123,7 +132,17 @@ struct DefinitionCommands {
     where restartIdentity && table.columns.contains(where: { $0.sequenceID != nil }) {
       try session.catalog.checkOwner(of: .table(table))
     }
+    let (before, after) = (
+      ids.flatMap { session.triggers.armed(.before, .truncate, on: $0) },
+      ids.flatMap { session.triggers.armed([], .truncate, on: $0) }
+    )
+    // As within a routine, it then takes effect with the commit: a trigger may fail.
+    let levels = before.isEmpty && after.isEmpty ? 0 : 1
+    session.routines.depth += levels
+    defer { session.routines.depth -= levels }
+    try await session.triggers.fire([Firing(before)])
     try await session.append([.truncateTables(ids, restartsSequences: restartIdentity)])
+    try await session.triggers.fire([Firing(after)])
   }
 }
 

@@ -41,12 +41,23 @@ struct GrantCommands {
   private func objects(_ statement: GrantStatement) throws(SQLError) -> [(ObjectID, PrivilegeScope)] {
     let (image, kind) = (session.image, statement.kind)
     switch statement.objects {
-    // Users cannot define functions yet, so there is nothing to grant.
-    case _ where kind == .function: return []
+    case .routines(let references):
+      return try references.map(session.alterationPlanner(image).routine).map { ($0.id, .object) }
+    case .future where kind == .function:
+      // Everybody may call a new function.
+      if !statement.isGrant {
+        session.report(
+          .warning(
+            .warning, "default privileges on functions have no effect", hint: "REVOKE EXECUTE after CREATE FUNCTION."))
+      }
+      return []
     case .named(let names): return try names.map { name throws(SQLError) in (try object(name, kind), .object) }
     case .contents(let schema): return [(try schema.map(session.catalog.schema)?.id ?? session.databaseID, .contents)]
     case .all(let names):
       let schemas = try names.map(session.catalog.schema).map(\.id)
+      if kind == .function {
+        return image.functions.values.filter { schemas.contains($0.schemaID) }.map(\.id).sorted().map { ($0, .object) }
+      }
       return image.relationNames.filter {
         schemas.contains($0.key.schemaID) && image.privilegeTarget($0.value)?.rawValue == kind.rawValue
       }.map(\.value).sorted().map { ($0, .object) }

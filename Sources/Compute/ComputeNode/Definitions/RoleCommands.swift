@@ -26,7 +26,7 @@ struct RoleCommands {
       guard case .names(let names) = option.value else { continue }
       for name in names { _ = try option.name == "addroleto" ? administered(name) : grantee(name) }
     }
-    try await session.append([.createRole(draft)])
+    try await session.append([.createRole(draft)] + attachments(options, of: nil))
     for option in memberships {
       guard case .names(let names) = option.value else { continue }
       let (roles, members) = option.name == "addroleto" ? (names, [name]) : ([name], names)
@@ -70,7 +70,29 @@ struct RoleCommands {
     if role.isSuperuser || change.isSuperuser != nil {
       try checkSuperuser("must be superuser to alter superuser roles or change superuser attribute")
     }
-    try await session.append([.alterRole(role.id, change)])
+    try await session.append([.alterRole(role.id, change)] + attachments(options, of: role.id))
+  }
+
+  /// A role whose stored settings the session may change.
+  func configurable(_ name: String) throws(SQLError) -> ObjectID {
+    let role = try grantee(name)
+    if role.id != session.roleID { try checkMayChangeRoles() }
+    if role.isSuperuser { try checkSuperuser("must be superuser to alter superusers") }
+    return role.id
+  }
+
+  /// VALID UNTIL and BYPASSRLS.
+  private func attachments(_ options: [DefinitionOption], of role: ObjectID?) throws(SQLError) -> [Command] {
+    var commands: [Command] = []
+    if let flag = options.first(where: { $0.name == "bypassrls" }), session.image.featureLevel >= FeatureLevel.routines
+    {
+      commands = session.image.setting(OptionName.bypassesRowSecurity, of: role, to: flag.text == "true" ? "on" : nil)
+      if !commands.isEmpty { try checkSuperuser("must be superuser to change bypassrls attribute") }
+    }
+    guard let limit = options.first(where: { $0.name == "validUntil" }) else { return commands }
+    try checkMayChangeRoles()
+    let time = try TypeInput.parse(limit.text, as: .timestamptz, context: session.conversionContext)
+    return commands + session.image.setting(OptionName.validUntil, of: role, to: time.integerValue?.description)
   }
 
   func drop(_ names: [String], ifExists: Bool) async throws(SQLError) {
@@ -139,9 +161,8 @@ struct RoleCommands {
         change.connectionLimit = limit
       case ("password", .none): change.password = RoleChange.Password.none
       case ("password", .string(let password)): change.password = try .verifier(verifier(password))
-      // REPLICATION and BYPASSRLS have no effect here. Dumps set them for superusers.
-      case ("inherit", .boolean(true)), ("isreplication", _), ("bypassrls", _): break
-      case ("validUntil", _): throw SQLError(.featureNotSupported, "VALID UNTIL is not supported")
+      // REPLICATION has no effect here. Dumps set it for superusers.
+      case ("inherit", .boolean(true)), ("isreplication", _), ("bypassrls", _), ("validUntil", _): break
 
       default: throw SQLError(.featureNotSupported, "role option \"\(option.name)\" is not supported")
       }

@@ -22,6 +22,8 @@ struct CatalogNames: Sendable {
     return context
   }
 
+  private var view: CatalogView { CatalogView(image: image, session: session, parse: Dialect.parseStored) }
+
   private var searchPath: [String] {
     let path = session.searchPath.map { $0 == "$user" ? session.user : $0 }
     return path.contains("pg_catalog") ? path : ["pg_catalog"] + path
@@ -37,7 +39,7 @@ struct CatalogNames: Sendable {
     if let oid = UInt32(text) { return oid }
     if text == "-" { return 0 }
     switch type.oid {
-    case SQLType.regproc.oid, SQLType.regprocedure.oid: return try FunctionNames.oid(text, as: type)
+    case SQLType.regproc.oid, SQLType.regprocedure.oid: return try FunctionNames.oid(text, as: type, view)
     case SQLType.regclass.oid:
       let parts = try RelationNames.parts(text)
       let name = parts[parts.count - 1]
@@ -68,11 +70,11 @@ struct CatalogNames: Sendable {
       guard let (schema, name) = relationName(id) else { return nil }
       let visible = searchPath.lazy.compactMap { relationOID(name, schema: $0) }.first == oid
       return visible ? Self.quoted(name) : Self.quoted(schema) + "." + Self.quoted(name)
-    case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type)
+    case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type, view)
     case SQLType.regnamespace.oid: return image.schemas[id].map { Self.quoted($0.name) }
     case SQLType.regrole.oid: return image.roles[id].map { Self.quoted($0.name) }
     case SQLType.regtype.oid where oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension:
-      return UserTypeNames.name(oid, image, session)
+      return UserTypeNames.name(oid, image, session) ?? name(.regclass, oid)
     default: return ConversionContext.typeName(type, oid)
     }
   }

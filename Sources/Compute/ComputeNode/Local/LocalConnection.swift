@@ -1,3 +1,4 @@
+import SQLRoutines
 import Glibc
 import Metadata
 import SQLPlan
@@ -17,7 +18,12 @@ final class InterruptFlag: Sendable {
 /// A connection to an empty in-memory database that has PostgreSQL's functions. Confined to one worker thread.
 final class LocalConnection {
   let database: SQLiteDatabase
-  private let session: SessionContext
+  let session: SessionContext
+  let interruptFlag: InterruptFlag
+  /// Made for the first routine.
+  var knownInterpreter: Interpreter?
+  var isInterpreterCurrent = false
+  var context: LocalContext? { current.context }
   /// The context of the running statement, for functions that read the catalog or the session.
   private let current = CurrentContext()
   private var tables: [String] = []
@@ -25,10 +31,12 @@ final class LocalConnection {
   private var cursorColumns = 0
 
   init(interruptFlag: InterruptFlag) throws(SQLError) {
+    self.interruptFlag = interruptFlag
     do {
       database = try SQLiteDatabase(.memory)
       session = SessionContext()
       session.version = "PostgreSQL \(SettingTable.serverVersion) (Kunlog)"
+      current.connection = self
       try PostgresFunctions.register(on: database, context: session)
       for function in Self.catalogFunctions(current) + Self.sessionFunctions(current)
         + Self.advisoryFunctions(current) + [Self.sleep(interruptFlag)]
@@ -45,7 +53,7 @@ final class LocalConnection {
 
   /// Sets the context of the statements that follow.
   func enter(_ context: LocalContext) {
-    current.context = context
+    (current.context, isInterpreterCurrent) = (context, false)
     session.conversion = CatalogNames(image: context.image, session: context.session)
       .conversion(transactionTimeMicroseconds: context.transactionTimeMicroseconds)
     session.statementTimestamp = context.statementTimeMicroseconds
@@ -166,13 +174,14 @@ final class LocalConnection {
 
   // MARK: Functions
 
-  private static let noSession = SQLError(.featureNotSupported, "this function needs a session")
+  static let noSession = SQLError(.featureNotSupported, "this function needs a session")
 
   /// The context of the running statement.
   ///
   /// Unchecked because it is confined to the connection's worker thread: only functions that SQLite calls there use it.
   private final class CurrentContext: @unchecked Sendable {
     var context: LocalContext? { didSet { sizes = nil } }
+    weak var connection: LocalConnection?
     /// The sizes of tablets, once the statement has asked for one.
     private var sizes: [TabletID: UInt64]?
 
@@ -225,6 +234,16 @@ final class LocalConnection {
         // The tables of other databases are not in the session's catalog.
         guard name == context.session.database else { return .null }
         return try current.size(of: image.tables.values.filter { image.schemas[$0.schemaID] != nil }.map(\.id))
+      },
+      ScalarFunction("pg_routine", -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
+        guard let connection = current.connection else { throw noSession }
+        return try connection.interpreter().call(
+          ObjectID(rawValue: oid(arguments[0])), asSet: arguments[1] == .integer(1), types: arguments.type(2),
+          arguments.all.dropFirst(3))
+      },
+      ScalarFunction("pg_notify", 2, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
+        guard let functions = current.context?.functions else { throw noSession }
+        return try functions.call("pg_notify", arguments.all)
       },
       ScalarFunction("mysql_session", -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
         guard let functions = current.context?.functions else { throw noSession }

@@ -1,3 +1,4 @@
+import SQLRoutines
 import EventLoop
 import Metadata
 import SQLPlan
@@ -15,6 +16,10 @@ package protocol LocalEngine: AnyObject {
   ///
   /// - Throws: the error of the first statement that SQLite refuses.
   func attempt(_ statements: [String], context: LocalContext, scope: StatementScope) async throws(SQLError)
+
+  func interpret<Result: Sendable>(
+    _ body: @escaping @Sendable (Interpreter) throws -> Result, context: LocalContext, scope: StatementScope
+  ) async throws(SQLError) -> Result
 
   /// A function of the statement waits for another session. Frees the statement's slot, which that one may need.
   func pause(_ scope: StatementScope) throws(SQLError)
@@ -54,6 +59,7 @@ package struct LocalContext: Sendable {
   package var statementTimeMicroseconds: Int64
   /// The result of txid_current().
   package var transactionNumber: Int64
+  var stamp: UInt64 = 0
   package init(
     catalog: CatalogView, functions: (any LocalSessionFunctions)? = nil, sessionUser: String,
     currentSchemas: [String], transactionTimeMicroseconds: Int64,
@@ -107,6 +113,8 @@ package protocol LocalSessionFunctions: Sendable {
   func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue
   /// The sizes of tablets in bytes.
   func tabletSizes() throws(SQLError) -> [TabletID: UInt64]
+  /// Also returns the context if its stamp is another now.
+  func answer(_ request: RoutineRequest, stamp: UInt64) throws(SQLError) -> (RoutineAnswer, LocalContext?)
   /// One of `SessionFunctions.names`.
   func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue
 }

@@ -1,3 +1,4 @@
+import SQLRoutines
 import EventLoop
 import SQLTypes
 import SQLite
@@ -10,7 +11,7 @@ import SQLite
 @LoopActor
 package final class SQLiteLocalEngine: LocalEngine {
   /// Maximum number of idle connections.
-  private static let maximumIdle = 4
+  private static let maximumIdle = 32
   /// Maximum number of statements whose clients will fetch rows later.
   private static let maximumPaused = 256
 
@@ -156,6 +157,16 @@ package final class SQLiteLocalEngine: LocalEngine {
       connection.enter(context)
       defer { connection.leave() }
       try connection.attempt(statements)
+    }
+  }
+
+  package func interpret<Result: Sendable>(
+    _ body: @escaping @Sendable (Interpreter) throws -> Result, context: LocalContext, scope: StatementScope
+  ) async throws(SQLError) -> Result {
+    try await once(scope) { connection in
+      connection.enter(context)
+      defer { connection.leave() }
+      return try body(connection.interpreter())
     }
   }
 

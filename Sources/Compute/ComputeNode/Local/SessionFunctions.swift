@@ -1,3 +1,4 @@
+import SQLRoutines
 import EventLoop
 import Glibc
 import Metadata
@@ -64,12 +65,18 @@ final class SessionFunctions: LocalSessionFunctions {
   }
 
   /// The names that `call` knows.
-  static let names = ["pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset"]
+  static let names = [
+    "pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset", "pg_trigger_depth",
+  ]
 
   func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
     try ask { (session) throws(SQLError) in
       let (activity, pid) = (session.services.activity, arguments.first?.integerValue ?? 0)
       switch name {
+      case "pg_trigger_depth": return .integer(Int64(session.routines.triggerDepth))
+      case "pg_notify":
+        try session.notifications.notify(arguments[0].textValue ?? "", arguments[1].textValue ?? "")
+        return .text("")
       case "pg_blocking_pids":
         let blockers = await activity.blockers(activity.allSessions())[Int32(clamping: pid)] ?? []
         return .text("{" + blockers.map(String.init).joined(separator: ",") + "}")
@@ -84,6 +91,12 @@ final class SessionFunctions: LocalSessionFunctions {
         if !isFound { session.report(.warning(.warning, "PID \(pid) is not a PostgreSQL server process")) }
         return .boolean(isFound)
       }
+    }
+  }
+
+  func answer(_ request: RoutineRequest, stamp: UInt64) throws(SQLError) -> (RoutineAnswer, LocalContext?) {
+    try ask { (session) throws(SQLError) in
+      (try await RoutineRequests(session: session).answer(request), session.stamp == stamp ? nil : session.localContext)
     }
   }
 

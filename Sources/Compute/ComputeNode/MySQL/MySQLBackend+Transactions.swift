@@ -45,7 +45,7 @@ extension MySQLBackend {
   private func note(_ outcome: StatementOutcome) {
     switch outcome {
     case .selected(let rows): variables.foundRows = rows
-    case .updated(let rows), .deleted(let rows), .copied(let rows): completion.affectedRows += rows
+    case .updated(let rows), .deleted(let rows), .merged(let rows), .copied(let rows): completion.affectedRows += rows
     case .inserted(let rows, let first):
       completion.affectedRows += rows
       if completion.insertID == 0, let first { variables.lastInsertID = first }

@@ -18,6 +18,8 @@ final class PlanCache {
     /// Plans contain literals of times and dates as values.
     var timeZone: String
     var formats: ValueFormats
+    var variables: RoutineVariables?
+    var ignoresPolicies = false
   }
   struct Entry {
     var tree: Statement

@@ -10,7 +10,7 @@ package protocol StatementPlanning: Sendable {
   /// Plans COPY table (columns) FROM: how to complete and route its rows, and which columns the client sends.
   func planCopyFrom(
     _ table: RelationName, columns: [String], text: String
-  ) throws(SQLError) -> (plan: InsertPlan, columns: [OutputColumn], dependencies: PlanDependencies)
+  ) throws(SQLError) -> (plan: WritePlan, columns: [OutputColumn], dependencies: PlanDependencies)
   /// Plans the WHERE of COPY FROM, with $1, $2 … for the table's columns.
   func copyCondition(_ condition: Expression, of table: RelationName, text: String) throws(SQLError) -> PlanParameter
   /// Resolves a type name.

@@ -1,3 +1,4 @@
+import SQLRoutines
 import EventLoop
 import SQLPlan
 import SQLTree
@@ -45,7 +46,7 @@ struct StatementPlans {
   /// The same for a parsed statement.
   func command(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError) -> PreparedCommand {
     switch tree {
-    case .select, .insert, .update, .delete:
+    case .select, .insert, .update, .delete, .merge, .call:
       let tree = LockingSubqueries.movedToWith(tree)
       if tree.writesInWith {
         return try await WritesInWith(session: session).command(tree, text: text, declaredTypes: declaredTypes)
@@ -116,8 +117,10 @@ struct StatementPlans {
   // MARK: Plans
 
   /// Plans SELECT, INSERT, UPDATE or DELETE against the current image.
-  func plan(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError) -> AnalyzedStatement {
-    let planner = session.planner()
+  func plan(_ tree: Statement, text: String, declaredTypes: [UInt32], isOwn: Bool = false) async throws(SQLError)
+    -> AnalyzedStatement
+  {
+    let planner = session.planner(isOwn: isOwn)
     let image = session.image
     let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
     return try await apart(bytes: text.utf8.count) { () throws(SQLError) in
@@ -137,13 +140,13 @@ struct StatementPlans {
   /// The plan of a statement that the compute node itself has written, in PostgreSQL's SQL.
   func own(_ sql: String, declaredTypes: [UInt32] = []) async throws(SQLError) -> AnalyzedStatement {
     var key = key(sql, declaredTypes)
-    key.dialect = Dialect.postgres.name
+    (key.dialect, key.variables, key.ignoresPolicies) = (Dialect.postgres.name, nil, true)
     let isShared = !session.hasOwnCatalog
     if isShared, let entry = session.services.planCache.plan(key, image: session.image) { return entry.analyzed }
     guard let tree = try Dialect.postgres.parse(sql).first?.statement else {
       throw SQLError(.internalError, "the statement is empty")
     }
-    let analyzed = try await plan(tree, text: sql, declaredTypes: declaredTypes)
+    let analyzed = try await plan(tree, text: sql, declaredTypes: declaredTypes, isOwn: true)
     if isShared { session.services.planCache.insert(key, PlanCache.Entry(tree: tree, analyzed: analyzed)) }
     return analyzed
   }
@@ -179,7 +182,9 @@ struct StatementPlans {
 
   /// The command's own plan if it is still valid.
   func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
-    guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath else { return nil }
+    guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath,
+      analyzed.dependencies.user ?? session.user == session.user
+    else { return nil }
     let index = session.hasOwnCatalog ? nil : session.services.metadata.image.index
     guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
     command.validAtIndex = index
@@ -195,7 +200,7 @@ struct StatementPlans {
     PlanCache.Key(
       dialect: session.dialect.name, text: text, declaredTypes: declaredTypes, user: session.user,
       database: session.database, searchPath: session.info.searchPath, timeZone: session.info.timeZone,
-      formats: session.formats)
+      formats: session.formats, variables: session.routines.statement?.variables, ignoresPolicies: session.isAltering)
   }
 
   // MARK: Threads

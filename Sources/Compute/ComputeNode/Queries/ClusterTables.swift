@@ -1,3 +1,4 @@
+import SQLRoutines
 import Coordination
 import EventLoop
 import Metadata
@@ -11,6 +12,10 @@ struct ClusterTables {
 
   /// The rows of a table; nil if it is another.
   func rows(of relation: VirtualRelation) async -> [[StoredValue]]? {
+    if relation.schema == VirtualRelation.given {
+      return relation.name == RowwisePlan.givenName
+        ? session.routines.writtenRows : session.routines.statement?.tables[relation.name]
+    }
     if relation.schema == "pg_catalog", relation.name == "pg_cursors" { return cursorRows() }
     if relation.schema == "pg_catalog", relation.name == "pg_locks" { return await lockRows() }
     if relation.schema == "pg_catalog" { return await ActivityTables(session: session).rows(of: relation) }

@@ -13,6 +13,18 @@ extension QueryExecution {
   /// How long NOWAIT and SKIP LOCKED wait for a row whose holder may be a single statement.
   private static let patienceMilliseconds = 200
 
+  /// A query that calls routines runs to its end at once: they must not run while the session does something else.
+  func open(_ plan: QueryPlan, of analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope)
+    async throws(AttemptFailure) -> any BatchSource
+  {
+    let source = try await openLocking(plan, parameters, scope)
+    guard analyzed.dependencies.runsRoutines else { return source }
+    defer { source.close() }
+    return try await failingAsync { () throws(SQLError) in
+      StaticSource(try await drain(source, plan.rowLocks?.visibleColumns ?? plan.columnCount, scope))
+    }
+  }
+
   /// Starts any query, after it has locked what it must.
   func openLocking(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope

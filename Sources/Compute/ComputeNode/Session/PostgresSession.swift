@@ -252,6 +252,14 @@ final class PostgresSession: ClientSession {
     flushIfIdle()
   }
 
+  func notify(_ channel: String, payload: String, from processID: Int32) {
+    guard connection.queuedBytes + output.count < 64 << 20 else {
+      return connection.abort(.timedOut("client \(connection.peerAddress) to read its notifications"))
+    }
+    output.append(.notification(processID: processID, channel: channel, payload: payload))
+    flushIfIdle()
+  }
+
   func reportSetting(name: String, value: String) {
     if name == "client_encoding", let encoding = try? ClientEncoding(named: value) {
       decoder.encoding = encoding

@@ -12,6 +12,20 @@ struct SessionSettings {
   /// `values` before the transaction's first SET.
   private var saved: [String: String]?
 
+  /// The running functions that have an owner or settings of their own, with the values of SET LOCAL before them.
+  private var functions: [(definer: String?, former: [(name: String, value: String?)])] = []
+
+  var isInFunction: Bool { !functions.isEmpty }
+  /// The role of SECURITY DEFINER.
+  var definer: String? { functions.last?.definer }
+
+  mutating func enter(as role: String?, _ settings: [(name: String, value: String)] = []) throws(SQLError) {
+    functions.append((role ?? definer, settings.map { ($0.name, local[$0.name]) }))
+    for (name, value) in settings { try set(name, to: value, isLocal: true, isInTransaction: true) }
+  }
+
+  mutating func leave() { for (name, value) in functions.popLast()?.former ?? [] { local[name] = value } }
+
   /// Custom settings have a dot in their name and accept any value.
   static func isCustom(_ name: String) -> Bool { name.contains(".") }
 
@@ -70,7 +84,7 @@ struct SessionSettings {
   }
 
   /// The settings that say who the session is. RESET ALL keeps them.
-  private static let identity = ["role", "session_authorization", "is_superuser"]
+  static let identity = ["role", "session_authorization", "is_superuser"]
 
   /// The role that SET ROLE has chosen; nil if there is none.
   var role: String? { (local["role"] ?? values["role"]).flatMap { $0 == "none" ? nil : $0 } }
@@ -111,14 +125,14 @@ struct SessionSettings {
   }
 
   /// Whether the end of the transaction may change any value.
-  var belongToTransaction: Bool { !local.isEmpty || saved != nil }
+  var belongToTransaction: Bool { !local.isEmpty || saved != nil || isInFunction }
 
   /// Ends SET LOCAL, and undoes SET if the transaction failed.
   ///
   /// - Returns: whether a value may have changed.
   mutating func transactionEnded(isCommitted: Bool) -> Bool {
     guard belongToTransaction else { return false }
-    local = [:]
+    (local, functions) = ([:], [])
     if !isCommitted, let saved { values = saved }
     saved = nil
     return true

@@ -59,7 +59,7 @@ struct SettingCommands {
     if ["role", "session_authorization"].contains(name.lowercased()) {
       return try become(value, isSessionUser: name.lowercased() != "role", isLocal: isLocal)
     }
-    try checkMaySet(name)
+    try checkMaySet(name, to: value)
     let isInTransaction = session.transaction != nil
     let reported: String
     if let value {
@@ -72,13 +72,19 @@ struct SettingCommands {
     }
   }
 
-  func checkMaySet(_ name: String) throws(SQLError) {
-    guard SettingTable.definitions[name.lowercased()]?.isForSuperusers == true, !session.isSuperuser else { return }
+  func checkMaySet(_ name: String, to value: String?) throws(SQLError) {
+    let skipsTriggers =
+      name.lowercased() == "session_replication_role" && !["origin", "local"].contains(value?.lowercased() ?? "origin")
+    guard skipsTriggers || SettingTable.definitions[name.lowercased()]?.isForSuperusers == true, !session.isSuperuser
+    else { return }
     throw SQLError(.insufficientPrivilege, "permission denied to set parameter \"\(name)\"")
   }
 
   /// SET ROLE and SET SESSION AUTHORIZATION; nil resets.
   private func become(_ given: String?, isSessionUser: Bool, isLocal: Bool) throws(SQLError) {
+    guard session.settings.definer == nil else {
+      throw SQLError(.insufficientPrivilege, "cannot set the role within a security-definer function")
+    }
     let (image, name) = (session.image, given == "none" || given == "default" ? nil : given)
     let own = isSessionUser ? session.login.name : session.settings.sessionUser ?? ""
     guard let role = image.role(named: name ?? own), let base = image.role(named: own) else {
@@ -104,7 +110,7 @@ struct SettingCommands {
   }
 
   /// The value of SET as text. Several values become a list, with names quoted if necessary.
-  private func text(_ values: [Expression], _ name: String) throws(SQLError) -> String {
+  func text(_ values: [Expression], _ name: String) throws(SQLError) -> String {
     var words: [String] = []
     for value in values {
       switch value {
@@ -224,7 +230,7 @@ struct SettingCommands {
       }
       session.settings.resetAll(isInTransaction: false)
       try become(nil, isSessionUser: true, isLocal: false)
-      session.prepared = [:]
+      (session.prepared, session.channels) = ([:], [])
       session.cursorCommands.closeAll()
       _ = session.client?.deallocatePreparedStatement(named: nil)
       session.sequences = SessionSequences()

@@ -103,7 +103,8 @@ enum SettingTable {
       SettingDefinition(name: "plan_cache_mode", kind: .text, standard: "auto"),
       SettingDefinition(name: "random_page_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "4"),
       SettingDefinition(name: "seq_page_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "1"),
-      SettingDefinition(name: "session_replication_role", kind: .fixed(["origin", "local"]), standard: "origin"),
+      SettingDefinition(
+        name: "session_replication_role", kind: .choice(["origin", "replica", "local"]), standard: "origin"),
       SettingDefinition(name: "synchronous_commit", kind: .text, standard: "on"),
       SettingDefinition(name: "timezone_abbreviations", kind: .text, standard: "Default"),
       SettingDefinition(name: "transaction_deferrable", kind: .boolean, standard: "off"),

@@ -42,6 +42,7 @@ extension ComputeSession {
       do {
         try scope.check()
       }
+      let effects = routines.effects
       do {
         return try await attempt()
       } catch {
@@ -50,6 +51,8 @@ extension ComputeSession {
         case .replan(let index): try await waitForMetadata(index)
         case .snapshotLost: break
         }
+        // A second attempt would repeat what routines or a rowwise write have done.
+        guard routines.effects == effects else { throw .heldMovingTable }
       }
     }
     throw SQLError(

@@ -33,8 +33,16 @@ extension CatalogLookup {
   }
 
   func checkAccess(_ dependencies: PlanDependencies) throws(SQLError) {
+    if let table = dependencies.securedTable {
+      session.hidesRows = true
+      guard session.settings.flag("row_security") else {
+        throw SQLError(
+          .insufficientPrivilege, "query would be affected by row-level security policy for table \"\(table)\"")
+      }
+    }
     guard !session.isSuperuser else { return }
     let image = session.image
+    for schema in dependencies.routineSchemas where !image.isOpen(schema) { try check(.usage, on: schema) }
     for access in dependencies.access {
       let role = access.viewOwner ?? session.roleID
       let schema = image.containers(of: access.relation)[0]
@@ -75,6 +83,7 @@ extension CatalogLookup {
   }
 
   func name(of id: ObjectID) -> String {
-    session.image.relation(id)?.name ?? session.image.schemas[id]?.name ?? session.image.databases[id]?.name ?? "\(id)"
+    session.image.relation(id)?.name ?? session.image.functions[id]?.name ?? session.image.schemas[id]?.name ?? session
+      .image.databases[id]?.name ?? "\(id)"
   }
 }

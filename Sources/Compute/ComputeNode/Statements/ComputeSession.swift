@@ -1,3 +1,4 @@
+import SQLRoutines
 import EventLoop
 import Metadata
 import SQLPlan
@@ -47,13 +48,15 @@ final class ComputeSession: SessionBackend {
       cachedInfo = nil
       cachedFormats = nil
       statementSettings = StatementSettings(settings)
-      let role = settings.role ?? settings.sessionUser ?? login.name
+      settingsVersion += 1
+      let role = settings.definer ?? settings.role ?? settings.sessionUser ?? login.name
       // A dropped role gets id 0, which has only the privileges of PUBLIC.
       if role != user { (user, roleID) = (role, image.role(named: role)?.id ?? ObjectID(rawValue: 0)) }
       cachedConversion = nil
     }
   }
   private(set) var statementSettings = StatementSettings(SessionSettings())
+  private var settingsVersion: UInt64 = 0
   private var cachedInfo: SessionInfo?
   private var cachedFormats: ValueFormats?
   /// With the index of the log's image that it knows.
@@ -64,12 +67,17 @@ final class ComputeSession: SessionBackend {
     didSet {
       if (oldValue == nil) == (transaction == nil) { return }
       if transaction == nil { services.counter.gaveBack(.transaction) } else { services.counter.took(.transaction) }
+      if transaction == nil, !unheard.isEmpty { notifications.deliver() }
     }
   }
   /// Remaining statements of a query of several. They run in one transaction, as in a block.
   var statementsLeft = 0
   /// Whether the running statement shares its transaction with others.
-  var isInBlock: Bool { transaction?.isBlock == true || statementsLeft > 0 }
+  var isInBlock: Bool { transaction?.isBlock == true || statementsLeft > 0 || routines.depth > 0 }
+  var routines = RoutineState()
+  /// LISTEN, and the notifications that wait for the end of the transaction.
+  var channels: Set<String> = []
+  var unheard: [(pid: Int32, item: Notification)] = []
 
   /// The definition that runs, for errors: `CREATE TABLE`.
   var definitionName = ""
@@ -152,11 +160,14 @@ final class ComputeSession: SessionBackend {
     statementMicroseconds = services.now
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
     hidesRows = false
+    (routines.mayCommit, routines.hasCommitted) = (tree.runsProcedure && !isInBlock, false)
     let scope = newScope()
     self.scope = scope
     began(command, parameters, scope)
     // A statement that is a transaction of its own is repeated if a move has ended it: the client has seen nothing yet.
-    var repeats = transaction == nil && endsTransaction && [.insert, .update, .delete].contains(command.kind) ? 3 : 0
+    var repeats =
+      transaction == nil && endsTransaction
+        && ([.select, .insert, .update, .delete].contains(command.kind) || tree.runsProcedure) ? 3 : 0
     while true {
       do {
         let result = try await run(command, tree, parameters, scope, endsTransaction: endsTransaction)
@@ -166,11 +177,9 @@ final class ComputeSession: SessionBackend {
         if !result.isUnderWay { finish(scope) }
         return result
       } catch {
-        guard repeats > 0, error.message == SQLError.heldMovingTable.message else {
+        guard repeats > 0, !routines.hasCommitted, error.message == SQLError.heldMovingTable.message else {
           finish(scope)
-          var reason = scope.reason(for: error)
-          if hidesRows, reason.sqlState.rawValue.hasPrefix("23") { reason.detail = nil }
-          throw reason
+          throw shown(error, scope)
         }
         repeats -= 1
         await transactions.failed()
@@ -201,6 +210,13 @@ final class ComputeSession: SessionBackend {
 
   // MARK: Running
 
+  /// A statement's error as the role may see it.
+  func shown(_ error: SQLError, _ scope: StatementScope) -> SQLError {
+    var reason = scope.reason(for: error)
+    if hidesRows, reason.sqlState.rawValue.hasPrefix("23") { reason.detail = nil }
+    return reason
+  }
+
   /// Commits an implicit transaction after its last statement, before the client is told that the statement succeeded.
   /// If rows are still to be read, `ResultRows` commits after the last one, because reading can still fail.
   private func commit(with result: StatementResult) async throws(SQLError) {
@@ -218,15 +234,20 @@ final class ComputeSession: SessionBackend {
     scope?.settle()
   }
 
-  private func run(
+  func run(
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
     endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
     switch tree {
-    case .select, .insert, .update, .delete:
+    case .select, .insert, .update, .delete, .merge, .call:
       transactions.beginStatement(canRestart: true)
       if tree.writesInWith { return try await WritesInWith(session: self).run(command, tree, parameters, scope) }
       return try await runPlanned(command, tree, parameters, scope, endsTransaction: endsTransaction)
+    case .block(let text):
+      transactions.beginStatement(canRestart: false)
+      try await interpreting { try $0.run(block: text) }
+      return .done(.command("DO"))
+    case .listen, .unlisten, .notify: return .done(.command(try notifications.run(tree)))
     case .transaction(let statement): return .done(.command(try await transactions.run(statement)))
     case .copy(let statement):
       transactions.beginStatement(canRestart: false)
@@ -273,13 +294,15 @@ final class ComputeSession: SessionBackend {
       let columns = analyzed.columns.map(\.resultColumn)
       switch analyzed.plan {
       case .query(let plan):
-        let source = try await queries.openLocking(plan, parameters, scope)
-        return .rows(rows(columns, source, scope) { .selected(rows: $0) })
+        let source = try await queries.open(plan, of: analyzed, parameters, scope)
+        guard analyzed.command == .call else { return .rows(rows(columns, source, scope) { .selected(rows: $0) }) }
+        return columns.isEmpty ? .done(.command("CALL")) : .rows(rows(columns, source, scope) { _ in .command("CALL") })
       case .write(let plan):
         if !temporary.onCommit.isEmpty { temporary.writes(analyzed.dependencies.tables.keys) }
         let written = try await writes.write(
           analyzed, plan, parameters, scope,
-          mayCommit: endsTransaction && transaction?.isBlock != true && !hasOwnCatalog)
+          mayCommit: endsTransaction && transaction?.isBlock != true && !hasOwnCatalog
+            && !analyzed.dependencies.runsRoutines)
         let outcome = analyzed.outcome(rows: written.affected, firstID: sequences.firstOfStatement)
         guard let rows = written.rows else { return .done(outcome) }
         return .rows(self.rows(columns, StaticSource(rows), scope) { _ in outcome })
@@ -334,7 +357,13 @@ extension ComputeSession {
   var hasOwnCatalog: Bool { transaction?.definitions != nil }
 
   /// A planner for the current image.
-  func planner() -> any StatementPlanning { services.planning(image, info, dialect.functions) }
+  ///
+  /// - Parameter isOwn: for a statement that the compute node itself has written.
+  func planner(isOwn: Bool = false) -> any StatementPlanning {
+    var info = info
+    (info.variables, info.ignoresPolicies) = (isOwn ? nil : routines.statement?.variables, isOwn || isAltering)
+    return services.planning(image, info, dialect.functions)
+  }
 
   /// The session's state as planning needs it.
   var info: SessionInfo {
@@ -377,7 +406,7 @@ extension ComputeSession {
       transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
       timeZone: info.timeZone, user: user, database: database)
     session.formats = formats
-    if settings.role != nil { session.sessionUser = settings.sessionUser ?? "" }
+    if settings.role != nil || settings.isInFunction { session.sessionUser = settings.sessionUser ?? "" }
     return session
   }
 
@@ -390,11 +419,16 @@ extension ComputeSession {
     let schemas = settings.searchPath.map { $0 == "$user" ? user : $0 }.filter {
       catalog.image.schema(named: $0) != nil
     }
-    return LocalContext(
+    var context = LocalContext(
       catalog: catalog, functions: functions, sessionUser: settings.sessionUser ?? user, currentSchemas: schemas,
       transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
       transactionNumber: transaction?.number ?? 0)
+    context.stamp = stamp
+    return context
   }
+
+  /// Changes when `localContext` does.
+  var stamp: UInt64 { settingsVersion &+ services.metadata.image.index &+ UInt64(transaction?.number ?? 0) }
 
   /// How long the client may be silent now, and the error when that time is over.
   var idleLimit: (milliseconds: Int, error: SQLError)? {

@@ -14,7 +14,7 @@ struct ExplainCommand {
     _ inner: Statement, text: String, declaredTypes: [UInt32]
   ) async throws(SQLError) -> [SQLType] {
     switch inner {
-    case .select, .insert, .update, .delete:
+    case .select, .insert, .update, .delete, .merge:
       return try await session.plans.plan(inner, text: text, declaredTypes: declaredTypes).parameterTypes
     default: return []
     }
@@ -47,7 +47,7 @@ struct ExplainCommand {
     }
     let analyzed: AnalyzedStatement
     switch inner {
-    case .select, .insert, .update, .delete:
+    case .select, .insert, .update, .delete, .merge:
       analyzed = try await session.plans.plan(inner, text: command.text, declaredTypes: command.declaredTypes)
     case .execute(let name, _):
       guard let tree = try session.preparedStatements.command(name).tree else { return .empty }

@@ -54,13 +54,13 @@ extension PreparedCommand {
     switch tree {
     case .select: .select
     case .insert: .insert
-    case .update: .update
+    case .update, .merge: .update
     case .delete: .delete
     case .copy: .copy
     case .createTable, .alterTable, .alterObject, .createIndex, .createSequence, .alterSequence, .createView,
       .createSchema, .createDatabase, .createTableAs, .refresh, .type, .createExtension, .comment, .drop, .truncate,
       .createRole,
-      .alterRole, .dropRole, .grant, .dropOwned:
+      .alterRole, .dropRole, .grant, .dropOwned, .routine, .attachment, .storeSetting:
       .definition
     case .transaction: .transaction
     default: .other
@@ -87,6 +87,8 @@ extension AnalyzedStatement {
     case .insert: .inserted(rows: rows, firstID: firstID)
     case .update: .updated(rows: rows)
     case .delete: .deleted(rows: rows)
+    case .merge: .merged(rows: rows)
+    case .call: .command("CALL")
     }
   }
 
@@ -97,6 +99,8 @@ extension AnalyzedStatement {
     case .insert: "INSERT"
     case .update: "UPDATE"
     case .delete: "DELETE"
+    case .merge: "MERGE"
+    case .call: "CALL"
     }
   }
 }

@@ -41,7 +41,7 @@ struct PreparedStatementCommands {
       throw SQLError(.duplicatePreparedStatement, "prepared statement \"\(name)\" already exists")
     }
     switch inner {
-    case .select, .insert, .update, .delete: break
+    case .select, .insert, .update, .delete, .merge: break
     default:
       throw SQLError(.featureNotSupported, "PREPARE of such a statement is not supported")
     }

@@ -147,9 +147,17 @@ package protocol SessionClient: AnyObject {
 
   /// Cancels the session's statement, or ends the session with 57P01.
   func stop(ends: Bool)
+
+  /// Passes on a NOTIFY.
+  func notify(_ channel: String, payload: String, from processID: Int32)
+
+  /// Sends pending output; false if the client does not read it.
+  func flushAndDrain() async -> Bool
 }
 
 extension SessionClient {
   package func preparedStatement(named name: String) -> (any ParsedStatement)? { nil }
   package func stop(ends: Bool) {}
+  package func notify(_ channel: String, payload: String, from processID: Int32) {}
+  package func flushAndDrain() async -> Bool { true }
 }

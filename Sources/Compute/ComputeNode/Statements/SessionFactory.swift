@@ -31,7 +31,10 @@ package final class SessionFactory: SessionBackendFactory {
     guard image.clusterID != nil else {
       throw SQLError(.cannotConnectNow, "the compute node has not read the catalog yet", hint: "Try again in a moment.")
     }
-    return image.role(named: user)?.verifier
+    guard let role = image.role(named: user),
+      image.option(OptionName.validUntil, of: role.id).flatMap({ Int64($0) }) ?? .max > services.now
+    else { return nil }
+    return role.verifier
   }
 
   package func makeSession(
@@ -62,8 +65,9 @@ package final class SessionFactory: SessionBackendFactory {
     try session.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
     try session.settings.setDefault("session_authorization", to: user, isTrusted: true)
     try session.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)
+    session.settingCommands.takeStored()
     for (name, value) in parameters {
-      try session.settingCommands.checkMaySet(name)
+      try session.settingCommands.checkMaySet(name, to: value)
       try session.settings.setDefault(name, to: value)
     }
     services.openSessions[role.id, default: 0] += 1

@@ -23,7 +23,9 @@ package final class StatementScope {
   private var timer: LoopTimer?
   private let timeoutMilliseconds: Int
   private let counter: HoldingCounter
-  private var isOver = false
+  private(set) var isOver = false
+  /// The statement whose routine has asked for this one, and the handler that it has there.
+  private var parent: (scope: StatementScope, handler: Int)?
   /// Whether its effect is committed.
   private var isSettled = false
   /// Set for a client's statement.
@@ -31,7 +33,11 @@ package final class StatementScope {
   /// What each shard has done, if EXPLAIN ANALYZE asks.
   var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
   /// State of the local engine for this statement; only the engine uses it.
-  var localShare = LocalShare()
+  var localShare: LocalShare {
+    get { parent?.scope.localShare ?? ownShare }
+    set { if let parent { parent.scope.localShare = newValue } else { ownShare = newValue } }
+  }
+  private var ownShare = LocalShare()
 
   /// What a statement holds of the local engine.
   struct LocalShare {
@@ -46,6 +52,11 @@ package final class StatementScope {
     self.counter = counter
     counter.took(.statement)
     startTimer()
+  }
+
+  convenience init(within scope: StatementScope) {
+    self.init(counter: scope.counter)
+    parent = (scope, scope.onStop { [weak self] in if let reason = scope.failure { self?.stop(reason) } })
   }
 
   private func startTimer() {
@@ -95,7 +106,10 @@ package final class StatementScope {
   }
 
   /// Handles a cancel request.
-  func cancel() { stop(SQLError(.queryCanceled, "canceling statement due to user request")) }
+  func cancel() {
+    parent?.scope.cancel()
+    stop(SQLError(.queryCanceled, "canceling statement due to user request"))
+  }
 
   /// Calls the handler when the statement is stopped, or at once if it already was. Returns a number for `forget`.
   package func onStop(_ handler: @escaping @LoopActor () -> Void) -> Int {
@@ -167,6 +181,7 @@ package final class StatementScope {
   func finish() {
     guard !isOver else { return }
     isOver = true
+    if let parent { parent.scope.forget(parent.handler) }
     stopTimer()
     handlers = [:]
     while let (kind, resource) = held.popLast() {

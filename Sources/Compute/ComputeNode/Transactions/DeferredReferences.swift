@@ -18,8 +18,10 @@ struct DeferredReferences {
 
   /// Whether the checks of a foreign key wait for the end of the transaction.
   func defers(_ key: ForeignKeyDefinition) -> Bool {
-    key.options.isDeferrable && (isDeferred[key.id] ?? isAllDeferred ?? key.options.isInitiallyDeferred)
+    key.options.isDeferrable && defers(key.id, initially: key.options.isInitiallyDeferred)
   }
+
+  func defers(_ constraint: ObjectID, initially: Bool) -> Bool { isDeferred[constraint] ?? isAllDeferred ?? initially }
 
   mutating func addNeeded(_ keys: [[StoredValue]], by key: ForeignKeyDefinition) {
     if !keys.isEmpty { needed[key.id, default: []].formUnion(keys) }

@@ -38,6 +38,9 @@ final class SessionTransaction {
   private(set) var onlyLocked: Set<ShardID> = []
   /// What foreign keys have to check before its end.
   var references = DeferredReferences()
+  var pending = PendingWork()
+  /// Whether routines have run statements in it.
+  var hasNestedStatements = false
   /// Whether all shards have joined with one common snapshot (REPEATABLE READ).
   var hasClusterSnapshot = false
   /// Tables that it has named in LOCK TABLE, to read them as of one moment, as pg_dump does.
@@ -82,7 +85,16 @@ final class SessionTransaction {
 
   /// Whether a read of the shard must be part of the transaction.
   func mustJoin(_ shard: ShardID) -> Bool {
-    isRepeatableRead && isBlock || isSerializable && isWriting || written.contains(shard) || altersTables
+    isRepeatableRead && (isBlock || hasNestedStatements) || isSerializable && isWriting || written.contains(shard)
+      || altersTables
+  }
+
+  /// AND CHAIN.
+  func takeModes(of other: SessionTransaction) {
+    (isRepeatableRead, isSerializable, isReadUncommitted) = (
+      other.isRepeatableRead, other.isSerializable, other.isReadUncommitted
+    )
+    (isReadOnly, isDeferrable) = (other.isReadOnly, other.isDeferrable)
   }
 
   func knows(_ shard: ShardID) -> Bool { joined.contains(shard) }
@@ -101,7 +113,8 @@ final class SessionTransaction {
     savepoints.append(
       Savepoint(
         name: name, number: lastSavepoint, settings: settings, isReadOnly: isReadOnly, joined: joined, written: written,
-        onlyLocked: onlyLocked, references: references, hasDefined: hasDefined, metadataIndex: metadataIndex))
+        onlyLocked: onlyLocked, references: references, pending: pending, hasDefined: hasDefined,
+        metadataIndex: metadataIndex))
   }
 
   /// The writes on the shard are undone; the shard still knows the transaction.
@@ -113,7 +126,7 @@ final class SessionTransaction {
   /// The changes since a savepoint are undone.
   func returned(to savepoint: Savepoint) {
     lockedTablets = []
-    references = savepoint.references
+    (references, pending) = (savepoint.references, savepoint.pending)
     onlyLocked.formUnion(savepoint.onlyLocked.intersection(written))
   }
 
@@ -163,7 +176,8 @@ final class SessionTransaction {
     for fragment in fragments {
       // A fragment that writes names the written tablet first.
       let lasting =
-        isRepeatableRead && isBlock ? fragment.tablets[...] : fragment.tablets.prefix(fragment.isWrite ? 1 : 0)
+        isRepeatableRead && (isBlock || hasNestedStatements)
+        ? fragment.tablets[...] : fragment.tablets.prefix(fragment.isWrite ? 1 : 0)
       for tablet in lasting { epochs[tablet.id] = tablet.epoch }
     }
   }
@@ -186,6 +200,7 @@ struct Savepoint {
   var onlyLocked: Set<ShardID>
   /// What foreign keys had to check.
   var references: DeferredReferences
+  var pending: PendingWork
   /// Whether definitions had already taken effect.
   var hasDefined: Bool
   /// The metadata at that time: later definitions are undone.

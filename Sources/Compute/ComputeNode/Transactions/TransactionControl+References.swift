@@ -9,8 +9,12 @@ extension TransactionControl {
   /// Carries out pending checks before a commit, and tells shards of altered tables. If that fails, the transaction is
   /// rolled back and has ended.
   func complete(_ transaction: SessionTransaction) async throws(SQLError) {
-    guard !transaction.references.isEmpty || transaction.definitions != nil else { return }
+    guard !transaction.references.isEmpty || transaction.definitions != nil || !transaction.pending.triggers.isEmpty
+    else { return }
     do {
+      while !transaction.pending.triggers.isEmpty {
+        try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
+      }
       try await session.foreignKeyChecks.checkDeferred()
       try await session.defineTablets(transaction)
     } catch {
@@ -22,13 +26,13 @@ extension TransactionControl {
   }
 
   func setConstraints(_ names: [RelationName], isDeferred: Bool) async throws(SQLError) -> String {
-    var keys: [ForeignKeyDefinition] = []
+    var keys: [ObjectID] = []
     for name in names {
-      let found = try foreignKeys(name)
-      if let fixed = found.first(where: { !$0.options.isDeferrable }) {
-        throw SQLError(.wrongObjectType, "constraint \"\(fixed.name)\" is not deferrable")
+      let found = try constraints(name)
+      guard found.allSatisfy(\.isDeferrable) else {
+        throw SQLError(.wrongObjectType, "constraint \"\(name.name)\" is not deferrable")
       }
-      keys += found
+      keys += found.map(\.id)
     }
     // Several statements of one query are a block too.
     if session.isInBlock { beginImplicitly() }
@@ -36,14 +40,15 @@ extension TransactionControl {
       session.report(.warning(.noActiveSQLTransaction, "SET CONSTRAINTS can only be used in transaction blocks"))
       return "SET CONSTRAINTS"
     }
-    let ids = names.isEmpty ? nil : keys.map(\.id)
+    let ids = names.isEmpty ? nil : keys
     transaction.references.set(ids, isDeferred: isDeferred)
     if !isDeferred { try await session.foreignKeyChecks.checkDeferred(ids) }
+    try await session.triggers.fireDue()
     return "SET CONSTRAINTS"
   }
 
-  /// The foreign keys of this name in the first schema of the search path that has one.
-  private func foreignKeys(_ name: RelationName) throws(SQLError) -> [ForeignKeyDefinition] {
+  /// The foreign keys and constraint triggers of this name in the first schema of the search path that has one.
+  private func constraints(_ name: RelationName) throws(SQLError) -> [(id: ObjectID, isDeferrable: Bool)] {
     let image = session.image
     var path = session.searchPath.map { $0 == "$user" ? session.user : $0 }
     if let schema = name.schema { path = [try session.catalog.schema(schema).name] }
@@ -51,7 +56,13 @@ extension TransactionControl {
       guard let schema = image.schema(named: schema) else { continue }
       let tables = Set(image.tableOfForeignKey.values).sorted().compactMap { image.tables[$0] }
       let found = tables.filter { $0.schemaID == schema.id }.flatMap(\.foreignKeys).filter { $0.name == name.name }
-      if !found.isEmpty { return found }
+      let triggers = image.allAttachments.filter {
+        $0.name == name.name && $0.trigger?.isConstraint == true && image.tables[$0.parentID]?.schemaID == schema.id
+      }
+      if found.count + triggers.count > 0 {
+        return found.map { ($0.id, $0.options.isDeferrable) }
+          + triggers.map { ($0.id, $0.trigger?.isDeferrable == true) }
+      }
     }
     throw SQLError(.undefinedObject, "constraint \"\(name.name)\" does not exist")
   }

@@ -93,7 +93,7 @@ extension TransactionControl {
   }
 
   private func block(_ command: String) throws(SQLError) -> SessionTransaction {
-    guard let transaction = session.transaction, transaction.isBlock else {
+    guard let transaction = session.transaction, transaction.isBlock || !transaction.savepoints.isEmpty else {
       throw SQLError(.noActiveSQLTransaction, "\(command) can only be used in transaction blocks")
     }
     return transaction

@@ -23,7 +23,8 @@ struct TransactionControl {
     guard let transaction = session.transaction else { return }
     transaction.hasRun = true
     transaction.statements += 1
-    transaction.canRestart = canRestart && !transaction.isBlock && transaction.statements == 1
+    transaction.canRestart =
+      canRestart && !transaction.isBlock && transaction.statements == 1 && !transaction.hasNestedStatements
   }
 
   private func makeTransaction(isBlock: Bool) -> SessionTransaction {
@@ -161,11 +162,7 @@ struct TransactionControl {
     defer {
       if statement.isChained {
         let next = makeTransaction(isBlock: true)
-        next.isRepeatableRead = block.isRepeatableRead
-        next.isSerializable = block.isSerializable
-        next.isReadUncommitted = block.isReadUncommitted
-        next.isReadOnly = block.isReadOnly
-        next.isDeferrable = block.isDeferrable
+        next.takeModes(of: block)
         session.transaction = next
       }
     }
@@ -177,6 +174,7 @@ struct TransactionControl {
         throw error
       }
       settingsAfterTransaction(isCommitted: true)
+      if !block.pending.isSilent { await session.notifications.committed(block.pending) }
       try await transactionEnded()
       return "COMMIT"
     }
@@ -205,6 +203,7 @@ struct TransactionControl {
       throw error
     }
     settingsAfterTransaction(isCommitted: true)
+    if !implicit.pending.isSilent { await session.notifications.committed(implicit.pending) }
     try await transactionEnded()
   }
 
@@ -216,6 +215,7 @@ struct TransactionControl {
   func failed() async {
     session.statementsLeft = 0
     guard let failed = session.transaction else { return }
+    failed.savepoints.removeAll { $0.name.hasPrefix(RoutineRequests.savepointPrefix) }
     // The client may still roll back to a savepoint and keep what was written before it.
     if failed.savepoints.isEmpty { rollback(failed) }
     if failed.isBlock {

@@ -80,7 +80,7 @@ struct CopyCommands {
     switch analyzed.plan {
     case .query(let plan):
       source = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        try await session.queries.openLocking(plan, [], scope)
+        try await session.queries.open(plan, of: analyzed, [], scope)
       }
     case .write(let plan):
       guard !columns.isEmpty else {
@@ -105,6 +105,7 @@ struct CopyCommands {
     try session.transactions.checkWritable("COPY FROM")
     switch try session.catalog.relation(name, text: text) {
     case .table: break
+    case .view(let view) where !session.image.triggers(of: view.id).isEmpty: break
     case .view(let view): throw SQLError(.wrongObjectType, "cannot copy to view \"\(view.name)\"")
     case .sequence(let sequence): throw SQLError(.wrongObjectType, "cannot copy to sequence \"\(sequence.name)\"")
     case .index(let index): throw SQLError(.wrongObjectType, "cannot copy to index \"\(index.name)\"")
@@ -112,7 +113,11 @@ struct CopyCommands {
     let (plan, columns, dependencies) = try session.planner().planCopyFrom(name, columns: names, text: text)
     try session.catalog.checkAccess(dependencies)
     if !session.temporary.onCommit.isEmpty { session.temporary.writes(dependencies.tables.keys) }
-    guard case .rows(let slots) = plan.source else {
+    let source: InsertPlan.Source? =
+      if case .insert(let insert) = plan {
+        insert.source
+      } else if case .rowwise(let rowwise) = plan, case .rows(let source, _) = rowwise.source { source } else { nil }
+    guard case .rows(let slots)? = source else {
       throw SQLError(.internalError, "a plan of COPY without slots")
     }
     let condition = try statement.condition.map { (condition) throws(SQLError) in
@@ -139,7 +144,7 @@ final class TableCopySink: CopySink {
   let columns: [CopyColumn]
   private let session: ComputeSession
   private let scope: StatementScope
-  private let plan: InsertPlan
+  private let plan: WritePlan
   /// The source of each value of a complete row.
   private let slots: [InsertSlot]
   /// WHERE, with a complete row as its parameters.
@@ -150,6 +155,8 @@ final class TableCopySink: CopySink {
   private var pending: [[StoredValue]] = []
   /// Sends the last batch while the next one is read.
   private var sending: Task<AttemptFailure?, Never>?
+  /// Begun with the first rows.
+  private var rowwise: RowwiseWrite?
   private var hasFailed = false
   private var pendingBytes = 0
   private var count = 0
@@ -157,7 +164,7 @@ final class TableCopySink: CopySink {
   private var outcome: WriteOutcome
 
   init(
-    session: ComputeSession, scope: StatementScope, plan: InsertPlan, slots: [InsertSlot], condition: PlanParameter?,
+    session: ComputeSession, scope: StatementScope, plan: WritePlan, slots: [InsertSlot], condition: PlanParameter?,
     options: CopyOptions,
     tableName: String, columns: [CopyColumn], endsTransaction: Bool
   ) {
@@ -184,12 +191,22 @@ final class TableCopySink: CopySink {
 
   func finish() async throws(SQLError) -> StatementOutcome {
     try await flush()
-    try await reporting { try await awaitSending() }
+    try await reporting {
+      try await awaitSending()
+      try await begunRowwise()?.end()
+    }
     if let keys = outcome.keys { try await session.foreignKeyChecks.check(keys, scope) }
     // Commits before the client is told that the rows are stored.
     if endsTransaction { try await session.commitImplicitTransaction() }
     session.finish(scope)
-    return .copied(rows: count)
+    return .copied(rows: rowwise?.outcome.affected ?? count)
+  }
+
+  private func begunRowwise() async throws -> RowwiseWrite? {
+    guard rowwise == nil, case .rowwise(let plan) = plan else { return rowwise }
+    rowwise = RowwiseWrite(plan, [], columnCount: 0, session, scope)
+    try await rowwise?.begin()
+    return rowwise
   }
 
   func fail() {
@@ -215,6 +232,8 @@ final class TableCopySink: CopySink {
         let tests = try await session.expressions.evaluate(rows.map(condition.bound))
         rows = zip(rows, tests).filter { $0.1 == .boolean(true) }.map(\.0)
       }
+      try await begunRowwise()?.insert(rows)
+      guard case .insert(let plan) = plan else { return }
       try await session.writes.lockMirror(plan, scope)
       let fragments = try await session.writes.routed(plan, rows, [])
       count += rows.count

@@ -17,7 +17,7 @@ struct ForeignKeyChecks {
 
   /// Checks what a statement has done, or notes it for the end of the transaction.
   func check(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) {
-    guard let transaction = session.transaction, session.checksForeignKeys else { return }
+    guard let transaction = session.transaction, session.checksForeignKeys, !session.isReplica else { return }
     // The statement's changes are there: it cannot begin again if a tablet moves.
     transaction.canRestart = false
     if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }

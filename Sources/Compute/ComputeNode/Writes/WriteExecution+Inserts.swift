@@ -140,7 +140,7 @@ extension WriteExecution {
 
 /// Reads a source in slices of the size that one turn of the loop handles.
 @LoopActor
-private final class RowSlices {
+final class RowSlices {
   private let source: any BatchSource
   private let scope: StatementScope
   private var hasEnded = false

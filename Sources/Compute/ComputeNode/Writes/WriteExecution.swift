@@ -1,3 +1,4 @@
+import SessionModel
 import EventLoop
 import Metadata
 import SQLPlan
@@ -50,6 +51,10 @@ struct WriteExecution {
     switch plan {
     case .insert(let insert):
       return try await self.insert(insert, parameters, columnCount: columnCount, scope, mayCommit: mayCommit)
+    case .rowwise(let rowwise):
+      do { return try await RowwiseWrite(rowwise, parameters, columnCount: columnCount, session, scope).run() } catch {
+        throw error as? AttemptFailure ?? .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
+      }
     case .modify(let modify):
       fragments = try await failingAsync { () throws(SQLError) in
         var list: [WriteFragment] = []
@@ -101,16 +106,11 @@ struct WriteExecution {
     return total
   }
 
-  /// Finds the rows with a query and locks them, then changes them by key. If the compute node finishes the query, whole
-  /// tablets are locked before.
+  /// Finds the rows with a query and locks them, then changes them by key.
   private func keyedChanges(
     _ plan: KeyedModifyPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> KeyedChanges {
-    let tablets = plan.relation.remaining(parameters)
-    guard !tablets.isEmpty else { return KeyedChanges() }
-    let isLocal =
-      if case .local = plan.query.bind(parameters, reading: session.queries.copyChoice) { true } else { false }
-    if isLocal || plan.query.rowLocks == nil { try await lock(tablets, scope) }
+    guard !plan.relation.remaining(parameters).isEmpty else { return KeyedChanges() }
     let rows = try await keyedRows(plan, parameters, scope)
     return try await failingAsync { () throws(SQLError) in try await self.changes(plan, rows, parameters) }
   }
@@ -205,17 +205,28 @@ struct WriteExecution {
     }
   }
 
+  /// The result of a query for rows to change. If the compute node finishes the query, whole tablets are locked before.
+  func lockedRows(
+    _ query: QueryPlan, of relation: RelationAccess?, _ parameters: [StoredValue], _ scope: StatementScope
+  ) async throws(AttemptFailure) -> RowBatch {
+    let isLocal = if case .local = query.bind(parameters, reading: session.queries.copyChoice) { true } else { false }
+    if let relation, isLocal || query.rowLocks == nil { try await lock(relation.remaining(parameters), scope) }
+    // The query may wait for rows that others have locked.
+    let watched = session.transaction.map { session.services.deadlocks.begin($0.id, scope) }
+    defer { if let watched { session.services.deadlocks.end(watched) } }
+    let source = try await session.queries.open(
+      query, parameters, scope, copies: relation?.tablets.first?.copies.isEmpty == false ? .first : nil)
+    return try await failingAsync { () throws(SQLError) in
+      try await session.queries.drain(source, query.columnCount, scope)
+    }
+  }
+
   /// The found rows by tablet, with the values that the plan's statements need.
   private func keyedRows(
     _ plan: KeyedModifyPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> [TabletID: [[StoredValue]]] {
-    let isMirror = plan.relation.tablets.first?.copies.isEmpty == false
-    // The query may wait for rows that others have locked.
-    let watched = session.transaction.map { session.services.deadlocks.begin($0.id, scope) }
-    defer { if let watched { session.services.deadlocks.end(watched) } }
-    let source = try await session.queries.open(plan.query, parameters, scope, copies: isMirror ? .first : nil)
+    let batch = try await lockedRows(plan.query, of: plan.relation, parameters, scope)
     return try await failingAsync { () throws(SQLError) in
-      let batch = try await session.queries.drain(source, plan.query.columnCount, scope)
       var rows: [TabletID: [[StoredValue]]] = [:]
       for index in 0..<batch.rowCount {
         if index % Self.sliceRows == Self.sliceRows - 1 { await self.nextTurn() }

@@ -37,12 +37,13 @@ struct WritesInWith {
         try failing { () throws(SQLError) in try check(analyzed, changed) }
         switch analyzed.plan {
         case .query(let plan):
-          let source = try await session.queries.openLocking(plan, parameters, scope)
+          let source = try await session.queries.open(plan, of: analyzed, parameters, scope)
           return try await failingAsync { () throws(SQLError) in
             try await session.queries.drain(source, analyzed.columns.count, scope)
           }
         case .write(let plan):
           let written = try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false)
+          session.routines.effects += 1
           if let table = analyzed.writtenTable { changed.insert(table) }
           return written.rows
         }
@@ -57,7 +58,7 @@ struct WritesInWith {
       let columns = analyzed.columns.map(\.resultColumn)
       switch analyzed.plan {
       case .query(let plan):
-        let source = try await session.queries.openLocking(plan, parameters, scope)
+        let source = try await session.queries.open(plan, of: analyzed, parameters, scope)
         return .rows(session.rows(columns, source, scope) { .selected(rows: $0) })
       case .write(let plan):
         let written = try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false)

@@ -27,7 +27,8 @@ package enum AccessPolicy {
       .setSequenceValue, .createView,
       .dropViews,
       .createRole, .alterRole, .dropRole, .grantPrivileges, .revokePrivileges, .grantRoles, .revokeRoles,
-      .createMaterializedView, .refreshMaterializedView, .dropMaterializedViews, .createFunction, .dropFunctions,
+      .createMaterializedView, .refreshMaterializedView, .dropMaterializedViews, .createFunction, .alterFunction,
+      .setAttachment, .dropAttachment, .dropFunctions,
       .createType, .replaceType, .dropTypes, .createExtension, .dropExtensions:
       Rule(always: [.compute, .admin])
     case .decideTransaction: Rule(always: [.manager, .admin, .operator], own: [.compute, .storage])
@@ -139,6 +140,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case describeNode = "kunlog.operations.v1.Node/Describe"
   case sessionActivity = "kunlog.operations.v1.Sessions/Activity"
   case stopSession = "kunlog.operations.v1.Sessions/Stop"
+  case notify = "kunlog.operations.v1.Sessions/Notify"
   case healthCheck = "grpc.health.v1.Health/Check"
   case healthWatch = "grpc.health.v1.Health/Watch"
   case reflection = "grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
@@ -157,7 +159,7 @@ extension AccessPolicy {
     case .changeMembers: [.manager, .admin, .operator]
     case .transferLeadership: [.admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)
-    case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive: .compute
+    case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify: .compute
     case .moveStep: [.manager, .admin]
     case .readMovedRows, .readMovedChanges: .storage
     case .transactions: [.compute, .manager, .admin, .operator, .reader]

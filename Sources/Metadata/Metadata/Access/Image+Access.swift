@@ -45,7 +45,8 @@ extension Image {
 
   /// The schema and the database that an object is in. A schema or database is in itself.
   package func containers(of id: ObjectID) -> [ObjectID] {
-    guard let schema = schemas[tables[id]?.schemaID ?? views[id]?.schemaID ?? sequences[id]?.schemaID ?? id] else {
+    let ofRelation = tables[id]?.schemaID ?? views[id]?.schemaID ?? sequences[id]?.schemaID
+    guard let schema = schemas[ofRelation ?? functions[id]?.schemaID ?? id] else {
       return [id]
     }
     return [schema.id, schema.databaseID ?? WellKnown.firstDatabase]

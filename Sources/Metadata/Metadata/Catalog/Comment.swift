@@ -51,9 +51,9 @@ extension Image {
   }
 
   /// Whether there is an object on which a comment can be.
-  func exists(_ id: ObjectID) -> Bool {
+  package func exists(_ id: ObjectID) -> Bool {
     relation(id) != nil || schemas[id] != nil || databases[id] != nil || roles[id] != nil || functions[id] != nil
-      || types[id] != nil || extensions[id] != nil
+      || types[id] != nil || extensions[id] != nil || attachments.values.contains { $0.contains { $0.id == id } }
   }
 }
 

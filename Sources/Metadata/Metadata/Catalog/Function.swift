@@ -1,14 +1,27 @@
 import SQLTypes
 
-/// A function in the language SQL: its body is parsed at each call.
+/// A function or procedure. The row type of a relation is `record` with its id as the modifier: see `Image.resolved`.
 package struct FunctionDefinition: Sendable, Hashable {
   package enum Volatility: String, Sendable, Hashable { case immutable, stable, volatile }
+  /// As in `pg_proc.proargmodes`.
+  package enum Mode: String, Sendable {
+    case `in` = "i"
+    case out = "o"
+    case both = "b"
+    case variadic = "v"
+    case table = "t"
+  }
+
   package struct Argument: Sendable, Hashable {
     /// Empty: it has no name.
     package var name: String
     package var type: SQLType
     /// SQL text.
     package var defaultExpression: String?
+    package var mode = Mode.in
+
+    package var isInput: Bool { mode != .out && mode != .table }
+    package var isOutput: Bool { mode != .in && mode != .variadic }
     package init(name: String, type: SQLType, defaultExpression: String? = nil) {
       self.name = name
       self.type = type
@@ -28,6 +41,23 @@ package struct FunctionDefinition: Sendable, Hashable {
   package var isStrict: Bool
   /// SQL text: one or more statements.
   package var body: String
+  /// What only compute nodes read, by the names in function.proto. Since feature level 6.
+  package var traits: [String: String] = [:]
+
+  package var isProcedural: Bool { traits["language"] == "plpgsql" }
+  package var isProcedure: Bool { traits["kind"] == "procedure" }
+  package var isSecurityDefiner: Bool { traits["security"] == "definer" }
+  /// Its SET clauses.
+  package var settings: [(name: String, value: String)] {
+    traits.filter { $0.key.hasPrefix(OptionName.setting) }.map { (String($0.dropFirst(OptionName.setting.count)), $1) }
+      .sorted { $0 < $1 }
+  }
+  package var inputs: [Argument] { arguments.filter(\.isInput) }
+  package var outputs: [Argument] { arguments.filter(\.isOutput) }
+  /// The types and relations that its arguments and its result name.
+  package var typeObjects: [ObjectID] {
+    (arguments.map(\.type) + [result ?? .void]).map { $0.rowRelation ?? ObjectID(rawValue: $0.oid) }
+  }
   package init(
     id: ObjectID, schemaID: ObjectID, name: String, ownerID: ObjectID, arguments: [Argument], result: SQLType?,
     returnsSet: Bool = false, volatility: Volatility = .volatile, isStrict: Bool = false, body: String
@@ -45,10 +75,14 @@ package struct FunctionDefinition: Sendable, Hashable {
   }
 
   /// Distinguishes functions of the same name.
-  package var key: FunctionKey { FunctionKey(schemaID: schemaID, name: name, argumentTypes: arguments.map(\.type.oid)) }
+  package var key: FunctionKey {
+    FunctionKey(
+      schemaID: schemaID, name: name,
+      argumentTypes: inputs.flatMap { [$0.type.oid] + ($0.type.rowRelation.map { [$0.rawValue] } ?? []) })
+  }
 
   /// `name(integer, text)`.
-  package var signature: String { "\(name)(\(arguments.map(\.type.displayName).joined(separator: ", ")))" }
+  package var signature: String { "\(name)(\(inputs.map(\.type.displayName).joined(separator: ", ")))" }
 }
 
 /// A function's name within its schema, with its argument types.
@@ -88,5 +122,34 @@ package enum FunctionEvent: Sendable, Hashable {
 package enum FunctionCommand: Sendable, Hashable {
   /// The definition's id is ignored: the function gets a new one, or keeps that of the replaced one.
   case create(FunctionDefinition, orReplace: Bool)
-  case drop([ObjectID])
+  /// The whole new definition of the function with its id.
+  case alter(FunctionDefinition)
+  case drop([ObjectID], isCascade: Bool = false)
+}
+
+extension SQLType {
+  /// In a function's definition: the relation whose rows, or arrays of rows, it stands for.
+  package var rowRelation: ObjectID? {
+    modifier > 0 && (oid == SQLType.record.oid || oid == SQLType.recordArray.oid)
+      ? ObjectID(rawValue: UInt32(modifier)) : nil
+  }
+}
+
+extension Image {
+  /// A type of a function's definition as values have it.
+  package func resolved(_ type: SQLType) -> SQLType {
+    guard let row = type.rowRelation.flatMap(rowType) else { return described(type) }
+    return type.oid == row.oid ? row : row.arrayType ?? row
+  }
+
+  /// The type of the rows of a table or view.
+  package func rowType(of id: ObjectID) -> SQLType? {
+    let columns = tables[id]?.columns.map { ($0.name, $0.type) } ?? views[id]?.columns.map { ($0.name, $0.type) }
+    return columns.map { .record(of: $0.map { .init(name: $0, type: $1) }) }
+  }
+
+  /// In all schemas, by id.
+  package func functions(named name: String) -> [FunctionDefinition] {
+    functionsOfName[name]?.compactMap { functions[$0] } ?? []
+  }
 }

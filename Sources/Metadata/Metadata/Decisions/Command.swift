@@ -36,6 +36,7 @@ package indirect enum Command: Sendable, Hashable {
   /// Changes nothing if the session has one.
   case createTemporarySchema(SessionReference, ownerID: ObjectID, databaseID: ObjectID)
   case setComment(Comment)
+  case attachment(AttachmentChange)
 
   // Tables.
   case createTable(TableDraft)
@@ -97,6 +98,10 @@ extension Command {
     case .migration: (FeatureLevel.coordination, "migrations")
     case .privilege: (FeatureLevel.coordination, "privileges")
     case .materializedView: (FeatureLevel.coordination, "materialized views")
+    case .attachment: (FeatureLevel.routines, "triggers, policies and such options")
+    case .function(.create(let function, _)) where !function.traits.isEmpty,
+      .function(.alter(let function)) where !function.traits.isEmpty:
+      (FeatureLevel.routines, "functions")
     case .function: (FeatureLevel.coordination, "functions")
     case .type: (FeatureLevel.userTypes, "types of users")
     case .schemaChange(.plan(_, _, _, work: .none)), .schemaChange(.completeStep), .schemaChange(.fail):

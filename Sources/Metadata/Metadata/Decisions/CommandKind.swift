@@ -18,6 +18,9 @@ package enum CommandKind: String, Sendable, Hashable, CaseIterable {
   case dropDatabase = "DropDatabase"
   case createTemporarySchema = "CreateTemporarySchema"
   case setComment = "SetComment"
+  case setAttachment = "SetAttachment"
+  case dropAttachment = "DropAttachment"
+  case alterFunction = "AlterFunction"
   case createTable = "CreateTable"
   case dropTables = "DropTables"
   case truncateTables = "TruncateTables"
@@ -102,6 +105,9 @@ extension Command {
     case .dropDatabase: .dropDatabase
     case .createTemporarySchema: .createTemporarySchema
     case .setComment: .setComment
+    case .attachment(.set): .setAttachment
+    case .attachment(.drop): .dropAttachment
+    case .function(.alter): .alterFunction
     case .createTable: .createTable
     case .dropTables: .dropTables
     case .truncateTables: .truncateTables

@@ -125,7 +125,7 @@ extension Command {
     switch self {
     case .createSchema, .dropSchema, .createTable, .dropTables, .truncateTables, .setTableOptions, .alterTable,
       .alterObject, .createIndex, .dropIndexes, .createSequence, .alterSequence, .dropSequences, .reserveSequence,
-      .setSequenceValue, .createView, .dropViews, .materializedView, .setComment, .type,
+      .setSequenceValue, .createView, .dropViews, .materializedView, .setComment, .type, .function, .attachment,
       .schemaChange(.state), .privilege(.grant), .privilege(.revoke):
       true
     default: false
@@ -200,6 +200,13 @@ struct DefinitionClaims {
     case .privilege(.changed(let grant)):
       changed.insert(grant.objectID)
       needed.formUnion([grant.grantee, grant.scope.creator].compactMap { $0 })
+    case .function(.created(let function)), .function(.replaced(let function)):
+      add(function.id, function.signature, function.schemaID, function.ownerID, image)
+      needed.formUnion(function.typeObjects)
+    case .function(.dropped(let id)): changed.insert(id)
+    case .attachment(let change):
+      changed.insert(change.parentID)
+      if case .set(let attachment) = change { needed.formUnion(attachment.dependencies) }
     case .type(let event): changed.insert(event.objectID)
     default: break
     }

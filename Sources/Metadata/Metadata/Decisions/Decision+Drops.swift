@@ -65,7 +65,7 @@ extension Decision {
         hint: Decision.cascadeHint)
     }
     if !independent.isEmpty { try drop(independent.map(\.id), true) }
-    for function in functions { emit(.function(.dropped(function.id))) }
+    try dropFunctions(functions.map(\.id), true)
     if !types.isEmpty { try dropTypes(types.map(\.id), true) }
     for installed in image.extensions.values.sorted(by: { $0.id < $1.id }) where installed.schemaID == id {
       emit(.type(.extensionDropped(installed.id)))
@@ -74,7 +74,7 @@ extension Decision {
     emit(.schemaDropped(id))
   }
 
-  private static var cascadeHint: String { "Use DROP ... CASCADE to drop the dependent objects too." }
+  static var cascadeHint: String { "Use DROP ... CASCADE to drop the dependent objects too." }
 
   /// Whether it can be dropped separately: not an index, a partition, or a column's sequence.
   private func isIndependent(_ relation: Relation) -> Bool {
@@ -116,7 +116,9 @@ extension Decision {
           ?? "cannot drop desired object(s) because other objects depend on them",
         detail: removal.reasons.joined(separator: "\n"), hint: Decision.cascadeHint)
     }
+    let subject = ids.first.flatMap(image.relation).map(description) ?? ""
     emit(removal)
+    try dropRoutines(needing: removal.members, subject, isCascade)
   }
 
   /// Adds a relation and what cannot exist without it.

@@ -7,13 +7,30 @@ extension Decision {
   mutating func decide(_ command: FunctionCommand) throws(Rejection) {
     switch command {
     case .create(let draft, let orReplace): try createFunction(draft, orReplace)
-    case .drop(let ids):
+    case .alter(let function):
+      try checkFunction(function)
+      guard image.functions[function.id] != nil else {
+        throw Rejection(.undefinedFunction, "function with OID \(function.id) does not exist")
+      }
+      guard image.functionNames[function.key] ?? function.id == function.id else {
+        throw Rejection(.duplicateFunction, "function \(function.signature) already exists")
+      }
+      emit(.function(.replaced(function)))
+    case .drop(let ids, let isCascade):
       for id in ids {
         guard image.functions[id] != nil else {
           throw Rejection(.undefinedFunction, "function with OID \(id) does not exist")
         }
       }
-      for id in Set(ids).sorted() { emit(.function(.dropped(id))) }
+      try dropFunctions(ids, isCascade)
+    }
+  }
+
+  mutating func dropFunctions(_ ids: [ObjectID], _ isCascade: Bool) throws(Rejection) {
+    for id in Set(ids).sorted() {
+      guard let function = image.functions[id] else { continue }
+      try dropRoutines(needing: [id], description(function), isCascade)
+      emit(.function(.dropped(id)))
     }
   }
 
@@ -23,13 +40,17 @@ extension Decision {
     guard let known = image.functionNames[draft.key].flatMap({ image.functions[$0] }) else {
       function.id = nextID
       emit(.function(.created(function)))
+      // As in PostgreSQL, everybody may call it.
+      if !function.traits.isEmpty { add(PrivilegeGrant(objectID: function.id, grantee: nil, privileges: .execute)) }
       return
     }
     guard orReplace else {
       throw Rejection(
         .duplicateFunction, "function \"\(draft.name)\" already exists with same argument types")
     }
-    guard known.result == draft.result, known.returnsSet == draft.returnsSet else {
+    guard known.result == draft.result, known.returnsSet == draft.returnsSet, known.isProcedure == draft.isProcedure,
+      known.outputs.count < 2 || known.outputs.map(\.type) == draft.outputs.map(\.type)
+    else {
       throw Rejection(
         .invalidFunctionDefinition, "cannot change return type of existing function",
         hint: "Use DROP FUNCTION \(known.signature) first.")
@@ -56,7 +77,9 @@ extension Decision {
     }
     var names: Set<String> = []
     for argument in draft.arguments where !argument.name.isEmpty {
-      guard names.insert(argument.name).inserted else {
+      guard !argument.isInput || names.insert("in " + argument.name).inserted,
+        !argument.isOutput || names.insert("out " + argument.name).inserted
+      else {
         throw Rejection(
           .invalidFunctionDefinition, "parameter name \"\(argument.name)\" used more than once")
       }

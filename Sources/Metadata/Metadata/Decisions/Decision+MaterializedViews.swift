@@ -21,7 +21,7 @@ extension Decision {
     guard draft.partitioning == nil, draft.partition == nil else {
       throw Rejection(.featureNotSupported, "materialized view \"\(draft.name)\" cannot be partitioned")
     }
-    for id in dependencies where image.relation(id) == nil {
+    for id in dependencies where image.relation(id) == nil && image.functions[id] == nil {
       throw Rejection(
         .undefinedTable, "relation with OID \(id) does not exist",
         detail: "It was dropped while materialized view \"\(draft.name)\" was created.")

@@ -41,7 +41,7 @@ extension Decision {
     }
   }
 
-  private mutating func add(_ more: PrivilegeGrant) {
+  mutating func add(_ more: PrivilegeGrant) {
     let old = image.grants[more.objectID]?.first { $0.grantee == more.grantee && $0.scope == more.scope }
     var grant = more
     grant.privileges.formUnion(old?.privileges ?? [])

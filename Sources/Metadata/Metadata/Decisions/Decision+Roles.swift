@@ -49,7 +49,9 @@ extension Decision {
         .dependentObjectsStillExist,
         "cannot drop role \(quotedIdentifier(role.name)) because it is required by the database system")
     }
-    let owned = ownedObjects(id).map { "owner of \($0)" } + grantedObjects(id)
+    let owned =
+      ownedObjects(id).map { "owner of \($0)" } + grantedObjects(id)
+      + image.allAttachments.filter { $0.dependencies.contains(id) }.map { "target of \(description($0))" }
     guard owned.isEmpty else {
       throw Rejection(
         .dependentObjectsStillExist, "role \"\(role.name)\" cannot be dropped because some objects depend on it",

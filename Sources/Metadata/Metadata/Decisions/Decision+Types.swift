@@ -147,6 +147,7 @@ extension Decision {
     while place < dropped.count {
       let type = dropped[place]
       place += 1
+      try dropRoutines(needing: [type.id, type.arrayID], description(type), isCascade)
       let oids: Set<UInt32> = [type.id.rawValue, type.arrayID.rawValue]
       for table in image.tables.values.sorted(by: { $0.id < $1.id }) {
         for column in table.columns where oids.contains(column.type.oid) {

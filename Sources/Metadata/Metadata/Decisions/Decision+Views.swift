@@ -65,7 +65,7 @@ extension Decision {
   }
 
   private func checkDependencies(_ draft: ViewDraft) throws(Rejection) {
-    for id in draft.dependencies where image.relation(id) == nil {
+    for id in draft.dependencies where image.relation(id) == nil && image.functions[id] == nil {
       throw Rejection(
         .undefinedTable, "relation with OID \(id) does not exist",
         detail: "It was dropped while view \"\(draft.name)\" was created.")

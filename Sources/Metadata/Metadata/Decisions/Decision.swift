@@ -13,6 +13,9 @@ package func decide(
     try decision.check(request)
     for command in request.commands { try decision.decide(command) }
     try decision.checkGroups()
+    for case .tableAltered(let table, _) in decision.events.flatMap(\.parts) {
+      try decision.checkAttachments(of: table, request.definingTransaction)
+    }
     decision.joinAlterations(since: image)
     try decision.checkDefinitions(ofOthersThan: request.definingTransaction, since: image)
     return .success(decision.events)
@@ -134,6 +137,7 @@ struct Decision {
     case .privilege(let command): try decide(command)
     case .materializedView(let command): try decide(command)
     case .function(let command): try decide(command)
+    case .attachment(let change): try decide(change)
     case .type(let command): try decide(command)
     case .schemaChange(let command): try decide(command)
     case .shard(let command): try decide(command)

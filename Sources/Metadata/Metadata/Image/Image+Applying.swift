@@ -119,7 +119,7 @@ extension Image {
       roles[id] = nil
       roleNames[role.name] = nil
       versions[id] = nil
-      comments[id] = nil
+      forgetParts(of: id)
     case .privilege(let event): applyPrivilege(event)
     default: break
     }
@@ -180,7 +180,7 @@ extension Image {
       databases[id] = nil
       versions[id] = nil
       grants[id] = nil
-      comments[id] = nil
+      forgetParts(of: id)
     case .commentChanged(let comment): apply(comment)
     case .schemaCreated(let schema):
       schemas[schema.id] = schema
@@ -192,7 +192,8 @@ extension Image {
       schemaNames[schema.key] = nil
       versions[id] = nil
       grants[id] = nil
-      comments[id] = nil
+      forgetParts(of: id)
+    case .attachment(let change): apply(change)
     case .function(let event): applyFunction(event, at: recordIndex)
     case .type(let event): applyType(event, at: recordIndex)
     case .materializedView(let event): applyMaterializedView(event, at: recordIndex)
@@ -302,7 +303,7 @@ extension Image {
     forgetName(id, name, in: schemaID)
     versions[id] = nil
     if grants[id] != nil { grants[id] = nil }
-    if comments[id] != nil { comments[id] = nil }
+    forgetParts(of: id)
   }
 
   mutating func remove<Owner: Hashable>(

@@ -6,7 +6,7 @@ extension Image {
     appendEnds(to: &events, since: older)
     appendClusterEvents(to: &events, since: older)
     appendCatalogEvents(to: &events, since: older)
-    events += commentEvents(since: older)
+    events += attachmentEvents(since: older) + commentEvents(since: older)
     appendActivity(to: &events, since: older)
     for tablet in changed(tablets, older.tablets) {
       if let old = older.tablets[tablet.id], old.tableID == tablet.tableID, old.shardID == tablet.shardID,

@@ -26,17 +26,25 @@ extension Image {
   mutating func applyFunction(_ event: FunctionEvent, at recordIndex: UInt64) {
     switch event {
     case .created(let function), .replaced(let function):
-      if let old = functions[function.id], functionNames[old.key] == function.id { functionNames[old.key] = nil }
+      forgetName(ofFunction: function.id)
+      functionsOfName[function.name] = ((functionsOfName[function.name] ?? []) + [function.id]).sorted()
       functions[function.id] = function
       functionNames[function.key] = function.id
       touch(function.id, recordIndex)
     case .dropped(let id):
-      guard let function = functions[id] else { return }
+      forgetName(ofFunction: id)
+      forgetParts(of: id)
       functions[id] = nil
-      if functionNames[function.key] == id { functionNames[function.key] = nil }
       versions[id] = nil
       grants[id] = nil
     }
+  }
+
+  private mutating func forgetName(ofFunction id: ObjectID) {
+    guard let old = functions[id] else { return }
+    if functionNames[old.key] == id { functionNames[old.key] = nil }
+    let others = functionsOfName[old.name]?.filter { $0 != id } ?? []
+    functionsOfName[old.name] = others.isEmpty ? nil : others
   }
 
   mutating func applyMaterializedView(_ event: MaterializedViewEvent, at recordIndex: UInt64) {

@@ -54,6 +54,8 @@ private struct ImageObjects: Sendable, Equatable {
   var grants: PersistentMap<ObjectID, [PrivilegeGrant]> = [:]
   var memberships: PersistentMap<ObjectID, [RoleMembership]> = [:]
   var comments: PersistentMap<ObjectID, [Comment]> = [:]
+  var attachments: PersistentMap<ObjectID, [Attachment]> = [:]
+  var functionsOfName: PersistentMap<String, [ObjectID]> = [:]
   var materializedViews: PersistentMap<ObjectID, MaterializedViewDefinition> = [:]
   var functions: PersistentMap<ObjectID, FunctionDefinition> = [:]
   var functionNames: PersistentMap<FunctionKey, ObjectID> = [:]
@@ -118,6 +120,15 @@ extension Image {
   package var comments: PersistentMap<ObjectID, [Comment]> {
     get { objects.value.comments }
     _modify { yield &objects.value.comments }
+  }
+  /// By their parents, and there by name.
+  package var attachments: PersistentMap<ObjectID, [Attachment]> {
+    get { objects.value.attachments }
+    _modify { yield &objects.value.attachments }
+  }
+  var functionsOfName: PersistentMap<String, [ObjectID]> {
+    get { objects.value.functionsOfName }
+    _modify { yield &objects.value.functionsOfName }
   }
   /// By member, then by role.
   package var memberships: PersistentMap<ObjectID, [RoleMembership]> {

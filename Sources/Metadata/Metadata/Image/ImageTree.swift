@@ -164,6 +164,7 @@ extension Image {
 
   private func objectEntries(_ id: ObjectID) -> [ImageEntry] {
     var entries = [ImageEntry("id", .number(id.rawValue)), ImageEntry("version", .number(versions[id] ?? 0))]
+    entries += (attachments[id] ?? []).map { ImageEntry("\($0.kind) \($0.name)", .text($0.option ?? "\($0.id)")) }
     if let text = comment(on: id) { entries.append(ImageEntry("comment", .text(text))) }
     if let list = grants[id] {
       entries.append(

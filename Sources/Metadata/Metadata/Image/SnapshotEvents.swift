@@ -3,7 +3,8 @@
 /// removed nodes, requests, notes and open operations.
 package struct SnapshotEvents: Sendable {
   private enum Kind: CaseIterable {
-    case cluster, tables, indexes, sequences, views, tablets, materializedViews, functions, grants, comments
+    case cluster, tables, indexes, sequences, views, tablets, materializedViews, functions, grants, attachments,
+      comments
   }
 
   private let image: Image
@@ -27,6 +28,8 @@ package struct SnapshotEvents: Sendable {
     next = taken.endIndex
     switch current {
     case .grants: return taken.flatMap(grants)
+    case .attachments:
+      return taken.flatMap { image.attachments[ObjectID(rawValue: UInt32($0))] ?? [] }.map { .attachment(.set($0)) }
     case .comments: return taken.flatMap(comments)
     default: return taken.compactMap(event)
     }
@@ -47,6 +50,7 @@ package struct SnapshotEvents: Sendable {
     case .materializedViews: identities = image.materializedViews.keys.map { UInt64($0.rawValue) }.sorted()
     case .functions: identities = image.functions.keys.map { UInt64($0.rawValue) }.sorted()
     case .grants: identities = image.grants.keys.map { UInt64($0.rawValue) }.sorted()
+    case .attachments: identities = image.attachments.keys.map { UInt64($0.rawValue) }.sorted()
     case .comments: identities = image.comments.keys.map { UInt64($0.rawValue) }.sorted()
     }
   }
@@ -70,7 +74,7 @@ package struct SnapshotEvents: Sendable {
     case .tablets: image.tablets[TabletID(rawValue: identity)].map { .tabletCreated($0) }
     case .materializedViews: image.materializedViews[object].map { .materializedView(.created($0)) }
     case .functions: image.functions[object].map { .function(.created($0)) }
-    case .cluster, .grants, .comments, nil: nil
+    case .cluster, .attachments, .grants, .comments, nil: nil
     }
   }
 

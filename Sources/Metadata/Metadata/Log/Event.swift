@@ -78,6 +78,7 @@ package indirect enum Event: Sendable, Hashable {
   case privilege(PrivilegeEvent)
   case materializedView(MaterializedViewEvent)
   case function(FunctionEvent)
+  case attachment(AttachmentChange)
   case type(TypeEvent)
   case schemaChange(SchemaChangeEvent)
   case shard(ShardEvent)
@@ -108,7 +109,7 @@ extension Event {
     case .manager: .managers
     case .migration: .migrations
     case .privilege: .roles
-    case .materializedView, .function, .type: .catalog
+    case .materializedView, .attachment, .function, .type: .catalog
     case .schemaChange: .sagas
     }
   }
@@ -122,6 +123,8 @@ extension Event {
     case .tableAltered, .indexAltered, .schemaAltered: FeatureLevel.alterations
     case .databaseDropped, .commentChanged: FeatureLevel.comments
     case .type: FeatureLevel.userTypes
+    case .attachment: FeatureLevel.routines
+    case .function(.created(let function)) where !function.traits.isEmpty: FeatureLevel.routines
     case .privilege(.changed(let grant)) where grant.scope != .object: FeatureLevel.privileges
     case .schemaCreated(let schema) where schema.databaseID != nil || schema.session != nil: FeatureLevel.comments
     case .indexCreated(let index) where !index.isPlain: FeatureLevel.indexOptions
@@ -151,6 +154,8 @@ extension Event {
     case .databaseCreated: "DatabaseCreated"
     case .databaseDropped: "DatabaseDropped"
     case .commentChanged: "CommentChanged"
+    case .attachment(.set): "AttachmentSet"
+    case .attachment(.drop): "AttachmentDropped"
     case .schemaCreated: "SchemaCreated"
     case .schemaDropped: "SchemaDropped"
     case .tableCreated: "TableCreated"
@@ -200,7 +205,7 @@ extension Event {
     "ClusterCreated", "FeatureLevelRaised", "SettingChanged", "ClusterRestored", "NodeRegistered", "NodeAddressChanged",
     "NodeRemoved",
     "ShardCreated", "ReplicaAdded", "ReplicaRemoved", "DatabaseCreated", "DatabaseDropped",
-    "CommentChanged", "SchemaCreated", "SchemaDropped",
+    "AttachmentSet", "AttachmentDropped", "CommentChanged", "SchemaCreated", "SchemaDropped",
     "TableCreated", "TableDropped", "TableOptionsChanged",
     "ColumnDefaultChanged", "TableAltered", "IndexAltered", "SchemaAltered", "IndexCreated", "IndexDropped",
     "SequenceCreated",

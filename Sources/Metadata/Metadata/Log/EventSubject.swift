@@ -95,6 +95,7 @@ private struct SubjectResolver {
       .clusterCreated, .clusterRestored, .featureLevelRaised, .settingChanged, .nodeRegistered, .nodeAddressChanged,
       .nodeRemoved, .node,
       .roleCreated, .roleAltered, .roleDropped, .noteRecorded, .transaction, .manager, .privilege, .function,
+      .attachment,
       .type,
       .schemaChange:
       break

@@ -236,6 +236,8 @@ extension Image {
       case .indexCreated(let index): reserve(index.id)
       case .sequenceCreated(let sequence): reserve(sequence.id)
       case .viewCreated(let view): reserve(view.id)
+      case .function(.created(let function)): reserve(function.id)
+      case .attachment(.set(let attachment)): reserve(attachment.id)
       case .type(.created(let type)): reserve(type.arrayID)
       case .type(.extensionCreated(let installed)): reserve(installed.id)
       case .tabletCreated(let tablet):

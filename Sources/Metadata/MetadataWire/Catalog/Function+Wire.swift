@@ -31,7 +31,9 @@ extension FunctionCommand {
           $0.function = function.wire
           $0.orReplace = orReplace
         })
-    case .drop(let ids): .dropFunctions(.with { $0.ids = ids.map(\.rawValue) })
+    case .alter(let function): .alterFunction(function.wire)
+    case .drop(let ids, let isCascade):
+      .dropFunctions(.with { ($0.ids, $0.cascade) = (ids.map(\.rawValue), isCascade) })
     }
   }
 
@@ -40,7 +42,8 @@ extension FunctionCommand {
     switch wire {
     case .createFunction(let command):
       self = .create(try FunctionDefinition(wire: command.function), orReplace: command.orReplace)
-    case .dropFunctions(let command): self = .drop(command.ids.map(ObjectID.init))
+    case .dropFunctions(let command): self = .drop(command.ids.map(ObjectID.init), isCascade: command.cascade)
+    case .alterFunction(let function): self = .alter(try FunctionDefinition(wire: function))
     default: return nil
     }
   }
@@ -57,6 +60,7 @@ extension FunctionDefinition {
         .with {
           $0.name = argument.name
           $0.type = argument.type.wire
+          if argument.mode != .in { $0.mode = argument.mode.rawValue }
           if let defaultExpression = argument.defaultExpression { $0.defaultExpression = defaultExpression }
         }
       }
@@ -69,6 +73,7 @@ extension FunctionDefinition {
       }
       $0.strict = isStrict
       $0.body = body
+      $0.traits = traits.sorted { $0 < $1 }.map { trait in .with { ($0.name, $0.value) = trait } }
     }
   }
 
@@ -89,5 +94,9 @@ extension FunctionDefinition {
           defaultExpression: $0.hasDefaultExpression ? $0.defaultExpression : nil)
       }, result: wire.hasResult ? SQLType(wire: wire.result) : nil, returnsSet: wire.returnsSet,
       volatility: volatility, isStrict: wire.strict, body: wire.body)
+    traits = Dictionary(wire.traits.map { ($0.name, $0.value) }) { $1 }
+    for (place, argument) in wire.arguments.enumerated() {
+      arguments[place].mode = Mode(rawValue: argument.mode) ?? .in
+    }
   }
 }

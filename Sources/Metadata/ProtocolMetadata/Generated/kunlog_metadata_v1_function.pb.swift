@@ -98,6 +98,9 @@ package nonisolated struct Kunlog_Metadata_V1_Function: Sendable {
   /// SQL text: one or several statements.
   package var body: String = String()
 
+  /// Since feature level 6: language, kind, security, parallel, leakproof, cost, rows, body, and "set NAME".
+  package var traits: [Kunlog_Metadata_V1_Function.Trait] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Argument: Sendable {
@@ -125,12 +128,29 @@ package nonisolated struct Kunlog_Metadata_V1_Function: Sendable {
     /// Clears the value of `defaultExpression`. Subsequent reads from it will return its default value.
     package mutating func clearDefaultExpression() {self._defaultExpression = nil}
 
+    /// As in pg_proc.proargmodes; empty for IN.
+    package var mode: String = String()
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
     fileprivate var _type: Kunlog_Metadata_V1_DataType? = nil
     fileprivate var _defaultExpression: String? = nil
+  }
+
+  package nonisolated struct Trait: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var name: String = String()
+
+    package var value: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
   }
 
   package init() {}
@@ -184,6 +204,8 @@ package nonisolated struct Kunlog_Metadata_V1_DropFunctions: Sendable {
 
   package var ids: [UInt32] = []
 
+  package var cascade: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -199,7 +221,7 @@ nonisolated extension Kunlog_Metadata_V1_Volatility: SwiftProtobuf._ProtoNamePro
 
 nonisolated extension Kunlog_Metadata_V1_Function: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Function"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}arguments\0\u{1}result\0\u{3}returns_set\0\u{1}volatility\0\u{1}strict\0\u{1}body\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}owner_id\0\u{1}arguments\0\u{1}result\0\u{3}returns_set\0\u{1}volatility\0\u{1}strict\0\u{1}body\0\u{1}traits\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -217,6 +239,7 @@ nonisolated extension Kunlog_Metadata_V1_Function: SwiftProtobuf.Message, SwiftP
       case 8: try { try decoder.decodeSingularEnumField(value: &self.volatility) }()
       case 9: try { try decoder.decodeSingularBoolField(value: &self.strict) }()
       case 10: try { try decoder.decodeSingularStringField(value: &self.body) }()
+      case 11: try { try decoder.decodeRepeatedMessageField(value: &self.traits) }()
       default: break
       }
     }
@@ -257,6 +280,9 @@ nonisolated extension Kunlog_Metadata_V1_Function: SwiftProtobuf.Message, SwiftP
     if !self.body.isEmpty {
       try visitor.visitSingularStringField(value: self.body, fieldNumber: 10)
     }
+    if !self.traits.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.traits, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -271,6 +297,7 @@ nonisolated extension Kunlog_Metadata_V1_Function: SwiftProtobuf.Message, SwiftP
     if lhs.volatility != rhs.volatility {return false}
     if lhs.strict != rhs.strict {return false}
     if lhs.body != rhs.body {return false}
+    if lhs.traits != rhs.traits {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -278,7 +305,7 @@ nonisolated extension Kunlog_Metadata_V1_Function: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension Kunlog_Metadata_V1_Function.Argument: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Metadata_V1_Function.protoMessageName + ".Argument"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}type\0\u{3}default_expression\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}type\0\u{3}default_expression\0\u{1}mode\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -289,6 +316,7 @@ nonisolated extension Kunlog_Metadata_V1_Function.Argument: SwiftProtobuf.Messag
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._type) }()
       case 3: try { try decoder.decodeSingularStringField(value: &self._defaultExpression) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.mode) }()
       default: break
       }
     }
@@ -308,6 +336,9 @@ nonisolated extension Kunlog_Metadata_V1_Function.Argument: SwiftProtobuf.Messag
     try { if let v = self._defaultExpression {
       try visitor.visitSingularStringField(value: v, fieldNumber: 3)
     } }()
+    if !self.mode.isEmpty {
+      try visitor.visitSingularStringField(value: self.mode, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -315,6 +346,42 @@ nonisolated extension Kunlog_Metadata_V1_Function.Argument: SwiftProtobuf.Messag
     if lhs.name != rhs.name {return false}
     if lhs._type != rhs._type {return false}
     if lhs._defaultExpression != rhs._defaultExpression {return false}
+    if lhs.mode != rhs.mode {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Function.Trait: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_Function.protoMessageName + ".Trait"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}value\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.value) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if !self.value.isEmpty {
+      try visitor.visitSingularStringField(value: self.value, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Function.Trait, rhs: Kunlog_Metadata_V1_Function.Trait) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.value != rhs.value {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -391,7 +458,7 @@ nonisolated extension Kunlog_Metadata_V1_CreateFunction: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Metadata_V1_DropFunctions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".DropFunctions"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ids\0\u{1}cascade\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -400,6 +467,7 @@ nonisolated extension Kunlog_Metadata_V1_DropFunctions: SwiftProtobuf.Message, S
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedUInt32Field(value: &self.ids) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.cascade) }()
       default: break
       }
     }
@@ -409,11 +477,15 @@ nonisolated extension Kunlog_Metadata_V1_DropFunctions: SwiftProtobuf.Message, S
     if !self.ids.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.ids, fieldNumber: 1)
     }
+    if self.cascade != false {
+      try visitor.visitSingularBoolField(value: self.cascade, fieldNumber: 2)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_DropFunctions, rhs: Kunlog_Metadata_V1_DropFunctions) -> Bool {
     if lhs.ids != rhs.ids {return false}
+    if lhs.cascade != rhs.cascade {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

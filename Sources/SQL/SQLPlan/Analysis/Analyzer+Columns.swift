@@ -4,7 +4,7 @@ import SQLTypes
 // Column names, and `*`.
 extension Analyzer {
   /// The column with a name, from the innermost scope that has it.
-  func column(
+  func tableColumn(
     _ name: QualifiedName, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> Scope.Column {
     switch name.count {
@@ -177,6 +177,9 @@ extension Analyzer {
   func starItem(_ name: QualifiedName, _ scope: Scope, at location: SourceLocation) throws(SQLError) -> Scope.Item {
     guard let relation = name.last else { throw failure(.syntaxError, "* is not allowed here", at: location) }
     guard let item = item(relation, schema: name.count > 1 ? name[name.count - 2] : nil, scope) else {
+      if let fields = try columns(ofVariable: name) {
+        return Scope.Item(name: relation, columns: fields, visibleColumns: fields)
+      }
       throw missingRelation(name.joined(separator: "."), relation, scope, at: location)
     }
     return item

@@ -50,7 +50,8 @@ extension Analyzer {
       let usesNeighbours =
         isLateral
         && !neighbours(scope, outer: outer).isDisjoint(with: QueryWalker.outerRelations(of: query, rangeTable))
-      let id = rangeTable.add(query, name: alias.name, isLateral: usesNeighbours)
+      let isFenced = !dependencies.called.isEmpty && query.ownExpressions.contains { $0.isVolatile && $0.callsRoutine }
+      let id = rangeTable.add(isFenced ? query.fenced : query, name: alias.name, isLateral: usesNeighbours)
       return (.relation(id), [try scopeItem(id, alias.name, alias, at: location)])
     case .function(let calls, _, let hasOrdinality, let alias, let columns, let location):
       return try functionInFrom(calls, hasOrdinality, alias, columns, scope, at: location)
@@ -121,7 +122,7 @@ extension Analyzer {
         throw unsupported("ONLY on a partitioned table", at: name.location)
       }
       use(table)
-      id = addTable(table, name: name.name)
+      id = try addReadTable(table, name: name.name)
     case .relation(.view(let view)): id = try addView(view, name: name.name, at: name.location)
     case .relation(.sequence(let sequence)): id = addSequence(sequence)
     case .relation(.index):
@@ -170,8 +171,12 @@ extension Analyzer {
     let outerClause = clause
     clause = .from
     defer { clause = outerClause }
-    let jsonRecords = calls.count == 1 ? try recordsOfJSON(calls[0], typedColumns, scope) : nil
-    guard typedColumns.isEmpty || jsonRecords != nil else {
+    let routine = calls.count == 1 ? try routine(calls[0], scope) : nil
+    let records: RangeTable.SetFunction? =
+      if let routine { try rows(of: routine, typedColumns, at: location) } else {
+        calls.count == 1 ? try recordsOfJSON(calls[0], typedColumns, scope) : nil
+      }
+    guard typedColumns.isEmpty || records != nil else {
       throw unsupported("a column definition list", at: location)
     }
     // `unnest(a, b)` means ROWS FROM (unnest(a), unnest(b)).
@@ -191,8 +196,8 @@ extension Analyzer {
       id = try partitionAncestors(call, scope, hasOrdinality: hasOrdinality)
     } else if !hasOrdinality, let relation = catalogRelation(call) {
       id = relation
-    } else if let function = try jsonRecords == nil ? setFunction(call, scope) : jsonRecords {
-      let own = name.contains("_array_elements") ? "value" : alias?.name ?? name
+    } else if let function = try records == nil ? setFunction(call, scope) : records {
+      let own = name.contains("_array_elements") ? "value" : routine?.columnName ?? alias?.name ?? name
       var columns = [RangeTable.Column(name: own, type: function.type)]
       if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }
       id = rangeTable.add(RangeTable.Entry(name: name, columns: columns, source: .setFunction(function)))
@@ -270,7 +275,7 @@ extension Analyzer {
     return rangeTable.add(query, name: call.name.last ?? "")
   }
 
-  /// Whether a value comes from `pg_trigger`, which has no rows: psql asks for the ancestors of each trigger's table.
+  /// Whether a value comes from `pg_trigger`, which has no copies for partitions: psql asks for the ancestors of each trigger's table.
   private func readsTriggers(_ value: TypedExpression) -> Bool {
     var reads = false
     value.visit {
@@ -284,6 +289,10 @@ extension Analyzer {
 
   /// The set-returning function of a call; nil if it is not one.
   func setFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> RangeTable.SetFunction? {
+    if routines(named: call.name).contains(where: \.returnsSet), let routine = try routine(call, scope) {
+      return routine.function.returnsSet
+        ? setFunction(.elements(routine.expression(asSet: true)), of: routine.result.withoutDomain) : nil
+    }
     if let records = try recordFunction(call, scope) { return records }
     guard call.name.count == 1 || call.name[0] == "pg_catalog", !call.isStar, call.over == nil else { return nil }
     switch call.name.last ?? "" {

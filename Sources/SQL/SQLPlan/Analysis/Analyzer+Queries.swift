@@ -28,6 +28,7 @@ extension Analyzer {
       selectScope = nil
     }
     query.commonTables = tables
+    passBarriers(query)
     let countScope = selectScope ?? scope
     selectScope = nil
     query.limit = try rowCount(statement.limit, .limit, countScope)

@@ -38,6 +38,7 @@ extension Analyzer {
       throw failure(
         .featureNotSupported, "cross-database references are not implemented: \"\(parts)\"", at: name.location)
     }
+    if let table = transitionTable(name) { return .virtual(table) }
     for schema in name.schema.map({ [$0] }) ?? effectiveSearchPath {
       if mysql != nil, let virtual = MySQLSchema.relation(schema: schema, name: name.name) { return .virtual(virtual) }
       if let virtual = SystemCatalog.relation(schema: schema, name: name.name) { return .virtual(virtual) }
@@ -66,7 +67,7 @@ extension Analyzer {
       return table
     case .relation(.view):
       throw failure(
-        .featureNotSupported, "changing rows through view \"\(name.name)\" is not supported", at: name.location,
+        .featureNotSupported, "this statement on view \"\(name.name)\" is not supported", at: name.location,
         hint: "Name the table that the view reads.")
     case .relation(.sequence):
       throw failure(.wrongObjectType, "cannot change sequence \"\(name.name)\"", at: name.location)
@@ -135,7 +136,7 @@ extension Analyzer {
     let outerClause = clause
     text = nil
     viewDepth += 1
-    let outerOwner = exchange(&viewOwner, with: view.ownerID)
+    let outerOwner = exchange(&viewOwner, with: user(of: view))
     defer {
       viewOwner = outerOwner
       text = outerText
@@ -150,6 +151,7 @@ extension Analyzer {
     for (index, column) in view.columns.enumerated() where index < query.columns.count {
       query.columns[index].name = column.name
     }
-    return rangeTable.add(query, name: name)
+    let isBarrier = appliesPolicies && planner.image.option("security_barrier", of: view.id) == "true"
+    return isBarrier ? addBarrier(query, name: name) : rangeTable.add(query, name: name)
   }
 }

@@ -21,6 +21,8 @@ private struct ElementsFunction {
     "regexp_split_to_table": ElementsFunction([.text, .text, .text], 2, "pg_regexp_split_to_array"),
     "string_to_table": ElementsFunction([.text, .text, .text], 2, "pg_string_to_array"),
     "regexp_matches": ElementsFunction([.text, .text, .text], 2, "pg_regexp_matches", .textArray),
+    "jsonb_path_query": ElementsFunction([.jsonb, .jsonpath, .jsonb, .bool], 2, "pg_jsonb_path_query", .jsonb),
+    "jsonb_path_query_tz": ElementsFunction([.jsonb, .jsonpath, .jsonb, .bool], 2, "pg_jsonb_path_query_tz", .jsonb),
     "jsonb_object_keys": ElementsFunction([.jsonb], 1, "pg_jsonb_keys"),
     "json_object_keys": ElementsFunction([.json], 1, "pg_json_keys"),
   ]
@@ -31,6 +33,7 @@ extension Analyzer {
   /// A function with one column; nil if it is another one.
   func elementsFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> RangeTable.SetFunction? {
     guard let function = ElementsFunction.all[call.name.last ?? ""] else { return nil }
+    let call = ArgumentNames.positional(call) ?? call
     var arguments = try all(call.arguments, scope)
     guard arguments.count >= function.minimumCount, arguments.count <= function.argumentTypes.count,
       zip(arguments, function.argumentTypes).allSatisfy({ canCoerce($0.type, $1, .implicit) })

@@ -130,7 +130,7 @@ extension Analyzer {
 
   /// `SET a = …, (b, c) = (…)`: values by column index, in the order of the columns.
   func assignments(
-    _ items: [Assignment], _ table: TableDefinition, _ scope: Scope
+    _ items: [Assignment], _ table: TableDefinition, _ scope: Scope, generates: Bool = true
   ) throws(SQLError) -> [(column: Int, value: TypedExpression)] {
     let outer = clause
     clause = .updateSource
@@ -140,7 +140,7 @@ extension Analyzer {
     }
     var values = try mysql == nil ? postgresAssignments(items, table, scope) : mysqlAssignments(items, table, scope)
     try addUpdateTimes(to: &values, table, scope)
-    try addGenerated(to: &values, table, scope)
+    if generates { try addGenerated(to: &values, table, scope) }
     return values.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 

@@ -43,10 +43,23 @@ final class Analyzer {
   var selectScope: Scope?
   /// Set-returning calls found in a select list: relations to add to FROM.
   var setReturningRelations: [Int] = []
+  /// The variables that text at this `viewDepth` sees, and their values if it is the body of an inlined function.
+  var variables: RoutineVariables?
+  var variableDepth = 0
+  var inlinedArguments: [TypedExpression]?
+  /// The routines that the text calls, by the locations of their names.
+  var routineReferences: [SourceLocation: ObjectID] = [:]
+  /// Row security is for statements that run, not for definitions.
+  var appliesPolicies = false
+  /// Tables whose policies are being analysed.
+  var policyTables: [ObjectID] = []
+  /// Subqueries that keep rows secret.
+  var barriers: Set<Int> = []
 
   init(planner: Planner, text: String?, parameterTypes: [SQLType] = []) {
     self.planner = planner
     self.text = text
+    variables = planner.session.variables
     self.parameterTypes = parameterTypes
   }
 

@@ -214,6 +214,8 @@ extension Plan {
     case .write(.insert(let plan)): tablets = plan.router.tree.leaves
     case .write(.modify(let plan)): tablets = plan.relation.remaining(parameters)
     case .write(.modifyByKey(let plan)): tablets = plan.relation.remaining(parameters)
+    case .write(.rowwise(let plan)):
+      tablets = plan.insertion?.router.tree.leaves ?? plan.search?.relation?.remaining(parameters) ?? []
     }
     return Set(tablets.map(\.shardID)).sorted()
   }

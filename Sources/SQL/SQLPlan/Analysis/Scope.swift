@@ -11,6 +11,8 @@ final class Scope {
     /// Its origin, for RowDescription.
     var tableOID: UInt32 = 0
     var columnNumber: Int = 0
+    /// Where reading it is recorded, if not with its relation: a place in `PlanDependencies.access`.
+    var access: (place: Int, attribute: Int)?
   }
   struct Item {
     var name: String

@@ -43,6 +43,10 @@ package struct SessionInfo: Sendable, Hashable {
   package var timeZone: String
   /// Settings by lower-case name, for `pg_settings` and `current_setting`.
   package var settings: [String: String]
+  /// For a statement within a routine.
+  package var variables: RoutineVariables?
+  /// For what the compute node itself asks, for foreign keys and the like.
+  package var ignoresPolicies = false
   package init(
     user: String, database: String, searchPath: [String] = ["$user", "public"], processID: Int32 = 0,
     timeZone: String = "UTC", settings: [String: String] = [:]

@@ -13,7 +13,9 @@ struct DefinitionReader {
     // Older views are stored with the names as they were typed.
     let schema = catalog.image.schemas[view.schemaID]?.name
     let path = catalog.session.searchPath + [schema, "public"].compactMap { $0 }
-    guard let (analyzer, query) = try? resolve(view.query, path) else { return nil }
+    guard let (analyzer, query) = try? resolve(view.query, path), analyzer.dependencies.called.isEmpty else {
+      return nil
+    }
     for showsAllCasts in [false, true] {
       var writer = DefinitionWriter(catalog: catalog, analyzer: analyzer, isPretty: isPretty)
       writer.showsAllCasts = showsAllCasts

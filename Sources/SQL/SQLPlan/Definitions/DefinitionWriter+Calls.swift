@@ -43,7 +43,7 @@ extension DefinitionWriter {
       return close()
     default: break
     }
-    guard !Self.ofThePlanner.contains(call.signature.name) else { throw Self.unwritable }
+    guard !call.isRoutine, !Self.ofThePlanner.contains(call.signature.name) else { throw Self.unwritable }
     if let source = castSource(call) { return try cast(source, to: call.type) }
     if call.arguments.isEmpty, Self.keywords.contains(call.signature.name) {
       text += call.signature.name.uppercased()

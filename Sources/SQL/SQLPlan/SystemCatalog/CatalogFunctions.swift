@@ -35,7 +35,7 @@ package enum CatalogFunctions {
     pg_catalog_records int4 any => text[] stable pg_catalog_records
     pg_table_is_visible oid => bool stable pg_catalog_table_is_visible
     pg_type_is_visible oid => bool stable 1
-    pg_function_is_visible oid => bool stable 1
+    pg_function_is_visible oid => bool stable pg_catalog_function_is_visible
     pg_operator_is_visible oid => bool stable 1
     pg_collation_is_visible oid => bool stable 1
     oidvectortypes oidvector => text stable pg_catalog_vector_types
@@ -55,14 +55,14 @@ package enum CatalogFunctions {
     pg_get_partition_constraintdef oid => text stable pg_catalog_get_partition_constraintdef
     pg_get_ruledef oid => text stable NULL
     pg_get_ruledef oid bool => text stable NULL
-    pg_get_triggerdef oid => text stable NULL
-    pg_get_triggerdef oid bool => text stable NULL
+    pg_get_triggerdef oid => text stable pg_catalog_get_triggerdef
+    pg_get_triggerdef oid bool => text stable pg_catalog_get_triggerdef
     pg_get_statisticsobjdef_columns oid => text stable NULL
     pg_get_function_result oid => text stable pg_catalog_get_function_result
     pg_get_function_arguments oid => text stable pg_catalog_get_function_arguments
-    pg_get_function_identity_arguments oid => text stable pg_catalog_get_function_arguments
-    pg_get_functiondef oid => text stable NULL
-    pg_get_function_sqlbody oid => text stable NULL
+    pg_get_function_identity_arguments oid => text stable pg_catalog_get_function_identity
+    pg_get_functiondef oid => text stable pg_catalog_get_functiondef
+    pg_get_function_sqlbody oid => text stable pg_catalog_get_function_sqlbody
     pg_get_serial_sequence text text => text stable pg_catalog_get_serial_sequence
     obj_description oid name => text stable pg_catalog_obj_description
     obj_description oid => text stable pg_catalog_obj_description
@@ -77,13 +77,12 @@ package enum CatalogFunctions {
     to_regtype text => regtype stable pg_catalog_to_regtype
     to_regnamespace text => regnamespace stable pg_catalog_to_regnamespace
     to_regrole text => regrole stable pg_catalog_to_regrole
-    has_function_privilege oid text => bool stable 1
     has_type_privilege oid text => bool stable 1
     has_tablespace_privilege oid text => bool stable 1
-    has_function_privilege name oid text => bool stable 1
     has_type_privilege name oid text => bool stable 1
     has_language_privilege oid text => bool stable 1
-    row_security_active oid => bool stable 0
+    row_security_active regclass => bool stable pg_catalog_row_security_active
+    pg_reload_conf => bool volatile 1
     pg_is_other_temp_schema oid => bool stable 0
     pg_my_temp_schema => oid stable 0
     pg_index_column_has_property regclass int4 text => bool stable pg_catalog_index_column_has_property
@@ -155,11 +154,23 @@ package enum CatalogFunctions {
       text(oid(arguments).flatMap(view.partitionConstraint))
     },
     "pg_catalog_get_partkeydef": { view, arguments in text(oid(arguments).flatMap(view.partitionKeyDefinition)) },
-    "pg_catalog_get_function_result": { _, arguments in
-      text(function(oid(arguments)).map { typeName($0.result) })
+    "pg_catalog_get_function_result": { view, arguments in
+      text(view.routine(oid(arguments)).flatMap(view.result) ?? function(oid(arguments)).map { typeName($0.result) })
     },
-    "pg_catalog_get_function_arguments": { _, arguments in
-      text(function(oid(arguments))?.arguments.map(typeName).joined(separator: ", "))
+    "pg_catalog_get_function_arguments": { view, arguments in parameters(oid(arguments), view, withDefaults: true) },
+    "pg_catalog_get_function_identity": { view, arguments in parameters(oid(arguments), view, withDefaults: false) },
+    "pg_catalog_get_functiondef": { view, arguments in text(view.routine(oid(arguments)).map(view.definition)) },
+    "pg_catalog_get_function_sqlbody": { view, arguments in
+      text(view.routine(oid(arguments)).flatMap { $0.traits["body"] == nil ? nil : $0.body })
+    },
+    "pg_catalog_function_is_visible": { view, arguments in
+      .boolean(view.routine(oid(arguments)).map(view.isVisible) ?? true)
+    },
+    "pg_catalog_get_triggerdef": { view, arguments in
+      text(oid(arguments).flatMap { view.triggerDefinition($0, isPretty: oid(arguments, 1) == 1) })
+    },
+    "pg_catalog_row_security_active": { view, arguments in
+      .boolean(view.isRowSecurityActive(ObjectID(rawValue: oid(arguments) ?? 0)))
     },
     "pg_catalog_get_serial_sequence": { view, arguments throws(SQLError) in
       guard let table = arguments.first?.textValue, let column = arguments.last?.textValue else { return .null }
@@ -233,6 +244,12 @@ package enum CatalogFunctions {
       return .oid(role.id.rawValue)
     },
   ]
+
+  private static func parameters(_ oid: UInt32?, _ view: CatalogView, withDefaults: Bool) -> StoredValue {
+    text(
+      view.routine(oid).map { view.arguments(of: $0, withDefaults: withDefaults) }
+        ?? function(oid)?.arguments.map(typeName).joined(separator: ", "))
+  }
 
   private static func function(_ oid: UInt32?) -> SystemFunction? { oid.flatMap(SystemFunctions.function) }
 

@@ -30,7 +30,8 @@ extension CatalogView {
           "oid": .oid($0.id.rawValue), "rolname": .name($0.name), "rolsuper": .boolean($0.isSuperuser),
           "rolinherit": .boolean(true),
           "rolcreaterole": .boolean($0.canCreateRole), "rolcreatedb": .boolean($0.canCreateDatabase),
-          "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean($0.isSuperuser),
+          "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean(RoleStanding($0.id, image).bypasses),
+          "rolvaliduntil": validUntil($0),
           "rolconnlimit": .integer(Int64($0.connectionLimit)),
           "rolpassword": (showsVerifiers ? $0.verifier : nil).map { .text(RoleVerifier.parts($0).scram) } ?? .null,
         ]
@@ -38,6 +39,10 @@ extension CatalogView {
   }
 
   /// pg_roles: like pg_authid, without the password.
+  private func validUntil(_ role: RoleDefinition) -> StoredValue {
+    image.option(OptionName.validUntil, of: role.id).flatMap { Int64($0) }.map(StoredValue.integer) ?? .null
+  }
+
   func roles() -> [CatalogRow] {
     authorizationIdentifiers().map { row in
       var row = row
@@ -71,7 +76,10 @@ extension CatalogView {
   }
 
   func languages() -> [CatalogRow] {
-    [["oid": .oid(12), "lanname": .name("internal")], ["oid": .oid(14), "lanname": .name("sql")]]
+    [
+      ["oid": .oid(12), "lanname": .name("internal")], ["oid": .oid(14), "lanname": .name("sql")],
+      ["oid": .oid(Self.proceduralLanguageOID), "lanname": .name("plpgsql"), "lanpltrusted": .boolean(true)],
+    ]
   }
 
   func tablespaces() -> [CatalogRow] {

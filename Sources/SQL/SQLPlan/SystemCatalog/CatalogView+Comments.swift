@@ -16,7 +16,7 @@ extension CatalogView {
   private static let catalogs: [String: UInt32] = [
     "pg_class": relationCatalog, "pg_namespace": schemaCatalog, "pg_proc": functionCatalog,
     "pg_constraint": constraintCatalog, "pg_database": databaseCatalog, "pg_authid": roleCatalog,
-    "pg_type": typeCatalog, "pg_extension": extensionCatalog,
+    "pg_type": typeCatalog, "pg_extension": extensionCatalog, "pg_trigger": 2620, "pg_policy": 3256,
   ]
 
   private struct Description {
@@ -47,12 +47,15 @@ extension CatalogView {
     }
   }
 
-  private func catalog(of id: ObjectID) -> UInt32 {
+  func catalog(of id: ObjectID) -> UInt32 {
     if image.relation(id) != nil { return Self.relationCatalog }
     if image.schemas[id] != nil { return Self.schemaCatalog }
     if image.databases[id] != nil { return Self.databaseCatalog }
     if image.roles[id] != nil { return Self.roleCatalog }
     if image.types[id] != nil { return Self.typeCatalog }
+    if let attachment = image.attachments.values.joined().first(where: { $0.id == id }) {
+      return Self.catalogs["pg_" + attachment.kind] ?? 0
+    }
     return image.extensions[id] != nil ? Self.extensionCatalog : Self.functionCatalog
   }
 

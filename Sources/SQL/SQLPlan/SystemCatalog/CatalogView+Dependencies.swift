@@ -21,6 +21,15 @@ extension CatalogView {
 
   func dependencies() -> [CatalogRow] {
     ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
+      + typesOfRoutines()
+  }
+
+  private func typesOfRoutines() -> [CatalogRow] {
+    routines.flatMap { function in
+      function.typeObjects.filter { $0 >= .firstUser && image.exists($0) }.map {
+        row((catalog(of: function.id), function.id.rawValue, 0), on: (catalog(of: $0), $0.rawValue, 0), "n")
+      }
+    }
   }
 
   /// A domain needs its base type, a composite type those of its fields.
@@ -91,7 +100,7 @@ extension CatalogView {
     views.flatMap { view in
       view.dependencies.map {
         row(
-          (Self.ruleCatalog, view.id.rawValue + Self.constraintOffset, 0), on: (Self.relationCatalog, $0.rawValue, 0),
+          (Self.ruleCatalog, view.id.rawValue + Self.constraintOffset, 0), on: (catalog(of: $0), $0.rawValue, 0),
           "n")
       }
     }

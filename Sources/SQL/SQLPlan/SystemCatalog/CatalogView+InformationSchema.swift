@@ -26,7 +26,7 @@ extension CatalogView {
       + tables.filter { image.materializedViews[$0.id] == nil }.map {
         row(schemaName($0.schemaID), $0.name, "BASE TABLE", isWritable: true)
       }
-      + views.map { row(schemaName($0.schemaID), $0.name, "VIEW", isWritable: false) }
+      + views.map { row(schemaName($0.schemaID), $0.name, "VIEW", isWritable: isWritable($0)) }
   }
 
   func informationColumns() -> [CatalogRow] {
@@ -62,9 +62,11 @@ extension CatalogView {
       }
     }
     for view in views {
+      let writable = writableColumns(of: view)
       for (position, column) in view.columns.enumerated() {
         rows.append(
           columnRow(schemaName(view.schemaID), view.name, position + 1, column.name, column.type, isNullable: true))
+        rows[rows.count - 1]["is_updatable"] = Self.yes(writable?[position] == true)
       }
     }
     return rows
@@ -110,9 +112,13 @@ extension CatalogView {
     views.map {
       [
         "table_catalog": catalog, "table_schema": .name(schemaName($0.schemaID)), "table_name": .name($0.name),
-        "view_definition": .text(definition(of: $0)), "check_option": .text("NONE"), "is_updatable": .text("NO"),
-        "is_insertable_into": .text("NO"), "is_trigger_updatable": .text("NO"), "is_trigger_deletable": .text("NO"),
-        "is_trigger_insertable_into": .text("NO"),
+        "view_definition": .text(definition(of: $0)),
+        "check_option": .text(image.option("check_option", of: $0.id)?.uppercased() ?? "NONE"),
+        "is_updatable": Self.yes(isWritable($0)),
+        "is_insertable_into": Self.yes(isWritable($0)),
+        "is_trigger_updatable": Self.yes(hasInsteadTrigger($0, .update)),
+        "is_trigger_deletable": Self.yes(hasInsteadTrigger($0, .delete)),
+        "is_trigger_insertable_into": Self.yes(hasInsteadTrigger($0, .insert)),
       ]
     }
   }

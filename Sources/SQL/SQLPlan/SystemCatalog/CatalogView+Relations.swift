@@ -29,6 +29,11 @@ extension CatalogView {
         oid: view.id.rawValue, name: view.name, schema: view.schemaID.rawValue, owner: view.ownerID.rawValue, kind: "v",
         columns: view.columns.count)
       row["relhasrules"] = .boolean(true)
+      row["relhastriggers"] = .boolean(!image.triggers(of: view.id).isEmpty)
+      row["reloptions"] = Self.list(
+        (image.attachments[view.id] ?? []).compactMap {
+          $0.option == nil || $0.name.hasPrefix(OptionName.columnDefault) ? nil : ($0.name, $0.option ?? "")
+        })
       return row
     }
     rows += compositeTypes.map { type, attributes in
@@ -74,7 +79,10 @@ extension CatalogView {
     row["relhasindex"] = .boolean(!(image.indexesOfTable[table.id] ?? []).isEmpty)
     row["relchecks"] = .number(table.checks.count)
     // PostgreSQL enforces foreign keys by triggers; psql shows them only for tables that have some.
-    row["relhastriggers"] = .boolean(!table.foreignKeys.isEmpty || image.referencingTables[table.id] != nil)
+    row["relhastriggers"] = .boolean(
+      !table.foreignKeys.isEmpty || image.referencingTables[table.id] != nil || !image.triggers(of: table.id).isEmpty)
+    row["relrowsecurity"] = .boolean(image.option(OptionName.rowSecurity, of: table.id) != nil)
+    row["relforcerowsecurity"] = .boolean(image.option(OptionName.forcedRowSecurity, of: table.id) != nil)
     row["relhassubclass"] = .boolean(isPartitioned)
     row["relispartition"] = .boolean(table.partition != nil)
     row["relpartbound"] = partitionBoundText(table).map { .text($0) } ?? .null

@@ -1,9 +1,17 @@
+import Metadata
+import SQLTree
 import SQLTypes
 
 /// Functions by name, as `regproc` reads and prints them, or with argument types, as `regprocedure` does.
 package enum FunctionNames {
   /// - Throws: 42883 if there is no such function, 42725 if a name alone means several.
-  package static func oid(_ text: String, as type: SQLType) throws(SQLError) -> UInt32 {
+  package static func oid(_ text: String, as type: SQLType, _ view: CatalogView) throws(SQLError) -> UInt32 {
+    if case .routine(.drop(let references, _, _))? = try? view.parse("DROP ROUTINE " + text).first?.statement,
+      let function = try? Planner(image: view.image, session: view.session, functions: .planning, parse: view.parse)
+        .routine(references[0])
+    {
+      return function.id.rawValue
+    }
     let (name, arguments) = try parts(text)
     let found = SystemFunctions.functions(named: name).filter { arguments == nil || $0.arguments == arguments }
     guard let function = found.first, type.oid == SQLType.regproc.oid || arguments != nil else {
@@ -16,7 +24,11 @@ package enum FunctionNames {
   }
 
   /// nil if there is no such function.
-  package static func name(_ oid: UInt32, as type: SQLType) -> String? {
+  package static func name(_ oid: UInt32, as type: SQLType, _ view: CatalogView) -> String? {
+    if let function = view.routine(oid) {
+      return view.name(of: function)
+        + (type == .regproc ? "" : "(\(function.inputs.map { view.name(ofType: $0.type) }.joined(separator: ",")))")
+    }
     guard let function = SystemFunctions.function(oid: oid) else { return nil }
     if type.oid == SQLType.regprocedure.oid { return function.signature }
     // With its schema if the name alone does not find it.

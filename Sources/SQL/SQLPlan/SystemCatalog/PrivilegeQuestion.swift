@@ -3,7 +3,7 @@ import SQLTypes
 
 /// `has_table_privilege([role,] object, [column,] privileges)` and its kin. Each argument but the last is a name or a number.
 enum PrivilegeQuestion: String, CaseIterable {
-  case table, sequence, schema, database, column, role
+  case table, sequence, schema, database, column, role, function
   case anyColumn = "any_column"
 
   var sqliteName: String { "pg_catalog_has_\(rawValue)" }
@@ -48,7 +48,7 @@ enum PrivilegeQuestion: String, CaseIterable {
       case .role: held = (toGrant ? image.administers(role, id) : image.acts(role, as: id)) ? wanted : []
       case _ where image.privilegeTarget(id) == nil:
         guard id < .firstUser || image.indexes[id] != nil else { return .null }
-        held = image.roles[role]?.isSuperuser == true ? wanted : [.select, .usage]
+        held = image.roles[role]?.isSuperuser == true ? wanted : [.select, .usage, .execute]
       case .anyColumn: held = image.privileges(of: role, onAnyColumnOf: id, toGrant: toGrant)
       default: held = image.privileges(of: role, on: id, scope: scope, toGrant: toGrant)
       }
@@ -71,6 +71,7 @@ enum PrivilegeQuestion: String, CaseIterable {
         view.schemaOID(named: name) == 0 ? nil : ObjectID(rawValue: view.schemaOID(named: name)), .invalidSchemaName
       )
     case .database: (id, state) = (view.image.database(named: name)?.id, .invalidCatalogName)
+    case .function: return ObjectID(rawValue: try FunctionNames.oid(name, as: .regprocedure, view))
     default: return ObjectID(rawValue: try RelationNames.oid(name, view))
     }
     guard let id else { throw SQLError(state, "\(rawValue) \"\(name)\" does not exist") }

@@ -16,6 +16,7 @@ extension SQLWriter {
 
   /// The same without inner arrays, for `json_each`: it may use neighbours in FROM, where no WHERE selects leaves.
   mutating func flatJSON(_ array: TypedExpression) throws(SQLError) -> String {
+    if array.callsRoutine { return try json(array) }
     let text = try expression(array)
     guard Self.isInteger(array.type.elementType), array.isLeaf else {
       return "(CASE WHEN pg_array_ndims(\(text)) > 1 THEN pg_raise('0A000', 'unnest of an array of several dimensions "

@@ -78,6 +78,7 @@ extension SQLWriter {
       let number = isNumbered ? ", row_number() OVER () AS c2" : ""
       return "SELECT \(elementValue("e.value", function.type)) AS c1\(number) "
         + "FROM json_tree(\(try json(array))) AS e WHERE e.type <> 'array'"
+        + (array.callsRoutine ? " LIMIT -1 OFFSET 0" : "")
     case .subscripts(_, let first):
       return "SELECT e.key + \(first) AS c1, e.key + 1 AS c2 FROM \(elements(count: try count(function))) AS e"
     case .jsonElements(let document, let element):

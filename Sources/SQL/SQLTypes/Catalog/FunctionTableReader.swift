@@ -54,6 +54,7 @@ package enum FunctionTableReader {
       (.function, DateTimeFunctionTable.functions), (.function, JSONFunctionTable.functions),
       (.infixOperator, ExtensionFunctionTable.operators), (.function, ExtensionFunctionTable.functions),
       (.infixOperator, NetworkFunctionTable.operators), (.function, NetworkFunctionTable.functions),
+      (.infixOperator, JSONPathFunctionTable.operators), (.function, JSONPathFunctionTable.functions),
       (.infixOperator, RangeFunctionTable.operators), (.function, RangeFunctionTable.functions),
       (.function, ArrayFunctionTable.functions), (.function, SessionFunctionTable.functions),
       (.aggregate, AggregateTable.aggregates), (.window, AggregateTable.windows),

@@ -133,6 +133,15 @@ extension SQLType {
     ).type
   }
 
+  /// Unlike `==`, it tells records with different fields apart.
+  package func isSame(as other: SQLType) -> Bool {
+    guard self == other else { return false }
+    return definition === other.definition
+      || (definition?.composite?.attributes ?? []).elementsEqual(other.definition?.composite?.attributes ?? []) {
+        $0.name == $1.name && $0.type.isSame(as: $1.type)
+      }
+  }
+
   /// The form of a composite type or record; nil for other types, and for arrays.
   package var composite: CompositeForm? { definition == nil || isArray ? nil : definition?.composite }
 }

@@ -28,3 +28,10 @@ extension TypeForm {
     Array(text(value, context).utf8)
   }
 }
+
+/// A type whose values are texts as they are written.
+struct NameForm: TypeForm {
+  var storedType: SQLType { .text }
+  func parse(_ text: String, _ context: ConversionContext) -> StoredValue { .text(text) }
+  func text(_ value: StoredValue, _ context: ConversionContext) -> String { value.textValue ?? "" }
+}

@@ -16,6 +16,15 @@ extension DateTimeTemplate {
     return wallClock - Int64(offset) * CivilCalendar.microsecondsPerSecond
   }
 
+  /// The date, time and offset, as far as the template has them.
+  func parts(_ text: String) throws(SQLError) -> (days: Int64?, time: Int64?, offsetSeconds: Int?) {
+    let fields = try read(text)
+    let hasDate = fields.hour == nil || [fields.year, fields.month, fields.day].contains { $0 != nil }
+    return (
+      hasDate ? try fields.date(text) : nil, fields.hour == nil ? nil : try fields.time(text), fields.offsetSeconds
+    )
+  }
+
   private func isOffset(_ index: Int) -> Bool {
     guard nodes.indices.contains(index), case .field(let field) = nodes[index] else { return false }
     return field.name == "tzh"

@@ -28,7 +28,7 @@ extension SQLiteArguments {
   }
 
   /// The type that an argument names (`SQLType.argument`).
-  func type(_ index: Int) -> SQLType {
+  package func type(_ index: Int) -> SQLType {
     guard sqlite3_value_type(values![index]) == SQLITE_BLOB else {
       return SQLType(oid: UInt32(truncatingIfNeeded: integer(index)))
     }

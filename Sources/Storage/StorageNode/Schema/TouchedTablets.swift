@@ -29,7 +29,7 @@ extension MetadataClient.Change {
         .columnDefaultChanged, .tableAltered, .indexAltered, .schemaAltered, .sequenceCreated, .sequenceAltered,
         .sequenceDropped, .sequenceReserved,
         .sequenceValueSet, .viewCreated, .viewReplaced, .viewDropped, .roleCreated, .roleAltered, .roleDropped,
-        .noteRecorded, .transaction, .manager, .privilege, .materializedView, .function, .type,
+        .noteRecorded, .transaction, .manager, .privilege, .materializedView, .function, .type, .attachment,
         .schemaChange:
         break
       }

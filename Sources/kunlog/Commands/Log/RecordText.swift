@@ -108,6 +108,9 @@ enum EventText {
     switch event {
     case .databaseCreated(let database): return "\(database.name) (\(database.id))"
     case .schemaCreated(let schema), .schemaAltered(let schema): return "\(schema.name) (\(schema.id))"
+    case .attachment(.set(let part)):
+      return "\(names[part.parentID]): \(part.kind) \(part.name) (\(part.id)) \(part.option ?? "")"
+    case .attachment(.drop(let id, let parent)): return "\(names[parent]): \(id)"
     case .commentChanged(let comment): return "\(names[comment.objectID]): \(comment.text ?? "(none)")"
     case .databaseDropped(let id), .schemaDropped(let id), .tableDropped(let id), .indexDropped(let id),
       .sequenceDropped(let id),

@@ -10,7 +10,9 @@ extension Analyzer {
   /// A call in an expression.
   func function(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if call.name.count == 2, call.name[0] == "mysql" { return try enclosedMySQL(call, scope) }
-    if clause == .select, call.name.count > 1, let relation = try setReturning(call, scope) { return relation }
+    let mayReturnSet = call.name.count > 1 || routines(named: call.name).contains(where: \.returnsSet)
+    if clause == .select, mayReturnSet, let relation = try setReturning(call, scope) { return relation }
+    if let routine = try routine(call, scope) { return try value(of: routine, at: call.location) }
     guard let name = call.name.last, call.name.count == 1 || call.name[call.name.count - 2] == "pg_catalog" else {
       let arguments = try all(call.arguments, scope).map(\.type)
       throw noFunction(call, arguments)
@@ -101,7 +103,7 @@ extension Analyzer {
       hint: Self.functionHint)
   }
 
-  private func signatureText(_ call: FunctionCall, _ types: [SQLType]) -> String {
+  func signatureText(_ call: FunctionCall, _ types: [SQLType]) -> String {
     let name = call.name.joined(separator: ".")
     if call.isStar { return "\(name)(*)" }
     return "\(name)(\(types.map(\.base.displayName).joined(separator: ", ")))"

@@ -124,7 +124,8 @@ extension Analyzer {
   }
 
   private func parameter(_ number: Int, at location: SourceLocation) throws(SQLError) -> TypedExpression {
-    guard number >= 1, number <= 65535 else {
+    if let value = try variable(["$\(number)"]) { return value }
+    guard variables == nil, number >= 1, number <= 65535 else {
       throw failure(.undefinedParameter, "there is no parameter $\(number)", at: location)
     }
     while parameterTypes.count < number { parameterTypes.append(.unknown) }

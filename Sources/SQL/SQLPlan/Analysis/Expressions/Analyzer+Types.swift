@@ -34,11 +34,11 @@ extension Analyzer {
   /// The type of a table's rows, for `NULL::orders`; nil if there is no such table.
   private func rowType(_ name: TypeName) throws(SQLError) -> SQLType? {
     guard let last = name.name.last, SQLType.named(last) == nil,
-      case .relation(.table(let table))? = try findRelation(
-        RelationName(schema: name.name.dropLast().last, name: last, location: name.location))
+      case .relation(let relation)? = try findRelation(
+        RelationName(schema: name.name.dropLast().last, name: last, location: name.location)),
+      let type = planner.image.rowType(of: relation.id)
     else { return nil }
-    use(table)
-    let type = SQLType.record(of: table.columns.map { .init(name: $0.name, type: $0.type) })
+    if case .table(let table) = relation { use(table) }
     return name.arrayDimensions > 0 ? type.arrayType : type
   }
 
@@ -169,7 +169,7 @@ extension Analyzer {
       guard let found = try findRelation(relation) else { throw noRelation(relation) }
       return oid(found.oid)
     case SQLType.regproc.oid, SQLType.regprocedure.oid:
-      do throws(SQLError) { return oid(try FunctionNames.oid(literal, as: target)) } catch {
+      do throws(SQLError) { return oid(try FunctionNames.oid(literal, as: target, planner.catalog)) } catch {
         throw error.at(position(location))
       }
     case SQLType.regtype.oid:

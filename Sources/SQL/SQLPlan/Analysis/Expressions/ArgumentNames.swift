@@ -21,12 +21,15 @@ enum ArgumentNames {
       ("jsonb_in", nil), ("path", nil), ("replacement", nil), ("create_if_missing", .boolean(true)),
       ("null_value_treatment", .string("use_json_null")),
     ],
+    "jsonb_path": [("target", nil), ("path", nil), ("vars", .string("{}")), ("silent", .boolean(false))],
     "parse_ident": [("str", nil), ("strict", .boolean(true))],
   ]
 
   /// The call with positional arguments only; nil if the function has no such argument names.
   static func positional(_ call: FunctionCall) -> FunctionCall? {
-    guard let names = call.name.last.flatMap({ table[$0] }), call.arguments.count <= names.count else { return nil }
+    guard let names = call.name.last.flatMap({ table[$0.hasPrefix("jsonb_path_") ? "jsonb_path" : $0] }),
+      call.arguments.count <= names.count
+    else { return nil }
     var given: [Expression?] = Array(repeating: nil, count: names.count)
     for (index, argument) in call.arguments.enumerated() {
       var place = index

@@ -1,0 +1,212 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLRoutines
+import SQLTypes
+import SessionModel
+
+/// Runs a `RowwisePlan`. Rows go to the shards in batches, unless a BEFORE trigger could tell the difference.
+@LoopActor
+final class RowwiseWrite {
+  struct Change {
+    var event: Trigger.Kind
+    /// nil for a view.
+    var leaf: TabletTarget?
+    var key: [StoredValue] = []
+    var old: [StoredValue]?
+    var new: [StoredValue]?
+    /// What RETURNING needs of other tables.
+    var others: [StoredValue] = []
+  }
+
+  let session: ComputeSession
+  let plan: RowwisePlan
+  let parameters: [StoredValue]
+  let scope: StatementScope
+  var outcome: WriteOutcome
+  /// What foreign keys have to check, by event.
+  var keys: [Trigger.Kind: CheckedKeys] = [:]
+  /// The rows that INSERT … ON CONFLICT has written.
+  var upserted: Set<[StoredValue]> = []
+  private var batchRows = WriteExecution.sliceRows
+  private var armed: [[UInt32]: [ArmedTrigger]] = [:]
+  private var after: [(event: Trigger.Kind, firing: Firing)] = []
+  /// nil if no trigger has a transition table.
+  private var transitions: [Trigger.Kind: (old: [[StoredValue]], new: [[StoredValue]])]?
+  private var roomBytes: Int
+
+  private var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
+
+  init(
+    _ plan: RowwisePlan, _ parameters: [StoredValue], columnCount: Int, _ session: ComputeSession,
+    _ scope: StatementScope
+  ) {
+    (self.plan, self.parameters, self.session, self.scope) = (plan, parameters, session, scope)
+    (outcome, roomBytes) = (WriteOutcome(columnCount: columnCount), session.settings.bytes("work_mem"))
+  }
+
+  func run() async throws -> WriteOutcome {
+    try await begin()
+    switch plan.source {
+    case .search(let search):
+      let changes = try await find(search, parameters).filter { !$0.event.isEmpty }
+      for event in [Trigger.Kind.delete, .update, .insert] { try await apply(changes.filter { $0.event == event }) }
+    case .rows(.values(let rows), _):
+      try await insert(session.writes.completed(rows.map { $0.map { $0.bound(parameters) } }))
+    case .rows(.query(let query, let slots), _):
+      let source = try await session.queries.open(query, parameters, scope)
+      defer { source.close() }
+      let slices = RowSlices(source, scope)
+      while let rows = try await slices.next() {
+        try await insert(session.writes.completed(rows.map { row in slots.map { $0.parameter(row, parameters) } }))
+      }
+    case .rows(.rows, _): break
+    }
+    try await end()
+    return outcome
+  }
+
+  func begin() async throws {
+    let id = plan.table.id
+    if session.image.triggers(of: id).compactMap(\.trigger).contains(where: { !($0.oldTable + $0.newTable).isEmpty }) {
+      transitions = [:]
+    }
+    try await session.triggers.fire(plan.events.map { Firing(triggers(.before, $0, on: id)) })
+    if let insertion = plan.insertion { try await session.writes.lockMirror(insertion, scope) }
+  }
+
+  /// Inserts complete rows.
+  func insert(_ given: [[StoredValue]]) async throws {
+    var rows = given
+    if case .rows(_, let automatic?) = plan.source { try await session.writes.number(&rows, automatic) }
+    let changes = try rows.map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
+    guard plan.conflict != nil else { return try await apply(changes) }
+    for change in changes { for proposed in try await admit([change]) { try await upsert(proposed) } }
+  }
+
+  func end() async throws {
+    for keys in [Trigger.Kind.delete, .update, .insert].compactMap({ keys[$0] }) {
+      try await session.foreignKeyChecks.check(keys, scope)
+    }
+    try await session.triggers.fireOrDefer(
+      (after + plan.events.reversed().map { ($0, Firing(triggers([], $0, on: plan.table.id))) }).map { event, given in
+        var firing = given
+        if let rows = transitions?[event] { (firing.oldRows, firing.newRows) = rows }
+        return firing
+      })
+  }
+
+  // MARK: The way of a row
+
+  /// Carries out changes of one event.
+  func apply(_ changes: [Change]) async throws {
+    guard let event = changes.first?.event else { return }
+    let before = Set(changes.map { $0.leaf?.tableID }).flatMap { triggers(rowMoment, event, on: $0) }
+    if changes.count > 1, !before.isEmpty, !plan.isView,
+      try await !session.interpreting({ try $0.seeOnlyTheirRow(before) })
+    {
+      batchRows = 1
+    }
+    for start in stride(from: 0, to: changes.count, by: batchRows) {
+      var (staying, moving) = ([Change](), [Change]())
+      for change in try await admit(Array(changes[start...].prefix(batchRows))) {
+        if event == .update, let leaf = try change.new.flatMap(leaf), leaf.tabletID != change.leaf?.tabletID {
+          moving.append(change)
+        } else {
+          staying.append(change)
+        }
+      }
+      try await record(write(staying) + move(moving))
+    }
+  }
+
+  /// The changes that policies and BEFORE triggers let pass.
+  private func admit(_ changes: [Change]) async throws -> [Change] {
+    try await check(.old, changes)
+    let admitted = try await passTriggers(changes)
+    try await check(.new, admitted)
+    return admitted
+  }
+
+  func passTriggers(_ changes: [Change]) async throws -> [Change] {
+    let rows = try await session.triggers.fire(changes.map { firing(rowMoment, $0) })
+    return zip(changes, rows).compactMap { given, row in
+      var change = given
+      if change.new != nil { change.new = row }
+      return row == nil ? nil : change
+    }
+  }
+
+  /// Sends changes of one event, and notes their AFTER triggers. Returns them as they were written.
+  func write(_ changes: [Change]) async throws -> [Change] {
+    guard !plan.isView, !changes.isEmpty else { return changes }
+    let written = try await changes[0].event == .insert ? sendInserts(changes) : sendChanges(changes)
+    session.routines.effects += 1
+    for change in written {
+      let firing = firing(.row, change)
+      guard !firing.triggers.isEmpty else { continue }
+      after.append((change.event, firing))
+      try keep(change)
+    }
+    return written
+  }
+
+  /// Counts written rows, and keeps what the end of the statement needs of them.
+  func record(_ changes: [Change]) async throws {
+    guard !changes.isEmpty else { return }
+    try await check(.written, changes)
+    outcome.affected += changes.count
+    for change in changes where transitions != nil || plan.returning != nil || plan.conflict != nil {
+      try keep(change)
+      if let old = change.old { transitions?[change.event, default: ([], [])].old.append(old) }
+      if let new = change.new { transitions?[change.event, default: ([], [])].new.append(new) }
+      if let new = change.new, plan.conflict != nil { upserted.insert(new) }
+    }
+    switch plan.returning {
+    case .columns(let places)?: for row in given(changes) { outcome.rows?.append(places.map { row[$0] }) }
+    case .query(let query)?: for row in try await rows(query, over: given(changes)) { outcome.rows?.append(row) }
+    case nil: break
+    }
+  }
+
+  private func keep(_ change: Change) throws {
+    roomBytes -= [change.old ?? [], change.new ?? []].joined().reduce(0) { $0 + $1.memoryBytes }
+    guard roomBytes >= 0 else { throw SQLError.outOfWorkMemory(session.settings.known("work_mem")) }
+  }
+
+  private func firing(_ moment: Trigger.Kind, _ change: Change) -> Firing {
+    Firing(triggers(moment, change.event, on: change.leaf?.tableID), old: change.old, new: change.new)
+  }
+
+  private func triggers(_ moment: Trigger.Kind, _ event: Trigger.Kind, on leaf: ObjectID?) -> [ArmedTrigger] {
+    let key = [moment.union(event).rawValue, (leaf ?? plan.table.id).rawValue]
+    if let known = armed[key] { return known }
+    let columns = Set(plan.search?.actions.filter { $0.event == .update }.flatMap(\.columns) ?? [])
+    armed[key] = session.triggers.armed(moment, event, on: leaf ?? plan.table.id, columns: columns)
+    return armed[key] ?? []
+  }
+
+  // MARK: Queries over the rows
+
+  private func check(_ moment: RowwisePlan.Check.Moment, _ changes: [Change]) async throws {
+    for check in plan.checks where check.moment == moment && check.event == changes.first?.event {
+      guard try await rows(check.query, over: given(changes, areOld: moment == .old)).isEmpty else { throw check.error }
+    }
+  }
+
+  private func given(_ changes: [Change], areOld: Bool = false) -> [[StoredValue]] {
+    changes.map { change in
+      let hidden = repeatElement(
+        StoredValue.integer(Int64(change.leaf?.tableID.rawValue ?? 0)), count: plan.hiddenCount)
+      let row: [StoredValue] = (areOld ? nil : change.new) ?? change.old ?? []
+      return row + hidden + change.others
+    }
+  }
+
+  private func rows(_ query: QueryPlan, over given: [[StoredValue]]) async throws -> [[StoredValue]] {
+    let outer = exchange(&session.routines.writtenRows, with: given)
+    defer { session.routines.writtenRows = outer }
+    return try await session.queries.drain(session.queries.open(query, parameters, scope), query.columnCount, scope)
+      .rows
+  }
+}

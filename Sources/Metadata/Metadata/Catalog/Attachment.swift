@@ -1,0 +1,180 @@
+/// A trigger, policy or option of an object, with which it is dropped. Only compute nodes act on it.
+package struct Attachment: Sendable, Hashable {
+  package enum Content: Sendable, Hashable {
+    case trigger(Trigger)
+    case policy(Policy)
+    case option(String)
+  }
+
+  /// In a command, 0 asks for a new one; an option then takes the place of one with its name.
+  package var id = ObjectID(rawValue: 0)
+  /// In a command, 0 is the view or role that the same request creates.
+  package var parentID: ObjectID
+  package var name: String
+  package var content: Content
+  /// Other objects, and columns of the parent, that it needs.
+  package var dependencies: [ObjectID] = []
+  package var columns: [String] = []
+
+  package init(of parentID: ObjectID?, name: String, _ content: Content) {
+    (self.parentID, self.name, self.content) = (parentID ?? ObjectID(rawValue: 0), name, content)
+  }
+
+  package var trigger: Trigger? { if case .trigger(let trigger) = content { trigger } else { nil } }
+  package var policy: Policy? { if case .policy(let policy) = content { policy } else { nil } }
+  package var option: String? { if case .option(let value) = content { value } else { nil } }
+  package var kind: String { trigger != nil ? "trigger" : policy != nil ? "policy" : "option" }
+}
+
+package struct Trigger: Sendable, Hashable {
+  /// The bits of `pg_trigger.tgtype`.
+  package struct Kind: OptionSet, Sendable, Hashable {
+    package let rawValue: UInt32
+    package init(rawValue: UInt32) { self.rawValue = rawValue }
+
+    package static let row = Kind(rawValue: 1)
+    package static let before = Kind(rawValue: 2)
+    package static let insert = Kind(rawValue: 4)
+    package static let delete = Kind(rawValue: 8)
+    package static let update = Kind(rawValue: 16)
+    package static let truncate = Kind(rawValue: 32)
+    package static let instead = Kind(rawValue: 64)
+
+    /// Without the events.
+    package var moment: Kind { intersection([.row, .before, .instead]) }
+    package var timing: String { contains(.instead) ? "INSTEAD OF" : contains(.before) ? "BEFORE" : "AFTER" }
+    package var level: String { contains(.row) ? "ROW" : "STATEMENT" }
+    package var events: [String] {
+      [(Kind.insert, "INSERT"), (.delete, "DELETE"), (.update, "UPDATE"), (.truncate, "TRUNCATE")].filter {
+        contains($0.0)
+      }.map(\.1)
+    }
+  }
+
+  package var kind: Kind
+  package var functionID: ObjectID
+  package var arguments: [String] = []
+  /// UPDATE OF.
+  package var columns: [String] = []
+  /// SQL text. This and the names of transition tables may be empty.
+  package var condition = ""
+  package var oldTable = ""
+  package var newTable = ""
+  package var isConstraint = false
+  package var isDeferrable = false
+  package var isDeferred = false
+  /// As `pg_trigger.tgenabled`: O (on), D (off), R (for replicas), A (always).
+  package var firing = "O"
+
+  package init(_ kind: Kind, functionID: ObjectID) { (self.kind, self.functionID) = (kind, functionID) }
+}
+
+/// A rule of row security.
+package struct Policy: Sendable, Hashable {
+  /// all, select, insert, update or delete.
+  package var command: String
+  package var isPermissive: Bool
+  /// None: everybody.
+  package var roles: [ObjectID] = []
+  /// USING and WITH CHECK as SQL texts, or empty.
+  package var condition = ""
+  package var check = ""
+
+  package init(command: String, isPermissive: Bool) { (self.command, self.isPermissive) = (command, isPermissive) }
+}
+
+/// The names of options that SQL does not spell itself.
+package enum OptionName {
+  package static let rowSecurity = "row security"
+  package static let forcedRowSecurity = "forced row security"
+  package static let bypassesRowSecurity = "bypass row security"
+  /// Microseconds since 2000-01-01.
+  package static let validUntil = "valid until"
+  /// Followed by a setting's name. Those of the whole cluster belong to `pg_catalog`.
+  package static let setting = "set "
+  /// Followed by the name of a view's column.
+  package static let columnDefault = "default "
+}
+
+/// Both the command and its event (attachment.proto).
+package enum AttachmentChange: Sendable, Hashable {
+  case set(Attachment)
+  case drop(ObjectID, parentID: ObjectID)
+
+  package var parentID: ObjectID {
+    switch self {
+    case .set(let attachment): attachment.parentID
+    case .drop(_, let parentID): parentID
+    }
+  }
+}
+
+extension Image {
+  package func attachment(_ kind: String, named name: String, of parent: ObjectID) -> Attachment? {
+    attachments[parent]?.first { $0.name == name && $0.kind == kind }
+  }
+
+  package func option(_ name: String, of parent: ObjectID) -> String? {
+    attachment("option", named: name, of: parent)?.option
+  }
+
+  package func settings(of parent: ObjectID) -> [(name: String, value: String)] {
+    (attachments[parent] ?? []).filter { $0.name.hasPrefix(OptionName.setting) }.map {
+      (String($0.name.dropFirst(OptionName.setting.count)), $0.option ?? "")
+    }
+  }
+
+  /// A table, or a view as if it were one.
+  package func asTable(_ id: ObjectID) -> TableDefinition? { views[id].map(asTable) ?? tables[id] }
+
+  package func asTable(_ view: ViewDefinition) -> TableDefinition {
+    TableDefinition(
+      id: view.id, schemaID: view.schemaID, name: view.name, ownerID: view.ownerID,
+      columns: view.columns.map {
+        ColumnDefinition(
+          name: $0.name, type: $0.type, defaultExpression: option(OptionName.columnDefault + $0.name, of: view.id))
+      })
+  }
+
+  /// By id.
+  package var allAttachments: [Attachment] { attachments.values.flatMap { $0 }.sorted { $0.id < $1.id } }
+
+  /// The command that sets or removes an option; none if it is as wanted.
+  package func setting(_ name: String, of parent: ObjectID?, to value: String?) -> [Command] {
+    let known = parent.flatMap { attachment("option", named: name, of: $0) }
+    guard known?.option != value else { return [] }
+    return [
+      .attachment(
+        value.map { .set(Attachment(of: parent, name: name, .option($0))) }
+          ?? .drop(known!.id, parentID: known!.parentID))
+    ]
+  }
+
+  mutating func apply(_ change: AttachmentChange) {
+    var list = attachments[change.parentID] ?? []
+    switch change {
+    case .set(let attachment):
+      list = (list.filter { $0.id != attachment.id } + [attachment]).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
+      reserve(attachment.id)
+    case .drop(let id, _):
+      list.removeAll { $0.id == id }
+      comments[id] = nil
+    }
+    attachments[change.parentID] = list.isEmpty ? nil : list
+  }
+
+  /// Forgets what belongs to an object that is dropped.
+  mutating func forgetParts(of id: ObjectID) {
+    for attachment in attachments[id] ?? [] { apply(.drop(attachment.id, parentID: id)) }
+    if comments[id] != nil { comments[id] = nil }
+  }
+
+  /// Events that lead from the attachments of an older image to these.
+  func attachmentEvents(since older: Image) -> [Event] {
+    let gone = older.allAttachments.filter { old in
+      exists(old.parentID) && attachments[old.parentID]?.contains { $0.id == old.id } != true
+    }
+    return gone.map { .attachment(.drop($0.id, parentID: $0.parentID)) }
+      + allAttachments.filter { older.attachments[$0.parentID]?.contains($0) != true }.map { .attachment(.set($0)) }
+  }
+}

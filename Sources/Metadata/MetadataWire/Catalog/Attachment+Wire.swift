@@ -1,0 +1,69 @@
+import Metadata
+import ProtocolMetadata
+
+extension AttachmentChange {
+  var eventKind: Kunlog_Metadata_V1_Event.OneOf_Kind { wire({ .attachmentSet($0) }, { .attachmentDropped($0) }) }
+  var commandKind: Kunlog_Metadata_V1_Command.OneOf_Kind { wire({ .setAttachment($0) }, { .dropAttachment($0) }) }
+
+  private func wire<Kind>(
+    _ set: (Kunlog_Metadata_V1_Attachment) -> Kind, _ drop: (Kunlog_Metadata_V1_AttachmentReference) -> Kind
+  ) -> Kind {
+    switch self {
+    case .set(let attachment): set(attachment.wire)
+    case .drop(let id, let parent): drop(.with { ($0.id, $0.parentID) = (id.rawValue, parent.rawValue) })
+    }
+  }
+
+  init(wire: Kunlog_Metadata_V1_AttachmentReference) {
+    self = .drop(ObjectID(rawValue: wire.id), parentID: ObjectID(rawValue: wire.parentID))
+  }
+
+  init(wire: Kunlog_Metadata_V1_Attachment) {
+    var attachment = Attachment(of: ObjectID(rawValue: wire.parentID), name: wire.name, .option(wire.option))
+    (attachment.id, attachment.dependencies, attachment.columns) = (
+      ObjectID(rawValue: wire.id), wire.dependencies.map(ObjectID.init), wire.columns
+    )
+    switch wire.content {
+    case .trigger(let given):
+      var trigger = Trigger(Trigger.Kind(rawValue: given.type), functionID: ObjectID(rawValue: given.functionID))
+      (trigger.arguments, trigger.columns, trigger.condition) = (given.arguments, given.columns, given.condition)
+      (trigger.oldTable, trigger.newTable, trigger.firing) = (given.oldTable, given.newTable, given.firing)
+      (trigger.isConstraint, trigger.isDeferrable, trigger.isDeferred) = (
+        given.isConstraint, given.isDeferrable, given.isDeferred
+      )
+      attachment.content = .trigger(trigger)
+    case .policy(let given):
+      var policy = Policy(command: given.command, isPermissive: given.isPermissive)
+      (policy.roles, policy.condition, policy.check) = (given.roles.map(ObjectID.init), given.condition, given.check)
+      attachment.content = .policy(policy)
+    case .option, nil: break
+    }
+    self = .set(attachment)
+  }
+}
+
+extension Attachment {
+  fileprivate var wire: Kunlog_Metadata_V1_Attachment {
+    .with {
+      ($0.id, $0.parentID, $0.name) = (id.rawValue, parentID.rawValue, name)
+      ($0.dependencies, $0.columns) = (dependencies.map(\.rawValue), columns)
+      switch content {
+      case .option(let value): $0.option = value
+      case .trigger(let trigger):
+        $0.trigger = .with {
+          ($0.type, $0.functionID) = (trigger.kind.rawValue, trigger.functionID.rawValue)
+          ($0.arguments, $0.columns, $0.condition) = (trigger.arguments, trigger.columns, trigger.condition)
+          ($0.oldTable, $0.newTable, $0.firing) = (trigger.oldTable, trigger.newTable, trigger.firing)
+          ($0.isConstraint, $0.isDeferrable, $0.isDeferred) = (
+            trigger.isConstraint, trigger.isDeferrable, trigger.isDeferred
+          )
+        }
+      case .policy(let policy):
+        $0.policy = .with {
+          ($0.command, $0.isPermissive, $0.roles) = (policy.command, policy.isPermissive, policy.roles.map(\.rawValue))
+          ($0.condition, $0.check) = (policy.condition, policy.check)
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,114 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+// Row security.
+extension Analyzer {
+  /// The policies for the role that uses the table here; nil if row security does not apply.
+  func policies(of table: TableDefinition) -> [Policy]? {
+    let image = planner.image
+    guard appliesPolicies, image.option(OptionName.rowSecurity, of: table.id) != nil else { return nil }
+    let role = viewOwner ?? image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0)
+    let standing = RoleStanding(role, image)
+    (dependencies.user, dependencies.roles[role]) = (planner.session.user, standing)
+    guard standing.isBound(by: table, image) else { return nil }
+    dependencies.securedTable = table.name
+    return (image.attachments[table.id] ?? []).compactMap(\.policy).filter {
+      $0.roles.isEmpty || !standing.roles.isDisjoint(with: $0.roles)
+    }
+  }
+
+  /// What the policies for a command demand of a row: of one that is there, or of a new one.
+  func condition(_ policies: [Policy], for command: String, isCheck: Bool = false, on relation: Int) throws(SQLError)
+    -> TypedExpression
+  {
+    // What policies read needs no privilege.
+    let place = accessPlaces.removeValue(forKey: relation)
+    defer { accessPlaces[relation] = place }
+    let scope = Scope(parent: nil)
+    scope.items = [
+      Scope.Item(
+        name: rangeTable[relation].name, columns: scopeColumns(relation), visibleColumns: scopeColumns(relation))
+    ]
+    var (any, all) = ([TypedExpression](), [TypedExpression]())
+    for policy in policies where policy.command == command || policy.command == "all" {
+      let text = isCheck && !policy.check.isEmpty ? policy.check : policy.condition
+      guard !text.isEmpty else { continue }
+      let test = try inStoredText { () throws(SQLError) in
+        try coerceToBoolean(analyze(parseExpression(text), scope), clause: "POLICY", at: -1)
+      }
+      if policy.isPermissive { any.append(test) } else { all.append(test) }
+    }
+    return any.isEmpty ? .constant(.boolean(false), .bool) : conjunction([disjunction(any)] + all)
+  }
+
+  /// A table that is read: itself, or a subquery with the rows that policies let the role see.
+  func addReadTable(_ table: TableDefinition, name: String) throws(SQLError) -> Int {
+    let id = addTable(table, name: name)
+    guard let policies = policies(of: table) else { return id }
+    guard !policyTables.contains(table.id) else {
+      throw failure(.invalidObjectDefinition, "infinite recursion detected in policy for relation \"\(name)\"")
+    }
+    let columns = scopeColumns(id)
+    var select = Select(targets: columns.map(\.expression), from: [.relation(id)])
+    policyTables.append(table.id)
+    defer { policyTables.removeLast() }
+    select.condition = try condition(policies, for: "select", on: id)
+    var query = Query(select)
+    query.columns = columns.map {
+      Query.Column(name: $0.name, type: $0.expression.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
+    }
+    return addBarrier(query, name: name)
+  }
+
+  /// A subquery whose hidden rows no expression of the statement may see, as its errors would show them.
+  func addBarrier(_ query: Query, name: String) -> Int {
+    let id = rangeTable.add(query.fenced, name: name)
+    if query.limit == nil, query.offset == nil { barriers.insert(id) }
+    return id
+  }
+
+  /// Lets comparisons that cannot fail through barriers, so that indexes serve them.
+  func passBarriers(_ query: Query) {
+    guard !barriers.isEmpty, case .select(let select) = query.body else { return }
+    for id in barriers.intersection(select.from.flatMap(\.relations)) {
+      guard case .subquery(var inner) = rangeTable[id].source, case .select(var body) = inner.body, !body.isGrouped,
+        !body.hasWindows, body.distinct == .no
+      else { continue }
+      let tests = (select.condition?.conjuncts ?? []).filter { $0.relations == [id] }.map {
+        $0.substituting(id, body.targets)
+      }.filter(\.isLeakproof)
+      body.condition = conjunction((body.condition?.conjuncts ?? []) + tests)
+      inner.body = .select(body)
+      rangeTable.replace(id, .subquery(inner))
+    }
+  }
+}
+
+extension TypedExpression {
+  /// Whether it is a comparison of columns and given values, which tells nothing but its result.
+  var isLeakproof: Bool {
+    switch self {
+    case .call(let call)
+    where call.signature.kind == .infixOperator && ["=", "<", "<=", ">", ">="].contains(call.signature.name): break
+    case .inList(let value, _, false) where !value.relations.isEmpty: break
+    default: return false
+    }
+    return children.allSatisfy { if case .column = $0.unwrapped { true } else { $0.planParameter != nil } }
+  }
+}
+
+/// What decides which policies hold for a role.
+package struct RoleStanding: Sendable, Hashable {
+  var roles: Set<ObjectID>
+  var bypasses: Bool
+
+  init(_ role: ObjectID, _ image: Image) {
+    roles = Set(image.roles(of: role))
+    bypasses = image.roles[role]?.isSuperuser == true || image.option(OptionName.bypassesRowSecurity, of: role) != nil
+  }
+
+  func isBound(by table: TableDefinition, _ image: Image) -> Bool {
+    !bypasses && (!roles.contains(table.ownerID) || image.option(OptionName.forcedRowSecurity, of: table.id) != nil)
+  }
+}

@@ -1,0 +1,290 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// A call of a function or procedure that users have defined.
+struct RoutineCall {
+  var function: FunctionDefinition
+  /// One for each input.
+  var arguments: [TypedExpression]
+  /// For each of the function's parameters, where the call gives it.
+  var places: [Int?]
+  var result: SQLType
+
+  /// The name of a single OUT parameter.
+  var columnName: String? {
+    function.outputs.count == 1 && !function.outputs[0].name.isEmpty ? function.outputs[0].name : nil
+  }
+
+  /// The call by SQLite: the function's id, the types of its result and arguments as those of a record, and the arguments. A
+  /// set is an array of texts.
+  func expression(asSet: Bool) -> TypedExpression {
+    let types = SQLType.record(of: ([result] + arguments.map(\.type)).map { .init(name: "", type: $0) })
+    let list = ["\(function.id)", asSet ? "1" : "0", types.argument] + arguments.indices.map { "$\($0 + 1)" }
+    let signature = FunctionSignature(
+      kind: .function, name: function.name, argumentTypes: arguments.map(\.type),
+      resultType: asSet ? .textArray : result.withoutDomain,
+      isStrict: false, volatility: function.volatility == .volatile ? .volatile : .stable,
+      implementation: .inline("pg_routine(\(list.joined(separator: ", ")))"))
+    return .call(.init(signature: signature, arguments: arguments, type: signature.resultType))
+  }
+}
+
+extension TypedExpression.Call {
+  var isRoutine: Bool {
+    if case .inline(let text) = signature.implementation { text.hasPrefix("pg_routine(") } else { false }
+  }
+}
+
+extension TypedExpression {
+  var callsRoutine: Bool { contains { if case .call(let call) = $0 { call.isRoutine } else { false } } }
+}
+
+extension Analyzer {
+  /// The routines of a name, in the order of the search path.
+  func routines(named name: QualifiedName) -> [FunctionDefinition] {
+    let all = planner.image.functions(named: name.last ?? "")
+    dependencies.functions[name.last ?? ""] = all
+    guard !all.isEmpty else { return [] }
+    var seen: Set<[UInt32]> = []
+    // Anybody may create temporary functions, so they are never found without their schema.
+    return (name.dropLast().last.map { [$0] } ?? effectiveSearchPath.filter { !$0.hasPrefix("pg_temp") }).compactMap(
+      planner.image.schema
+    )
+    .flatMap { schema in all.filter { $0.schemaID == schema.id } }.filter { seen.insert($0.key.argumentTypes).inserted }
+  }
+
+  /// nil if the call means no routine of users.
+  func routine(_ call: FunctionCall, _ scope: Scope, isProcedure: Bool = false) throws(SQLError) -> RoutineCall? {
+    let known = routines(named: call.name)
+    guard !known.isEmpty, !call.isStar, !call.isDistinct, call.over == nil, call.orderBy.isEmpty, call.filter == nil
+    else { return nil }
+    // JDBC passes parameters of type void in the places of a function's results.
+    let given = try all(call.arguments, scope).filter {
+      if case .parameter(_, .void) = $0 { isProcedure } else { true }
+    }
+    let types = given.map(\.type)
+    let matches = known.compactMap { match($0, call, types) }.sorted {
+      !$0.candidate.signature.isVariadic && $1.candidate.signature.isVariadic
+    }
+    let builtIn =
+      call.name.count == 1 && !isProcedure ? candidates(catalog.functions(named: call.name[0]), count: given.count) : []
+    switch choose(
+      builtIn + matches.map(\.candidate).filter { own in !builtIn.contains { $0.types == own.types } }, types)
+    {
+    case .none where builtIn.isEmpty: throw noFunction(call, types)
+    case .none: return nil
+    case .several:
+      throw failure(.ambiguousFunction, "function \(signatureText(call, types)) is not unique", at: call.location)
+    case .one(let chosen):
+      guard let (function, targets, _) = matches.first(where: { $0.candidate.signature === chosen.signature }) else {
+        return nil
+      }
+      guard function.isProcedure == isProcedure else {
+        throw failure(
+          .wrongObjectType, "\(signatureText(call, types)) is \(isProcedure ? "not " : "")a procedure",
+          at: call.location,
+          hint: isProcedure ? "To call a function, use SELECT." : "To call a procedure, use CALL.")
+      }
+      dependencies.called.insert(function.id)
+      if viewDepth == variableDepth, clause != .defaultValue { dependencies.routineSchemas.insert(function.schemaID) }
+      if viewDepth == 0 { routineReferences[call.location] = function.id }
+      return try bind(function, given, to: targets, chosen, at: call.location)
+    }
+  }
+
+  /// The parameter for each argument, if the function can be called so.
+  private func match(_ function: FunctionDefinition, _ call: FunctionCall, _ types: [SQLType]) -> (
+    function: FunctionDefinition, targets: [Int], candidate: Candidate
+  )? {
+    let parameters = function.arguments.indices.filter { function.isProcedure || function.arguments[$0].isInput }
+    let spread = call.isVariadic ? nil : parameters.last.flatMap { function.arguments[$0].mode == .variadic ? $0 : nil }
+    var (targets, wanted) = ([Int](), [SQLType]())
+    for (place, type) in types.enumerated() {
+      let named = call.argumentNames[place].map { name in parameters.first { function.arguments[$0].name == name } }
+      guard let target = named ?? (place < parameters.count ? parameters[place] : spread),
+        target == spread || !targets.contains(target)
+      else { return nil }
+      var declared = resolved(function.arguments[target].type).withoutDomain.base
+      if target == spread {
+        declared = declared.elementType ?? (declared.oid == SQLType.anyarray.oid ? .anyelement : .anycompatible)
+      }
+      if let fields = declared.composite?.attributes, let others = type.composite?.attributes,
+        fields.count != others.count
+      {
+        return nil
+      }
+      if declared.isPolymorphicRange { declared = type.category == .range ? type : .void }
+      targets.append(target)
+      wanted.append(function.arguments[target].isInput ? declared : type)
+    }
+    guard parameters.allSatisfy({ targets.contains($0) || function.arguments[$0].defaultExpression != nil }) else {
+      return nil
+    }
+    let signature = FunctionSignature(
+      kind: .function, name: function.name, argumentTypes: wanted, isVariadic: spread != nil, resultType: .void,
+      implementation: .inline(""))
+    return (function, targets, Candidate(signature: signature, types: wanted))
+  }
+
+  func resolved(_ type: SQLType) -> SQLType {
+    if let table = type.rowRelation.flatMap({ planner.image.tables[$0] }) {
+      dependencies.tables[table.id] = table.version
+    }
+    use(planner.image.resolved(type))
+    return planner.image.resolved(type)
+  }
+
+  private func bind(
+    _ function: FunctionDefinition, _ given: [TypedExpression], to targets: [Int], _ chosen: Candidate,
+    at location: SourceLocation
+  ) throws(SQLError) -> RoutineCall {
+    var inputs: [(type: SQLType, values: [TypedExpression], isSpread: Bool)] = []
+    for (place, parameter) in function.arguments.enumerated() where parameter.isInput {
+      var values = zip(targets, given).filter { $0.0 == place }.map(\.1)
+      let isSpread = parameter.mode == .variadic && chosen.signature.isVariadic && !values.isEmpty
+      if values.isEmpty {
+        values = [
+          try inStoredText { () throws(SQLError) in
+            try analyze(parseExpression(parameter.defaultExpression ?? "NULL"), Scope(parent: nil))
+          }
+        ]
+      }
+      inputs.append((resolved(parameter.type), values, isSpread))
+    }
+    for (target, value) in zip(targets, given) where !function.arguments[target].isInput {
+      _ = try resolveUnknown(value)
+    }
+    func concrete(_ declared: SQLType) throws(SQLError) -> SQLType {
+      guard declared.isPolymorphic else { return declared }
+      let family = inputs.filter { $0.type.isPolymorphic && $0.type.isCompatibleFamily == declared.isCompatibleFamily }
+      if declared.isPolymorphicRange, let range = family.first(where: \.type.isPolymorphicRange) {
+        return range.values[0].type
+      }
+      let elements = family.flatMap { input in
+        input.values.compactMap {
+          input.type.isPolymorphicRange
+            ? $0.type.rangeElement : isArrayPolymorphic(input.type) && !input.isSpread ? $0.type.elementType : $0.type
+        }
+      }.filter { $0.oid != SQLType.unknown.oid }
+      guard !elements.isEmpty || declared.isCompatibleFamily else {
+        throw failure(.datatypeMismatch, "could not determine polymorphic type because input has type unknown")
+      }
+      let element =
+        elements.isEmpty
+        ? .text : try commonType(elements.map { .constant(.null, $0) }, context: function.name, at: location).base
+      guard let type = isArrayPolymorphic(declared) ? element.arrayType : element else {
+        throw failure(.undefinedObject, "could not find array type for data type \(element.displayName)")
+      }
+      return type
+    }
+    let arguments = try inputs.map { (input) throws(SQLError) -> TypedExpression in
+      let type = try concrete(input.type)
+      let values = try input.values.map { (value) throws(SQLError) in
+        try coerce(value, to: input.isSpread ? type.elementType ?? type : type, .assignment, at: location)
+      }
+      return input.isSpread ? .array(values, type) : values[0]
+    }
+    return RoutineCall(
+      function: function, arguments: arguments, places: function.arguments.indices.map(targets.firstIndex),
+      result: try result(of: function, concrete))
+  }
+
+  func result(of function: FunctionDefinition, _ concrete: (SQLType) throws(SQLError) -> SQLType) throws(SQLError)
+    -> SQLType
+  {
+    guard function.outputs.count > (function.isProcedure ? 0 : 1) else {
+      return try concrete(resolved(function.result ?? .void))
+    }
+    return .record(
+      of: try function.outputs.enumerated().map { (place, output) throws(SQLError) in
+        .init(name: output.name.isEmpty ? "column\(place + 1)" : output.name, type: try concrete(resolved(output.type)))
+      })
+  }
+
+  /// Analyses text of the catalog, which sees no variables and has no positions.
+  func inStoredText<Result>(_ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
+    guard viewDepth < 32 else {
+      throw failure(.invalidObjectDefinition, "infinite recursion detected in a policy, a view or a default")
+    }
+    let outer = (text, clause, mysql, viewDepth)
+    (text, clause, mysql, viewDepth) = (nil, .whereClause, nil, viewDepth + 1)
+    defer { (text, clause, mysql, viewDepth) = outer }
+    return try body()
+  }
+
+  /// The value of a call that returns one.
+  func value(of call: RoutineCall, at location: SourceLocation) throws(SQLError) -> TypedExpression {
+    guard !call.function.returnsSet else {
+      throw failure(.featureNotSupported, "set-returning functions are not allowed in \(clause.name)", at: location)
+    }
+    if let value = inlined(call) { return value }
+    dependencies.runsRoutines = true
+    return call.expression(asSet: false)
+  }
+
+  /// The expression of a function in SQL that consists of one, so that shards can compute it and indexes can serve it.
+  private func inlined(_ call: RoutineCall) -> TypedExpression? {
+    let (function, arguments) = (call.function, call.arguments)
+    let body = function.body.lowercased().hasPrefix("return") ? "SELECT " + function.body.dropFirst(6) : function.body
+    dependencies.grants[function.id] = planner.image.grants[function.id] ?? []
+    guard !function.isProcedural, !function.isSecurityDefiner, function.settings.isEmpty,
+      call.result.category != .pseudo, call.result.composite == nil,
+      viewDepth < 4, !arguments.contains(where: { $0.isVolatile || $0.hasSubquery || $0.callsRoutine }),
+      planner.image.grants[function.id]?.contains(where: { $0.grantee == nil }) == true,
+      let parsed = try? planner.parse(body), parsed.count == 1, let expression = parsed[0].statement.onlyExpression
+    else { return nil }
+    let outer = (variables, inlinedArguments, variableDepth)
+    defer { (variables, inlinedArguments, variableDepth) = outer }
+    let names = function.inputs.enumerated().flatMap { place, input in
+      ["$\(place + 1)", input.name].map { Program.Name($0, label: function.name, slot: place) }
+    }
+    (variables, inlinedArguments, variableDepth) = (
+      RoutineVariables(names, arguments.map(\.type)), arguments, viewDepth + 1
+    )
+    let before = dependencies.access
+    guard
+      let value = try? inStoredText({ () throws(SQLError) in
+        try coerce(analyze(expression, Scope(parent: nil)), to: call.result, .assignment)
+      }),
+      !value.hasSubquery, !value.callsRoutine, function.volatility == .volatile || !value.isVolatile
+    else {
+      dependencies.access = before
+      return nil
+    }
+    guard function.isStrict, !arguments.isEmpty else { return value }
+    return .caseWhen(
+      [.init(condition: conjunction(arguments.map { .isNull($0, isNegated: true) }), result: value)], otherwise: nil,
+      value.type)
+  }
+
+  /// The rows of a call in FROM.
+  func rows(of call: RoutineCall, _ columns: [ColumnTypeAlias], at location: SourceLocation) throws(SQLError)
+    -> RangeTable.SetFunction
+  {
+    var call = call
+    dependencies.runsRoutines = true
+    guard (call.result.oid == SQLType.record.oid && call.result.composite == nil) != columns.isEmpty else {
+      throw failure(
+        .syntaxError,
+        "a column definition list is \(columns.isEmpty ? "required" : "only allowed") for functions returning \"record\"",
+        at: location)
+    }
+    if !columns.isEmpty {
+      call.result = .record(
+        of: try columns.map { (column) throws(SQLError) in .init(name: column.name, type: try type(column.type)) })
+    }
+    return setFunction(.elements(call.expression(asSet: true)), of: call.result.withoutDomain)
+  }
+}
+
+extension SQLType {
+  package var isPolymorphic: Bool {
+    category == .pseudo && oid != SQLType.any.oid && entry?.name.hasPrefix("any") == true
+  }
+  package var isCompatibleFamily: Bool { entry?.name.hasPrefix("anycompatible") == true }
+  fileprivate var isPolymorphicRange: Bool { isPolymorphic && entry?.name.hasSuffix("range") == true }
+  fileprivate var rangeElement: SQLType? {
+    FunctionCatalog.standard.functions(named: "lower").first { $0.argumentTypes == [base] }?.resultType
+  }
+}

@@ -1,0 +1,211 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// An expression of a routine that reads no table.
+package struct RoutineExpression: Sendable {
+  /// What needs no SQLite: variables, constants, and sums, products and comparisons of integers.
+  package indirect enum Direct: Sendable {
+    case constant(StoredValue)
+    case variable(Int, field: Int?)
+    /// The operation gives nil if the result does not fit.
+    case integers(Direct, Direct, @Sendable (Int64, Int64) -> Int64?)
+  }
+
+  package var type: SQLType
+  package var direct: Direct?
+  package var local: LocalExpression
+  package var dependencies: PlanDependencies
+}
+
+extension Planner {
+  /// Plans the SELECT of an expression, or the UPDATE that stands for an assignment to a part; nil if it needs a query.
+  ///
+  /// - Parameter target: the type that it is converted to, by way of its text if there is no cast.
+  package func expression(_ tree: Statement, as target: SQLType?) throws(SQLError) -> RoutineExpression? {
+    let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
+    var value: TypedExpression
+    if case .update(let update) = tree, let whole = try analyzer.variable([Program.assignedName]),
+      let item = update.assignments.first
+    {
+      value = try analyzer.assignment(
+        of: analyzer.analyze(item.value, scope), to: item.targets[0].indirection[...], of: whole, whole.type,
+        column: "", scope, at: -1)
+      guard !value.hasSubquery else {
+        throw analyzer.unsupported("a subquery in an assignment to an element", hint: "Assign it to a variable first.")
+      }
+    } else {
+      guard let expression = tree.onlyExpression else { return nil }
+      value = try analyzer.analyze(expression, scope)
+    }
+    guard !value.hasSubquery, !analyzer.hasAggregates, !analyzer.hasWindows, analyzer.setReturningRelations.isEmpty
+    else { return nil }
+    if let target, value.type.composite == nil || target.composite == nil, target.category != .pseudo {
+      let hasCast = analyzer.canCoerce(value.type, target, .assignment)
+      value = try analyzer.coerce(
+        hasCast ? value : analyzer.cast(analyzer.cast(value, to: .text, at: -1), to: target.base, at: -1), to: target,
+        .assignment)
+    }
+    value = try analyzer.resolveUnknown(value)
+    let local = try SQLWriter(rangeTable: analyzer.rangeTable, place: .compute, tables: [:]).localExpression(
+      value, isStable: false)
+    return RoutineExpression(
+      type: value.type, direct: direct(value, session.variables?.places ?? []), local: local,
+      dependencies: analyzer.dependencies)
+  }
+
+  private static let operations: [String: @Sendable (Int64, Int64) -> (partialValue: Int64, overflow: Bool)] = [
+    "+": { $0.addingReportingOverflow($1) }, "-": { $0.subtractingReportingOverflow($1) },
+    "*": { $0.multipliedReportingOverflow(by: $1) },
+    "=": { ($0 == $1 ? 1 : 0, false) }, "<>": { ($0 != $1 ? 1 : 0, false) }, "<": { ($0 < $1 ? 1 : 0, false) },
+    "<=": { ($0 <= $1 ? 1 : 0, false) },
+    ">": { ($0 > $1 ? 1 : 0, false) }, ">=": { ($0 >= $1 ? 1 : 0, false) },
+  ]
+
+  private func direct(_ value: TypedExpression, _ places: [(slot: Int, field: Int?)]) -> RoutineExpression.Direct? {
+    switch value.unwrapped {
+    case .constant(let constant, _): return .constant(constant)
+    case .parameter(let number, _): return .variable(places[number - 1].slot, field: places[number - 1].field)
+    case .call(let call)
+    where call.signature.kind == .infixOperator && call.argumentTypes.allSatisfy({ $0 == .int4 || $0 == .int8 }):
+      guard let operation = Self.operations[call.signature.name], let left = direct(call.arguments[0], places),
+        let right = direct(call.arguments[1], places)
+      else { return nil }
+      return .integers(left, right) { [isNarrow = call.type == .int4] in
+        let (result, overflow) = operation($0, $1)
+        return overflow || isNarrow && Int32(exactly: result) == nil ? nil : result
+      }
+    default: return nil
+    }
+  }
+
+  /// The type of a parameter, result or variable, as a function's definition has it.
+  package func routineType(_ name: TypeName, text: String? = nil) throws(SQLError) -> SQLType {
+    let analyzer = Analyzer(planner: self, text: text)
+    let words = name.name.dropLast(name.isOfColumn ? 1 : 0)
+    if !name.isOfColumn, let type = SQLType.named(words.last ?? ""), type.category == .pseudo, name.arrayDimensions == 0
+    {
+      return type
+    }
+    let relation = RelationName(schema: words.dropLast().last, name: words.last ?? "", location: name.location)
+    guard name.isOfColumn || SQLType.named(relation.name) == nil,
+      case .relation(let found)? = try analyzer.findRelation(relation), let row = image.rowType(of: found.id)
+    else {
+      if name.isOfColumn { throw analyzer.noRelation(relation) }
+      return try analyzer.type(name)
+    }
+    guard name.isOfColumn else {
+      return (name.arrayDimensions > 0 ? SQLType.recordArray : .record).with(
+        modifier: Int32(clamping: found.id.rawValue))
+    }
+    guard let column = row.composite?.attributes.first(where: { $0.name == name.name.last }) else {
+      throw SQLError(
+        .undefinedColumn, "column \"\(name.name.last ?? "")\" of relation \"\(relation.name)\" does not exist")
+    }
+    return column.type
+  }
+
+  package func routine(_ reference: RoutineStatement.Reference) throws(SQLError) -> FunctionDefinition {
+    let types = try reference.types?.map { (type) throws(SQLError) in try routineType(type) }
+    func fits(_ arguments: [FunctionDefinition.Argument]) -> Bool {
+      types?.elementsEqual(arguments) { $0.oid == $1.type.oid && $0.rowRelation == $1.type.rowRelation } ?? true
+    }
+    let found = Analyzer(planner: self, text: nil).routines(named: reference.name).filter {
+      fits($0.inputs) || $0.isProcedure && fits($0.arguments)
+    }
+    let name =
+      reference.name.joined(separator: ".") + (types.map { "(\($0.map(\.displayName).joined(separator: ", ")))" } ?? "")
+    guard let function = found.first else {
+      throw SQLError(.undefinedFunction, "\(reference.kind) \(name) does not exist")
+    }
+    guard found.count == 1 else {
+      throw SQLError(
+        .ambiguousFunction, "\(reference.kind) name \"\(name)\" is not unique", hint: "Add the types of its arguments.")
+    }
+    guard reference.kind != (function.isProcedure ? "function" : "procedure") else {
+      throw SQLError(.wrongObjectType, "\(name) is not a \(reference.kind)")
+    }
+    return function
+  }
+
+  /// The arguments of CALL that take the procedure's results.
+  package func outputs(of call: FunctionCall) throws(SQLError) -> [Expression?] {
+    guard let routine = try Analyzer(planner: self, text: nil).routine(call, Scope(parent: nil), isProcedure: true)
+    else { return [] }
+    return zip(routine.function.arguments, routine.places).filter(\.0.isOutput).map { $1.map { call.arguments[$0] } }
+  }
+
+  /// Throws 42P13 unless a function in SQL can return these columns.
+  package func checkResult(_ columns: [SQLType], of function: FunctionDefinition) throws(SQLError) {
+    let analyzer = Analyzer(planner: self, text: nil)
+    let result = try analyzer.result(of: function) { $0 }
+    func fits(_ types: [SQLType]?) -> Bool {
+      types?.elementsEqual(columns) { $1 == .text || analyzer.canCoerce($1, $0, .assignment) } ?? false
+    }
+    guard result.category != .pseudo, !fits([result]), !fits(result.composite?.attributes.map(\.type)) else { return }
+    throw SQLError(
+      .invalidFunctionDefinition, "return type mismatch in function declared to return \(result.displayName)",
+      detail: "Its last statement returns (\(columns.map(\.displayName).joined(separator: ", "))).")
+  }
+
+  /// Checks the condition of a policy, or of a trigger's WHEN, and returns it as the catalog keeps it, with what it needs.
+  ///
+  /// - Parameter rows: the names by which it may know rows of the table.
+  package func condition(_ text: String, on table: TableDefinition, rows: [String]) throws(SQLError) -> (
+    text: String, columns: [String], dependencies: [ObjectID]
+  ) {
+    guard !text.isEmpty else { return ("", [], []) }
+    let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
+    analyzer.clause = .whereClause
+    for name in rows { _ = analyzer.addWritten(table, alias: name, scope) }
+    _ = try analyzer.coerceToBoolean(
+      analyzer.analyze(analyzer.parseExpression(text), scope), clause: "the condition", at: -1)
+    guard analyzer.parameterTypes.isEmpty else { throw SQLError(.undefinedParameter, "there is no parameter $1") }
+    let read = Set(analyzer.dependencies.access.prefix(rows.count).flatMap(\.columns.keys))
+    let words = text.lowercased()
+    let columns = table.columns.indices.filter { read.contains(table.attributeNumber(ofColumn: $0 + 1)) }.map {
+      table.columns[$0].name
+    }
+    return (
+      String(replacingNames(in: "SELECT " + text, analyzer, qualifiedName).dropFirst("SELECT ".count)),
+      columns.filter { words.contains($0.lowercased()) },
+      analyzer.dependencies.called.union(analyzer.references.map(\.id)).sorted()
+    )
+  }
+}
+
+extension Analyzer {
+  /// CALL as a query. Its columns are the procedure's results, or one of type void.
+  func query(of call: FunctionCall) throws(SQLError) -> Query {
+    let scope = Scope(parent: nil)
+    clause = .values
+    guard let routine = try routine(call, scope, isProcedure: true) else {
+      throw failure(
+        .undefinedFunction,
+        "procedure \(signatureText(call, try all(call.arguments, scope).map(\.type))) does not exist", at: call.location
+      )
+    }
+    let id = rangeTable.add(
+      .init(
+        name: "call", columns: [.init(name: "call", type: routine.result)],
+        source: .setFunction(try rows(of: routine, [], at: -1))))
+    let fields = columns(of: column(0, of: id)) ?? scopeColumns(id)
+    return Query(Select(targets: fields.map(\.expression), from: [.relation(id)]), names: fields.map(\.name))
+  }
+}
+
+extension Query {
+  init(_ select: Select, names: [String]? = nil) {
+    self.init(
+      body: .select(select),
+      columns: select.targets.enumerated().map { Column(name: names?[$0] ?? "c\($0 + 1)", type: $1.type) },
+      outputRelation: -1)
+  }
+
+  /// SQLite computes such a subquery by itself: it neither repeats its expressions nor mixes its conditions with others.
+  var fenced: Query {
+    var query = self
+    query.offset = offset ?? .constant(.integer(0), .int8)
+    return query
+  }
+}

@@ -1,0 +1,92 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+// The checks of CREATE and DROP FUNCTION.
+extension Planner {
+  /// Gives a function its parameters and result.
+  package func sign(_ function: inout FunctionDefinition, _ definition: RoutineStatement.Definition, text: String)
+    throws(SQLError)
+  {
+    func type(_ name: TypeName) throws(SQLError) -> SQLType {
+      let type = try routineType(name, text: text)
+      return SQLType(oid: type.oid, modifier: type.rowRelation == nil ? -1 : type.modifier)
+    }
+    for parameter in definition.parameters {
+      var argument = FunctionDefinition.Argument(name: parameter.name, type: try type(parameter.type))
+      argument.mode = .init(rawValue: parameter.mode) ?? .in
+      argument.defaultExpression = try parameter.standard.map { (value) throws(SQLError) in
+        try argument.type.category == .pseudo
+          ? ExpressionText.text(value)
+          : normalizedDefault(value, column: parameter.name, type: image.resolved(argument.type), text: text)
+      }
+      function.arguments.append(argument)
+    }
+    let (inputs, outputs) = (function.inputs, function.outputs)
+    let implied =
+      outputs.count > (function.isProcedure ? 0 : 1)
+      ? SQLType.record : outputs.first?.type ?? (function.isProcedure ? .void : nil)
+    function.result = try definition.result.map(type) ?? implied
+    let open = (outputs.map(\.type) + [function.result ?? .void]).filter(\.isPolymorphic)
+    let faults = [
+      (function.traits["language"] == nil, "no language specified"),
+      (function.result == nil, "function result type must be specified"),
+      (
+        function.result != implied ?? function.result,
+        "function result type must be \(implied?.displayName ?? "") because of OUT parameters"
+      ),
+      (inputs.dropLast().contains { $0.mode == .variadic }, "VARIADIC parameter must be the last input parameter"),
+      (
+        inputs.contains { $0.mode == .variadic && !image.resolved($0.type).isArray && !$0.type.isPolymorphic },
+        "VARIADIC parameter must be an array"
+      ),
+      (
+        inputs.drop { $0.defaultExpression == nil }.contains { $0.defaultExpression == nil },
+        "input parameters after one with a default value must also have defaults"
+      ),
+      (
+        open.contains { type in
+          !inputs.contains { $0.type.isPolymorphic && $0.type.isCompatibleFamily == type.isCompatibleFamily }
+        }, "cannot determine result data type"
+      ),
+      (
+        function.result == .trigger && !(function.isProcedural && inputs.isEmpty),
+        "a trigger function must be in plpgsql and have no arguments"
+      ),
+    ]
+    if let fault = faults.first(where: \.0) { throw SQLError(.invalidFunctionDefinition, fault.1) }
+  }
+
+  /// Analyses the statements of a function in SQL, unless their meaning depends on the call.
+  package func check(_ program: Program, of function: FunctionDefinition) throws(SQLError) {
+    guard case .statements(let all) = program.body, function.settings.isEmpty, !program.words.contains(function.name),
+      !program.words.contains("with"),
+      !function.inputs.contains(where: \.type.isPolymorphic)
+    else { return }
+    var (planner, columns) = (self, [SQLType]())
+    for sql in all {
+      if case .select = sql.tree {} else if sql.tree.writtenRelation == nil { return }
+      planner.session.variables = RoutineVariables(sql.names, function.inputs.map { image.resolved($0.type) } + [.void])
+      do { columns = try planner.analyze(sql.tree, text: sql.text).columns.map(\.type) } catch var error {
+        // A dump must be restored even if one of its functions cannot run.
+        if error.sqlState == .featureNotSupported { return }
+        (error.position, error.context) = (nil, "SQL function \"\(function.name)\"")
+        throw error
+      }
+    }
+    try checkResult(columns, of: function)
+  }
+
+  package func defaultCalling(_ ids: [ObjectID]) -> (table: String, column: String)? {
+    let names = ids.compactMap { image.functions[$0]?.name }
+    for table in image.tables.values {
+      for column in table.columns where names.contains(where: { column.defaultExpression?.contains($0) == true }) {
+        let analyzer = Analyzer(planner: self, text: nil)
+        if (try? analyzer.defaultValue(column)) != nil, !analyzer.dependencies.called.isDisjoint(with: ids) {
+          return (table.name, column.name)
+        }
+      }
+    }
+    return nil
+  }
+}

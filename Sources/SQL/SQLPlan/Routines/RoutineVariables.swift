@@ -1,0 +1,115 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// The variables that a statement within a routine can name. Each is a parameter of its plan, and so is each field of a row.
+package struct RoutineVariables: Sendable, Hashable {
+  package var names: [Program.Name]
+  /// By slot.
+  package var types: [SQLType]
+  package var conflict: Program.Conflict
+  /// A trigger's transition tables, with the relation whose columns they have.
+  package var tables: [String: ObjectID]
+
+  package init(
+    _ names: [Program.Name], _ types: [SQLType], conflict: Program.Conflict = .column, tables: [String: ObjectID] = [:]
+  ) {
+    (self.names, self.types, self.conflict, self.tables) = (names, types, conflict, tables)
+  }
+
+  package static func == (left: Self, right: Self) -> Bool {
+    (left.names, left.conflict, left.tables) == (right.names, right.conflict, right.tables)
+      && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
+  }
+
+  package func hash(into hasher: inout Hasher) { hasher.combine(types) }
+
+  /// What $1, $2 … stand for.
+  package var places: [(slot: Int, field: Int?)] {
+    types.enumerated().flatMap { slot, type in
+      [(slot, nil)] + (type.withoutDomain.composite?.attributes.indices.map { (slot, $0) } ?? [])
+    }
+  }
+}
+
+extension VirtualRelation {
+  /// The schema of relations whose rows the executor gives, by their names.
+  package static let given = "given rows"
+
+  init(given name: String, _ columns: [RangeTable.Column]) {
+    self.init(schema: Self.given, name: name, oid: 0, columns: columns.map { Column($0.name, $0.type) }) { _, _ in [] }
+  }
+}
+
+extension Analyzer {
+  /// The variable, or the field of one, that a name means; nil if none.
+  func variable(_ name: QualifiedName) throws(SQLError) -> TypedExpression? {
+    guard let (slot, rest) = slot(name), rest.count <= 1 else { return nil }
+    guard let field = rest.first else { return value(slot) }
+    guard let fields = try fields(ofVariable: Array(name.dropLast())) else { return nil }
+    guard let place = fields.firstIndex(where: { $0.name == field }) else {
+      throw failure(.undefinedColumn, "record \"\(name[name.count - 2])\" has no field \"\(field)\"")
+    }
+    return value(slot, field: place)
+  }
+
+  /// The columns of `name.*`; nil if that is no variable with fields.
+  func columns(ofVariable name: QualifiedName) throws(SQLError) -> [Scope.Column]? {
+    guard let slot = slot(name)?.slot else { return nil }
+    return try fields(ofVariable: name)?.enumerated().map {
+      Scope.Column(name: $1.name, expression: value(slot, field: $0))
+    }
+  }
+
+  private func fields(ofVariable name: QualifiedName) throws(SQLError) -> [CompositeForm.Attribute]? {
+    guard let (slot, rest) = slot(name), rest.isEmpty, let type = variables?.types[slot].withoutDomain else {
+      return nil
+    }
+    guard type.oid != SQLType.record.oid || type.composite != nil else {
+      throw failure(.objectNotInPrerequisiteState, "record \"\(name[name.count - 1])\" is not assigned yet")
+    }
+    return type.composite?.attributes
+  }
+
+  private func slot(_ name: QualifiedName) -> (slot: Int, rest: ArraySlice<String>)? {
+    guard let variables, viewDepth == variableDepth, clause != .defaultValue, clause != .generation else { return nil }
+    if name.count > 1, let found = variables.names.last(where: { $0.label == name[0] && $0.name == name[1] }) {
+      return (found.slot, name.dropFirst(2))
+    }
+    return variables.names.last { $0.name == name.first }.map { ($0.slot, name.dropFirst()) }
+  }
+
+  private func value(_ slot: Int, field: Int? = nil) -> TypedExpression {
+    if let arguments = inlinedArguments { return field.flatMap { fields(of: arguments[slot])?[$0] } ?? arguments[slot] }
+    let (whole, place) = (
+      variables!.types[slot].withoutDomain, variables!.places.firstIndex { $0.slot == slot && $0.field == field }!
+    )
+    dependencies.variables.insert(place)
+    let type = field.flatMap { whole.composite?.attributes[$0].type.withoutDomain } ?? whole
+    return .parameter(place + 1, type.oid == SQLType.unknown.oid ? .text : type)
+  }
+
+  /// A name that may be a column's or a variable's.
+  func column(_ name: QualifiedName, _ scope: Scope, at location: SourceLocation) throws(SQLError) -> Scope.Column {
+    guard slot(name) != nil else { return try tableColumn(name, scope, at: location) }
+    guard let own = try? tableColumn(name, scope, at: location) else {
+      guard let value = try variable(name) else { return try tableColumn(name, scope, at: location) }
+      return Scope.Column(name: name[name.count - 1], expression: value)
+    }
+    guard variables?.conflict != .column, let value = try? variable(name) else { return own }
+    guard variables?.conflict == .variable else {
+      throw failure(
+        .ambiguousColumn, "column reference \"\(name.joined(separator: "."))\" is ambiguous",
+        detail: "It could refer to either a PL/pgSQL variable or a table column.")
+    }
+    return Scope.Column(name: own.name, expression: value)
+  }
+
+  func transitionTable(_ name: RelationName) -> VirtualRelation? {
+    guard name.schema == nil, viewDepth == 0,
+      let table = variables?.tables[name.name].flatMap({ planner.image.tables[$0] })
+    else { return nil }
+    use(table)
+    return VirtualRelation(given: name.name, table.columns.map { .init(name: $0.name, type: $0.type.withoutDomain) })
+  }
+}

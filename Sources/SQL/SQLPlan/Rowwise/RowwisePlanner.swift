@@ -1,0 +1,308 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// Plans INSERT, UPDATE, DELETE and MERGE as a `RowwisePlan`.
+final class RowwisePlanner {
+  /// What happens to the rows that meet a condition. Values are by the table's columns.
+  struct Action {
+    var event: Trigger.Kind
+    var condition: TypedExpression?
+    var values: [Int: TypedExpression] = [:]
+  }
+
+  let analyzer: Analyzer
+  let target: WriteTarget
+  let outer: Scope
+  let scope: Scope
+  private(set) var commonTables: [CommonTableQuery] = []
+  /// The tablet and the key of a row.
+  private(set) var identity = [TypedExpression.constant(.null, .int8)]
+  var returning: (values: [TypedExpression], columns: [Query.Column]) = ([], [])
+  /// What RETURNING reads of other tables.
+  var others: [TypedExpression] = []
+  private(set) var conflictClause: OnConflict?
+
+  var table: TableDefinition { target.table }
+  var row: [TypedExpression] { table.columns.indices.map { analyzer.column($0, of: target.relation) } }
+
+  init(_ name: RelationName, alias: String?, _ with: WithClause?, _ event: Trigger.Kind, _ analyzer: Analyzer)
+    throws(SQLError)
+  {
+    self.analyzer = analyzer
+    target = try analyzer.writeTarget(name, event)
+    outer = Scope(parent: nil)
+    scope = Scope(parent: outer)
+    scope.items = [target.item(alias)]
+    if let with { commonTables = try analyzer.commonTables(with, outer) }
+    guard !target.isView else { return }
+    if analyzer.rangeTable[target.relation].columns.count == table.columns.count {
+      analyzer.rangeTable.extend(target.relation, with: [.init(name: Analyzer.tableOIDColumn, type: .oid)])
+    }
+    let (tablet, keys) = analyzer.identify(target.relation, table)
+    identity = [tablet] + keys
+  }
+
+  static func plan(_ statement: Statement, _ analyzer: Analyzer) throws(SQLError) -> (RowwisePlan, [Query.Column]) {
+    let planner: RowwisePlanner
+    let plan: RowwisePlan
+    switch statement {
+    case .insert(let insert):
+      planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
+      plan = try planner.plan(insert)
+    case .update(let update):
+      planner = try RowwisePlanner(update.table, alias: update.alias, update.with, .update, analyzer)
+      plan = try planner.plan(update.assignments, update.from, update.condition, update.returning, update.mysql)
+    case .delete(let delete):
+      planner = try RowwisePlanner(delete.table, alias: delete.alias, delete.with, .delete, analyzer)
+      plan = try planner.plan(nil, delete.using, delete.condition, delete.returning, delete.mysql)
+    case .merge(let merge):
+      _ = try analyzer.writtenTable(merge.table)
+      planner = try RowwisePlanner(merge.table, alias: merge.alias, merge.with, .update, analyzer)
+      plan = try planner.plan(merge)
+    default: throw SQLError(.internalError, "the statement writes nothing")
+    }
+    return (plan, planner.returning.columns)
+  }
+
+  // MARK: Statements
+
+  private func plan(
+    _ assignments: [Assignment]?, _ items: [FromItem], _ condition: Expression?, _ targets: [SelectTarget],
+    _ mysql: MySQLModification?
+  ) throws(SQLError) -> RowwisePlan {
+    guard mysql?.targets.isEmpty != false else {
+      throw analyzer.unsupported("a change over several tables with triggers, policies or views")
+    }
+    let from = try analyzer.analyzeFrom(items, scope, outer: outer)
+    let action = if let assignments { try update(assignments, scope) } else { delete() }
+    let test = try self.test(condition, scope)
+    returning = try analyzer.returningTargets(targets, scope)
+    let joined = Set(from.flatMap(\.relations))
+    for value in returning.values {
+      value.visit {
+        if case .column(let id, _, _) = $0, joined.contains(id), !others.contains($0) { others.append($0) }
+      }
+    }
+    let (order, limit) = (
+      try analyzer.sortKeys(mysql?.orderBy ?? [], scope), try analyzer.rowCount(mysql?.limit, .limit, scope)
+    )
+    let visible = try visible(test, for: [assignments == nil ? "delete" : "update"] + (reads ? ["select"] : []))
+    return try complete(
+      .search(search([action], from: [.relation(target.relation)] + from, where: visible, order: order, limit: limit)))
+  }
+
+  private func plan(_ merge: MergeStatement) throws(SQLError) -> RowwisePlan {
+    let sourceScope = Scope(parent: outer)
+    let source = try analyzer.analyzeFrom([merge.source], sourceScope, outer: outer)[0]
+    guard !sourceScope.items.contains(where: { $0.name == scope.items[0].name }) else {
+      throw analyzer.failure(.duplicateAlias, "name \"\(scope.items[0].name)\" specified more than once")
+    }
+    scope.items += sourceScope.items
+    let match = try visible(test(merge.condition, scope), for: ["select"])
+    var actions: [Action] = []
+    for (place, clause) in merge.clauses.enumerated() {
+      guard !merge.clauses[..<place].contains(where: { $0.isMatched == clause.isMatched && $0.condition == nil }) else {
+        throw analyzer.failure(.syntaxError, "unreachable WHEN clause specified after unconditional WHEN clause")
+      }
+      let seen = clause.isMatched ? scope : sourceScope
+      var action =
+        switch clause.action {
+        case .update(let assignments): try update(assignments, seen)
+        case .delete: delete()
+        case .nothing: Action(event: [])
+        case .insert(let columns, let values, let overriding):
+          try insert(columns, values, overriding, merge.table, seen)
+        }
+      action.condition = .and([.isNull(identity[1], isNegated: clause.isMatched), try test(clause.condition, seen)])
+      actions.append(action)
+    }
+    let join = FromNode.join(
+      merge.clauses.allSatisfy(\.isMatched) ? .inner : .left, source, .relation(target.relation), condition: match)
+    var search = try search(actions, from: [join], where: nil)
+    search.isMerge = true
+    return try complete(.search(search), checksOldRows: true)
+  }
+
+  func plan(_ insert: InsertStatement, isCopy: Bool = false) throws(SQLError) -> RowwisePlan {
+    var statement = insert
+    if target.named.id != table.id {
+      var width = isCopy ? target.columns.count : 0
+      if insert.columns.isEmpty, case .query(let select) = insert.source {
+        width =
+          if case .values(let rows) = select.body { rows[0].count } else {
+            try analyzer.analyzeQuery(select, parent: outer, keepsUnknown: true).columns.count
+          }
+      }
+      if insert.columns.isEmpty {
+        statement.columns = target.columns.prefix(width).map { AssignmentTarget(column: $0.name) }
+      }
+      for (place, column) in statement.columns.enumerated() {
+        statement.columns[place].column = table.columns[try base(analyzer.targetColumn(column, target.named))].name
+      }
+      if case .columns(let keys, let condition)? = insert.onConflict?.target {
+        statement.onConflict?.target = .columns(try keys.map(baseName), condition: condition)
+      }
+    }
+    let inserter = try InsertPlanner(statement, analyzer, isCopy: isCopy, into: table)
+    require(.insert, inserter.given)
+    let conflict = inserter.statement.onConflict
+    guard !insert.replaces || conflict != nil, !target.isView || conflict == nil else {
+      throw analyzer.unsupported("REPLACE or ON CONFLICT with these triggers")
+    }
+    let source = try isCopy ? inserter.copySource() : inserter.source(outer, commonTables)
+    returning = try analyzer.returningTargets(insert.returning, scope)
+    let rows = RowwisePlan.Source.rows(source, inserter.autoIncrement)
+    conflictClause = conflict
+    guard let conflict, case .update(let assignments, let condition) = conflict.action else {
+      return try complete(rows)
+    }
+    let arbiter = try inserter.arbiter(conflict, scope)
+    guard arbiter != nil || insert.mysql != nil else {
+      throw analyzer.failure(.syntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name")
+    }
+    let indexes = arbiter.map { [$0] } ?? analyzer.planner.image.indexes(of: table.id).filter(\.isUnique)
+    // The first time finds the statement's last parameters.
+    _ = try self.conflict(assignments, condition, indexes)
+    return try complete(rows, conflict: self.conflict(assignments, condition, indexes), checksOldRows: true)
+  }
+
+  private func conflict(_ assignments: [Assignment], _ condition: Expression?, _ indexes: [IndexDefinition])
+    throws(SQLError) -> (RowwisePlan.Search, Int)
+  {
+    let count = analyzer.variables?.places.count ?? analyzer.parameterTypes.count
+    let proposed = Dictionary(
+      uniqueKeysWithValues: row.enumerated().map { ($0, TypedExpression.parameter(count + $0 + 1, $1.type)) })
+    let (seen, own) = (Scope(parent: outer), Scope(parent: nil))
+    let excluded = target.columns.map {
+      Scope.Column(name: $0.name, expression: $0.expression.replacingColumns(of: target.relation, proposed))
+    }
+    seen.items = scope.items + [Scope.Item(name: "excluded", columns: excluded, visibleColumns: [])]
+    own.items = [
+      Scope.Item(
+        name: table.name, columns: analyzer.scopeColumns(target.relation),
+        visibleColumns: analyzer.scopeColumns(target.relation))
+    ]
+    var action = try update(assignments, seen)
+    action.condition = try test(condition, seen)
+    let matches = try analyzer.inStoredText { () throws(SQLError) in
+      try indexes.map { (index) throws(SQLError) in
+        var tests = try index.parts.map { (part) throws(SQLError) in
+          let key =
+            if let text = part.expression?.expression { try analyzer.analyze(analyzer.parseExpression(text), own) } else
+            { row[part.column - 1] }
+          return try analyzer.operatorCall(["="], key, key.replacingColumns(of: target.relation, proposed), at: -1)
+        }
+        if let text = index.options.condition?.expression {
+          tests.append(try test(analyzer.parseExpression(text), own))
+        }
+        return analyzer.conjunction(tests)
+      }
+    }
+    guard let policies = target.policies else {
+      return (try search([action], from: [.relation(target.relation)], where: analyzer.disjunction(matches)), count)
+    }
+    // A hidden row must not meet the statement's expressions.
+    let refusal = analyzer.call(
+      "refusal", [.constant(.text(policyViolation(.old).message), .text)], .bool, .inline("pg_raise('42501', $1)"))
+    action.condition = .caseWhen(
+      [.init(condition: try allowed(policies, for: ["update", "select"]), result: action.condition!)],
+      otherwise: refusal, .bool)
+    return (try search([action], from: [.relation(target.relation)], where: analyzer.disjunction(matches)), count)
+  }
+
+  // MARK: Actions
+
+  private func update(_ assignments: [Assignment], _ scope: Scope) throws(SQLError) -> Action {
+    var action = Action(event: .update)
+    for (column, value) in try analyzer.assignments(assignments, target.named, scope, generates: false) {
+      guard action.values.updateValue(value, forKey: try base(column)) == nil else {
+        throw analyzer.failure(
+          .syntaxError, "multiple assignments to same column \"\(table.columns[try base(column)].name)\"")
+      }
+    }
+    require(.update, Array(action.values.keys))
+    return action
+  }
+
+  private func delete() -> Action {
+    require(.delete, [])
+    return Action(event: .delete)
+  }
+
+  private func insert(
+    _ columns: [AssignmentTarget], _ values: [Expression], _ overriding: InsertStatement.Overriding,
+    _ name: RelationName, _ scope: Scope
+  ) throws(SQLError) -> Action {
+    var statement = InsertStatement(table: name, columns: columns, source: .defaultValues)
+    statement.overriding = overriding
+    let inserter = try InsertPlanner(statement, analyzer, into: table)
+    try inserter.checkCount(values.count, extra: -1)
+    require(.insert, inserter.given)
+    analyzer.clause = .values
+    var action = Action(event: .insert)
+    for index in table.columns.indices {
+      action.values[index] = try inserter.value(
+        inserter.given.prefix(values.count).firstIndex(of: index).map { values[$0] } ?? .defaultValue(location: -1),
+        index, scope)
+    }
+    return action
+  }
+
+  /// The table's column for one of the named relation.
+  private func base(_ column: Int) throws(SQLError) -> Int {
+    guard let base = target.places[column] else {
+      throw analyzer.failure(
+        .featureNotSupported,
+        "cannot change column \"\(target.columns[column].name)\" of view \"\(target.named.name)\"",
+        detail: "It is no column of the view's table.")
+    }
+    return base
+  }
+
+  private func baseName(_ key: Expression) throws(SQLError) -> Expression {
+    guard case .column(let name, false, let location) = key, let number = target.named.columnNumber(name[0]) else {
+      return key
+    }
+    return .column([table.columns[try base(number - 1)].name], isStar: false, location: location)
+  }
+
+  private func require(_ privilege: Privileges, _ columns: [Int]) {
+    for (place, attributes) in target.access {
+      analyzer.require(privilege, at: place, attributes: columns.compactMap { attributes[$0] })
+    }
+  }
+
+  // MARK: Conditions
+
+  /// Whether the statement reads columns of the table, so that the policies for SELECT hold too.
+  var reads: Bool { analyzer.dependencies.access[target.access[0].place].privileges.contains(.select) }
+
+  private func test(_ condition: Expression?, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    guard let condition else { return .constant(.boolean(true), .bool) }
+    analyzer.clause = .whereClause
+    return try analyzer.coerceToBoolean(
+      analyzer.analyze(condition, scope), clause: "WHERE", at: analyzer.location(condition))
+  }
+
+  func allowed(_ policies: [Policy], for commands: [String], isCheck: Bool = false) throws(SQLError) -> TypedExpression
+  {
+    let outer = exchange(&analyzer.viewOwner, with: target.owner)
+    defer { analyzer.viewOwner = outer }
+    return analyzer.conjunction(
+      try commands.map { (command) throws(SQLError) in
+        try analyzer.condition(policies, for: command, isCheck: isCheck && command != "select", on: target.relation)
+      })
+  }
+
+  /// The statement's condition with those of views and policies. Where rows are secret, those come first.
+  private func visible(_ test: TypedExpression, for commands: [String]) throws(SQLError) -> TypedExpression {
+    var tests = target.conditions.map(\.test) + [test]
+    if let policies = target.policies { tests.insert(try allowed(policies, for: commands), at: 0) }
+    guard target.isBarrier || target.policies != nil else { return analyzer.conjunction(tests.flatMap(\.conjuncts)) }
+    let inOrder = tests.dropLast().reversed().reduce(test) {
+      .caseWhen([.init(condition: $1, result: $0)], otherwise: nil, .bool)
+    }
+    return analyzer.conjunction(tests.flatMap(\.conjuncts).filter(\.isLeakproof) + [inOrder])
+  }
+}

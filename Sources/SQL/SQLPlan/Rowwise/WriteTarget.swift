@@ -1,0 +1,142 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// What a statement writes, after views are looked through: a table, or a view with an INSTEAD OF trigger.
+struct WriteTarget {
+  var table: TableDefinition
+  var isView = false
+  var relation: Int
+  /// The named relation as a table, its columns over `relation`, and for each the table's column that it is.
+  var named: TableDefinition
+  var columns: [Scope.Column]
+  var places: [Int?]
+  /// The conditions of the views, innermost first, and whether new rows must meet them.
+  var conditions: [(view: String, test: TypedExpression, isChecked: Bool)] = []
+  var isBarrier = false
+  var policies: [Policy]?
+  /// The role whose privileges count for the table.
+  var owner: ObjectID?
+  /// For each level: its place in `PlanDependencies.access`, and its attribute for each column of the table.
+  var access: [(place: Int, attributes: [Int: Int])]
+
+  func item(_ alias: String?) -> Scope.Item {
+    Scope.Item(name: alias ?? named.name, columns: columns, visibleColumns: columns)
+  }
+}
+
+extension Analyzer {
+  /// Whether a write must go row by row, because of what it names.
+  func isRowwise(_ name: RelationName, _ events: Trigger.Kind) throws(SQLError) -> Bool {
+    guard case .relation(let relation)? = try findRelation(name) else { return false }
+    guard case .table(let table) = relation else { return planner.image.views[relation.id] != nil }
+    let image = planner.image
+    for above in sequence(first: table, next: { $0.partition.flatMap { image.tables[$0.parentID] } }) {
+      dependencies.attachments[above.id] = image.attachments[above.id] ?? []
+    }
+    guard !image.attachments.isEmpty else { return false }
+    // A row that moves to another partition is deleted and inserted.
+    let events = table.partitioning != nil && events.contains(.update) ? events.union([.insert, .delete]) : events
+    return policies(of: table) != nil
+      || ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger).contains {
+        $0.firing != "D" && !$0.kind.isDisjoint(with: events)
+      }
+  }
+
+  func writeTarget(_ name: RelationName, _ event: Trigger.Kind) throws(SQLError) -> WriteTarget {
+    guard case .relation(.view(let view))? = try findRelation(name) else {
+      let table = try writtenTable(name)
+      if !name.includesDescendants, table.partitioning != nil {
+        throw unsupported("ONLY on a partitioned table", at: name.location)
+      }
+      var target = target(table, addTable(table, name: table.name))
+      (target.policies, target.owner) = (policies(of: table), viewOwner)
+      return target
+    }
+    dependencies.views[view.id] = view
+    var named = planner.image.asTable(view)
+    if planner.image.triggers(of: view.id).contains(where: { $0.trigger?.kind.contains([.instead, event]) == true }) {
+      var target = target(named, try addView(view, name: view.name, at: name.location))
+      target.isView = true
+      return target
+    }
+    var target = try inStoredText { () throws(SQLError) in try lookThrough(view, event) }
+    for (place, base) in target.places.enumerated() {
+      guard let base else { continue }
+      if let own = named.columns[place].defaultExpression { target.table.columns[base].defaultExpression = own }
+      named.columns[place] = target.table.columns[base]
+      named.columns[place].name = view.columns[place].name
+    }
+    target.named = named
+    return guarded(target)
+  }
+
+  private func target(_ table: TableDefinition, _ id: Int) -> WriteTarget {
+    guarded(
+      WriteTarget(
+        table: table, relation: id, named: table, columns: scopeColumns(id), places: Array(table.columns.indices),
+        access: []))
+  }
+
+  /// The target with the privileges of its outermost level.
+  private func guarded(_ given: WriteTarget) -> WriteTarget {
+    var (target, attributes, place) = (given, [Int: Int](), dependencies.access.count)
+    dependencies.access.append(RequiredAccess(relation: target.named.id, viewOwner: viewOwner, privileges: []))
+    for (index, base) in target.places.enumerated() {
+      let attribute = target.named.attributeNumber(ofColumn: index + 1)
+      target.columns[index].access = (place, attribute)
+      if let base { attributes[base] = attribute }
+    }
+    target.access.append((place, attributes))
+    return target
+  }
+
+  func lookThrough(_ view: ViewDefinition, _ event: Trigger.Kind) throws(SQLError) -> WriteTarget {
+    let refusal = failure(
+      .objectNotInPrerequisiteState,
+      "cannot \(event == .insert ? "insert into" : event == .update ? "update" : "delete from") view \"\(view.name)\"",
+      detail:
+        "Only views that select rows of one table, without DISTINCT, groups, windows, WITH, LIMIT and OFFSET, are updatable by themselves.",
+      hint: "Give it an INSTEAD OF \(event.events[0]) trigger.")
+    guard case .select(let select)? = try planner.parse(view.query).first?.statement,
+      case .select(let core) = select.body, core.from.count == 1,
+      case .table(let name, let alias) = core.from[0], select.with == nil, select.limit == nil, select.offset == nil,
+      core.distinct == .no,
+      core.groupBy.isEmpty, core.having == nil, case .relation(let base)? = try findRelation(name),
+      planner.image.rowType(of: base.id) != nil
+    else { throw refusal }
+    let outer = exchange(&viewOwner, with: user(of: view))
+    defer { viewOwner = outer }
+    var target = try writeTarget(name, event)
+    for (place, name) in (alias?.columnNames ?? []).enumerated() { target.columns[place].name = name }
+    let scope = Scope(parent: nil)
+    scope.items = [target.item(alias?.name)]
+    mysql = select.mysql
+    if let condition = core.condition {
+      target.conditions.append(
+        (view.name, try coerceToBoolean(analyze(condition, scope), clause: "WHERE", at: -1), false))
+    }
+    guard let values = try? returningTargets(core.targets, scope).0 else { throw refusal }
+    let option = planner.image.option("check_option", of: view.id)
+    for place in target.conditions.indices
+    where option == "cascaded" || option == "local" && core.condition != nil && place == target.conditions.count - 1 {
+      target.conditions[place].isChecked = true
+    }
+    target.isBarrier = target.isBarrier || planner.image.option("security_barrier", of: view.id) == "true"
+    target.columns = zip(view.columns, values).map { Scope.Column(name: $0.name, expression: $1) }
+    target.places = target.columns.map {
+      if case .column(target.relation, let index, _) = $0.expression, index < target.table.columns.count {
+        index
+      } else {
+        nil
+      }
+    }
+    guard event == .delete || target.places.contains(where: { $0 != nil }) else { throw refusal }
+    return target
+  }
+
+  /// Whose privileges and policies count for what a view reads; nil: those of the session's role.
+  func user(of view: ViewDefinition) -> ObjectID? {
+    planner.image.option("security_invoker", of: view.id) == "true" ? nil : view.ownerID
+  }
+}

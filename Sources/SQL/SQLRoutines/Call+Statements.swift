@@ -1,0 +1,172 @@
+import Metadata
+import SQLParser
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+// The statements of SQL and the cursors within a routine.
+extension Call {
+  private func statement(_ text: String, _ tree: Statement, _ names: [Program.Name], _ values: [Value]) throws(SQLError)
+    -> NestedStatement
+  {
+    var statement = NestedStatement(
+      text: text, tree: tree, tables: tables.mapValues(\.rows), mayCommit: routine.function.isProcedure)
+    switch tree {
+    case .select, .show, .explain, .call, .cursor: break
+    default:
+      guard routine.function.volatility != .volatile else { break }
+      throw SQLError(
+        .featureNotSupported,
+        "\(text.split(whereSeparator: \.isWhitespace)[0].uppercased()) is not allowed in a non-volatile function")
+    }
+    switch tree {
+    case .select, .insert, .update, .delete, .merge, .explain, .call, .cursor:
+      statement.variables = scope(names, values)
+    case .createTableAs(let creation) where creation.viewQuery == nil: statement.variables = scope(names, values)
+    default: break
+    }
+    statement.values = statement.variables?.places.map { values[$0.slot][$0.field] } ?? []
+    return statement
+  }
+
+  private func statements(_ source: Program.Source) throws(SQLError) -> [NestedStatement] {
+    switch source {
+    case .query(let sql): return [try statement(sql.text, sql.tree, sql.names, variables)]
+    case .cursor(let slot, let arguments):
+      guard let cursor = routine.program.variables[slot].cursor else { return [] }
+      for (slot, sql) in zip(cursor.parameters, arguments) {
+        variables[slot] = try value(sql, as: variables[slot].type)
+      }
+      return try statements(.query(cursor.query))
+    case .dynamic(let sql, let using):
+      guard let text = try text(sql) else {
+        throw SQLError(.nullValueNotAllowed, "query string argument of EXECUTE is null")
+      }
+      let values = try using.map { (sql) throws(SQLError) in try value(sql) }
+      return try SQLParser.parse(text).map { (parsed) throws(SQLError) in
+        try statement(text, parsed.statement, values.indices.map { .init("$\($0 + 1)", slot: $0) }, values)
+      }
+    }
+  }
+
+  func run(_ source: Program.Source, keeping rows: Int = .max) throws(SQLError) -> RoutineAnswer {
+    var answer = RoutineAnswer()
+    for var statement in try statements(source) {
+      statement.keptRows = rows
+      do { answer = try host.ask(.run(statement)) } catch {
+        throw routine.function.isProcedural ? error.within("SQL statement \"\(statement.text)\"") : error
+      }
+    }
+    return answer
+  }
+
+  /// A SELECT of one expression does not need the session, unless the name of its column matters.
+  func run(_ sql: Program.SQL, keeping rows: Int, needsNames: Bool) throws(SQLError) -> RoutineAnswer {
+    guard !needsNames, case .select = sql.tree, try plan(sql, as: nil).expression != nil else {
+      return try run(.query(sql), keeping: rows)
+    }
+    var answer = RoutineAnswer(count: 1)
+    let value = try value(sql)
+    (answer.columns, answer.rows) = ([.init(name: "", type: value.type)], [[value.stored]])
+    return answer
+  }
+
+  func run(_ source: Program.Source, into targets: [Program.Target]?, isStrict: Bool) throws(SQLError) {
+    let answer: RoutineAnswer
+    var isSingle = isStrict
+    if case .query(let sql) = source {
+      answer = try run(sql, keeping: 1, needsNames: takesRow(targets ?? []))
+      if answer.columns != nil || sql.tree.writtenRelation != nil { setFound(answer.count > 0) }
+      isSingle = isSingle || sql.tree.writtenRelation != nil
+    } else {
+      answer = try run(source, keeping: 1)
+    }
+    rowCount = answer.count
+    guard targets != nil || answer.columns == nil else {
+      throw SQLError(
+        .syntaxError, "query has no destination for result data",
+        hint: "Add INTO, or drop the rows of a SELECT with PERFORM.")
+    }
+    guard let targets, !targets.isEmpty else { return }
+    if isStrict, answer.count == 0 { throw SQLError(SQLState(rawValue: "P0002"), "query returned no rows") }
+    if isSingle, answer.count > 1 { throw SQLError(SQLState(rawValue: "P0003"), "query returned more than one row") }
+    try assign(answer, to: targets)
+  }
+
+  func rowType(_ answer: RoutineAnswer) throws(SQLError) -> SQLType {
+    guard let columns = answer.columns else {
+      throw SQLError(.syntaxError, "INTO used with a command that cannot return data")
+    }
+    return .record(of: columns)
+  }
+
+  /// The first row, or nulls.
+  func assign(_ answer: RoutineAnswer, to targets: [Program.Target]) throws(SQLError) {
+    try assign(row: Value(row: answer.rows.first ?? answer.columns?.map { _ in .null }, rowType(answer)), to: targets)
+  }
+
+  func counted(_ rows: Int) {
+    rowCount = rows
+    setFound(rows > 0)
+  }
+
+  func callProcedure(_ sql: Program.SQL) throws(SQLError) {
+    guard case .call(let call) = sql.tree else { return }
+    let slots = try interpreter.planner(scope(sql.names, variables)).outputs(of: call).map {
+      (argument) throws(SQLError) in
+      guard case .column(let name, false, _)? = argument,
+        let slot = sql.names.last(where: { [$0.name] == name || [$0.label, $0.name] == name })?.slot
+      else {
+        throw SQLError(
+          .syntaxError, "the argument for an output parameter of procedure \(call.name.last ?? "") is no variable")
+      }
+      return slot
+    }
+    let answer = try run(.query(sql))
+    for (slot, value) in zip(slots, Value(row: answer.rows.first, .record(of: answer.columns ?? [])).parts) {
+      try assign(value, to: .init(slot))
+    }
+  }
+
+  // MARK: Cursors
+
+  func cursorName(_ slot: Int) throws(SQLError) -> String {
+    guard let name = variables[slot].scalar.textValue else {
+      throw SQLError(.nullValueNotAllowed, "cursor variable \"\(routine.program.variables[slot].name)\" is null")
+    }
+    return name
+  }
+
+  func open(_ slot: Int, _ source: Program.Source, isScroll: Bool?) throws(SQLError) {
+    let all = try statements(source)
+    guard all.count == 1, var statement = all.first, case .select(let query) = statement.tree else {
+      throw SQLError(SQLState(rawValue: "42P11"), "a cursor needs one SELECT")
+    }
+    if variables[slot].isNull {
+      try assign(Value("<unnamed portal \(host.ask(.cursorNumber).count)>"), to: .init(slot))
+    }
+    statement.tree = .cursor(.declare(.init(name: try cursorName(slot), query: query, isScroll: isScroll)))
+    try host.ask(.run(statement))
+  }
+
+  func fetch(_ slot: Int, _ written: CursorStatement.Direction, count: Program.SQL?, into targets: [Program.Target])
+    throws(SQLError)
+  {
+    var direction = written
+    if let count, case let number = try integer(count, "relative or absolute cursor position") {
+      direction =
+        switch written {
+        case .forward: .forward(number)
+        case .backward: .backward(number)
+        case .absolute: .absolute(number)
+        case .relative: .relative(number)
+        }
+    }
+    let answer = try host.ask(
+      .run(
+        NestedStatement(
+          text: "FETCH", tree: .cursor(.fetch(name: cursorName(slot), direction, isMove: false)), keptRows: 1)))
+    counted(answer.count)
+    try assign(answer, to: targets)
+  }
+}

@@ -1,0 +1,95 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// A trigger for one event on one relation.
+package final class ArmedTrigger: Sendable {
+  package let id: ObjectID
+  package let trigger: Trigger
+  package let relation: ObjectID
+  let rowType: SQLType
+  /// TG_NAME and the variables after it.
+  let facts: [Value]
+
+  package init?(_ attachment: Attachment, on id: ObjectID, _ event: Trigger.Kind, _ image: Image) {
+    guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id),
+      let rowType = image.rowType(of: id)
+    else { return nil }
+    (self.id, self.trigger, self.relation, self.rowType) = (attachment.id, trigger, id, rowType)
+    let names = [relation.name, relation.name, image.schemas[relation.schemaID]?.name ?? ""].map {
+      Value(.text($0), .name)
+    }
+    let arguments: StoredValue =
+      trigger.arguments.isEmpty ? .null : .text(ArrayText.text(ArrayText.Elements(trigger.arguments, lowerBound: 0)))
+    facts = [
+      [
+        Value(.text(attachment.name), .name), Value(trigger.kind.timing), Value(trigger.kind.level),
+        Value(event.events[0]),
+      ],
+      [Value(.integer(Int64(id.rawValue)), .oid)], names,
+      [Value(.integer(Int64(trigger.arguments.count)), .int4), Value(arguments, .textArray)],
+    ].flatMap { $0 }
+  }
+}
+
+/// The triggers to run for a row or a statement, in their order.
+package struct Firing: Sendable {
+  package var triggers: [ArmedTrigger]
+  package var old: [StoredValue]?
+  package var new: [StoredValue]?
+  /// All rows of the statement, for transition tables.
+  package var oldRows: [[StoredValue]] = []
+  package var newRows: [[StoredValue]] = []
+
+  package init(_ triggers: [ArmedTrigger], old: [StoredValue]? = nil, new: [StoredValue]? = nil) {
+    (self.triggers, self.old, self.new) = (triggers, old, new)
+  }
+}
+
+extension Interpreter {
+  /// Returns the row to go on with; nil if a BEFORE or INSTEAD OF trigger has dropped it.
+  package func fire(_ firing: Firing) throws(SQLError) -> [StoredValue]? {
+    var new = firing.new
+    for armed in firing.triggers {
+      let (trigger, rows) = (armed.trigger, [Value(row: new, armed.rowType), Value(row: firing.old, armed.rowType)])
+      guard try applies(armed, rows) else { continue }
+      let decides = trigger.kind.contains(.row) && trigger.kind.moment != .row
+      let call = Call(
+        try routine(trigger.functionID), rows + armed.facts, result: decides ? armed.rowType : .record, self)
+      if !trigger.oldTable.isEmpty { call.tables[trigger.oldTable] = (armed.relation, firing.oldRows) }
+      if !trigger.newTable.isEmpty { call.tables[trigger.newTable] = (armed.relation, firing.newRows) }
+      let result = try call.run()
+      guard decides else { continue }
+      guard let row = result.fields else { return nil }
+      if new != nil { new = row }
+    }
+    return new ?? firing.old
+  }
+
+  /// WHEN runs as a function in SQL.
+  private func applies(_ armed: ArmedTrigger, _ rows: [Value]) throws(SQLError) -> Bool {
+    guard !armed.trigger.condition.isEmpty else { return true }
+    let condition = try routine(armed.id) {
+      FunctionDefinition(
+        id: armed.id, schemaID: armed.id, name: "WHEN", ownerID: armed.id,
+        arguments: ["new", "old"].map { .init(name: $0, type: .record) }, result: .bool,
+        body: "SELECT " + armed.trigger.condition)
+    }
+    return try Call(condition, rows, result: .bool, self).run().scalar == .boolean(true)
+  }
+
+  /// Whether these triggers can run for many rows before the first is written, as none of them looks at a table.
+  package func seeOnlyTheirRow(_ triggers: [ArmedTrigger]) throws(SQLError) -> Bool {
+    let reaching: Set = [
+      "select", "insert", "update", "delete", "merge", "execute", "perform", "call", "table", "open", "do", "for",
+      "from",
+    ]
+    for armed in triggers {
+      let words = try routine(armed.trigger.functionID).program.words
+      guard words.isDisjoint(with: reaching), words.allSatisfy({ planner.image.functions(named: $0).isEmpty }) else {
+        return false
+      }
+    }
+    return true
+  }
+}

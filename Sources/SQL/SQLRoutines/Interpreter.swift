@@ -1,0 +1,166 @@
+import Metadata
+import SQLParser
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// Runs functions, procedures and triggers in SQL and PL/pgSQL. It does no I/O itself, and serves one statement at a time.
+package final class Interpreter {
+  /// Of calls and blocks together.
+  static let maximumDepth = 2000
+  private static let maximumKept = 256
+  package static let tooDeep = SQLError(
+    .statementTooComplex, "stack depth limit exceeded",
+    hint: "Look for a function or trigger that calls itself without end.")
+
+  unowned let host: any RoutineHost
+  private(set) var planner: Planner
+  private(set) var conversion = ConversionContext.standard
+  /// For the rows that a function returns.
+  private(set) var limitBytes = 0
+  /// What plans depend on besides the catalog.
+  private(set) var environment: [String] = []
+  private(set) var generation = 0
+  var calls: [Call] = []
+  var depth = 0
+  private var routines: [ObjectID: Routine] = [:]
+  private var casts: [[SQLType]: ExpressionPlan] = [:]
+  private var allowed: Set<ObjectID> = []
+
+  package init(host: any RoutineHost, _ planner: Planner) { (self.host, self.planner) = (host, planner) }
+
+  /// Sets the catalog and the session for what follows.
+  package func enter(_ planner: Planner, _ conversion: ConversionContext, limitBytes: Int) {
+    let session = planner.session
+    (self.planner, self.conversion, self.limitBytes, allowed) = (planner, conversion, limitBytes, [])
+    environment =
+      [session.user, session.database, session.timeZone, session.settings["datestyle"] ?? ""] + session.searchPath
+    generation += 1
+    for call in calls { call.forgetPlans() }
+  }
+
+  /// SQLite's `pg_routine`.
+  ///
+  /// - Parameter types: a record of the result and the arguments.
+  package func call(_ id: ObjectID, asSet: Bool, types: SQLType, _ arguments: ArraySlice<StoredValue>) throws(SQLError)
+    -> StoredValue
+  {
+    let (routine, types, image) = (try routine(id), types.composite?.attributes.map(\.type) ?? [.void], planner.image)
+    let function = routine.function
+    guard function.result != .trigger else {
+      throw SQLError(.featureNotSupported, "trigger functions can only be called as triggers")
+    }
+    guard
+      allowed.contains(id)
+        || image.privileges(of: image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0), on: id).contains(
+          .execute)
+    else {
+      throw SQLError(
+        .insufficientPrivilege,
+        "permission denied for \(function.isProcedure ? "procedure" : "function") \(function.name)")
+    }
+    allowed.insert(id)
+    if function.isStrict, arguments.contains(.null) {
+      return asSet ? .text(function.returnsSet ? "{}" : "{NULL}") : .null
+    }
+    var inputs = zip(arguments, types.dropFirst()).map { Value($0, $1) }[...]
+    var outputs =
+      (function.outputs.count > (function.isProcedure ? 0 : 1)
+      ? types[0].composite?.attributes.map(\.type) ?? [] : [types[0]])[...]
+    let values = function.arguments.compactMap { argument -> Value? in
+      let type = argument.isOutput ? outputs.popFirst() : nil
+      return argument.isInput ? inputs.popFirst() : function.isProcedural ? Value(.null, type ?? .text) : nil
+    }
+    let call = Call(routine, values + [Value(.null, types[0])], result: types[0], self)
+    let value = try call.run()
+    return asSet ? .text(ArrayText.text(function.returnsSet ? call.set : [value.storedText])) : value.stored
+  }
+
+  /// DO.
+  package func run(block text: String) throws(SQLError) {
+    _ = try Call(Routine(.block(text)), [.null], result: .void, self).run()
+  }
+
+  func routine(_ id: ObjectID) throws(SQLError) -> Routine {
+    try routine(id) { planner.image.functions[id] }
+  }
+
+  func routine(_ id: ObjectID, _ definition: () -> FunctionDefinition?) throws(SQLError) -> Routine {
+    if let known = routines[id], known.generation == generation { return known }
+    guard let function = definition() else {
+      throw SQLError(.undefinedFunction, "function with OID \(id) does not exist")
+    }
+    if routines.count > Self.maximumKept { routines = [:] }
+    let routine = if let known = routines[id], known.function == function { known } else { try Routine(function) }
+    (routine.generation, routine.types, routines[id]) = (generation, [:], routine)
+    return routine
+  }
+
+  func planner(_ variables: RoutineVariables) -> Planner {
+    var planner = planner
+    planner.session.variables = variables
+    return planner
+  }
+
+  // MARK: Values
+
+  func evaluate(_ expression: RoutineExpression, _ plan: ExpressionPlan, _ variables: [Value]) throws(SQLError) -> Value
+  {
+    var values = [StoredValue](repeating: .null, count: plan.places.count)
+    for place in expression.dependencies.variables {
+      values[place] = variables[plan.places[place].slot][plan.places[place].field]
+    }
+    return Value(try evaluate(PlanParameter.expression(expression.local).bound(values)), expression.type)
+  }
+
+  private func evaluate(_ parameter: PlanParameter) throws(SQLError) -> StoredValue {
+    switch parameter {
+    case .constant(let value): value
+    case .expression(let local): try host.evaluate(local.sql, local.parameters.map(evaluate))
+    case .nextValue(let id): try host.evaluate("pg_nextval(?1)", [.integer(Int64(id.rawValue))])
+    case .parameter, .patternBound, .mysqlCall:
+      throw SQLError(.internalError, "an expression of a routine is not bound")
+    }
+  }
+
+  /// As in an assignment. Rows are converted field by field.
+  ///
+  /// - Parameter isExact: whether rows must have the same number of fields.
+  func convert(_ value: Value, to type: SQLType, isExact: Bool = false) throws(SQLError) -> Value {
+    if value.type.isSame(as: type) { return value }
+    if value.isNull, type == type.withoutDomain { return Value(.null, type) }
+    if value.type.isOpenRecord, let text = value.scalar.textValue, type.isRow {
+      return Value(try TypeInput.parse(text, as: type, context: Value.storing), type)
+    }
+    if type.category == .pseudo, type.composite == nil {
+      guard value.type.isRow || !type.isRow else {
+        throw SQLError(.datatypeMismatch, "cannot assign non-composite value to a record variable")
+      }
+      return value
+    }
+    if value.fields != nil, !value.type.isSame(as: type.withoutDomain),
+      let wanted = type.withoutDomain.composite?.attributes
+    {
+      let parts = value.parts
+      guard !isExact || parts.count == wanted.count else {
+        throw SQLError(
+          .datatypeMismatch, "returned record type does not match expected record type",
+          detail: "It has \(parts.count) columns instead of \(wanted.count).")
+      }
+      let row = try wanted.enumerated().map { (place, field) throws(SQLError) in
+        try convert(place < parts.count ? parts[place] : .null, to: field.type).stored
+      }
+      return try convert(Value(row: row, type.withoutDomain), to: type)
+    }
+    if casts[[value.type, type]]?.holds(for: [value], as: type, self) != true {
+      if casts.count > Self.maximumKept { casts = [:] }
+      let variables = RoutineVariables([.init("v", slot: 0)], [value.type])
+      casts[[value.type, type]] = try ExpressionPlan(
+        SQLParser.parse("SELECT v")[0].statement, variables, as: type, self)
+    }
+    guard let plan = casts[[value.type, type]], let cast = plan.expression else {
+      throw SQLError(.datatypeMismatch, "cannot cast type \(value.type.displayName) to \(type.displayName)")
+    }
+    return Value(try evaluate(cast, plan, [value]).stored, type)
+  }
+}

@@ -1,0 +1,88 @@
+import Metadata
+import SQLParser
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// A parsed routine, with the plans that its expressions have had.
+final class Routine {
+  let function: FunctionDefinition
+  let program: Program
+  let changesSession: Bool
+  /// By the number of the expression. There are several if its variables have had several types.
+  var plans: [[ExpressionPlan]]
+  /// Declared types by slot; valid in one generation of the interpreter.
+  var types: [Int: SQLType] = [:]
+  var generation = -1
+
+  init(_ function: FunctionDefinition) throws(SQLError) {
+    self.function = function
+    program = try function.program()
+    changesSession = function.isSecurityDefiner || !function.settings.isEmpty
+    plans = Array(repeating: [], count: program.sqlCount)
+  }
+}
+
+final class ExpressionPlan {
+  /// nil: it is a query.
+  let expression: RoutineExpression?
+  let direct: RoutineExpression.Direct?
+  let places: [(slot: Int, field: Int?)]
+  let target: SQLType?
+  private let used: [(slot: Int, type: SQLType)]
+  private let environment: [String]
+  private var generation: Int
+
+  init(_ tree: Statement, _ variables: RoutineVariables, as target: SQLType?, _ interpreter: Interpreter)
+    throws(SQLError)
+  {
+    let (planner, places) = (interpreter.planner(variables), variables.places)
+    // What is no expression may still be a query; if not, that fails with the same error.
+    let planned =
+      tree.onlyExpression == nil ? try planner.expression(tree, as: target) : try? planner.expression(tree, as: target)
+    let role = planner.image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0)
+    for schema in planned?.dependencies.routineSchemas ?? []
+    where !planner.image.isOpen(schema) && !planner.image.privileges(of: role, on: schema).contains(.usage) {
+      throw SQLError(
+        .insufficientPrivilege, "permission denied for schema \(planner.image.schemas[schema]?.name ?? "")")
+    }
+    (expression, direct, self.places, self.target) = (planned, planned?.direct, places, target)
+    used = Set(planned?.dependencies.variables.map { places[$0].slot } ?? []).map { ($0, variables.types[$0]) }
+    (environment, generation) = (interpreter.environment, interpreter.generation)
+  }
+
+  func holds(for values: [Value], as target: SQLType?, _ interpreter: Interpreter) -> Bool {
+    guard target?.isSame(as: self.target ?? .void) ?? (self.target == nil),
+      used.allSatisfy({ values[$0.slot].type.isSame(as: $0.type) })
+    else { return false }
+    guard generation != interpreter.generation else { return true }
+    guard environment == interpreter.environment, expression?.dependencies.hold(in: interpreter.planner.image) != false
+    else { return false }
+    generation = interpreter.generation
+    return true
+  }
+}
+
+extension FunctionDefinition {
+  static let triggerVariables = [
+    "new", "old", "tg_name", "tg_when", "tg_level", "tg_op", "tg_relid", "tg_relname", "tg_table_name",
+    "tg_table_schema", "tg_nargs", "tg_argv",
+  ]
+
+  /// The routine that DO runs.
+  package static func block(_ body: String) -> FunctionDefinition {
+    let none = ObjectID(rawValue: 0)
+    var function = FunctionDefinition(
+      id: none, schemaID: none, name: "inline_code_block", ownerID: none, arguments: [], result: .void, body: body)
+    function.traits = ["language": "plpgsql", "kind": "procedure"]
+    return function
+  }
+
+  package func program() throws(SQLError) -> Program {
+    let named = (isProcedural ? arguments : inputs).enumerated().map { ["$\($0 + 1)", $1.name] }
+    var head = ProgramParser.Head(
+      name: name, variables: result == .trigger ? Self.triggerVariables.map { [$0] } : named + [["$0"]])
+    (head.returnsSet, head.returnsValue) = (returnsSet, outputs.isEmpty && result ?? .void != .void)
+    return try ProgramParser.parse(body, isProcedural: isProcedural, head)
+  }
+}

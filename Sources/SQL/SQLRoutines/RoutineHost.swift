@@ -1,0 +1,52 @@
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// What the interpreter needs of the world.
+package protocol RoutineHost: AnyObject {
+  /// The value of an expression in SQLite's SQL.
+  func evaluate(_ sql: String, _ values: [StoredValue]) throws(SQLError) -> StoredValue
+  /// If the catalog or the settings have changed afterwards, the host calls `Interpreter.enter` before it returns.
+  @discardableResult
+  func ask(_ request: RoutineRequest) throws(SQLError) -> RoutineAnswer
+  /// Throws if the statement is being stopped.
+  func check() throws(SQLError)
+}
+
+/// What only the session can do.
+package enum RoutineRequest: Sendable {
+  case run(NestedStatement)
+  case notice(level: String, SQLError)
+  /// The answer's count is the savepoint's number.
+  case setSavepoint
+  case endSavepoint(Int, keeps: Bool)
+  /// Takes on the owner and settings of a function, until `leave`.
+  case enter(FunctionDefinition)
+  case leave
+  case endTransaction(commits: Bool, isChained: Bool)
+  /// The answer's count is new in the session.
+  case cursorNumber
+}
+
+package struct NestedStatement: Sendable {
+  package var text: String
+  package var tree: Statement
+  package var variables: RoutineVariables?
+  package var values: [StoredValue] = []
+  /// The rows of transition tables.
+  package var tables: [String: [[StoredValue]]] = [:]
+  /// Further rows are only counted.
+  package var keptRows = Int.max
+  /// Whether only procedures have led to it.
+  package var mayCommit = false
+}
+
+package struct RoutineAnswer: Sendable {
+  /// nil if the statement returns no rows.
+  package var columns: [CompositeForm.Attribute]?
+  package var rows: [[StoredValue]] = []
+  package var count: Int
+
+  package init(count: Int = 0) { self.count = count }
+}
