@@ -245,6 +245,7 @@ let package = Package(
         target("OperationsWire", ["EventLoop", "Metadata", "ProtocolOperations", "RPC"], unoptimized),
         target("ProtocolOperations", [protobuf], unoptimized),
         tests("ClusterTests", ["kunlog"], exclude: ["Clients", "Releases"]),
+        tests("BackupTests", ["Backup"]),
         tests("CoordinationTests", ["Coordination", "Metadata", "SQLTypes"]),
       ]),
     [

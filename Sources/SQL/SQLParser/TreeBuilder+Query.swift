@@ -79,8 +79,6 @@ extension TreeBuilder {
   }
 
   private func commonTable(_ body: JSONValue) throws(SQLError) -> CommonTable {
-    if body["search_clause"] != nil { throw unsupported("SEARCH", at: body.location) }
-    if body["cycle_clause"] != nil { throw unsupported("CYCLE", at: body.location) }
     guard let query = body["ctequery"] else { throw SQLError(.internalError, "a common table without a query") }
     let materialization: CommonTable.Materialization
     switch body.string("ctematerialized") {
@@ -88,9 +86,23 @@ extension TreeBuilder {
     case "CTEMaterializeNever": materialization = .never
     default: materialization = .unspecified
     }
-    return CommonTable(
+    var table = CommonTable(
       name: body.string("ctename"), columnNames: body.names("aliascolnames"), materialization: materialization,
       statement: try nested { () throws(SQLError) in try self.statement(query) }, location: body.location)
+    if let search = body["search_clause"] {
+      table.tracking = [.init(search.names("search_col_list"), name: search.string("search_seq_column"))]
+      table.tracking[0].isBreadthFirst = search.flag("search_breadth_first")
+    }
+    if let cycle = body["cycle_clause"] {
+      var tracking = CommonTable.Tracking(cycle.names("cycle_col_list"), name: cycle.string("cycle_path_column"))
+      tracking.markName = cycle.string("cycle_mark_column")
+      tracking.marks = try [
+        optionalExpression(cycle["cycle_mark_value"]) ?? .constant(.boolean(true), location: -1),
+        optionalExpression(cycle["cycle_mark_default"]) ?? .constant(.boolean(false), location: -1),
+      ]
+      table.tracking.append(tracking)
+    }
+    return table
   }
 
   private func lockingClause(_ body: JSONValue) throws(SQLError) -> LockingClause {
@@ -130,6 +142,24 @@ extension TreeBuilder {
     try all(values) { (value) throws(SQLError) in try self.fromItem(value) }
   }
 
+  /// TABLESAMPLE, as a subquery that draws for each row.
+  private func sample(_ body: JSONValue) throws(SQLError) -> FromItem {
+    guard case .table(let name, let alias)? = try body["relation"].map(fromItem),
+      let percent = try optionalExpression(body.list("args").first),
+      ["bernoulli", "system"].contains(body.names("method").last), body["repeatable"] == nil
+    else { throw unsupported("this form of TABLESAMPLE", at: body.location) }
+    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
+    let drawn = Expression.binary(
+      ["*"], left: .function(FunctionCall(name: ["pg_catalog", "random"], arguments: [])),
+      right: .constant(.integer(100), location: -1), location: -1)
+    (core.from, core.condition) = (
+      [.table(name, alias: nil)], .binary(["<"], left: drawn, right: percent, location: body.location)
+    )
+    return .subquery(
+      SelectStatement(body: .select(core)), isLateral: false,
+      alias: alias ?? TableAlias(name: name.name, columnNames: []), location: -1)
+  }
+
   private func fromItem(_ value: JSONValue) throws(SQLError) -> FromItem {
     guard let (type, body) = value.node else { throw SQLError(.internalError, "an entry of FROM is missing") }
     return try nested { () throws(SQLError) in
@@ -141,7 +171,7 @@ extension TreeBuilder {
           location: -1)
       case "RangeFunction": return try self.functionItem(body)
       case "JoinExpr": return .join(try self.join(body))
-      case "RangeTableSample": throw self.unsupported("TABLESAMPLE", at: body.location)
+      case "RangeTableSample": return try self.sample(body)
       case "RangeTableFunc": throw self.unsupported("XMLTABLE", at: body.location)
       default: throw self.unsupported(Self.words(type))
       }

@@ -19,6 +19,8 @@ package struct AnalyzedStatement: Sendable {
   package var plannedAtIndex: UInt64
   /// The objects that the plan depends on; see `isCurrent(in:)`.
   package var dependencies: PlanDependencies
+  /// FOR UPDATE in subqueries and views locks whole tablets, before the statement runs.
+  package var subqueryLocks: [TabletLocks] = []
   package init(
     command: Command, parameterTypes: [SQLType], columns: [OutputColumn], plan: Plan, plannedAtIndex: UInt64,
     dependencies: PlanDependencies

@@ -33,8 +33,9 @@ package struct Planner: Sendable {
     _ statement: Statement, text: String, parameterTypes: [SQLType] = []
   ) throws(SQLError) -> AnalyzedStatement {
     do { return try analyze(statement, text, parameterTypes, byRow: false) } catch {
-      // The compute node can do much of what tablets cannot, such as a subquery in RETURNING.
-      guard error.sqlState == .featureNotSupported, statement.writtenRelation != nil,
+      // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
+      guard error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
+        statement.writtenRelation != nil,
         image.featureLevel >= FeatureLevel.rowLocks,
         let plan = try? analyze(statement, text, parameterTypes, byRow: true)
       else { throw error }
@@ -100,12 +101,14 @@ package struct Planner: Sendable {
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
     }
     try analyzer.checkParameters()
-    return AnalyzedStatement(
+    var analyzed = AnalyzedStatement(
       command: command, parameterTypes: analyzer.parameterTypes,
       columns: columns.map {
         OutputColumn(name: $0.name, type: $0.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
       },
       plan: plan, plannedAtIndex: image.index, dependencies: analyzer.dependencies.withIndexes(in: image))
+    analyzed.subqueryLocks = analyzer.subqueryLocks
+    return analyzed
   }
 
   /// The plan for COPY table (columns) FROM: each row has the stored values of these columns, whose types are also

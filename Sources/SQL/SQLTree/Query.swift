@@ -65,9 +65,24 @@ package struct WithClause: Sendable, Hashable {
 /// One common table expression.
 package struct CommonTable: Sendable, Hashable {
   package enum Materialization: Sendable, Hashable { case unspecified, always, never }
+
+  /// SEARCH or CYCLE.
+  package struct Tracking: Sendable, Hashable {
+    package var columns: [String]
+    /// Of the column for the order or the path.
+    package var name: String
+    package var isBreadthFirst = false
+    /// The column that marks cycles, and its values with and without one.
+    package var markName: String?
+    package var marks: [Expression] = []
+
+    package init(_ columns: [String], name: String) { (self.columns, self.name) = (columns, name) }
+  }
+
   package var name: String
   package var columnNames: [String]
   package var materialization: Materialization
+  package var tracking: [Tracking] = []
   /// SELECT, or INSERT/UPDATE/DELETE … RETURNING.
   package var statement: Statement
   package var location: SourceLocation

@@ -264,6 +264,7 @@ extension Statement {
     case .insert(let insert): insert.table
     case .update(let update): update.table
     case .delete(let delete): delete.table
+    case .merge(let merge): merge.table
     case .copy(let copy): if copy.isFrom, case .table(let table, _) = copy.source { table } else { nil }
     default: nil
     }

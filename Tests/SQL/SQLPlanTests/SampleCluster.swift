@@ -56,6 +56,7 @@ final class SampleCluster {
     case .write(.insert(let plan)): rows = try insert(plan, parameters)
     case .write(.modify(let plan)): rows = try plan.bind(parameters).flatMap { try fragment($0) }
     case .write(.modifyByKey(let plan)): rows = try modify(plan, parameters)
+    case .write(.rowwise): throw SQLError(.featureNotSupported, "only a compute node writes row by row")
     }
     return rows.map { row in
       zip(row, analyzed.columns).map { TypeOutput.text($0, as: $1.type) ?? "null" }

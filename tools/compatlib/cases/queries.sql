@@ -85,3 +85,7 @@ SELECT * FROM json_to_recordset('[{"a": 1, "b": {"c": 2}}, {"a": 3}]') AS x (a i
 SELECT regexp_matches('a1b2', '([a-z])([0-9])', 'g'), string_to_table('x,y', ',');
 SELECT regexp_split_to_table('a  b', ' +');
 DROP TABLE sales;
+WITH RECURSIVE walk (n) AS (SELECT 1 UNION ALL SELECT b FROM walk JOIN edge ON a = n) SEARCH BREADTH FIRST BY n SET place CYCLE n SET again USING path,
+  edge (a, b) AS (VALUES (1, 2), (1, 10), (2, 1)) SELECT n, again, path::text FROM walk ORDER BY place;
+SELECT rank(3) WITHIN GROUP (ORDER BY x), dense_rank(3) WITHIN GROUP (ORDER BY x NULLS FIRST), cume_dist(3) WITHIN GROUP (ORDER BY x DESC)
+  FROM (VALUES (1), (1), (3), (NULL), (7)) v (x);

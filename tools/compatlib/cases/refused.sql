@@ -10,7 +10,7 @@ CREATE TABLE x23 (a bit(3));
 CREATE TABLE x25 (a point);
 CREATE TABLE x26 (a tsvector);
 CREATE TABLE x27 (a xml);
-SELECT count(*) FROM t TABLESAMPLE bernoulli (100);
+SELECT count(*) FROM t TABLESAMPLE bernoulli (100) REPEATABLE (1);
 SELECT id FROM t ORDER BY id FOR UPDATE SKIP LOCKED;
 SELECT to_json(t) FROM t;
 SELECT DISTINCT interval '1 day' FROM t;

@@ -67,5 +67,6 @@ MERGE INTO item USING (VALUES (2, 'zwei'), (3, NULL), (10, 'zehn')) s (id, name)
   WHEN MATCHED AND s.name IS NULL THEN DELETE WHEN MATCHED THEN UPDATE SET name = s.name WHEN NOT MATCHED THEN INSERT VALUES (s.id, s.name);
 MERGE INTO item USING (VALUES (2), (2)) s (id) ON item.id = s.id WHEN MATCHED THEN UPDATE SET name = '';
 SELECT * FROM item ORDER BY id;
+SELECT count(*) FROM item TABLESAMPLE bernoulli (100) LEFT JOIN part p TABLESAMPLE system (0) ON true WHERE p.id IS NULL;
 DROP TABLE part, item, trail CASCADE;
 DROP FUNCTION note, tidy, total, again;

@@ -14,6 +14,8 @@ struct SessionActivity {
   var start: Int64 = 0
   var command: PreparedCommand?
   var changed: Int64 = 0
+  /// A write that commits at once has a name of its own on the shard.
+  var lastName: [UInt8]?
 }
 
 /// A client's statement while it runs.
@@ -85,7 +87,9 @@ extension ComputeSession {
       if activity.command != nil { $0.queryStart = statementMicroseconds + ExecutionServices.epochMicroseconds }
       if let transaction { $0.transactionStart = transaction.startMicroseconds + ExecutionServices.epochMicroseconds }
       $0.schema = mysql?.variables.database ?? ""
-      $0.transactions = [transaction?.id, usedAdvisoryLocks?.prefix].compactMap { $0.map { Data($0) } }
+      $0.transactions = [transaction?.id, activity.lastName, usedAdvisoryLocks?.prefix].compactMap {
+        $0.map { Data($0) }
+      }
     }
   }
 }

@@ -17,6 +17,7 @@ extension QueryExecution {
   func open(_ plan: QueryPlan, of analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope)
     async throws(AttemptFailure) -> any BatchSource
   {
+    for locks in analyzed.subqueryLocks { try await session.writes.lock(locks, parameters, scope) }
     let source = try await openLocking(plan, parameters, scope)
     guard analyzed.dependencies.runsRoutines else { return source }
     defer { source.close() }

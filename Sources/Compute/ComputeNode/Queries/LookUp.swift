@@ -27,7 +27,8 @@ extension ComputeSession {
       statementsLeft == 0, !settings.belongToTransaction,
       statementSettings.isolation != "serializable",
       let analyzed = plans.valid(command), case .query(let plan) = analyzed.plan,
-      plan.pushdown != nil, plan.locks == nil, plan.rowLocks == nil, plan.rowCounts.isEmpty
+      plan.pushdown != nil, plan.locks == nil, analyzed.subqueryLocks.isEmpty, plan.rowLocks == nil,
+      plan.rowCounts.isEmpty
     else { return false }
     let now = services.now
     guard

@@ -345,7 +345,10 @@ final class ComputeSession: SessionBackend {
 
 extension ComputeSession {
   /// A name for a transaction on the shards.
-  func transactionName() -> [UInt8] { knownAdvisoryLocks?.transactionName() ?? services.names.next() }
+  func transactionName() -> [UInt8] {
+    activity.lastName = knownAdvisoryLocks?.transactionName() ?? services.names.next()
+    return activity.lastName ?? []
+  }
 
   /// The catalog, with what the running transaction block has defined.
   var image: Image {

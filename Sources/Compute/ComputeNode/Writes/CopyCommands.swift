@@ -198,8 +198,10 @@ final class TableCopySink: CopySink {
     if let keys = outcome.keys { try await session.foreignKeyChecks.check(keys, scope) }
     // Commits before the client is told that the rows are stored.
     if endsTransaction { try await session.commitImplicitTransaction() }
+    let copied = StatementOutcome.copied(rows: rowwise?.outcome.affected ?? count)
+    scope.run?.outcome = copied
     session.finish(scope)
-    return .copied(rows: rowwise?.outcome.affected ?? count)
+    return copied
   }
 
   private func begunRowwise() async throws -> RowwiseWrite? {

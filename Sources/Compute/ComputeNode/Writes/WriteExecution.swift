@@ -18,6 +18,7 @@ struct WriteExecution {
   ) async throws(AttemptFailure) -> WriteOutcome {
     session.transaction?.isWriting = true
     defer { session.transaction?.isWriting = false }
+    for locks in analyzed.subqueryLocks { try await lock(locks, parameters, scope) }
     if case .modifyByKey(let keyed) = plan, !keyed.companions.isEmpty {
       return try await change([keyed] + keyed.companions, analyzed.commandName, parameters, scope)
     }

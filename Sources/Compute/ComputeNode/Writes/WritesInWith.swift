@@ -100,6 +100,7 @@ struct WritesInWith {
     _ run: (AnalyzedStatement) async throws(AttemptFailure) -> RowBatch?
   ) async throws(AttemptFailure) {
     guard var with = tree.with else { return }
+    with.tables = with.ordered
     for index in with.tables.indices where with.tables[index].isWrite {
       var part = with.tables[index].statement
       let own = part.with

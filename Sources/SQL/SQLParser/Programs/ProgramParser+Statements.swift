@@ -22,7 +22,10 @@ extension ProgramParser {
     case "raise": action = try raise()
     case "assert":
       action = .assert(try expression(until: [",", ";"]), message: accept(",") ? try expression(until: [";"]) : nil)
-    case "perform": action = .run(.query(try expression(until: [";"])), into: [], isStrict: false)
+    case "perform":
+      action = .run(
+        .query(try sql((peek() == "from" ? "SELECT NULL " : "SELECT ") + text(run(until: [";"])))), into: [],
+        isStrict: false)
     case "execute": action = try execute()
     case "get": return ("GET DIAGNOSTICS", try diagnostics())
     case "open": action = try open()
@@ -44,10 +47,18 @@ extension ProgramParser {
     if target.field != nil { place -= 2 }
     let parts = try run(until: [":=", "="])
     place += 1
-    let value = try run(until: [";"])
+    let (value, outer, line) = (try run(until: [";"]), names, line)
+    defer { names = outer }
+    // A query is run first, into a variable of its own.
+    var found = Program.Variable("assigned value")
+    if value.contains(where: { $0.keyword == "select" }) { found.initial = try sql("SELECT " + text(value)) }
+    let slot = declare(found, label: nil)
     let update = try sql(
-      "UPDATE a SET a\(text(parts)) = \(text(value))", with: [Program.Name(Program.assignedName, slot: target.slot)])
-    return .assign(Program.Target(target.slot), update)
+      "UPDATE a SET a\(text(parts)) = \(found.initial == nil ? text(value) : "\"assigned value\"")",
+      with: [Program.Name(Program.assignedName, slot: target.slot)])
+    return .block(
+      label: nil, variables: [slot],
+      [Program.Step(line: line, "assignment", .assign(Program.Target(target.slot), update))], handlers: [], state: 0)
   }
 
   private mutating func returnStatement() throws(SQLError) -> (String, Program.Action) {

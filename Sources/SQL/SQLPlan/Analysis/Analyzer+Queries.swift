@@ -11,9 +11,6 @@ extension Analyzer {
     defer { (clause, hasAggregates, hasWindows, setReturningRelations, mysql) = outer }
     mysql = statement.mysql
     (hasAggregates, hasWindows, setReturningRelations) = (false, false, [])
-    if let locking = statement.locking.first {
-      throw failure(.featureNotSupported, "\(locking.strength.clause) is not supported in a subquery", at: -1)
-    }
     let scope = Scope(parent: parent)
     var tables: [CommonTableQuery] = []
     if let with = statement.with { tables = try commonTables(with, scope) }
@@ -28,6 +25,7 @@ extension Analyzer {
       selectScope = nil
     }
     query.commonTables = tables
+    if let locks = try tabletLocks(statement.locking, query) { subqueryLocks.append(locks) }
     passBarriers(query)
     let countScope = selectScope ?? scope
     selectScope = nil
@@ -66,7 +64,7 @@ extension Analyzer {
 
   func commonTables(_ with: WithClause, _ scope: Scope) throws(SQLError) -> [CommonTableQuery] {
     var all: [CommonTableQuery] = []
-    for table in with.tables {
+    for table in with.ordered {
       if all.contains(where: { $0.name == table.name }) {
         throw failure(
           .duplicateAlias, "WITH query name \"\(table.name)\" specified more than once", at: table.location)
@@ -77,6 +75,9 @@ extension Analyzer {
       if with.isRecursive, select.references(to: table.name) > 0 {
         all.append(try recursiveTable(table, select, scope))
         continue
+      }
+      guard table.tracking.isEmpty else {
+        throw failure(.syntaxError, "WITH query is not recursive", at: table.location)
       }
       let query = try analyzeQuery(select, parent: scope)
       all.append(try define(table, query, scope))

@@ -8,7 +8,7 @@ extension Analyzer {
     _ table: CommonTable, _ select: SelectStatement, _ scope: Scope
   ) throws(SQLError) -> CommonTableQuery {
     let (isAll, left, right) = try recursiveTerms(table, select)
-    let first = try analyzeQuery(left, parent: scope)
+    var first = try analyzeQuery(left, parent: scope)
     let id = commonTables.count
     let columns = try commonColumns(table, first)
     commonTables.append((table.name, columns))
@@ -36,6 +36,7 @@ extension Analyzer {
       types.append(column.type)
     }
     second = try coerceColumns(second, types, context: "UNION")
+    try addTracking(table, id, &first, &second)
     let body = Query.Body.setOperation(.union, isAll: isAll, left: first, right: second)
     let query = Query(body: body, columns: first.columns, outputRelation: addOutput(first.columns))
     return CommonTableQuery(id: id, name: table.name, query: query, isRecursive: true)
@@ -50,7 +51,7 @@ extension Analyzer {
       failure(
         .invalidRecursion, "recursive reference to query \"\(name)\" must not appear \(place)", at: table.location)
     }
-    guard case .setOperation(.union, let isAll, let left, let right) = select.body else {
+    guard case .setOperation(.union, let isAll, var left, var right) = select.body else {
       throw failure(
         .invalidRecursion,
         "recursive query \"\(name)\" does not have the form non-recursive-term UNION [ALL] recursive-term",
@@ -69,6 +70,10 @@ extension Analyzer {
     guard case .select = right.body else {
       throw unsupported("a set operation as the recursive term", at: table.location)
     }
+    (left.with, right.with) = (
+      left.with ?? select.with,
+      right.with ?? (select.with?.tables.contains { right.references(to: $0.name) > 0 } == true ? select.with : nil)
+    )
     return (isAll, left, right)
   }
 }
@@ -115,5 +120,21 @@ extension FromItem {
     case .function: return 0
     case .join(let join): return join.left.references(to: table) + join.right.references(to: table)
     }
+  }
+}
+
+extension WithClause {
+  /// With RECURSIVE, a part may read a later one, which must come first.
+  package var ordered: [CommonTable] {
+    guard isRecursive else { return tables }
+    var (rest, sorted) = (tables, [CommonTable]())
+    func isReady(_ table: CommonTable) -> Bool {
+      var query: SelectStatement?
+      if case .select(let select) = table.statement { query = select }
+      if case .insert(let insert) = table.statement, case .query(let select) = insert.source { query = select }
+      return rest.allSatisfy { $0.name == table.name || query?.references(to: $0.name) ?? 0 == 0 }
+    }
+    while let place = rest.firstIndex(where: isReady) { sorted.append(rest.remove(at: place)) }
+    return sorted + rest
   }
 }

@@ -45,6 +45,7 @@ final class Analyzer {
   var setReturningRelations: [Int] = []
   /// The variables that text at this `viewDepth` sees, and their values if it is the body of an inlined function.
   var variables: RoutineVariables?
+  var subqueryLocks: [TabletLocks] = []
   var variableDepth = 0
   var inlinedArguments: [TypedExpression]?
   /// The routines that the text calls, by the locations of their names.

@@ -70,7 +70,10 @@ extension Analyzer {
     let builtIn =
       call.name.count == 1 && !isProcedure ? candidates(catalog.functions(named: call.name[0]), count: given.count) : []
     switch choose(
-      builtIn + matches.map(\.candidate).filter { own in !builtIn.contains { $0.types == own.types } }, types)
+      matches.map(\.candidate).reduce(builtIn) { known, own in
+        known.contains { $0.types == own.types && (own.signature.isVariadic || $0.signature.resultType != .void) }
+          ? known : known + [own]
+      }, types)
     {
     case .none where builtIn.isEmpty: throw noFunction(call, types)
     case .none: return nil

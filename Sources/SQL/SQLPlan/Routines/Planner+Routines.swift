@@ -32,7 +32,8 @@ extension Planner {
         of: analyzer.analyze(item.value, scope), to: item.targets[0].indirection[...], of: whole, whole.type,
         column: "", scope, at: -1)
       guard !value.hasSubquery else {
-        throw analyzer.unsupported("a subquery in an assignment to an element", hint: "Assign it to a variable first.")
+        throw analyzer.unsupported(
+          "a subquery in the subscript of an assignment", hint: "Assign it to a variable first.")
       }
     } else {
       guard let expression = tree.onlyExpression else { return nil }

@@ -72,7 +72,8 @@ extension Analyzer {
   }
 
   private func slot(_ name: QualifiedName) -> (slot: Int, rest: ArraySlice<String>)? {
-    guard let variables, viewDepth == variableDepth, clause != .defaultValue, clause != .generation else { return nil }
+    guard let variables, viewDepth == variableDepth, clause != .defaultValue, clause != .generation, clause != .check
+    else { return nil }
     if name.count > 1, let found = variables.names.last(where: { $0.label == name[0] && $0.name == name[1] }) {
       return (found.slot, name.dropFirst(2))
     }

@@ -27,7 +27,7 @@ extension SQLWriter {
     guard !tables.isEmpty else { return "" }
     var items: [String] = []
     for table in tables {
-      let columns = table.query.columns.indices.map { "c\($0 + 1)" }.joined(separator: ", ")
+      let columns = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
       items.append("q\(table.id)(\(columns)) AS (\(try query(table.query)))")
     }
     let keyword = tables.contains(where: \.isRecursive) ? "WITH RECURSIVE " : "WITH "

@@ -277,7 +277,8 @@ struct SQLWriter {
     if place == .storage, PlannerFunctions.isComputeNodeOnly(call) {
       return parameter(.expression(try localExpression(.call(call), isStable: call.signature.volatility != .volatile)))
     }
-    return call.signature.implementation.sql(arguments: try list(call.arguments), types: call.argumentTypes)
+    let text = try once(call.arguments) { call.signature.implementation.sql(arguments: $0, types: call.argumentTypes) }
+    return call.signature.implementation == .sqlite("pg_domain") ? try once(copiedInto: call.arguments, text) : text
   }
 
   /// The expression for the compute node to evaluate; it must not depend on rows.
@@ -299,7 +300,7 @@ struct SQLWriter {
       text += " WHEN \(condition) THEN \(try expression(branch.result))"
     }
     if let otherwise { text += " ELSE \(try expression(otherwise))" }
-    return text + " END)"
+    return try once(copiedInto: branches.map(\.condition), text + " END)")
   }
 
   // MARK: - Comparisons
@@ -332,9 +333,9 @@ struct SQLWriter {
   private mutating func nullIf(
     _ left: TypedExpression, _ right: TypedExpression, _ equality: FunctionSignature
   ) throws(SQLError) -> String {
-    let (a, b) = (try expression(left), try expression(right))
-    let equal = equality.implementation.sql(arguments: [a, b], types: [left.type, right.type])
-    return "(CASE WHEN \(equal) THEN NULL ELSE \(a) END)"
+    try once([left, right]) {
+      "(CASE WHEN \(equality.implementation.sql(arguments: $0, types: [left.type, right.type])) THEN NULL ELSE \($0[0]) END)"
+    }
   }
 
   private mutating func inList(

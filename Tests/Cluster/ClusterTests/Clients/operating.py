@@ -83,3 +83,12 @@ class Writers:
         assert rows and not [key for key, at in self.acknowledged.items() if at <= moment and key not in rows], "acknowledged rows are missing"
         assert not [key for key in rows if self.begun[key] > moment], "later rows are there"
         return len(rows)
+
+
+def refused(db, sql):
+    """The SQLSTATE of a statement; None if it succeeds."""
+    try:
+        db.execute(sql)
+    except psycopg.Error as error:
+        return error.sqlstate
+    return None

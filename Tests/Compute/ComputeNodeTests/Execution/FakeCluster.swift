@@ -172,7 +172,7 @@ final class FakePlanning: StatementPlanning {
 
   func planCopyFrom(
     _ table: RelationName, columns: [String], text: String
-  ) throws(SQLError) -> (plan: InsertPlan, columns: [OutputColumn], dependencies: PlanDependencies) {
+  ) throws(SQLError) -> (plan: WritePlan, columns: [OutputColumn], dependencies: PlanDependencies) {
     throw SQLError(.featureNotSupported, "no plan for COPY")
   }
 

@@ -197,6 +197,7 @@ extension Analyzer {
   func resolveParameter(
     _ number: Int, to type: SQLType, at location: SourceLocation
   ) throws(SQLError) -> SQLType {
+    guard number <= parameterTypes.count else { return type }
     let known = parameterTypes[number - 1]
     if known.oid == SQLType.unknown.oid {
       parameterTypes[number - 1] = type

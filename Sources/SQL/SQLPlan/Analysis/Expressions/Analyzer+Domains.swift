@@ -10,7 +10,9 @@ extension Analyzer {
     at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
     var openParameter: Int?
-    if case .parameter(let number, _) = expression, parameterTypes[number - 1] == .unknown { openParameter = number }
+    if case .parameter(let number, _) = expression, parameterTypes.dropFirst(number - 1).first == .unknown {
+      openParameter = number
+    }
     let value = try coerce(expression, to: domain.base, context, at: location)
     // Clients are told that the parameter has the domain.
     if let openParameter { parameterTypes[openParameter - 1] = target.base }

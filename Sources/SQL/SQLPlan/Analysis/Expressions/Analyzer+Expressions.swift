@@ -188,6 +188,9 @@ extension Analyzer {
       throw failure(
         .wrongObjectType, "op ANY/ALL (array) requires array on right side", at: location)
     }
+    if let call = try compositeComparison(symbol, value, .constant(.null, element), at: location) {
+      return .quantified(call.signature, isAll: isAll, call.arguments[0], array: array)
+    }
     let candidate = try operatorCandidate(symbol, value.type, element.base, at: location)
     guard candidate.signature.resultType.oid == SQLType.bool.oid else {
       throw failure(.wrongObjectType, "op ANY/ALL (array) requires operator to yield boolean", at: location)

@@ -4,7 +4,48 @@ import SQLTypes
 // `percentile_cont(0.5) WITHIN GROUP (ORDER BY x)` and its kin. SQLite gets the aggregate with the fraction, whether the
 // order is descending, and the value.
 extension Analyzer {
+  /// `rank(3) WITHIN GROUP (ORDER BY x)` and its kin count the rows that come before the given one.
+  private func hypotheticalRank(_ name: String, _ call: FunctionCall, _ scope: Scope) throws(SQLError)
+    -> TypedExpression
+  {
+    guard call.arguments.count == call.orderBy.count else {
+      throw noFunction(call, try all(call.arguments, scope).map(\.type))
+    }
+    let (at, one) = (call.location, Expression.constant(.integer(1), location: -1))
+    let isBefore = zip(call.arguments, call.orderBy).reversed().reduce(
+      Expression.constant(.boolean(name == "cume_dist"), location: at)
+    ) { later, pair in
+      let (value, key) = pair
+      let nullsFirst = key.nulls == .first || key.nulls == .byDirection && key.isDescending
+      let order = Expression.coalesce(
+        [
+          .binary([key.isDescending ? ">" : "<"], left: key.expression, right: value, location: at),
+          .isNull(key.expression, isNegated: !nullsFirst, location: at),
+        ], location: at)
+      return .caseWhen(
+        operand: nil,
+        branches: [.init(condition: .distinct(key.expression, value, isNegated: false, location: at), result: order)],
+        otherwise: later, location: at)
+    }
+    var all = FunctionCall(
+      name: ["pg_catalog", "count"],
+      arguments: [name == "dense_rank" ? .row(call.orderBy.map(\.expression), location: at) : one], location: at)
+    (all.filter, all.isDistinct) = (call.filter, name == "dense_rank")
+    var before = all
+    before.filter = call.filter.map { .and([$0, isBefore], location: at) } ?? isBefore
+    func next(_ count: FunctionCall) -> Expression { .binary(["+"], left: .function(count), right: one, location: at) }
+    if name == "rank" || name == "dense_rank" { return try analyze(next(before), scope) }
+    let (part, whole) =
+      name == "cume_dist"
+      ? (next(before), next(all)) : (.function(before), .greatest([.function(all), one], location: at))
+    return try analyze(
+      .binary(["/"], left: .cast(part, TypeName(name: ["float8"]), location: at), right: whole, location: at), scope)
+  }
+
   func orderedSetAggregate(_ name: String, _ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    if ["rank", "dense_rank", "percent_rank", "cume_dist"].contains(name), call.over == nil {
+      return try hypotheticalRank(name, call, scope)
+    }
     let directCount = ["percentile_cont": 1, "percentile_disc": 1, "mode": 0][name]
     guard let directCount else {
       throw catalog.functions(named: name).isEmpty

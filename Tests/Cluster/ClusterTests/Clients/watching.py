@@ -1,0 +1,53 @@
+"""What sessions do, seen and stopped from other compute nodes, and who may log in: watching.py KUNLOG DATA PORT"""
+import concurrent.futures
+import pathlib
+import sys
+
+import psycopg
+from operating import connect, eventually, refused, run
+
+kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
+holder, waiter, watcher = (connect(port + node) for node in range(3))
+
+
+def value(db, sql, *values):
+    return db.execute(sql, values or None).fetchone()[0]
+
+
+holder.execute("create table watched (id int primary key, n int); insert into watched values (1, 0); create user guest password 'hidden'")
+pids = [db.info.backend_pid for db in (holder, waiter)]
+guest = connect(port, "guest", "hidden")
+waiter.execute("set lock_timeout = 20000")
+holder.execute("begin; update watched set n = 1")
+with concurrent.futures.ThreadPoolExecutor() as pool:
+    waiting = pool.submit(refused, waiter, "update watched set n = 2")
+    eventually("the wait is seen", lambda: value(watcher, "select pg_blocking_pids(%s)", pids[1]) == pids[:1])
+    assert [value(watcher, "select state from pg_stat_activity where pid = %s", pid) for pid in pids] == ["idle in transaction", "active"]
+    run(kunlog, "top", "--count", 1, "--data", data, says="update watched set n = 2")
+    assert value(guest, "select count(*) from pg_stat_activity where query like 'update%'") == 0
+    assert refused(guest, f"select pg_cancel_backend({pids[1]})") == "42501"
+    assert value(watcher, "select pg_cancel_backend(%s)", pids[1]) and waiting.result() == "57014"
+assert value(watcher, "select pg_terminate_backend(%s)", pids[0])
+assert value(waiter, "update watched set n = n + 5 returning n") == 5
+
+for key, db in enumerate((waiter, watcher, watcher)):
+    db.execute(f"select n from watched where id = {key}")
+assert value(waiter, "select calls from pg_stat_statements where query like 'select n from watched%'") == 3
+assert value(waiter, "select count(*) from pg_stat_statements where query like 'create%hidden%'") == 0
+waiter.execute("set log_min_duration_statement = 50; select pg_sleep(0.06), 'slow one'")
+eventually("the slow statement is logged", lambda: any(b"slow one" in log.read_bytes() for log in pathlib.Path(data).rglob("*compute*.log")))
+
+watcher.execute("alter role guest set statement_timeout = '7s'")
+assert value(connect(port + 2, "guest", "hidden"), "show statement_timeout") == "7s"
+assert refused(guest, "alter role guest valid until 'infinity'") == "42501"
+watcher.execute("alter role guest valid until '2020-01-01'")
+try:
+    connect(port + 2, "guest", "hidden")
+    sys.exit("an expired password was accepted")
+except psycopg.OperationalError as error:
+    assert "password authentication failed" in str(error), error
+
+settings = pathlib.Path(data, "wrong.toml")
+for text, words in (("[compute]\npostgres-prot = 1\n", "postgres-prot"), ("[compute]\nhost = \"half", "wrong.toml:2")):
+    settings.write_text(text)
+    run(kunlog, "compute", "--config", settings, status=1, says=words)
