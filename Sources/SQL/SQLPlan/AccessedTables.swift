@@ -13,7 +13,7 @@ extension AnalyzedStatement {
   }
 
   /// The tables whose rows it reads. An INSERT does not read its own table.
-  package var readTables: Set<ObjectID> {
+  package var readTables: [ObjectID] {
     let relations: [RelationAccess]
     switch plan {
     case .query(let plan): relations = plan.relations
@@ -25,8 +25,8 @@ extension AnalyzedStatement {
     case .write(.insert(let plan)):
       if case .query(let query, _) = plan.source { relations = query.relations } else { relations = [] }
     case .write(.modify(let plan)): relations = [plan.relation] + plan.others
-    case .write(.modifyByKey(let plan)): relations = [plan.relation] + plan.query.relations
+    case .write(.modifyByKey(let plan)): relations = plan.query.relations
     }
-    return Set(relations.map(\.tableID))
+    return relations.map(\.tableID)
   }
 }

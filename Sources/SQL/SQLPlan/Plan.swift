@@ -21,6 +21,8 @@ package struct AnalyzedStatement: Sendable {
   package var dependencies: PlanDependencies
   /// FOR UPDATE in subqueries and views locks whole tablets, before the statement runs.
   package var subqueryLocks: [TabletLocks] = []
+  /// Whether a query's own expressions give other values each time.
+  package var isVolatile = false
   package init(
     command: Command, parameterTypes: [SQLType], columns: [OutputColumn], plan: Plan, plannedAtIndex: UInt64,
     dependencies: PlanDependencies

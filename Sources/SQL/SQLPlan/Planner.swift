@@ -58,6 +58,7 @@ package struct Planner: Sendable {
       case .call: (.call, [])
       default: (.select, [])
       }
+    var isVolatile = false
     var byRow = byRow || command == .merge
     analyzer.mysql = statement.mysqlMode
     let plan: Plan
@@ -88,6 +89,7 @@ package struct Planner: Sendable {
       planned.locks = locks
       planned.rowLocks = rowLocks.flatMap { $0.placed(by: queryPlanner) }
       plan = .query(planned)
+      isVolatile = query.ownExpressions.contains(where: \.isVolatile)
       columns = query.columns
     case .insert(let insert):
       let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()
@@ -107,7 +109,7 @@ package struct Planner: Sendable {
         OutputColumn(name: $0.name, type: $0.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
       },
       plan: plan, plannedAtIndex: image.index, dependencies: analyzer.dependencies.withIndexes(in: image))
-    analyzed.subqueryLocks = analyzer.subqueryLocks
+    (analyzed.subqueryLocks, analyzed.isVolatile) = (analyzer.subqueryLocks, isVolatile)
     return analyzed
   }
 

@@ -165,10 +165,11 @@ final class ClusterChange {
 
   private func changeAddresses() async throws {
     for process in wanted.processes {
-      guard let known = client.image.nodes[process.id], known.host != process.host else { continue }
-      if process.replicates {
+      // A storage node tells the log its address by itself, but not its group.
+      if process.replicates, isEstablished(process) {
         try await withGroup(of: process) { _ = try await $0.setAddress(process.id, to: process.endpoint) }
       }
+      guard let known = client.image.nodes[process.id], known.host != process.host else { continue }
       _ = try await client.append([
         .updateNodeAddress(process.id, host: process.host, port: process.port, postgresPort: process.postgresPort)
       ])

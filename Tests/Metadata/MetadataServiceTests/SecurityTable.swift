@@ -117,6 +117,9 @@ private func catalogSample(_ kind: CommandKind, _ id: ObjectID) -> Command {
   case .refreshMaterializedView: .materializedView(.refresh(id, isPopulated: true, asOf: 1))
   case .dropMaterializedViews: .materializedView(.drop([id], isCascade: false))
   case .createFunction: .function(.create(function, orReplace: false))
+  case .alterFunction: .function(.alter(function))
+  case .setAttachment: .attachment(.set(.init(of: id, name: "a", .option("b"))))
+  case .dropAttachment: .attachment(.drop(id, parentID: id))
   case .dropFunctions: .function(.drop([id]))
   case .createType, .replaceType:
     kind == .createType ? .type(.create(mood)) : .type(.replace(mood))

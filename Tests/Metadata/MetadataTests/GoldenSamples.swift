@@ -189,7 +189,8 @@ private let goldenCatalog: [Event] = {
         MaterializedViewDefinition(
           tableID: object, query: "SELECT 1", dependencies: [role, member], isPopulated: true, refreshedIndex: 900))),
     .materializedView(.refreshed(tableID: object, isPopulated: true, asOf: 950)), .function(.created(function)),
-    .function(.replaced(function)), .function(.dropped(object)),
+    .function(.replaced(function)), .function(.dropped(object)), .attachment(sampleTrigger(object)),
+    .attachment(.drop(object, parentID: object)),
     .schemaChange(
       .planned(
         SchemaChangePlan(id: change, objectID: object, text: "ALTER TABLE t", steps: ["add column", "fill it"]))),
@@ -200,3 +201,14 @@ private let goldenCatalog: [Event] = {
       .stated(SchemaStatement(text: "ALTER TABLE t", principal: "ada", startedMicroseconds: 1_700_000_000_000_000))),
   ]
 }()
+
+func sampleTrigger(_ object: ObjectID) -> AttachmentChange {
+  var trigger = Trigger([.row, .update], functionID: object)
+  (trigger.arguments, trigger.columns, trigger.condition, trigger.oldTable, trigger.newTable) = (
+    ["x"], ["a"], "new.a > 0", "was", "now"
+  )
+  (trigger.isConstraint, trigger.isDeferrable, trigger.isDeferred, trigger.firing) = (true, true, true, "A")
+  var attachment = Metadata.Attachment(of: object, name: "audit", .trigger(trigger))
+  (attachment.id, attachment.dependencies, attachment.columns) = (object, [object], ["a"])
+  return .set(attachment)
+}

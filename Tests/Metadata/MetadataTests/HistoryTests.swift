@@ -119,6 +119,7 @@ import Testing
     try fixture.append(.function(.create(sqlFunction("f"), orReplace: false)))
     try fixture.append(.function(.create(sqlFunction("g"), orReplace: false)))
     let gone = try #require(fixture.image.functionNames[sqlFunction("g").key])
+    try fixture.append(.attachment(.set(.init(of: WellKnown.firstRole, name: "set a.b", .option("c")))))
     try fixture.append(.privilege(.grant(nil, on: [gone], to: [nil], withGrantOption: false)))
     try fixture.append(
       .function(.create(sqlFunction("f", body: "SELECT 2"), orReplace: true)), .function(.drop([gone])))
@@ -193,6 +194,7 @@ import Testing
       #expect(image.grants == fixture.image.grants)
       #expect(image.memberships == fixture.image.memberships)
       #expect(image.functions == fixture.image.functions)
+      #expect(image.allAttachments == fixture.image.allAttachments)
       #expect(image.functionNames == fixture.image.functionNames)
       #expect(image.materializedViews == fixture.image.materializedViews)
       #expect(image.schemaChanges.ofObject == fixture.image.schemaChanges.ofObject)
@@ -282,7 +284,7 @@ import Testing
       .privilege(.revokeRoles([id], from: [id], adminOptionOnly: true)),
       .materializedView(.create(draft("m"), query: "q", dependencies: [id])),
       .materializedView(.refresh(id, isPopulated: true, asOf: 4)), .materializedView(.drop([id], isCascade: true)),
-      .function(.create(sqlFunction("f"), orReplace: true)), .function(.drop([id])),
+      .function(.create(sqlFunction("f"), orReplace: true)), .function(.drop([id])), .attachment(sampleTrigger(id)),
       .schemaChange(.plan(id, text: "t", steps: ["a"])),
       .schemaChange(.completeStep(SchemaChangeID(rawValue: 3), step: 2)),
       .schemaChange(.fail(SchemaChangeID(rawValue: 3), reason: "r")),

@@ -212,8 +212,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("listen x", "LISTEN"),
-    ("do 'x'", "DO"),
+    ("create rule r as on insert to t do nothing", "CREATE RULE")
   ])
   func `A statement that is not known has its name`(text: String, name: String) throws {
     #expect(try one("  " + text) == .unsupported(name, location: 2))
@@ -224,8 +223,8 @@ import Testing
       try one("drop table if exists a.b, c cascade")
         == .drop(DropStatement(kind: .table, names: [["a", "b"], ["c"]], ifExists: true, isCascade: true)))
     #expect(
-      try one("drop function f(int)")
-        == .drop(DropStatement(kind: .other("FUNCTION"), names: [["f"]], ifExists: false, isCascade: false)))
+      try one("drop aggregate f(int)")
+        == .drop(DropStatement(kind: .other("AGGREGATE"), names: [["f"]], ifExists: false, isCascade: false)))
     #expect(
       try one("drop database d")
         == .drop(DropStatement(kind: .database, names: [["d"]], ifExists: false, isCascade: false)))

@@ -164,8 +164,9 @@ import Testing
   }
 
   @Test func whatIsNotSupportedSaysSo() {
-    #expect(error("SELECT * FROM (SELECT * FROM items FOR UPDATE) i")?.sqlState == .featureNotSupported)
-    #expect(error("SELECT count(*) FROM items TABLESAMPLE system (10)")?.sqlState == .featureNotSupported)
+    #expect(error("SELECT * FROM (SELECT DISTINCT * FROM items FOR UPDATE) i")?.sqlState == .featureNotSupported)
+    #expect(
+      error("SELECT count(*) FROM items TABLESAMPLE system (10) REPEATABLE (1)")?.sqlState == .featureNotSupported)
   }
 
   @Test func aParameterWithoutAContextHasNoType() {

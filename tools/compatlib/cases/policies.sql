@@ -38,7 +38,7 @@ SELECT id FROM letter ORDER BY id FOR UPDATE;
 CREATE TEMP TABLE copied AS SELECT body FROM letter;
 ALTER TABLE copied ALTER body TYPE varchar USING (SELECT max(body) FROM letter);
 SELECT * FROM copied ORDER BY 1;
-DROP TABLE copied;
+DISCARD TEMP;
 SELECT letters(1), current_user;
 SELECT letters(0);
 DO $$ BEGIN PERFORM letters(0); EXCEPTION WHEN division_by_zero THEN ASSERT current_user = 'tenant'; END $$;

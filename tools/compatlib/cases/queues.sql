@@ -12,3 +12,8 @@ SELECT count(*) FROM (SELECT 1 FROM jobs FOR SHARE) locked;
 SELECT * FROM jobs ORDER BY id;
 DROP TABLE jobs;
 DROP TYPE job_state;
+CREATE TABLE drawn (id serial PRIMARY KEY, n int);
+WITH ids AS (SELECT nextval('drawn_id_seq') AS id FROM generate_series(1, 2)), new AS (INSERT INTO drawn SELECT id, 0 FROM ids RETURNING id)
+  SELECT count(*) FROM ids JOIN new USING (id);
+WITH gone AS (DELETE FROM drawn WHERE id = 1 RETURNING id), kept AS (UPDATE drawn SET n = 1 RETURNING id) SELECT * FROM gone, kept;
+DROP TABLE drawn;

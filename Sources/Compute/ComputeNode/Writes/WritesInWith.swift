@@ -32,7 +32,7 @@ struct WritesInWith {
       try await session.transactions.takeClusterSnapshot(scope)
       var types = command.parameterTypes.map(\.oid)
       var main = tree
-      var changed: Set<ObjectID> = []
+      var changed: [AnalyzedStatement] = []
       try await self.replaceAttempt(&main, text: command.text, &types) { (analyzed) throws(AttemptFailure) in
         try failing { () throws(SQLError) in try check(analyzed, changed) }
         switch analyzed.plan {
@@ -44,7 +44,7 @@ struct WritesInWith {
         case .write(let plan):
           let written = try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false)
           session.routines.effects += 1
-          if let table = analyzed.writtenTable { changed.insert(table) }
+          changed.append(analyzed)
           return written.rows
         }
       }
@@ -69,13 +69,19 @@ struct WritesInWith {
     }
   }
 
-  private func check(_ analyzed: AnalyzedStatement, _ changed: Set<ObjectID>) throws(SQLError) {
+  private func check(_ analyzed: AnalyzedStatement, _ changed: [AnalyzedStatement]) throws(SQLError) {
     try session.catalog.checkAccess(analyzed.dependencies)
-    guard let id = analyzed.readTables.intersection(changed).min() else { return }
+    // UPDATE and DELETE skip rows that an earlier part has deleted, in PostgreSQL too.
+    let target = [.update, .delete].contains(analyzed.command) ? analyzed.writtenTable : nil
+    let clash = changed.first { earlier in
+      analyzed.readTables.count { $0 == earlier.writtenTable }
+        > (earlier.command == .delete && earlier.writtenTable == target ? 1 : 0)
+    }
+    guard let id = clash?.writtenTable else { return }
     throw SQLError(
       .featureNotSupported,
       "reading table \"\(session.image.tables[id]?.name ?? "")\", which WITH changes, is not supported",
-      hint: "Use the rows that RETURNING gives, or two statements.")
+      hint: "Use the rows that RETURNING gives, or read it before in a part AS MATERIALIZED.")
   }
 
   // MARK: Parts
@@ -101,13 +107,21 @@ struct WritesInWith {
   ) async throws(AttemptFailure) {
     guard var with = tree.with else { return }
     with.tables = with.ordered
-    for index in with.tables.indices where with.tables[index].isWrite {
+    for index in with.tables.indices {
       var part = with.tables[index].statement
       let own = part.with
       part.with = WithClause(
         isRecursive: with.isRecursive || own?.isRecursive == true,
         tables: Array(with.tables[..<index]) + (own?.tables ?? []), location: with.location)
       let (statement, known) = (part, types)
+      // Each part that reads a query computes it anew, which a volatile or MATERIALIZED one does not allow.
+      if !with.tables[index].isWrite {
+        var tried = known
+        guard !with.isRecursive, let query = try? await plan(statement, text: text, &tried),
+          query.isVolatile || with.tables[index].materialization == .always,
+          query.columns.allSatisfy({ ($0.type.elementType ?? $0.type).oid != SQLType.record.oid })
+        else { continue }
+      }
       let (analyzed, found) = try await failingAsync { () throws(SQLError) in
         var types = known
         return (try await self.plan(statement, text: text, &types), types)

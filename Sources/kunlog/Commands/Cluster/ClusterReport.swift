@@ -79,7 +79,7 @@ struct ClusterReport: Codable, Sendable {
   var absences: [String] {
     nodes.filter { $0.state != "up" }.map {
       "\($0.name) at \($0.address) \($0.state == "down" ? "does not answer" : "is " + $0.state)."
-    }
+    } + nodes.filter { $0.groupRole == "preCandidate" }.map { "\($0.name) hears no leader." }
   }
 
   /// The report with what follows from the nodes' answers.

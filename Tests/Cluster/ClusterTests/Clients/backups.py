@@ -1,4 +1,5 @@
 """Backups beside writers, restores to a moment, and a shard that loses its quorum: backups.py KUNLOG DATA PORT"""
+
 import contextlib
 import datetime
 import json
@@ -54,7 +55,11 @@ def mistake():
         print(f"restored {count} of {len(writers.acknowledged)} acknowledged rows")
         assert count < len(writers.acknowledged)
         assert copy.execute("insert into later default values returning id").fetchone()[0] > 1
-        run("sh", "-c", f"pg_dump -h 127.0.0.1 -p {port + 20} -U abc -t ledger postgres | psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -p {port} -U abc postgres")
+        run(
+            "sh",
+            "-c",
+            f"pg_dump -h 127.0.0.1 -p {port + 20} -U abc -t ledger postgres | psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -p {port} -U abc postgres",
+        )
         assert db.execute("select count(*) from ledger").fetchone()[0] == count
 
 
@@ -73,9 +78,21 @@ def damage():
 
 def commands():
     file = pathlib.Path(data, "backup.toml")
-    file.write_text(f'data = "{data}"\nput-command = "cp %p {folder}/%f"\nget-command = "cp {folder}/%f %p"\n'
-                    f'list-command = "ls -l {folder}"\ndelete-command = "rm {folder}/%f"\n')
-    run(kunlog, "backup", "create", "--config", file, "--put-command", "cp %p /dev/full # %f", status=1, says="--put-command has failed")
+    file.write_text(
+        f'data = "{data}"\nput-command = "cp %p {folder}/%f"\nget-command = "cp {folder}/%f %p"\n'
+        f'list-command = "ls -l {folder}"\ndelete-command = "rm {folder}/%f"\n'
+    )
+    run(
+        kunlog,
+        "backup",
+        "create",
+        "--config",
+        file,
+        "--put-command",
+        "cp %p /dev/full # %f",
+        status=1,
+        says="--put-command has failed",
+    )
     run(kunlog, "backup", "create", "--config", file, "--keep", 1, says="1 older backups are deleted")
     db.execute("insert into later values (7)")
     index = json.loads(run(kunlog, "cluster", "status", "--json", *CLUSTER))["metadata_index"]

@@ -2,6 +2,7 @@
 
 With a program, the lines that install the package are left out. `ssh` is a script that enters a machine's namespaces.
 """
+
 import os
 import pathlib
 import re
@@ -17,7 +18,12 @@ is_package = program.endswith(".deb")
 APART = ["--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 if os.getpid() != 1:
     with tempfile.TemporaryDirectory(prefix="kunlog-machines-") as scratch:
-        sys.exit(subprocess.call(["unshare", *APART, *(["-r"] if os.getuid() else []), sys.executable, os.path.abspath(__file__), program], cwd=scratch))
+        sys.exit(
+            subprocess.call(
+                ["unshare", *APART, *(["-r"] if os.getuid() else []), sys.executable, os.path.abspath(__file__), program],
+                cwd=scratch,
+            )
+        )
 
 home = pathlib.Path.cwd()
 guide = (pathlib.Path(__file__).parents[4] / "docs/install.md").read_text()
@@ -34,9 +40,14 @@ def own_disk(name):
     """Commands after which what a machine writes stays in its own folder."""
     if not is_package:
         return f"mkdir -p {name}/lib; mount --bind {name}/lib /var/lib; mount -t tmpfs none /run"
-    return "; ".join(
-        f"mkdir -p {name}/{top} {name}/work-{top}; mount -t overlay -o lowerdir=/{top},upperdir={name}/{top},workdir={name}/work-{top} none /{top}"
-        for top in ("usr", "etc", "var")) + "; mount -t tmpfs none /run"
+    return (
+        "; ".join(
+            f"mkdir -p {name}/{top} {name}/work-{top}; "
+            f"mount -t overlay -o lowerdir=/{top},upperdir={name}/{top},workdir={name}/work-{top} none /{top}"
+            for top in ("usr", "etc", "var")
+        )
+        + "; mount -t tmpfs none /run"
+    )
 
 
 def machine(number):
@@ -62,7 +73,9 @@ def describe(text):
 
 
 (home / "bin").mkdir()
-(home / "bin/ssh").write_text('#!/bin/sh\nplace=$HOME/${1#root@}; shift\nexec nsenter -t $(cat "$place/pid") -n -m -p sh -c "cd $place; $*"\n')
+(home / "bin/ssh").write_text(
+    '#!/bin/sh\nplace=$HOME/${1#root@}; shift\nexec nsenter -t $(cat "$place/pid") -n -m -p sh -c "cd $place; $*"\n'
+)
 (home / "bin/ssh").chmod(0o755)
 shell("ip link set lo up; ip link add bridge0 up type bridge; ip address add 10.0.0.100/24 dev bridge0")
 machines = {number: machine(number) for number in range(1, 6)}

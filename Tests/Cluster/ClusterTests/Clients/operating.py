@@ -1,4 +1,5 @@
 """What the tests of operations share: commands that must succeed or be refused, and clients that write meanwhile."""
+
 import random
 import subprocess
 import threading
@@ -17,7 +18,9 @@ def run(*words, status=0, says="", **options):
 
 
 def connect(port, user="abc", password="abc", host="127.0.0.1"):
-    return psycopg.connect(host=host, port=port, user=user, password=password, dbname="postgres", autocommit=True, connect_timeout=10)
+    return psycopg.connect(
+        host=host, port=port, user=user, password=password, dbname="postgres", autocommit=True, connect_timeout=10
+    )
 
 
 def eventually(what, condition):
@@ -80,7 +83,9 @@ class Writers:
         rows = dict(db.execute("select id, amount from ledger").fetchall())
         sums = [db.execute(f"select sum(amount) from money{shard}").fetchone()[0] for shard in (1, 2)]
         assert sums == [TOTAL // 2 - sum(rows.values()), TOTAL // 2 + sum(rows.values())], sums
-        assert rows and not [key for key, at in self.acknowledged.items() if at <= moment and key not in rows], "acknowledged rows are missing"
+        assert rows and not [key for key, at in self.acknowledged.items() if at <= moment and key not in rows], (
+            "acknowledged rows are missing"
+        )
         assert not [key for key in rows if self.begun[key] > moment], "later rows are there"
         return len(rows)
 

@@ -1,4 +1,5 @@
 """TPC-C's mix over orders.sql while nodes are killed, then its consistency conditions: orders.py KUNLOG DATA PORT [KILLS]"""
+
 import collections
 import concurrent.futures
 import itertools
@@ -20,7 +21,10 @@ errors: collections.Counter[str] = collections.Counter()
 EQUAL = [
     ("select w, ytd from warehouse", "select w, sum(ytd) from district group by w"),
     ("select w, ytd from warehouse", "select w, sum(amount) from history group by w"),
-    ("select w, d, next_o - 1, next_o - 1 from district where next_o > 1", "select w, d, max(o), count(*) from orders group by w, d"),
+    (
+        "select w, d, next_o - 1, next_o - 1 from district where next_o > 1",
+        "select w, d, max(o), count(*) from orders group by w, d",
+    ),
     ("select w, d, o from new_order", "select w, d, o from orders where carrier is null"),
     ("select w, d, o, lines from orders", "select w, d, o, count(*) from order_line group by w, d, o"),
     ("select sum(ytd) from stock", "select sum(quantity) from order_line"),
@@ -69,13 +73,17 @@ def processes():
 
 connect(port).execute(pathlib.Path(__file__).with_suffix(".sql").read_text())
 for node in (1, 2):
-    eventually("the schema is known", lambda db=connect(port + node): db.execute("select to_regclass('history')").fetchone()[0])
+    eventually("the schema is known", lambda at=port + node: connect(at).execute("select to_regclass('history')").fetchone()[0])
 with concurrent.futures.ThreadPoolExecutor(6) as pool:
     clients = [pool.submit(client, number) for number in range(6)]
     try:
         for turn in range(int(sys.argv[4]) if len(sys.argv) > 4 else 4):
             go_on()
-            victims = [process for process in eventually("all run", processes) if process["name"].startswith(("storage", "compute", "storage", "meta")[turn % 4])]
+            victims = [
+                process
+                for process in eventually("all run", processes)
+                if process["name"].startswith(("storage", "compute", "storage", "meta")[turn % 4])
+            ]
             os.kill(victims[turn // 2 % len(victims)]["pid"], signal.SIGKILL)
         go_on()
     finally:

@@ -1,8 +1,9 @@
 """Two job queues from PyPI that live on PL/pgSQL, triggers and NOTIFY: queues.py KUNLOG DATA PORT"""
+
 import asyncio
 import sys
 
-import asyncpg
+import asyncpg  # type: ignore[import-untyped]
 import pgqueuer
 import procrastinate
 from operating import connect
@@ -38,7 +39,9 @@ async def with_procrastinate():
     for number in range(JOBS):
         await tasks[0].configure(lock=f"lock {number % 7}").defer_async(number=number)
     db = connect(port)
-    await until(lambda: db.execute("select count(*) from procrastinate_events where type = 'succeeded'").fetchone() == (JOBS,), workers)
+    await until(
+        lambda: db.execute("select count(*) from procrastinate_events where type = 'succeeded'").fetchone() == (JOBS,), workers
+    )
     assert sorted(done) == sorted([*range(JOBS), 3]), done
     for worker in workers:
         worker.cancel()
@@ -70,7 +73,8 @@ def notifications():
     sender, listener = connect(port), connect(port + 1)
     listener.execute("listen news")
     sender.execute("begin; notify news, 'never'; rollback")
-    sender.execute("begin; notify news, 'a'; savepoint s; notify news, 'undone'; rollback to s; notify other; notify news, 'a'; commit")
+    sender.execute("begin; notify news, 'a'; savepoint s; notify news, 'undone'; rollback to s")
+    sender.execute("notify other; notify news, 'a'; commit")
     connect(port + 2).execute("select pg_notify('news', 'b')")
     assert [note.payload for note in listener.notifies(timeout=20, stop_after=2)] == ["a", "b"]
 

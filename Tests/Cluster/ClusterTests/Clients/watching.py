@@ -1,4 +1,5 @@
 """What sessions do, seen and stopped from other compute nodes, and who may log in: watching.py KUNLOG DATA PORT"""
+
 import concurrent.futures
 import pathlib
 import sys
@@ -14,7 +15,8 @@ def value(db, sql, *values):
     return db.execute(sql, values or None).fetchone()[0]
 
 
-holder.execute("create table watched (id int primary key, n int); insert into watched values (1, 0); create user guest password 'hidden'")
+holder.execute("create table watched (id int primary key, n int); insert into watched values (1, 0)")
+holder.execute("create user guest password 'hidden'")
 pids = [db.info.backend_pid for db in (holder, waiter)]
 guest = connect(port, "guest", "hidden")
 waiter.execute("set lock_timeout = 20000")
@@ -22,7 +24,10 @@ holder.execute("begin; update watched set n = 1")
 with concurrent.futures.ThreadPoolExecutor() as pool:
     waiting = pool.submit(refused, waiter, "update watched set n = 2")
     eventually("the wait is seen", lambda: value(watcher, "select pg_blocking_pids(%s)", pids[1]) == pids[:1])
-    assert [value(watcher, "select state from pg_stat_activity where pid = %s", pid) for pid in pids] == ["idle in transaction", "active"]
+    assert [value(watcher, "select state from pg_stat_activity where pid = %s", pid) for pid in pids] == [
+        "idle in transaction",
+        "active",
+    ]
     run(kunlog, "top", "--count", 1, "--data", data, says="update watched set n = 2")
     assert value(guest, "select count(*) from pg_stat_activity where query like 'update%'") == 0
     assert refused(guest, f"select pg_cancel_backend({pids[1]})") == "42501"
@@ -35,7 +40,10 @@ for key, db in enumerate((waiter, watcher, watcher)):
 assert value(waiter, "select calls from pg_stat_statements where query like 'select n from watched%'") == 3
 assert value(waiter, "select count(*) from pg_stat_statements where query like 'create%hidden%'") == 0
 waiter.execute("set log_min_duration_statement = 50; select pg_sleep(0.06), 'slow one'")
-eventually("the slow statement is logged", lambda: any(b"slow one" in log.read_bytes() for log in pathlib.Path(data).rglob("*compute*.log")))
+eventually(
+    "the slow statement is logged",
+    lambda: any(b"slow one" in log.read_bytes() for log in pathlib.Path(data).rglob("*compute*.log")),
+)
 
 watcher.execute("alter role guest set statement_timeout = '7s'")
 assert value(connect(port + 2, "guest", "hidden"), "show statement_timeout") == "7s"
@@ -48,6 +56,6 @@ except psycopg.OperationalError as error:
     assert "password authentication failed" in str(error), error
 
 settings = pathlib.Path(data, "wrong.toml")
-for text, words in (("[compute]\npostgres-prot = 1\n", "postgres-prot"), ("[compute]\nhost = \"half", "wrong.toml:2")):
+for text, words in (("postgres-prot = 1\n", "postgres-prot"), ('node-id = 1\nlisten = "half', "wrong.toml:2")):
     settings.write_text(text)
     run(kunlog, "compute", "--config", settings, status=1, says=words)

@@ -94,10 +94,7 @@ import Testing
         "create table t (a int primary key) partition by hash (a) with (shard = all)",
         "partitioned tables and partitions cannot be mirror tables", nil
       ),
-      (
-        "insert into m (id) values (1) on conflict (id) do update set r = random()",
-        "a volatile function in ON CONFLICT DO UPDATE of a mirror table is not supported", 31
-      ),
+
     ] as [(String, String, Int?)])
   func `What mirror tables cannot do is named`(sql: String, message: String, position: Int?) async throws {
     let cluster = try await cluster()

@@ -84,7 +84,7 @@ import Testing
         "cannot execute SELECT FOR UPDATE in a read-only transaction"
       ),
       ("select * from v for update skip locked", "0A000", "SKIP LOCKED on a view or a mirror table is not supported"),
-      ("select exists (select * from l for update)", "0A000", "FOR UPDATE is not supported in a subquery"),
+
     ])
   func `What cannot be locked is refused`(sql: String, state: String, message: String) async throws {
     let cluster = try await cluster()
