@@ -153,6 +153,7 @@ package final class ComputeNode {
       [weak self] in
       self?.lookForDeparture()
       self?.services.failLeftSchemaChanges()
+      self?.services.adjustViewKeepers()
       self?.tellHealth()
     }
     log.info("compute node \(configuration.nodeID) serves PostgreSQL on \(configuration.postgresHost):\(listener.port)")
@@ -240,6 +241,7 @@ package final class ComputeNode {
     departure?.cancel()
     server.health.set("", .notServing)
     listener?.close()
+    for keeper in services.viewKeepers.values { keeper.stop() }
     let deadline = Loop.now + UInt64(max(0, graceMilliseconds)) * 1_000_000
     while let listener, listener.connectionCount > 0, Loop.now < deadline {
       try? await loopSleep(milliseconds: 10)

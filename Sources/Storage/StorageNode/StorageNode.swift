@@ -100,6 +100,7 @@ package final class StorageNode {
     machine.onFailure = { [weak self] in self?.onFailure?($0) }
     service.register(on: server)
     BackupSource(service).register(on: server)
+    server.handle(StorageMethods.touched) { [service] request, _ in try await service.touched(request) }
     machine.knownMetadataIndex = { [feed] in feed.image.index }
     server.addDescriptors(ProtocolStorageDescriptors.fileDescriptorSet)
     self.machine = machine

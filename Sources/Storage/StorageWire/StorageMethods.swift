@@ -16,6 +16,8 @@ package enum StorageMethods {
     service: service, method: "Prepare")
   package static let finish = RPCMethod<Kunlog_Storage_V1_FinishRequest, Kunlog_Storage_V1_FinishResponse>(
     service: service, method: "Finish")
+  package static let touched = RPCMethod<Kunlog_Storage_V1_TouchedRequest, Kunlog_Storage_V1_TouchedResponse>(
+    service: "kunlog.storage.v1.Changes", method: "Touched")
   package static let hold = RPCMethod<Kunlog_Storage_V1_HoldRequest, Kunlog_Storage_V1_HoldResponse>(
     service: service, method: "Hold")
   package static let transactions = RPCMethod<

@@ -4,7 +4,8 @@ extension RealProcesses {
   /// Scripts that do what operators and applications do. Each says in its first line what it shows.
   @Suite
   struct OperationsTests {
-    @Test("Scripts on a quick start", arguments: [["watching", "queues", "orders", "upgrade"], ["backups"]])
+    @Test(
+      "Scripts on a quick start", arguments: [["watching", "queues", "orders", "continuous", "upgrade"], ["backups"]])
     func scripts(_ names: [String]) throws {
       let cluster = try Cluster(nodePort: 19101, postgresPort: 15941)
       for name in names {

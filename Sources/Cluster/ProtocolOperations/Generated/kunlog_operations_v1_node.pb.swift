@@ -135,6 +135,9 @@ package nonisolated struct Kunlog_Operations_V1_ActivityRequest: Sendable {
   /// Forgets the statistics of statements.
   package var resets: Bool = false
 
+  /// Asks for continuous views, once the node has reached this metadata index.
+  package var viewsAt: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -151,6 +154,9 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
   package var statements: [Kunlog_Operations_V1_NodeActivity.Statement] = []
 
   package var tables: Dictionary<UInt32,Kunlog_Operations_V1_NodeActivity.Table> = [:]
+
+  /// The continuous views that this node keeps.
+  package var views: Dictionary<UInt32,Kunlog_Operations_V1_NodeActivity.View> = [:]
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -236,6 +242,31 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
+  }
+
+  package nonisolated struct View: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var lagMilliseconds: Int64 {
+      get {_lagMilliseconds ?? 0}
+      set {_lagMilliseconds = newValue}
+    }
+    /// Returns true if `lagMilliseconds` has been explicitly set.
+    package var hasLagMilliseconds: Bool {self._lagMilliseconds != nil}
+    /// Clears the value of `lagMilliseconds`. Subsequent reads from it will return its default value.
+    package mutating func clearLagMilliseconds() {self._lagMilliseconds = nil}
+
+    package var fullRefreshes: Int64 = 0
+
+    package var failure: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _lagMilliseconds: Int64? = nil
   }
 
   package init() {}
@@ -521,7 +552,7 @@ nonisolated extension Kunlog_Operations_V1_RestartRequest: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ActivityRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0\u{1}resets\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0\u{1}resets\0\u{3}views_at\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -531,6 +562,7 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBoolField(value: &self.withStatements) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.resets) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.viewsAt) }()
       default: break
       }
     }
@@ -543,12 +575,16 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
     if self.resets != false {
       try visitor.visitSingularBoolField(value: self.resets, fieldNumber: 2)
     }
+    if self.viewsAt != 0 {
+      try visitor.visitSingularUInt64Field(value: self.viewsAt, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Operations_V1_ActivityRequest, rhs: Kunlog_Operations_V1_ActivityRequest) -> Bool {
     if lhs.withStatements != rhs.withStatements {return false}
     if lhs.resets != rhs.resets {return false}
+    if lhs.viewsAt != rhs.viewsAt {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -556,7 +592,7 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeActivity"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -567,6 +603,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.sessions) }()
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.statements) }()
       case 3: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Table>.self, value: &self.tables) }()
+      case 4: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.View>.self, value: &self.views) }()
       default: break
       }
     }
@@ -582,6 +619,9 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if !self.tables.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Table>.self, value: self.tables, fieldNumber: 3)
     }
+    if !self.views.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.View>.self, value: self.views, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -589,6 +629,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if lhs.sessions != rhs.sessions {return false}
     if lhs.statements != rhs.statements {return false}
     if lhs.tables != rhs.tables {return false}
+    if lhs.views != rhs.views {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -789,6 +830,50 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Table: SwiftProtobuf.Mes
     if lhs.inserted != rhs.inserted {return false}
     if lhs.updated != rhs.updated {return false}
     if lhs.deleted != rhs.deleted {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeActivity.View: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".View"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}lag_milliseconds\0\u{3}full_refreshes\0\u{1}failure\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularInt64Field(value: &self._lagMilliseconds) }()
+      case 2: try { try decoder.decodeSingularInt64Field(value: &self.fullRefreshes) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.failure) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._lagMilliseconds {
+      try visitor.visitSingularInt64Field(value: v, fieldNumber: 1)
+    } }()
+    if self.fullRefreshes != 0 {
+      try visitor.visitSingularInt64Field(value: self.fullRefreshes, fieldNumber: 2)
+    }
+    if !self.failure.isEmpty {
+      try visitor.visitSingularStringField(value: self.failure, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeActivity.View, rhs: Kunlog_Operations_V1_NodeActivity.View) -> Bool {
+    if lhs._lagMilliseconds != rhs._lagMilliseconds {return false}
+    if lhs.fullRefreshes != rhs.fullRefreshes {return false}
+    if lhs.failure != rhs.failure {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

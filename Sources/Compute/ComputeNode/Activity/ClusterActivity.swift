@@ -19,7 +19,7 @@ final class ClusterActivity {
 
   func serve(on server: RPCServer, tls: TLSConfiguration?) {
     channels = NodeChannels(tls: tls)
-    server.handle(OperationMethods.activity) { [self] request, _ in own(request) }
+    server.handle(OperationMethods.activity) { [self] request, _ in await own(request) }
     server.handle(OperationMethods.notify) { [self] request, _ in
       notifyOwn(request)
       return .init()
@@ -32,9 +32,14 @@ final class ClusterActivity {
 
   func close() { channels?.close() }
 
-  private func own(_ request: Kunlog_Operations_V1_ActivityRequest) -> NodeActivity {
+  private func own(_ request: Kunlog_Operations_V1_ActivityRequest) async -> NodeActivity {
+    var views: [UInt32: NodeActivity.View] = [:]
+    if request.viewsAt > 0, (try? await services.metadata.wait(for: request.viewsAt)) != nil {
+      for (id, keeper) in services.viewKeepers { views[id.rawValue] = await keeper.status() }
+    }
     if request.resets { services.tallies.forget() }
     return .with {
+      $0.views = views
       $0.sessions = sessions.values.map(\.report).sorted { $0.pid < $1.pid }
       if request.withStatements { ($0.statements, $0.tables) = (services.tallies.all, services.tallies.tables) }
     }
@@ -59,14 +64,14 @@ final class ClusterActivity {
   }
 
   /// This node's first, without a definition. Nodes that do not answer are left out.
-  func all(withStatements: Bool = false, resets: Bool = false) async -> [(
+  func all(withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0) async -> [(
     node: NodeDefinition?, activity: NodeActivity
   )] {
     let request = Kunlog_Operations_V1_ActivityRequest.with {
-      ($0.withStatements, $0.resets) = (withStatements, resets)
+      ($0.withStatements, $0.resets, $0.viewsAt) = (withStatements, resets, viewsAt)
     }
 
-    return [(nil, own(request))]
+    return [(nil, await own(request))]
       + (await channels?.ask(others, OperationMethods.activity, request) ?? []).map { ($0.node, $0.answer) }
   }
 
@@ -85,7 +90,7 @@ final class ClusterActivity {
   /// Cancels a session's statement, or ends the session; false if there is none. Throws 42501.
   func stop(_ pid: Int64, ends: Bool, by caller: ComputeSession) async throws(SQLError) -> Bool {
     let isHere = sessions.values.contains { $0.client.map { Int64($0.processID) } == pid }
-    for (node, activity) in isHere ? [(nil, own(.init()))] : await all() {
+    for (node, activity) in isHere ? [(nil, await own(.init()))] : await all() {
       guard let session = activity.sessions.first(where: { $0.pid == pid }) else { continue }
       guard caller.acts(as: session.user),
         caller.isSuperuser || caller.image.role(named: session.user)?.isSuperuser != true

@@ -1,3 +1,4 @@
+import SQLPlan
 import EventLoop
 import Metadata
 import SQLTree
@@ -12,6 +13,14 @@ extension DefinitionCommands {
     of draft: TableDraft, _ statement: CreateTableAsStatement, _ query: SelectStatement, text: String
   ) throws(SQLError) -> Command {
     guard let written = statement.viewQuery else { return .createTable(draft) }
+    var draft = draft
+    if let option = statement.options.last(where: { $0.name == ContinuousPlan.option }) {
+      guard option.text.lowercased() == "continuous" else {
+        throw SQLError(.invalidParameterValue, "the only value of parameter \"refresh\" is 'continuous'")
+      }
+      _ = try session.alterationPlanner(session.image).continuousPlan(query)
+      draft.options[option.name] = "continuous"
+    }
     let view = try session.planner().view(query, columnNames: [], text: text)
     let shown = try session.alterationPlanner(session.image).qualified(written)
     return .materializedView(.create(draft, query: shown, dependencies: view.dependencies))
@@ -29,6 +38,7 @@ extension DefinitionCommands {
     session.transactions.beginImplicitly()
     session.filledView = table.id
     defer { session.filledView = nil }
+    try await session.writes.lock(table: table.id)
     let old = "DELETE FROM \(TabletSchema.quoted(schema)).\(TabletSchema.quoted(table.name))"
     try await session.withReplanning(scope) { () throws(AttemptFailure) in
       let analyzed = try await failingAsync { () throws(SQLError) in try await session.plans.own(old) }

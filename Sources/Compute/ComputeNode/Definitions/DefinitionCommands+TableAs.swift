@@ -37,7 +37,9 @@ extension DefinitionCommands {
       throw SQLError(.wrongObjectType, "prepared statement is not a SELECT")
     }
     var draft = TableDraft(schemaID: schema.id, name: name, ownerID: session.roleID, columns: [])
-    try apply(statement.options, to: &draft, isPartition: false, text: text)
+    try apply(
+      statement.options.filter { statement.viewQuery == nil || $0.name != ContinuousPlan.option }, to: &draft,
+      isPartition: false, text: text)
     draft.columns = try columns(of: query.columns ?? [], names: statement.columnNames)
     let creation = try creation(of: draft, statement, select, text: text)
     let events = try await appendTried([creation], relation: name)

@@ -17,6 +17,7 @@ struct RoutineCommands {
     case .alter(let definition):
       var function = try owned(definition.reference)
       try apply(definition, to: &function)
+      if function.key != session.image.functions[function.id]?.key { try planner.checkUnusedByTables([function.id]) }
       try await session.append([.function(.alter(function))])
     case .comment(let reference, let text):
       try await session.append([.setComment(Comment(objectID: owned(reference).id, subject: .object, text: text))])
@@ -30,12 +31,7 @@ struct RoutineCommands {
           session.report(.notice(error.message + ", skipping"))
         }
       }
-      if let (table, column) = planner.defaultCalling(ids) {
-        throw SQLError(
-          .dependentObjectsStillExist,
-          "cannot drop a function that the default of column \(column) of table \(table) calls",
-          hint: "Drop the default first.")
-      }
+      try planner.checkUnusedByTables(ids)
       if !ids.isEmpty { try await session.append([.function(.drop(ids, isCascade: isCascade))]) }
     }
   }

@@ -1,3 +1,4 @@
+import ProtocolOperations
 import SQLRoutines
 import Coordination
 import EventLoop
@@ -22,8 +23,30 @@ struct ClusterTables {
     guard relation.schema == "kunlog" else { return nil }
     switch relation.name {
     case "transactions": return await transactionRows()
+    case "continuous_views": return await viewRows()
     case "migrations": return migrationRows()
     default: return nil
+    }
+  }
+
+  private func viewRows() async -> [[StoredValue]] {
+    let image = session.image
+    let nodes = await session.services.activity.all(viewsAt: image.index)
+    return image.continuousViews.filter { image.containers(of: $0).contains(session.databaseID) }.map { id in
+      let keepers = nodes.compactMap { node, activity in
+        activity.views[id.rawValue].map { (node?.id ?? session.services.nodeID, $0) }
+      }
+      guard let (node, view) = keepers.first(where: \.1.failure.isEmpty) ?? keepers.first else {
+        return [.integer(Int64(id.rawValue)), .null, .null, .null, .null]
+      }
+      // An error may quote rows.
+      let failure =
+        image.acts(session.roleID, as: image.owner(of: id) ?? id) ? view.failure : "<insufficient privilege>"
+      return [
+        .integer(Int64(id.rawValue)), view.hasLagMilliseconds ? .integer(view.lagMilliseconds) : .null,
+        .integer(view.fullRefreshes), .integer(Int64(clamping: node.rawValue)),
+        view.failure.isEmpty ? .null : .text(failure),
+      ]
     }
   }
 

@@ -21,6 +21,7 @@ package final class ExecutionServices {
   var openSessions: [ObjectID: Int] = [:]
   /// Open sessions per database.
   var databaseSessions: [ObjectID: Int] = [:]
+  var viewKeepers: [ObjectID: ViewKeeper] = [:]
   let tallies = StatementTallies()
   private(set) lazy var activity = ClusterActivity(self)
   let nodeID: NodeID

@@ -1,3 +1,4 @@
+import ProtocolStorage
 import Coordination
 import EventLoop
 import Metadata
@@ -57,6 +58,10 @@ package protocol ShardAccess: AnyObject {
   /// The sizes of tablets' files in bytes, of all shards whose leaders answer.
   func tabletSizes() async -> [TabletID: UInt64]
 
+  /// What has changed in the shard's log; nil if no leader answers.
+  func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
+    -> Kunlog_Storage_V1_TouchedResponse?
+
   /// Rolls back a transaction and releases its locks. Does not wait, and retries on failure.
   func rollback(_ transactionID: [UInt8], on shardID: ShardID)
 }
@@ -67,6 +72,9 @@ extension ShardAccess {
   ) -> (@LoopActor () -> Void)? { nil }
 
   package func tabletSizes() async -> [TabletID: UInt64] { [:] }
+  package func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
+    -> Kunlog_Storage_V1_TouchedResponse?
+  { nil }
 }
 
 /// The answers to one request.

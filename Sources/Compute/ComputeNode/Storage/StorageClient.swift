@@ -227,6 +227,19 @@ package final class StorageClient: ShardAccess {
     return all
   }
 
+  package func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
+    -> Kunlog_Storage_V1_TouchedResponse?
+  {
+    var request = request
+    (request.clusterID, request.shardID) = (Data(clusterID.rawValue), shard.rawValue)
+    for node in [leaders[shard]].compactMap({ $0 }) + (image().shards[shard]?.replicas ?? []) {
+      if let answer = try? await channel(to: node)?.unary(StorageMethods.touched, request, timeoutMilliseconds: 3000) {
+        return answer
+      }
+    }
+    return nil
+  }
+
   package func tabletSizes() async -> [TabletID: UInt64] {
     let asking = image().shards.values.filter { !$0.replicas.isEmpty }.map { shard in
       Task { @LoopActor in

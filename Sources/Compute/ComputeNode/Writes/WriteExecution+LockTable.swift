@@ -5,6 +5,15 @@ import SQLTree
 import SQLTypes
 
 extension WriteExecution {
+  /// Keeps other writers away until the end of the transaction.
+  func lock(table: ObjectID) async throws(SQLError) {
+    try await session.inScope { (scope) throws(SQLError) in
+      try await session.withReplanning(scope) { () throws(AttemptFailure) in
+        try await lock(PartitionTree(table, image: session.image).leaves, scope)
+      }
+    }
+  }
+
   /// SHARE UPDATE EXCLUSIVE, the weakest mode that excludes itself.
   private static let firstExclusiveMode = 4
 

@@ -127,6 +127,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case prepare = "kunlog.storage.v1.Storage/Prepare"
   case finish = "kunlog.storage.v1.Storage/Finish"
   case hold = "kunlog.storage.v1.Storage/Hold"
+  case touched = "kunlog.storage.v1.Changes/Touched"
   case transactions = "kunlog.storage.v1.Storage/Transactions"
   case rollback = "kunlog.storage.v1.Storage/Rollback"
   case keepAlive = "kunlog.storage.v1.Storage/KeepAlive"
@@ -159,7 +160,7 @@ extension AccessPolicy {
     case .changeMembers: [.manager, .admin, .operator]
     case .transferLeadership: [.admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)
-    case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify: .compute
+    case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify, .touched: .compute
     case .moveStep: [.manager, .admin]
     case .readMovedRows, .readMovedChanges: .storage
     case .transactions: [.compute, .manager, .admin, .operator, .reader]

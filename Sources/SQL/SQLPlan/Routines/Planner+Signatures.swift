@@ -77,16 +77,22 @@ extension Planner {
     try checkResult(columns, of: function)
   }
 
-  package func defaultCalling(_ ids: [ObjectID]) -> (table: String, column: String)? {
+  /// Throws 2BP01 if a default, generated column, check or index calls one of the functions.
+  package func checkUnusedByTables(_ ids: [ObjectID]) throws(SQLError) {
     let names = ids.compactMap { image.functions[$0]?.name }
-    for table in image.tables.values {
-      for column in table.columns where names.contains(where: { column.defaultExpression?.contains($0) == true }) {
-        let analyzer = Analyzer(planner: self, text: nil)
-        if (try? analyzer.defaultValue(column)) != nil, !analyzer.dependencies.called.isDisjoint(with: ids) {
-          return (table.name, column.name)
-        }
+    for table in image.tables.values where catalog.isSeen(table.schemaID) {
+      let indexed = image.indexes(of: table.id).flatMap {
+        $0.parts.map(\.expression?.expression) + [$0.options.condition?.expression]
+      }
+      for case let text? in table.columns.map(\.defaultExpression) + table.checks.map(\.expression) + indexed
+      where names.contains(where: { text.contains($0) }) {
+        guard let needed = try? condition("(\(text)) IS NULL", on: table, rows: [table.name]).dependencies,
+          needed.contains(where: ids.contains)
+        else { continue }
+        throw SQLError(
+          .dependentObjectsStillExist, "cannot drop or rename a function that table \(table.name) calls",
+          detail: "It has \(text).", hint: "Drop that default, column, check or index first.")
       }
     }
-    return nil
   }
 }

@@ -26,7 +26,10 @@ package enum CatalogFunctions {
       }
       throw SQLError(.internalError, "unknown catalog function \(name)")
     }
-    return try implementation(catalog, arguments)
+    let value = try implementation(catalog, arguments)
+    let isSQL = ["expr", "constraintdef", "indexdef", "viewdef", "triggerdef", "function_arguments"].contains(
+      name.dropFirst("pg_catalog_get_".count))
+    return isSQL ? text(value.textValue.map(catalog.withQualifiedTypes)) : value
   }
 
   private static let table = """

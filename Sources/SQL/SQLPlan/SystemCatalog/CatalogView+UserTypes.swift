@@ -109,6 +109,28 @@ extension CatalogView {
   }
 
   /// A user's type as `regtype` and `format_type` print it: with its schema if its name alone would not find it.
+  /// Definitions are stored with the names of types as they were typed. This adds the schema where the search path lacks it.
+  func withQualifiedTypes(_ sql: String) -> String {
+    guard !image.types.isEmpty || !image.extensions.isEmpty, sql.contains("::") else { return sql }
+    var (result, rest, quote) = ("", sql[...], Character?.none)
+    while let character = rest.popFirst() {
+      result.append(character)
+      if character == quote { quote = nil } else if quote == nil, "'\"".contains(character) { quote = character }
+      guard quote == nil, result.hasSuffix("::") else { continue }
+      let name =
+        rest.first == "\""
+        ? "\"\(rest.dropFirst().prefix { $0 != "\"" })\""
+        : String(rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
+      guard rest.dropFirst(name.count).first != ".", SQLType.named(name)?.isOfExtension != false,
+        userType(named: name) == nil
+      else { continue }
+      result +=
+        (["public"] + schemas.map(\.name)).lazy.map { Self.quote($0) + "." }.first { userType(named: $0 + name) != nil }
+        ?? ""
+    }
+    return result
+  }
+
   func userTypeName(_ oid: UInt32) -> String? {
     let type = image.described(SQLType(oid: oid))
     if type.isOfExtension {

@@ -24,6 +24,7 @@ enum SystemCatalogSchema {
     keeps_source:bool way_back:text
     kunlog schema_changes 13705 | change:int8 table_name:text state:text percent:int4 is_paused:bool remark:text \
     statement:text started_index:int8 changed_index:int8
+    kunlog continuous_views 13706 | view:regclass lag_milliseconds:int8 full_refreshes:int8 node:int8 failure:text
     kunlog table_groups 13703 | table_group:text partition_bound:text table_name:text tablet:int8 shard:int4
     pg_catalog pg_get_keywords 13704 | word:text catcode:char barelabel:bool catdesc:text baredesc:text
     """

@@ -157,13 +157,10 @@ final class MoveSource {
         // Incomplete transactions that were in the state at the start may have begun anywhere in the log.
         let isKnown = machine.partsSince != 0
         if let definition, isKnown {
-          let prepared = machine.state.prepared.values.lazy.filter {
-            $0.changesets.contains { $0.tabletID == tablet }
-          }.map(\.index).min()
-          let underWay = [prepared, machine.partsSince].compactMap(\.self).min()
-          let index = machine.appliedIndex
-          let logFrom = min(index, underWay.map { $0 - 1 } ?? index)
-          return (index, logFrom, try await machine.engine.readRows(of: tablet), definition)
+          return (
+            machine.appliedIndex, machine.logStart(for: [tablet]), try await machine.engine.readRows(of: tablet),
+            definition
+          )
         }
         reason =
           isKnown ? "its definition is changing" : "transactions that began before this node's start are under way"

@@ -58,7 +58,8 @@ def mistake():
         run(
             "sh",
             "-c",
-            f"pg_dump -h 127.0.0.1 -p {port + 20} -U abc -t ledger postgres | psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -p {port} -U abc postgres",
+            f"pg_dump -h 127.0.0.1 -p {port + 20} -U abc -t ledger postgres"
+            f" | psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -p {port} -U abc postgres",
         )
         assert db.execute("select count(*) from ledger").fetchone()[0] == count
 

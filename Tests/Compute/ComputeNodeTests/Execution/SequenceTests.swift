@@ -95,7 +95,7 @@ import Testing
         "insert into parts values (1, 10) on conflict (id) do update set id = excluded.id, v = excluded.v returning *")
         == [["1", "10"]])
     #expect(
-      await cluster.failure("insert into parts values (1, 3) on conflict (id) do update set id = excluded.v")?.sqlState
+      await cluster.failure("insert into parts values (1, 6) on conflict (id) do update set id = excluded.v")?.sqlState
         == .featureNotSupported)
   }
 
