@@ -38,14 +38,6 @@ package enum GroupKind: Sendable, Hashable {
     }
   }
 
-  /// Whether members may change their address.
-  func checkMoves() throws(Rejection) {
-    guard case .shard = self else { return }
-    throw Rejection(
-      .featureNotSupported, "shard replicas cannot change their address",
-      hint: "Put a new one in the place of the old: kunlog storage rebuild.")
-  }
-
   /// Whether a node may join, according to the metadata log.
   func checkNewcomer(_ id: NodeID, _ image: Image) throws(Rejection) {
     switch self {

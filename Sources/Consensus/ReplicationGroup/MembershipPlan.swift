@@ -41,7 +41,6 @@ package struct MembershipPlan {
         removed.insert(id)
         voters.remove(id)
       case .setAddress(let move):
-        try kind.checkMoves()
         try checkAddress(of: move.nodeID, move.host, move.port)
         changes.append(.changeAddress(Member(id: move.nodeID, address: Self.address(move.host, move.port))))
         // The new address is not known to work.

@@ -38,7 +38,7 @@ extension Planner {
     typed.visit { if case .column(_, let index, _) = $0 { read.insert(index) } }
     return CheckTranslation(
       column: read.count == 1 ? read.first.map { columns[$0].name } : nil,
-      expression: try ExpressionText.text(expression),
+      expression: try analyzer.storedText(expression, on: definition),
       storageExpression: storage)
   }
 

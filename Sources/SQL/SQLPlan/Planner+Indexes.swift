@@ -41,7 +41,7 @@ extension Planner {
       throw analyzer.unsupported("a function of the session in an \(place.words)", at: location)
     }
     return IndexExpression(
-      expression: CatalogView.withoutParentheses(try ExpressionText.text(expression)),
+      expression: CatalogView.withoutParentheses(try analyzer.storedText(expression, on: table)),
       storageExpression: place == .key ? writer.key(storage, typed.type) : storage, type: typed.type)
   }
 }

@@ -167,7 +167,12 @@ final class ClusterChange {
     for process in wanted.processes {
       // A storage node tells the log its address by itself, but not its group.
       if process.replicates, isEstablished(process) {
-        try await withGroup(of: process) { _ = try await $0.setAddress(process.id, to: process.endpoint) }
+        try await withGroup(of: process) { group in
+          guard let member = try await group.membership().member(process.id),
+            member.address != process.endpoint.description
+          else { return }
+          _ = try await group.setAddress(process.id, to: process.endpoint)
+        }
       }
       guard let known = client.image.nodes[process.id], known.host != process.host else { continue }
       _ = try await client.append([

@@ -23,7 +23,7 @@ SET ROLE tenant;
 EXECUTE all_letters;
 SELECT * FROM letter WHERE body::int > 0;
 SELECT * FROM mine;
-COPY letter TO STDOUT;
+COPY (TABLE letter) TO STDOUT;
 UPDATE letter SET body = '2' WHERE body::int > 0 RETURNING id;
 UPDATE letter SET owner = 'landlord';
 DELETE FROM letter WHERE id = 2;

@@ -68,5 +68,8 @@ MERGE INTO item USING (VALUES (2, 'zwei'), (3, NULL), (10, 'zehn')) s (id, name)
 MERGE INTO item USING (VALUES (2), (2)) s (id) ON item.id = s.id WHEN MATCHED THEN UPDATE SET name = '';
 SELECT * FROM item ORDER BY id;
 SELECT count(*) FROM item TABLESAMPLE bernoulli (100) LEFT JOIN part p TABLESAMPLE system (0) ON true WHERE p.id IS NULL;
+CREATE VIEW lines AS SELECT * FROM trail;
+ALTER TABLE trail RENAME line TO words;
+INSERT INTO lines VALUES ('new') RETURNING line;
 DROP TABLE part, item, trail CASCADE;
 DROP FUNCTION note, tidy, total, again;

@@ -90,6 +90,6 @@ extension Planner {
         "column \"\(column)\" is of type \(target.type.displayName) but default expression is of type "
           + typed.type.displayName, hint: "You will need to rewrite or cast the expression.")
     }
-    return try ExpressionText.text(expression)
+    return try analyzer.storedText(expression, on: definition)
   }
 }

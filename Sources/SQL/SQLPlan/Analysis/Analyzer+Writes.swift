@@ -17,7 +17,12 @@ extension Analyzer {
   /// A column's default, or null, as a value of the column's type. A generated column gets its value in the tablet.
   func defaultValue(_ column: ColumnDefinition) throws(SQLError) -> TypedExpression {
     if column.isGenerated { return .constant(.null, column.type) }
-    if column.identity != nil, let sequence = column.sequenceID {
+    // The default of a serial column may name its sequence without the schema.
+    if let sequence = column.sequenceID,
+      column.identity != nil
+        || column.defaultExpression
+          == "nextval('\(quoteIdentifier(planner.image.sequences[sequence]?.name ?? ""))'::regclass)"
+    {
       return try coerce(sequenceValue(sequence), to: column.type, .assignment)
     }
     guard let written = column.defaultExpression ?? column.type.domainDefault else {

@@ -205,6 +205,15 @@ extension Analyzer {
       })
   }
 
+  /// An analysed expression over a table as the catalog keeps it: users' functions have their schemas.
+  func storedText(_ expression: Expression, on table: TableDefinition) throws(SQLError) -> String {
+    let written = try ExpressionText.text(expression)
+    guard !dependencies.called.isEmpty else { return written }
+    return String(
+      try planner.condition("(\(written)) ISNULL", on: table, rows: [table.name]).text.dropFirst().dropLast(
+        ") ISNULL".count))
+  }
+
   /// Analyses text of the catalog, which sees no variables and has no positions.
   func inStoredText<Result>(_ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
     guard viewDepth < 32 else {
@@ -222,6 +231,11 @@ extension Analyzer {
       throw failure(.featureNotSupported, "set-returning functions are not allowed in \(clause.name)", at: location)
     }
     if let value = inlined(call) { return value }
+    guard ![.indexExpression, .indexPredicate, .generation].contains(clause) else {
+      throw unsupported(
+        "function \(call.function.name) in \(clause.name)",
+        hint: "Shards can only run functions in SQL that consist of one expression.")
+    }
     dependencies.runsRoutines = true
     return call.expression(asSet: false)
   }

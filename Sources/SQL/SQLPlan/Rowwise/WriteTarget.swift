@@ -98,16 +98,29 @@ extension Analyzer {
       detail:
         "Only views that select rows of one table, without DISTINCT, groups, windows, WITH, LIMIT and OFFSET, are updatable by themselves.",
       hint: "Give it an INSTEAD OF \(event.events[0]) trigger.")
-    guard case .select(let select)? = try planner.parse(view.query).first?.statement,
-      case .select(let core) = select.body, core.from.count == 1,
-      case .table(let name, let alias) = core.from[0], select.with == nil, select.limit == nil, select.offset == nil,
-      core.distinct == .no,
-      core.groupBy.isEmpty, core.having == nil, case .relation(let base)? = try findRelation(name),
+    guard case .select(let select)? = try planner.parse(view.query).first?.statement, let core = select.coreOverOneItem
+    else { throw refusal }
+    // ALTER TABLE puts subqueries with the former columns around the table.
+    var (item, alias, layers) = (core.from[0], TableAlias?.none, [[SelectTarget]]())
+    while case .subquery(let query, _, let named, _) = item, let inner = query.coreOverOneItem, inner.condition == nil {
+      (item, alias, layers) = (inner.from[0], alias ?? named, [inner.targets] + layers)
+    }
+    guard case .table(let name, let own) = item, case .relation(let base)? = try findRelation(name),
       planner.image.rowType(of: base.id) != nil
     else { throw refusal }
     let outer = exchange(&viewOwner, with: user(of: view))
     defer { viewOwner = outer }
     var target = try writeTarget(name, event)
+    for targets in layers {
+      target.columns = try targets.map { (item) throws(SQLError) in
+        guard case .column(let name, false, _) = item.expression, own?.columnNames.isEmpty != false,
+          var column = target.columns.first(where: { [$0.name] == name })
+        else { throw refusal }
+        column.name = item.alias ?? column.name
+        return column
+      }
+    }
+    alias = alias ?? own
     for (place, name) in (alias?.columnNames ?? []).enumerated() { target.columns[place].name = name }
     let scope = Scope(parent: nil)
     scope.items = [target.item(alias?.name)]
@@ -138,5 +151,15 @@ extension Analyzer {
   /// Whose privileges and policies count for what a view reads; nil: those of the session's role.
   func user(of view: ViewDefinition) -> ObjectID? {
     planner.image.option("security_invoker", of: view.id) == "true" ? nil : view.ownerID
+  }
+}
+
+extension SelectStatement {
+  /// nil unless each row comes from one row of the only item in FROM.
+  fileprivate var coreOverOneItem: SelectCore? {
+    guard case .select(let core) = body, core.from.count == 1, with == nil, limit == nil, offset == nil,
+      core.distinct == .no, core.groupBy.isEmpty, core.having == nil
+    else { return nil }
+    return core
   }
 }
