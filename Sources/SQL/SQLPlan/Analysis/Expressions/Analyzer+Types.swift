@@ -169,7 +169,13 @@ extension Analyzer {
       guard let found = try findRelation(relation) else { throw noRelation(relation) }
       return oid(found.oid)
     case SQLType.regproc.oid, SQLType.regprocedure.oid:
-      do throws(SQLError) { return oid(try FunctionNames.oid(literal, as: target, planner.catalog)) } catch {
+      do throws(SQLError) {
+        let found = try FunctionNames.oid(literal, as: target, planner.catalog)
+        if let name = planner.catalog.routine(found)?.name {
+          dependencies.functions[name] = planner.image.functions(named: name)
+        }
+        return oid(found)
+      } catch {
         throw error.at(position(location))
       }
     case SQLType.regtype.oid:
