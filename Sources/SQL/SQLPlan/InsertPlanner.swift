@@ -27,6 +27,10 @@ struct InsertPlanner {
     table = if let known { known } else { try analyzer.writtenTable(statement.table) }
     isRowwise = known != nil
     var statement = statement
+    if analyzer.variables != nil, case .query(var select) = statement.source, case .values(let rows) = select.body {
+      select.body = .values(rows.map { $0.flatMap(analyzer.spread) })
+      statement.source = .query(select)
+    }
     remembersExisting = statement.mysql != nil && statement.resolveDuplicates(in: table, analyzer.planner.image)
     self.statement = statement
     var given: [Int] = []

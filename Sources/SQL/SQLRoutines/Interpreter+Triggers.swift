@@ -11,9 +11,8 @@ package final class ArmedTrigger: Sendable {
   /// TG_NAME and the variables after it.
   let facts: [Value]
 
-  package init?(_ attachment: Attachment, on id: ObjectID, _ event: Trigger.Kind, _ image: Image) {
-    guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id),
-      let rowType = image.rowType(of: id)
+  package init?(_ attachment: Attachment, on id: ObjectID, _ event: Trigger.Kind, rowType: SQLType, _ image: Image) {
+    guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id)
     else { return nil }
     (self.id, self.trigger, self.relation, self.rowType) = (attachment.id, trigger, id, rowType)
     let names = [relation.name, relation.name, image.schemas[relation.schemaID]?.name ?? ""].map {

@@ -71,5 +71,11 @@ SELECT count(*) FROM item TABLESAMPLE bernoulli (100) LEFT JOIN part p TABLESAMP
 CREATE VIEW lines AS SELECT * FROM trail;
 ALTER TABLE trail RENAME line TO words;
 INSERT INTO lines VALUES ('new') RETURNING line;
+DO $$ DECLARE r item; BEGIN r.id := 77; INSERT INTO item VALUES (r.*); END $$;
+CREATE OR REPLACE FUNCTION total() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN IF tg_level = 'ROW' THEN PERFORM new.late; END IF; ALTER TABLE trail ADD late int; RETURN new; END $$;
+CREATE TRIGGER widen BEFORE INSERT ON trail EXECUTE FUNCTION total();
+CREATE TRIGGER look BEFORE INSERT ON trail FOR EACH ROW EXECUTE FUNCTION total();
+DO $$ BEGIN INSERT INTO trail VALUES ('x'); ASSERT false; EXCEPTION WHEN others THEN END $$;
 DROP TABLE part, item, trail CASCADE;
 DROP FUNCTION note, tidy, total, again;

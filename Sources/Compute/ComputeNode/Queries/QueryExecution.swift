@@ -303,6 +303,12 @@ struct QueryExecution {
     let pieces: [(rowCount: Int, values: [UInt8])]
     var few: [[StoredValue]]?
     if let rows = await ClusterTables(session: session).rows(of: relation) {
+      guard
+        relation.schema != VirtualRelation.given
+          || rows.first?.count ?? relation.columns.count == relation.columns.count
+      else {
+        throw SQLError(.objectInUse, "the columns of \"\(relation.name)\" have changed while its trigger ran")
+      }
       pieces = Self.pieces(rows.map { row in columns.map { row[$0] } })
     } else {
       // A large catalog takes a while, so this runs on the statement's thread.

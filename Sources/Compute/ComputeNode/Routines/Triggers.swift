@@ -20,7 +20,10 @@ struct Triggers {
   let session: ComputeSession
 
   /// - Parameter columns: those that an UPDATE assigns.
-  func armed(_ moment: Trigger.Kind, _ event: Trigger.Kind, on relation: ObjectID, columns: Set<String> = [])
+  func armed(
+    _ moment: Trigger.Kind, _ event: Trigger.Kind, on relation: ObjectID, columns: Set<String> = [],
+    rowType: SQLType = .record
+  )
     -> [ArmedTrigger]
   {
     guard !session.isAltering else { return [] }
@@ -30,7 +33,7 @@ struct Triggers {
         return false
       }
       return event != .update || trigger.columns.isEmpty || !columns.isDisjoint(with: trigger.columns)
-    }.compactMap { ArmedTrigger($0, on: relation, event, image) }
+    }.compactMap { ArmedTrigger($0, on: relation, event, rowType: rowType, image) }
   }
 
   /// For each firing, the row to go on with.

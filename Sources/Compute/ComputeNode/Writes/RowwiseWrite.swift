@@ -182,7 +182,9 @@ final class RowwiseWrite {
     let key = [moment.union(event).rawValue, (leaf ?? plan.table.id).rawValue]
     if let known = armed[key] { return known }
     let columns = Set(plan.search?.actions.filter { $0.event == .update }.flatMap(\.columns) ?? [])
-    armed[key] = session.triggers.armed(moment, event, on: leaf ?? plan.table.id, columns: columns)
+    armed[key] = session.triggers.armed(
+      moment, event, on: leaf ?? plan.table.id, columns: columns,
+      rowType: .record(of: plan.table.columns.map { .init(name: $0.name, type: $0.type) }))
     return armed[key] ?? []
   }
 

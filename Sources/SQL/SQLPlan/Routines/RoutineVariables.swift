@@ -61,6 +61,14 @@ extension Analyzer {
     }
   }
 
+  /// `VALUES (new.*)` has one value for each field.
+  func spread(_ value: Expression) -> [Expression] {
+    guard case .column(let name, true, let location) = value, let fields = try? fields(ofVariable: name) else {
+      return [value]
+    }
+    return fields.map { .column(name + [$0.name], isStar: false, location: location) }
+  }
+
   private func fields(ofVariable name: QualifiedName) throws(SQLError) -> [CompositeForm.Attribute]? {
     guard let (slot, rest) = slot(name), rest.isEmpty, let type = variables?.types[slot].withoutDomain else {
       return nil
