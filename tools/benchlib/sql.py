@@ -18,7 +18,7 @@ from .common import Failure, command_line, machine, now, progress
 from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .sharded import quick_start
 
-LOADS = ["idle", *sql_loads.STATEMENTS, "copy", *sql_loads.SCANS, "failover"]
+LOADS = ["idle", *sql_loads.STATEMENTS, "copy", *sql_loads.SCANS, "routines", "failover"]
 Result = dict[str, Any]
 Load = Callable[[Database], Result]
 
@@ -33,6 +33,8 @@ def loads(arguments: argparse.Namespace, directory: Path) -> Iterator[tuple[str,
         yield f"copy, {arguments.rows:,} rows", partial(sql_loads.copy, rows=arguments.rows, directory=directory)
     for load in scans:
         yield f"{load} over them", partial(sql_loads.timed, command=sql_loads.SCANS[load], rows=arguments.rows)
+    for load in sql_loads.ROUTINES if "routines" in arguments.loads else []:
+        yield load, partial(sql_loads.routine, load=load)
 
 
 def compare(title: str, load: Load, kunlog: Database, peer: Database, data: str | None, count: int) -> Result:

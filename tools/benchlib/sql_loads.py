@@ -31,12 +31,25 @@ SCANS = {
     "sum": f"SELECT sum(amount) FROM {SALES}",
     "group": f"SELECT region, count(*), sum(amount) FROM {SALES} GROUP BY region ORDER BY region",
 }
+MARKED = "kunlog_bench_marked"
+FILL = f"INSERT INTO {MARKED} SELECT g, 0 FROM generate_series(1, 100000) g"
+# What prepares each, the timed command, and its number of rounds or rows.
+ROUTINES = {
+    "loop in PL/pgSQL": ("", "DO $$ DECLARE s int8 := 0; BEGIN FOR i IN 1..1000000 LOOP s := s + i; END LOOP; END $$", 1_000_000),
+    "INSERT … SELECT": ("", FILL, 100_000),
+    "the same with a trigger": (
+        f"""CREATE OR REPLACE FUNCTION {MARKED}() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN new.mark := new.id % 7; RETURN new; END';
+        CREATE TRIGGER mark BEFORE INSERT ON {MARKED} FOR EACH ROW EXECUTE FUNCTION {MARKED}()""", FILL, 100_000),
+    "REFRESH of a filled view": (
+        f"{FILL}; CREATE MATERIALIZED VIEW {MARKED}_view AS TABLE {MARKED}", f"REFRESH MATERIALIZED VIEW {MARKED}_view", 100_000),
+}
 
 
 def create(database: Database, table: str, columns: str, partitions: int = 4) -> None:
     """Kunlog's tables have hash partitions, which spread over its shards. PostgreSQL is faster without."""
     partitions = partitions if database.name == "kunlog" else 0
-    database.psql(f"DROP TABLE IF EXISTS {table}")
+    database.psql(f"DROP TABLE IF EXISTS {table} CASCADE")
     database.psql(f"CREATE TABLE {table} ({columns})" + (" PARTITION BY HASH (id)" if partitions else ""))
     for part in range(partitions):
         database.psql(
@@ -51,7 +64,7 @@ def prepare(database: Database) -> None:
 
 
 def clean(database: Database) -> None:
-    database.psql(f"DROP TABLE IF EXISTS {ACCOUNTS}, {INSERTED}, {SALES}")
+    database.psql(f"DROP TABLE IF EXISTS {ACCOUNTS}, {INSERTED}, {SALES}, {MARKED} CASCADE; DROP FUNCTION IF EXISTS {MARKED}")
 
 
 def statements(
@@ -105,3 +118,11 @@ def copy(database: Database, rows: int, directory: Path) -> dict[str, Any]:
     # Followers apply the rows after the commit. That must not slow down the next round.
     time.sleep(rows / 200_000 if database.name == "kunlog" else 0)
     return result
+
+
+def routine(database: Database, load: str) -> dict[str, Any]:
+    preparation, command, count = ROUTINES[load]
+    create(database, MARKED, "id integer PRIMARY KEY, mark integer")
+    database.psql(f"SELECT count(*) FROM {MARKED}; {preparation}")
+    time.sleep(0.5)
+    return timed(database, command, count)

@@ -15,13 +15,14 @@ extension RealProcesses {
         #expect(result.status == 0, "\(name): \(result.errors)")
       }
     }
-
-    @Test(
-      "The guide to installation, on machines that are namespaces",
-      .enabled(if: (try? Program.run("/usr/bin/unshare", ["-rnm", "true"]).status) == 0))
-    func machines() throws {
-      let result = try Program.run(Program.python, ["-B", Program.clients + "/machines.py", Program.kunlog])
-      #expect(result.status == 0, "\(result.errors)")
-    }
   }
+}
+
+/// It mostly waits, and has a network of its own, so it runs beside the others.
+@Test(
+  "The guide to installation, on machines that are namespaces",
+  .enabled(if: (try? Program.run("/usr/bin/unshare", ["-rnm", "true"]).status) == 0))
+func machines() throws {
+  let result = try Program.run(Program.python, ["-B", Program.clients + "/machines.py", Program.kunlog])
+  #expect(result.status == 0, "\(result.errors)")
 }
