@@ -55,5 +55,8 @@ SELECT id FROM letter;
 RESET ROLE;
 SELECT * FROM letter ORDER BY id;
 SELECT policyname, permissive, roles, cmd FROM pg_policies ORDER BY 1;
+CREATE VIEW lengths AS SELECT length(body) FROM letter;
+CREATE FUNCTION length(varchar) RETURNS int RETURN -1;
+SELECT * FROM lengths ORDER BY 1;
 DROP SCHEMA house CASCADE;
 DROP ROLE tenant, landlord;

@@ -56,6 +56,12 @@ extension Analyzer {
 
   /// nil if the call means no routine of users.
   func routine(_ call: FunctionCall, _ scope: Scope, isProcedure: Bool = false) throws(SQLError) -> RoutineCall? {
+    // The catalog's texts name users' functions with their schemas. No later function may take a built-in one's place there.
+    let isOfColumn = text == nil && [.defaultValue, .generation, .check].contains(clause)
+    guard
+      call.name.count > 1
+        || viewDepth == variableDepth && (!isOfColumn || catalog.functions(named: call.name[0]).isEmpty)
+    else { return nil }
     let known = routines(named: call.name)
     guard !known.isEmpty, !call.isStar, !call.isDistinct, call.over == nil, call.orderBy.isEmpty, call.filter == nil
     else { return nil }

@@ -23,7 +23,7 @@ final class ClusterProbe {
     channels.close()
   }
 
-  func report(timeoutMilliseconds: Int = 1000) async -> ClusterReport {
+  func report(timeoutMilliseconds: Int = 3000) async -> ClusterReport {
     let image = client.image
     let definitions = image.nodes.values.sorted { $0.id < $1.id }
     let probes = definitions.map { definition in
