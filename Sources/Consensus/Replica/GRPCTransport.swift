@@ -83,6 +83,8 @@ package final class GRPCTransport: RaftTransport {
       if wanted.contains(id),
         link.isOpen ? addresses.contains(link.member.address) : Set(addresses) == Set(link.addresses)
       {
+        // It may only seem to work, if the member has just left its address.
+        link.alternatives = addresses.filter { $0 != link.member.address }
         continue
       }
       link.close()

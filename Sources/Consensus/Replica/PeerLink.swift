@@ -13,7 +13,7 @@ final class PeerLink: TurnParticipant {
   private(set) var member: Member
   private(set) var channel: RPCChannel
   // Other possible addresses, tried in turn while the member is unreachable.
-  private var alternatives: [String]
+  var alternatives: [String]
   private let tls: TLSConfiguration?
   /// The first message of each stream. Made anew each time, since this member's address may have changed.
   private let hello: @LoopActor () -> Kunlog_Raft_V1_Hello
