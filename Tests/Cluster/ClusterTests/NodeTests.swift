@@ -127,7 +127,8 @@ extension RealProcesses {
       Foundation.kill(pid, SIGSTOP)
       defer { Foundation.kill(pid, SIGCONT) }
       try cluster.eventually("compute-3 is marked") {
-        try cluster.kunlog(["cluster", "status"] + data).contains("compute-3 has failed: it has not answered for")
+        try Program.run(Program.kunlog, ["cluster", "status"] + data).output.contains(
+          "compute-3 has failed: it has not answered for")
       }
       Foundation.kill(pid, SIGCONT)
       try cluster.eventually("compute-3 is well again") {
@@ -137,7 +138,7 @@ extension RealProcesses {
       try FileManager.default.moveItem(atPath: cluster.data + "/storage-1-2", toPath: cluster.data + "/lost")
       try cluster.kill("storage-1-2")
       try cluster.eventually("storage-1-2 is marked") {
-        try cluster.kunlog(["cluster", "status"] + data).contains(
+        try Program.run(Program.kunlog, ["cluster", "status"] + data).output.contains(
           "Start it, or, where its disk is lost: kunlog storage rebuild storage-1-2")
       }
       try cluster.kunlog(["cluster", "failures", "--replace-after", "3"] + data)

@@ -64,7 +64,8 @@ extension RealProcesses {
         }
       }
       #expect(try cluster.query("SELECT count(*), max(id) FROM t", node: 1) == "\(acknowledged)|\(acknowledged)")
-      #expect(try cluster.kunlog(["cluster", "status", "--data", cluster.data]).contains("storage-1-1"))
+      #expect(
+        try Program.run(Program.kunlog, ["cluster", "status", "--data", cluster.data]).output.contains("storage-1-1"))
 
       // One of them leads when it falls silent. The statement that waits for it goes to the next leader, and counts once.
       for replica in 1...3 {
