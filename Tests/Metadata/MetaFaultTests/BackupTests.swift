@@ -141,7 +141,7 @@ extension MetaFaults {
         #expect(missing.errors.contains("No such file or directory"))
         let unwritable = try await group.kunlog(["meta", "backup", "/proc/nothing/here"])
         #expect(unwritable.code == .code(1))
-        #expect(unwritable.errors.contains("cannot create /proc/nothing/here"))
+        #expect(unwritable.errors.contains("cannot open /proc/nothing/here"))
         let left = try FileSystem.list(group.directory).filter { $0.contains("partial") || $0 == "restored" }
         #expect(left.isEmpty)
       }
