@@ -358,3 +358,13 @@ private func randomCluster(
     #expect(RebalancePlanner.plan(withNoise(after, &chance)).moves.isEmpty)
   }
 }
+
+@Test func smallTablesDoNotFleeFromALargeOne() {
+  var tables = cluster([10, 0], sizeBytes: 20_000)
+  #expect(RebalancePlanner.plan(tables).moves.count >= 4)
+  tables.tablets[0].sizeBytes = 200 * megabyte
+  #expect(RebalancePlanner.plan(tables).moves.isEmpty)
+  for place in 1...9 { tables.tablets[place].load = 500 }
+  tables.tablets[0].load = 500
+  #expect(RebalancePlanner.plan(tables).moves.contains { $0.load > 0 })
+}

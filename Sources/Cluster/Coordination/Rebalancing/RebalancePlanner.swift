@@ -31,6 +31,11 @@ package struct RebalancePlanner {
 
   /// Fixed cost of a tablet, whatever its size: log, connections, checks.
   private static let tabletBytes = 4_194_304.0
+  /// An idle tablet below `crumbBytes` is a crumb. Crumbs weigh nothing, and stay, while they have less than `crumbsPart` of
+  /// all bytes, at `leastBytes` or more each: moving them away from a large table would gain nothing.
+  private static let crumbBytes: UInt64 = 1 << 20
+  private static let crumbsPart = 0.05
+  private static let leastBytes: UInt64 = 64 << 10
   /// Load has its full weight from this many operations per second and shard on.
   private static let fullLoad = 100.0
   /// The sum of all weights.
@@ -107,9 +112,14 @@ package struct RebalancePlanner {
   // MARK: Input
 
   private mutating func weigh() {
+    func isCrumb(_ tablet: RebalanceCluster.Tablet) -> Bool { tablet.sizeBytes < Self.crumbBytes && tablet.load < 0.1 }
+    func size(_ tablets: [RebalanceCluster.Tablet]) -> Double {
+      tablets.reduce(0) { $0 + Double(max($1.sizeBytes, Self.leastBytes)) }
+    }
+    let countsCrumbs = size(cluster.tablets.filter(isCrumb)) >= Self.crumbsPart * size(cluster.tablets)
     var bytes = 0.0
     var load = 0.0
-    for tablet in cluster.tablets {
+    for tablet in cluster.tablets where countsCrumbs || !isCrumb(tablet) {
       bytes += Double(tablet.sizeBytes) + Self.tabletBytes
       load += max(0, tablet.load)
     }
@@ -121,7 +131,7 @@ package struct RebalancePlanner {
     weights.reserveCapacity(cluster.tablets.count)
     for tablet in cluster.tablets {
       let weight = (Double(tablet.sizeBytes) + Self.tabletBytes) * perByte + max(0, tablet.load) * perLoad
-      weights.append(min(Self.maximumWeight, max(1, UInt64(weight))))
+      weights.append(countsCrumbs || !isCrumb(tablet) ? min(Self.maximumWeight, max(1, UInt64(weight))) : 0)
     }
   }
 
@@ -355,7 +365,7 @@ package struct RebalancePlanner {
       unitsOfShard[source] = []
     }
     let end = wanted << Self.unitBits | (1 << Self.unitBits - 1)
-    let below = keys[source]?.last(notAbove: end)
+    let below = keys[source]?.last(notAbove: end).flatMap { $0 >> Self.unitBits > 0 ? $0 : nil }
     let above = keys[source]?.first(above: end).flatMap { $0 >> Self.unitBits <= limit ? $0 : nil }
     let chosen = if let below, below >> Self.unitBits >= wanted / 4 { below } else { above ?? below }
     return chosen.map { Int($0 & (1 << Self.unitBits - 1)) }
