@@ -222,6 +222,30 @@ import Testing
     #expect(fixture.image.schemaChanges.ended[second]?.outcome == .failed)
   }
 
+  @Test func aFailedChangeLeavesTheIndexesThatItHasTakenOver() throws {
+    var fixture = try Fixture.cluster()
+    try fixture.append(.createTable(draft("t", partitioning: PartitioningDraft(strategy: .hash, columns: ["id"]))))
+    let table = try fixture.id("t")
+    for part in 0...1 {
+      try fixture.append(
+        .createTable(
+          draft(
+            "t\(part)", [], partition: PartitionMembership(parentID: table, bound: .hash(modulus: 2, remainder: part))))
+      )
+    }
+    try fixture.append(
+      .alterTable(try fixture.id("t0"), [.addKey(KeyDraft(name: "own", kind: .unique, columns: ["id"]))]))
+    let before = fixture.image.indexes
+    let work = SchemaChangeWork(undo: SchemaChangeUndo(fromStep: 1, constraints: ["k"]))
+    try fixture.append(.schemaChange(.plan(table, text: "ALTER TABLE t", steps: ["record", "check"], work: work)))
+    try fixture.append(
+      .alterTable(table, [.addKey(KeyDraft(name: "k", kind: .unique, columns: ["id"]))]),
+      .schemaChange(.completeStep(id, step: 1)))
+    #expect(fixture.image.indexes.count == 3)
+    try fixture.append(.schemaChange(.fail(id, reason: "duplicates")))
+    #expect(fixture.image.indexes == before)
+  }
+
   @Test func aStatementIsRecordedWithWhatItChanges() throws {
     var fixture = try Fixture.cluster()
     try fixture.append(.createTable(draft("t")))

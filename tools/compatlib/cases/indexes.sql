@@ -43,3 +43,18 @@ CREATE INDEX CONCURRENTLY never ON people (id);
 ROLLBACK;
 DROP INDEX open_people, later;
 DROP TABLE people;
+-- A dump may make the indexes of a partition first: those of the partitioned table take them over.
+CREATE TABLE whole (id int NOT NULL, n int) PARTITION BY RANGE (id);
+CREATE TABLE whole1 PARTITION OF whole FOR VALUES FROM (0) TO (10);
+INSERT INTO whole VALUES (1, 1), (2, 1);
+ALTER TABLE ONLY whole1 ADD CONSTRAINT whole1_pkey PRIMARY KEY (id);
+ALTER TABLE whole ADD PRIMARY KEY (id, n);
+ALTER TABLE ONLY whole ADD CONSTRAINT whole_pkey PRIMARY KEY (id);
+CREATE INDEX whole1_by_n ON whole1 (n);
+CREATE INDEX whole_by_n ON ONLY whole (n);
+ALTER INDEX whole_pkey ATTACH PARTITION whole1_pkey;
+ALTER INDEX whole_by_n ATTACH PARTITION whole1_by_n;
+SELECT indexname FROM pg_indexes WHERE tablename LIKE 'whole%' ORDER BY indexname COLLATE "C";
+INSERT INTO whole VALUES (1, 2);
+SELECT id FROM whole WHERE n = 1 ORDER BY id;
+DROP TABLE whole;

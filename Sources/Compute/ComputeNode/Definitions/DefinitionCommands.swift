@@ -84,7 +84,8 @@ struct DefinitionCommands {
   private static func commandName(_ tree: Statement) -> String {
     switch tree {
     case .createTable: "CREATE TABLE"
-    case .alterTable: "ALTER TABLE"
+    case .alterTable(let statement):
+      if case .attachIndex? = statement.actions.first { "ALTER INDEX" } else { "ALTER TABLE" }
     case .alterObject(let statement): "ALTER \(statement.kind.rawValue.uppercased())"
     case .createIndex: "CREATE INDEX"
     case .createSequence: "CREATE SEQUENCE"

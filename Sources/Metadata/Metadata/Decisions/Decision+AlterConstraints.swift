@@ -200,31 +200,10 @@ extension Decision {
     }
   }
 
-  /// Each index of the partitioned table finds its like among the partition's, or gets a new one.
   private mutating func attachIndexes(of parent: TableDefinition, to id: ObjectID) throws(Rejection) {
     for index in image.indexes(of: parent.id) {
       guard let table = image.tables[id] else { return }
-      let like = image.indexes(of: id).first {
-        $0.parentID == nil && $0.parts == index.parts && $0.isUnique == index.isUnique
-          && $0.constraint == index.constraint && $0.options == index.options
-      }
-      if var like {
-        like.parentID = index.id
-        emit(.indexAltered(like))
-        continue
-      }
-      if index.constraint == .primaryKey {
-        guard image.primaryKey(of: id) == nil else {
-          throw Rejection(
-            .invalidTableDefinition, "multiple primary keys for table \"\(table.name)\" are not allowed")
-        }
-      }
-      let name = generatedIndexName(
-        table, parts: index.parts, constraint: index.constraint, taken: [], options: index.options)
-      try createIndexTree(
-        on: table, name: name, parts: index.parts, isUnique: index.isUnique, constraint: index.constraint,
-        parentID: index.id, options: index.options)
-      if index.constraint == .primaryKey {
+      if try attach(index, to: table), index.constraint == .primaryKey {
         for member in family(of: id) { try alter(member, changesTablets: true) { _ in } }
       }
     }

@@ -26,19 +26,34 @@ extension Decision {
     constraint: IndexDefinition.Constraint?, parentID: ObjectID?, options: IndexOptions = IndexOptions()
   ) throws(Rejection) {
     if isUnique { try checkUniqueness(on: table, parts: parts, constraint: constraint) }
-    let id = nextID
-    emit(
-      .indexCreated(
-        IndexDefinition(
-          id: id, schemaID: table.schemaID, name: name, tableID: table.id, parts: parts, isUnique: isUnique,
-          constraint: constraint, parentID: parentID, options: options)))
-    for partition in image.partitions(of: table.id) {
-      let name = generatedIndexName(
-        partition, parts: parts, constraint: constraint, taken: [], options: options)
-      try createIndexTree(
-        on: partition, name: name, parts: parts, isUnique: isUnique, constraint: constraint, parentID: id,
-        options: options)
+    let index = IndexDefinition(
+      id: nextID, schemaID: table.schemaID, name: name, tableID: table.id, parts: parts, isUnique: isUnique,
+      constraint: constraint, parentID: parentID, options: options)
+    emit(.indexCreated(index))
+    for partition in image.partitions(of: table.id) { try attach(index, to: partition) }
+  }
+
+  /// The index of a partitioned table finds its like among the partition's, or gets a new one: then this returns true.
+  @discardableResult
+  mutating func attach(_ index: IndexDefinition, to partition: TableDefinition) throws(Rejection) -> Bool {
+    let like = image.indexes(of: partition.id).first {
+      $0.parentID == nil && $0.parts == index.parts && $0.isUnique == index.isUnique
+        && $0.constraint == index.constraint && $0.options == index.options
     }
+    if var like, image.featureLevel >= FeatureLevel.alterations {
+      like.parentID = index.id
+      emit(.indexAltered(like))
+      return false
+    }
+    guard index.constraint != .primaryKey || image.primaryKey(of: partition.id) == nil else {
+      throw Rejection(.invalidTableDefinition, "multiple primary keys for table \"\(partition.name)\" are not allowed")
+    }
+    let name = generatedIndexName(
+      partition, parts: index.parts, constraint: index.constraint, taken: [], options: index.options)
+    try createIndexTree(
+      on: partition, name: name, parts: index.parts, isUnique: index.isUnique, constraint: index.constraint,
+      parentID: index.id, options: index.options)
+    return true
   }
 
   func generatedIndexName(

@@ -49,6 +49,12 @@ extension Decision {
         .dependentObjectsStillExist,
         "cannot drop role \(quotedIdentifier(role.name)) because it is required by the database system")
     }
+    // A temporary schema lasts as long as its session, which may have another role by now.
+    for var schema in image.schemas.values.sorted(by: { $0.id < $1.id })
+    where schema.ownerID == id && schema.session != nil {
+      schema.ownerID = WellKnown.firstRole
+      emit(.schemaAltered(schema))
+    }
     let owned =
       ownedObjects(id).map { "owner of \($0)" } + grantedObjects(id)
       + image.allAttachments.filter { $0.dependencies.contains(id) }.map { "target of \(description($0))" }

@@ -31,6 +31,17 @@ extension Decision {
 
   /// Takes back what a failed change has recorded. What has gone meanwhile, or what others need by now, stays as it is.
   private mutating func takeBack(_ undo: SchemaChangeUndo, of table: ObjectID) throws(Rejection) {
+    // Indexes of partitions that are older than the new one were only taken over by it.
+    var created = Set(image.indexes(of: table).filter { (undo.indexes + undo.constraints).contains($0.name) }.map(\.id))
+    for var index in family(of: table).flatMap({ image.indexes(of: $0) }) {
+      guard let parent = index.parentID, created.contains(parent) else { continue }
+      if index.id > parent {
+        created.insert(index.id)
+      } else {
+        index.parentID = nil
+        emit(.indexAltered(index))
+      }
+    }
     for name in undo.indexes {
       guard let index = image.indexes(of: table).first(where: { $0.name == name }) else { continue }
       try attempt { (decision) throws(Rejection) in try decision.dropIndexes([index.id]) }
