@@ -7,6 +7,8 @@ package enum AuditMethods {
   /// Sealed: the image's parts travel as encoded bytes, and a client verifies them before it decodes them.
   package static let imageAt = RPCMethod<Kunlog_Metadata_V1_ImageAtRequest, Kunlog_Metadata_V1_SealedImageAtResponse>(
     service: service, method: "ImageAt")
+  package static let chronicle = RPCMethod<Kunlog_Metadata_V1_ChronicleRequest, Kunlog_Metadata_V1_ChroniclePart>(
+    service: service, method: "Chronicle")
   package static let head = RPCMethod<Kunlog_Metadata_V1_HeadRequest, Kunlog_Metadata_V1_LogHead>(
     service: service, method: "Head")
   package static let proveRecord = RPCMethod<Kunlog_Metadata_V1_ProveRecordRequest, Kunlog_Metadata_V1_RecordProof>(

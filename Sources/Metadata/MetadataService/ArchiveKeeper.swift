@@ -1,3 +1,5 @@
+import ProtocolMetadata
+import RPC
 import EventLoop
 import Glibc
 import Logging
@@ -13,6 +15,7 @@ import SegmentedLog
 final class ArchiveKeeper {
   /// The archive's folders and limits.
   struct Configuration: Sendable {
+    var chronicle: Chronicle
     /// The log's own folder.
     var local: String
     /// The configured folder; nil: the log's own.
@@ -53,11 +56,14 @@ final class ArchiveKeeper {
     var segments: [ArchivedSegment] = []
     var removed: [ArchivedSegment] = []
     var moved = 0
+    /// Entries up to here are beyond the size limit, and wait for the chronicle.
+    var overflow: UInt64?
     var problem: String?
     var warning: String?
   }
 
   private static let tickMilliseconds = 2_000
+  private nonisolated static let chronicleBytes = 64 << 20
 
   let configuration: Configuration
   private let worker = WorkerThread(name: "metadata-archive", isBackground: true)
@@ -65,6 +71,8 @@ final class ArchiveKeeper {
   private weak var replica: Replica<MetadataMachine>?
   private var timer: LoopTimer?
   private var isBusy = false
+  /// The last entry that the chronicle has seen.
+  private var chronicled: UInt64 = 0
   /// All files, in either folder.
   private(set) var contents = Contents()
   /// Files that wait for the folder.
@@ -88,12 +96,45 @@ final class ArchiveKeeper {
   private func tick() {
     guard !isBusy else { return }
     isBusy = true
-    let configuration = configuration
-    worker.run({ Self.keep(configuration) }, then: { [weak self] in self?.take($0) })
+    LoopActor.start { [self, configuration] in
+      defer { isBusy = false }
+      while let outcome = try? await worker.run({ [chronicled] in Self.keep(configuration, chronicled) }) {
+        take(outcome)
+        guard let overflow = outcome.overflow else { return }
+        await chronicle(through: overflow)
+      }
+    }
+  }
+
+  /// A failure does not keep the archive from making room.
+  private func chronicle(through last: UInt64) async {
+    defer { chronicled = max(chronicled, last) }
+    do {
+      while let replica, case let next = max(chronicled + 1, replica.historyFirstIndex), next <= last {
+        let entries = try await replica.entries(from: next, limitBytes: 1 << 20, readsArchive: true)
+        try await worker.run { [configuration] in try configuration.chronicle.add(entries) }
+        chronicled = entries.last?.index ?? last
+      }
+    } catch {
+      if timer != nil {
+        logger.error("records up to \(last) leave the archive without going into the chronicle: \(error)")
+      }
+    }
+  }
+
+  func readChronicle(_ take: @LoopActor (Chronicle.Part) async throws -> Void) async throws {
+    for file in try await worker.run({ [configuration] in configuration.chronicle.files }) {
+      guard let part = try? await worker.run({ try Chronicle.Part(serializedBytes: FileSystem.read(file)) }) else {
+        if FileSystem.exists(file) {
+          throw RPCError(.dataLoss, "\(file) is damaged: delete it, or ask another meta node")
+        }
+        continue
+      }
+      try await take(part)
+    }
   }
 
   private func take(_ outcome: Outcome) {
-    isBusy = false
     contents = outcome.all
     backlog = outcome.backlog
     if let text = outcome.problem {
@@ -118,7 +159,7 @@ final class ArchiveKeeper {
 
   // MARK: - On the thread
 
-  private nonisolated static func keep(_ configuration: Configuration) -> Outcome {
+  private nonisolated static func keep(_ configuration: Configuration, _ chronicled: UInt64) -> Outcome {
     var outcome = Outcome()
     var local = files(configuration.local) ?? []
     var distant: [File] = []
@@ -148,11 +189,10 @@ final class ArchiveKeeper {
       }
     }
     var all = (local + distant).sorted { ($0.index, $0.name) < ($1.index, $1.name) }
-    if let most = configuration.maximumBytes { remove(&all, over: most, &outcome) }
-    if let age = configuration.maximumAgeSeconds {
-      let limit = time(nil) - age
-      while let oldest = all.first, oldest.time < limit { remove(&all, &outcome) }
-    }
+    let limit = configuration.maximumAgeSeconds.map { time(nil) - $0 } ?? .min
+    while let oldest = all.first, oldest.time < limit { remove(&all, &outcome) }
+    if let most = configuration.maximumBytes { remove(&all, over: most, through: chronicled, &outcome) }
+    if !outcome.removed.isEmpty { configuration.chronicle.prune(toBytes: chronicleBytes, before: limit) }
     let gone = Set(outcome.removed)
     outcome.all = contents(all)
     outcome.backlog = contents(configuration.folder == nil ? [] : local.filter { FileSystem.exists($0.path) })
@@ -160,9 +200,12 @@ final class ArchiveKeeper {
     return outcome
   }
 
-  private nonisolated static func remove(_ files: inout [File], over most: Int, _ outcome: inout Outcome) {
+  private nonisolated static func remove(
+    _ files: inout [File], over most: Int, through last: UInt64 = .max, _ outcome: inout Outcome
+  ) {
     var bytes = files.reduce(0) { $0 + $1.bytes }
     while bytes > most, let oldest = files.first {
+      guard oldest.index <= last else { return outcome.overflow = oldest.index }
       bytes -= oldest.bytes
       remove(&files, &outcome)
     }

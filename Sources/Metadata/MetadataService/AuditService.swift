@@ -40,6 +40,10 @@ final class AuditService {
         try await loopSleep(milliseconds: 0)
       }
     }
+    server.handleStream(AuditMethods.chronicle) { [self] request, writer, _ in
+      try service.check(request.clusterID)
+      try await service.machine.archive?.readChronicle { try await writer.send($0) }
+    }
     server.handle(AuditMethods.head) { [self] request, _ in
       try service.check(request.clusterID)
       let image = try await treedImage()

@@ -162,7 +162,7 @@ package final class MetaNode {
         try await images.open()
         machine.archive = ArchiveKeeper(
           .init(
-            local: local, folder: configuration.archiveFolder,
+            chronicle: Chronicle(folder: directory + "/chronicle"), local: local, folder: configuration.archiveFolder,
             owner: "node \(configuration.nodeID) of cluster \(ByteaText.hexadecimal(configuration.clusterID.rawValue))",
             maximumBytes: configuration.archiveBytes,
             maximumAgeSeconds: configuration.archiveSeconds,

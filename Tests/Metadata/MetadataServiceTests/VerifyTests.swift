@@ -246,4 +246,24 @@ import Testing
       #expect(try await client.verify(cluster.endpoints[0], through: client.image.index).findings == [])
     }
   }
+
+  @Test func theChronicleKeepsDefinitionsThatOutcomesPushOutOfTheArchive() async throws {
+    try await withMetaCluster(1, keptEntries: 10, adjust: { ($0.segmentBytes, $0.archiveBytes) = (4096, 10_000) }) {
+      cluster in
+      let client = try await cluster.bootstrapped()
+      try await HistoryTests.fill(cluster, client, records: 10)
+      let early = try await HistoryTests.records(cluster, node: 0)
+      for number in UInt64(1)...200 {
+        let id = GlobalTransactionID(coordinator: NodeID(rawValue: 11), incarnation: 1, sequence: number)
+        _ = try await client.append([.transaction(.decide(id, .commit, participants: [ShardID(rawValue: 1)]))])
+        _ = try await client.append([.transaction(.resolve(id))])
+        if number % 100 == 0 { try await cluster.nodes[0]?.takeSnapshot() }
+      }
+      for _ in 0..<300 where try await client.logStatus(cluster.endpoints[0]).archive.firstIndex < 100 {
+        try await loopSleep(milliseconds: 100)
+      }
+      #expect(try await client.logStatus(cluster.endpoints[0]).archive.firstIndex >= 100)
+      #expect(try await client.chronicle() == early)
+    }
+  }
 }

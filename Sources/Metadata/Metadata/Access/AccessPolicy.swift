@@ -114,6 +114,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case logHead = "kunlog.metadata.v1.Audit/Head"
   case proveRecord = "kunlog.metadata.v1.Audit/ProveRecord"
   case proveConsistency = "kunlog.metadata.v1.Audit/ProveConsistency"
+  case chronicle = "kunlog.metadata.v1.Audit/Chronicle"
   case logStatus = "kunlog.metadata.v1.Audit/LogStatus"
   case verifyLog = "kunlog.metadata.v1.Audit/Verify"
   case listMembers = "kunlog.metadata.v1.Admin/ListMembers"
@@ -156,7 +157,7 @@ extension AccessPolicy {
     case .append, .appendStream: [.nodes, .admin, .operator]
     case .readImage, .readIndex, .subscribe, .metadataStatus, .imageAt: .everybody
     case .logHead, .proveRecord, .proveConsistency: .everybody
-    case .listMembers, .logStatus, .verifyLog: [.meta, .manager, .admin, .operator, .reader]
+    case .listMembers, .chronicle, .logStatus, .verifyLog: [.meta, .manager, .admin, .operator, .reader]
     case .changeMembers: [.manager, .admin, .operator]
     case .transferLeadership: [.admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)

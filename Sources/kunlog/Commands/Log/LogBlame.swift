@@ -39,21 +39,29 @@ struct LogBlame: AsyncParsableCommand {
     defer { client.stop() }
     let tls = try cluster.tls()
     let image = client.image
+    let chronicle = try await client.chronicle()
+    let rest = chronicle.last.map { $0.index + 1 }
     // First find the objects that had the name, then their history: an object may have got its name late.
     var matcher = ObjectMatcher(reference, image: image)
     var names = ObjectNames(image)
-    try await LogHistory.read(client, tls: tls, from: nil) { record in
+    for record in chronicle {
+      _ = matcher.take(record)
+      names.learn(record)
+    }
+    try await LogHistory.read(client, tls: tls, from: rest, isQuiet: chronicle.first?.previousIndex == 0) { record in
       guard record.index <= image.index else { return false }
       _ = matcher.take(record)
       names.learn(record)
       return true
     }
     var history = ObjectHistory(reference, image: image, known: matcher.lives)
-    try await LogHistory.read(client, tls: tls, from: nil, isQuiet: true) { record in
+    for record in chronicle { history.take(record) }
+    try await LogHistory.read(client, tls: tls, from: rest, isQuiet: true) { record in
       guard record.index <= image.index else { return false }
       history.take(record)
       return true
     }
+    history.explain(chronicle)
     var causes: [Record] = []
     for index in history.causes {
       try await LogHistory.read(client, tls: tls, from: index, isQuiet: true) { record in

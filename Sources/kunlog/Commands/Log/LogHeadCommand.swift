@@ -27,7 +27,7 @@ struct LogHeadCommand: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     let head = try await client.head(count: count)
-    StandardStream.output.write(json ? try HeadFile(head).json + "\n" : Self.text(head))
+    StandardStream.output.write(json ? HeadFile(head).json + "\n" : Self.text(head))
   }
 
   static func text(_ head: LogHead) -> String {
@@ -78,14 +78,5 @@ struct HeadFile: Codable, Equatable {
     } catch { throw ValidationError("\(path) is not a head as written by 'kunlog log head --json'.") }
   }
 
-  var json: String { get throws { try ProofText.json(self) } }
-}
-
-/// Encodes heads and proofs as JSON.
-enum ProofText {
-  static func json(_ value: some Encodable) throws -> String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    return String(decoding: try encoder.encode(value), as: UTF8.self)
-  }
+  var json: String { JSONDocument.text(self) }
 }

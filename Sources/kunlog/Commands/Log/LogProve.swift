@@ -42,13 +42,13 @@ struct LogProve: AsyncParsableCommand {
     if let index {
       let proof = try await client.proof(of: index, count: wanted?.count)
       try Self.check(wanted, is: proof.head)
-      StandardStream.output.write(try ProofText.json(RecordProofFile(proof)) + "\n")
+      StandardStream.output.write(JSONDocument.text(RecordProofFile(proof)) + "\n")
     } else if let from {
       let earlier = try HeadFile.read(from)
       let proof = try await client.consistency(from: earlier.count, to: wanted?.count)
       try Self.check(earlier, is: proof.first)
       try Self.check(wanted, is: proof.second)
-      StandardStream.output.write(try ProofText.json(ConsistencyProofFile(proof)) + "\n")
+      StandardStream.output.write(JSONDocument.text(ConsistencyProofFile(proof)) + "\n")
     }
   }
 
