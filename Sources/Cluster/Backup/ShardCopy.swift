@@ -55,7 +55,7 @@ package struct ShardCopy {
   ) async throws -> BackupStep.Log {
     var request = request
     request.after = log.through
-    let worker = WorkerThread(name: "backup")
+    let worker = WorkerThread(name: "backup", isBackground: true)
     defer { worker.shutdown() }
     var reasons: [String] = []
     for node in try await sources(request) {

@@ -24,7 +24,7 @@ package enum NewReplicaDirectory {
     let metadata = SnapshotMetadata(index: snapshot.index, term: snapshot.term, configuration: members)
     let temporary = directory + "/snapshots/new.temporary"
     if snapshot.index > 0 {
-      try FileSystem.write(temporary, syncedEveryBytes: 1 << 20, pieces: pieces)
+      try FileSystem.write(temporary, syncedEveryBytes: 64 << 20, pieces: pieces)
       try SnapshotStore.keep(temporary, metadata, in: directory + "/snapshots")
     }
 

@@ -139,6 +139,11 @@ package protocol StorageEngine: AnyObject {
   func writeSnapshot(
     to path: String, index: UInt64, nodeState: [UInt8], onFixed: @escaping @LoopActor () -> Void
   ) async throws(SQLError)
+  /// Passes on the bytes of such a file, a part at a time. `scratch` is a path for the copy of one tablet, if it needs one.
+  func readSnapshot(
+    index: UInt64, nodeState: [UInt8], scratch: String, onFixed: @escaping @LoopActor () -> Void,
+    into take: SnapshotSink
+  ) async throws(SQLError)
   /// Replaces all tablets by those in the file and returns its state. Changes nothing if the file is damaged.
   func restoreSnapshot(from path: String) async throws(SQLError) -> EngineState
   /// Deletes everything. The next start begins at index 0.
@@ -443,3 +448,6 @@ package struct EngineStatistics: Sendable, Hashable {
     self.sizes = sizes
   }
 }
+
+/// Takes the next bytes of a snapshot.
+package typealias SnapshotSink = @LoopActor ([UInt8]) async throws(SQLError) -> Void

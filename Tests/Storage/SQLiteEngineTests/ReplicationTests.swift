@@ -5,6 +5,8 @@ import SQLTypes
 import StorageEngine
 import Testing
 
+@testable import SQLiteEngine
+
 /// The shard's log, snapshots and restarts, as every engine must handle them.
 @LoopActor
 struct ReplicationTests {
@@ -291,6 +293,42 @@ struct ReplicationTests {
     }
     #expect(source.engine.tablets.count == 17)
     #expect(try await source.readAlone("SELECT name FROM t1", [1]) == [[.text("two")]])
+    for fixture in [source, target] { await fixture.finish() }
+  }
+
+  @Test(
+    "A tablet that is rewritten while its bytes are read is copied first only behind an older reader",
+    arguments: [false, true])
+  func streamedSnapshot(hasOlderReader: Bool) async throws {
+    let (source, target) = (EngineFixture(), EngineFixture())
+    try await source.open()
+    try await target.open()
+    try await source.createAccounts(1)
+    let tablet = TabletID(rawValue: 1)
+    let older = try TabletConnection(
+      path: #require(source.engine as? SQLiteEngine).directory.tabletPath(tablet), tablet: tablet, purpose: .reader)
+    if hasOlderReader { try older.beginSnapshot() }
+    try await source.writeAlone(
+      "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300) "
+        + "INSERT INTO t1 (id, name) SELECT i, 'a' || i || printf('%.3000c', 'x') FROM n", 1)
+    let (path, scratch) = ("\(source.directory)/snapshot", "\(source.directory)/copy")
+    var (parts, wasCopied) = ([[UInt8]](), false)
+    try await source.engine.readSnapshot(
+      index: source.index, nodeState: [], scratch: scratch, onFixed: {},
+      into: { bytes in
+        parts.append(bytes)
+        wasCopied = wasCopied || FileSystem.exists(scratch)
+        await #expect(throws: Never.self) {
+          try await source.writeAlone("UPDATE t1 SET name = 'b' || name", 1)
+          if !hasOlderReader { _ = try older.database().checkpointWhole() }
+        }
+      })
+    older.close()
+    #expect(parts.count > 3 && wasCopied == hasOlderReader && !FileSystem.exists(scratch))
+    try FileSystem.write(path, Array(parts.joined()))
+    _ = try await target.engine.restoreSnapshot(from: path)
+    #expect(
+      try await target.readAlone("SELECT count(*) FROM t1 NOT INDEXED WHERE name < 'b'", [1]) == [[.integer(300)]])
     for fixture in [source, target] { await fixture.finish() }
   }
 }

@@ -63,7 +63,7 @@ package nonisolated struct Kunlog_Storage_V1_SnapshotBytes: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// The last entry in the snapshot, and its whole length.
+  /// The last entry in the snapshot, and an estimate of its whole length.
   package var index: UInt64 = 0
 
   package var sizeBytes: UInt64 = 0

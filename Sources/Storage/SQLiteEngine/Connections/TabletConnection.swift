@@ -295,12 +295,6 @@ final class TabletConnection: @unchecked Sendable {
     return EngineFailure(error: .transactionTooLarge(maximumBytes: recorder.maximumBytes), tabletID: tablet)
   }
 
-  /// Begins to copy what the connection sees of the tablet's file.
-  func backup(toFile path: String) throws(EngineFailure) -> SQLiteBackup {
-    let database = try database()
-    return try checked { () throws(SQLiteError) in try SQLiteBackup(of: database, toFile: path) }
-  }
-
   // MARK: Savepoints
 
   /// Makes the open savepoints those given: sets missing ones and releases the others.

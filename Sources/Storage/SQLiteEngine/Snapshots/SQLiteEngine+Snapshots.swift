@@ -8,79 +8,62 @@ extension SQLiteEngine {
   package func writeSnapshot(
     to path: String, index: UInt64, nodeState: [UInt8], onFixed: @escaping @LoopActor () -> Void
   ) async throws(SQLError) {
+    var size = 0
+    try await readSnapshot(index: index, nodeState: nodeState, scratch: path + ".tablet", onFixed: onFixed) {
+      (bytes) async throws(SQLError) in
+      try await onWorker { [size] () throws(FileError) in try FileSystem.write(path, bytes, at: size) }
+      size += bytes.count
+    }
+  }
+
+  package func readSnapshot(
+    index: UInt64, nodeState: [UInt8], scratch: String, onFixed: @escaping @LoopActor () -> Void,
+    into take: SnapshotSink
+  ) async throws(SQLError) {
     try await lanes.settleReplacements()
     let ids = tablets.keys.sorted()
     acceptance += 1
-    let snapshot = SnapshotInProgress(Set(ids), acceptance, lanes.last)
+    let snapshot = SnapshotInProgress(Set(ids), acceptance, lanes.last, scratch: scratch)
     snapshots.append(snapshot)
     onFixed()
     let result: Result<Void, SQLError>
     do throws(SQLError) {
-      try await write(ids, snapshot, to: path, EngineState(index: index, nodeState: nodeState))
+      try await take(SnapshotFile.header(EngineState(index: index, nodeState: nodeState), tablets: ids.count))
+      for id in ids { try await read(id, of: snapshot, into: take) }
       result = .success(())
     } catch {
       result = .failure(error)
     }
     snapshots.removeAll { $0 === snapshot }
     for task in snapshot.fixing.values {
-      if case .success(let connection) = await task.value { pool.close([connection]) }
+      if case .success(let tablet) = await task.value { await workers.run { tablet.close() } }
     }
     try result.get()
     // If the kernel has lost writes, the snapshot may contain old pages.
     try await checkWriteBack()
   }
 
-  private func write(
-    _ ids: [TabletID], _ snapshot: SnapshotInProgress, to path: String, _ state: EngineState
-  ) async throws(SQLError) {
-    let writer = try await onWorker { () throws(FileError) in
-      let writer = SnapshotWriter(try SnapshotFile.Writer(path))
-      try writer.file.writeHeader(state, tablets: ids.count)
-      return writer
+  private func read(_ id: TabletID, of snapshot: SnapshotInProgress, into take: SnapshotSink) async throws(SQLError) {
+    // Entries that were accepted before the snapshot are part of it.
+    await snapshot.underWay.removeValue(forKey: id)?.done()
+    if let failure = lanes.failure { throw failure }
+    try snapshot.requireCurrent()
+    let tablet = try await fixed(id, in: snapshot).value.mapError(\.error).get()
+    while let bytes = try await workers.run({ Result { () throws(SQLError) in try tablet.next() } }).get() {
+      try snapshot.requireCurrent()
+      if !bytes.isEmpty { try await take(bytes) }
     }
-    for id in ids {
-      guard !snapshot.isOvertaken else {
-        throw SQLError(.internalError, "the tablets were replaced while a snapshot of them was written")
-      }
-      // Entries that were accepted before the snapshot are part of it.
-      await snapshot.underWay.removeValue(forKey: id)?.done()
-      if let failure = lanes.failure { throw failure }
-      let connection: TabletConnection
-      do throws(EngineFailure) { connection = try await fixed(id, in: snapshot).value.get() } catch {
-        throw error.error
-      }
-      let copy = "\(path).tablet"
-      try await backUp(connection, to: copy)
-      snapshot.fixing[id] = nil
-      try await onWorker { () throws(FileError) in
-        connection.close()
-        try writer.file.append(tablet: id, file: copy)
-        try FileSystem.remove(copy)
-      }
-    }
-    try await onWorker { () throws(FileError) in try writer.file.finish() }
+    snapshot.fixing[id] = nil
+    await workers.run { tablet.close() }
   }
 
-  /// A connection whose read transaction holds the tablet as of the snapshot.
-  private func fixed(
-    _ id: TabletID, in snapshot: SnapshotInProgress
-  ) -> Task<Result<TabletConnection, EngineFailure>, Never> {
+  private func fixed(_ id: TabletID, in snapshot: SnapshotInProgress) -> Task<Result<FixedTablet, EngineFailure>, Never>
+  {
     if let task = snapshot.fixing[id] { return task }
     snapshot.pending.remove(id)
     let path = directory.tabletPath(id)
-    let task = Task { @LoopActor [workers] in
-      await workers.run { () -> Result<TabletConnection, EngineFailure> in
-        do throws(EngineFailure) {
-          let connection = try TabletConnection(path: path, tablet: id, purpose: .reader)
-          do throws(EngineFailure) { try connection.beginSnapshot() } catch {
-            connection.close()
-            throw error
-          }
-          return .success(connection)
-        } catch {
-          return .failure(error)
-        }
-      }
+    let task = Task { @LoopActor [workers, scratch = snapshot.scratch] in
+      await workers.run { Result { () throws(EngineFailure) in try FixedTablet(id, path: path, scratch: scratch) } }
     }
     snapshot.fixing[id] = task
     return task
@@ -93,18 +76,6 @@ extension SQLiteEngine {
       for id in ids where snapshot.pending.contains(id) || snapshot.fixing[id] != nil {
         _ = await fixed(id, in: snapshot).value
       }
-    }
-  }
-
-  /// Copies what the connection sees into a file, some pages at a time, so that other work gets its turn on the worker.
-  private func backUp(_ connection: TabletConnection, to path: String) async throws(SQLError) {
-    try await onWorker { () throws(FileError) in try FileSystem.remove(path) }
-    let copy = TabletCopy(connection, path)
-    while true {
-      let step: Result<Bool, EngineFailure> = await workers.run {
-        do throws(EngineFailure) { return .success(try copy.step()) } catch { return .failure(error) }
-      }
-      do throws(EngineFailure) { if try step.get() { return } } catch { throw error.error }
     }
   }
 
@@ -155,7 +126,8 @@ final class SnapshotInProgress {
   /// Tablets that have neither changed nor been written yet.
   fileprivate var pending: Set<TabletID>
   /// Tablets with an open read transaction, not written yet.
-  fileprivate var fixing: [TabletID: Task<Result<TabletConnection, EngineFailure>, Never>] = [:]
+  fileprivate var fixing: [TabletID: Task<Result<FixedTablet, EngineFailure>, Never>] = [:]
+  fileprivate let scratch: String
   /// Set when all tablets were replaced: the snapshot is useless.
   var isOvertaken = false
   /// Its place among the calls that bring entries, see `SQLiteEngine.acceptance`.
@@ -163,42 +135,16 @@ final class SnapshotInProgress {
   /// Jobs that were accepted before it and not applied yet.
   fileprivate var underWay: [TabletID: ApplyLanes.Job]
 
-  fileprivate init(_ pending: Set<TabletID>, _ acceptance: UInt64, _ underWay: [TabletID: ApplyLanes.Job]) {
+  fileprivate init(
+    _ pending: Set<TabletID>, _ acceptance: UInt64, _ underWay: [TabletID: ApplyLanes.Job], scratch: String
+  ) {
     self.pending = pending
     self.acceptance = acceptance
     self.underWay = underWay
-  }
-}
-
-/// Unchecked: only one job at a time uses it.
-private final class SnapshotWriter: @unchecked Sendable {
-  let file: SnapshotFile.Writer
-  init(_ file: SnapshotFile.Writer) { self.file = file }
-}
-
-/// A tablet's file as a connection sees it, on its way into another file.
-///
-/// Unchecked: only one job at a time uses it.
-private final class TabletCopy: @unchecked Sendable {
-  private static let pagesPerStep = 256
-  private let source: TabletConnection
-  private let path: String
-  private var backup: SQLiteBackup?
-
-  init(_ source: TabletConnection, _ path: String) {
-    self.source = source
-    self.path = path
+    self.scratch = scratch
   }
 
-  /// Copies some pages; true once all are copied.
-  func step() throws(EngineFailure) -> Bool {
-    let backup: SQLiteBackup
-    if let begun = self.backup { backup = begun } else { backup = try source.backup(toFile: path) }
-    self.backup = backup
-    guard try source.checked({ () throws(SQLiteError) in try backup.step(pages: Self.pagesPerStep) }) else {
-      return false
-    }
-    self.backup = nil
-    return true
+  fileprivate func requireCurrent() throws(SQLError) {
+    if isOvertaken { throw SQLError(.internalError, "the tablets were replaced while a snapshot of them was written") }
   }
 }

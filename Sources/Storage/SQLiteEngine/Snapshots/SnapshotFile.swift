@@ -17,62 +17,35 @@ enum SnapshotFile {
   static let magic: [UInt8] = Array("KLSNAP01".utf8)
   private static let chunkBytes = 1 << 20
 
-  /// Writes the parts of a snapshot one after another. Blocks.
-  final class Writer {
-    private let descriptor: Int32
-    private let path: String
+  static func header(_ state: EngineState, tablets: Int) -> [UInt8] {
+    var bytes = magic
+    for number in [state.index, UInt64(state.nodeState.count), UInt64(tablets)] { bytes.append(number) }
+    bytes += state.nodeState
+    bytes.append(bytes.withUnsafeBytes { CRC32C.checksum($0) })
+    return bytes
+  }
 
-    init(_ path: String) throws(FileError) {
-      self.path = path
-      descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-      guard descriptor >= 0 else { throw FileError("create", path) }
-    }
+  /// One tablet's part, while it is written.
+  struct Part {
+    private let id: TabletID
+    let length: Int
+    private(set) var offset = 0
+    private var checksum = CRC32C()
 
-    deinit { Glibc.close(descriptor) }
+    init(_ id: TabletID, length: Int) { (self.id, self.length) = (id, length) }
 
-    func writeHeader(_ state: EngineState, tablets: Int) throws(FileError) {
-      var bytes = SnapshotFile.magic
-      for number in [state.index, UInt64(state.nodeState.count), UInt64(tablets)] { bytes.append(number) }
-      bytes += state.nodeState
-      bytes.append(bytes.withUnsafeBytes { CRC32C.checksum($0) })
-      try write(bytes)
-    }
-
-    func append(tablet id: TabletID, file: String) throws(FileError) {
-      let source = open(file, O_RDONLY | O_CLOEXEC)
-      guard source >= 0 else { throw FileError("open", file) }
-      defer { Glibc.close(source) }
-      let length = try FileSystem.size(file)
-      var checksum = CRC32C()
-      var chunk: [UInt8] = []
-      chunk.append(id.rawValue)
-      chunk.append(UInt64(length))
-      var left = length
-      while true {
-        chunk.withUnsafeBytes { checksum.update($0) }
-        try write(chunk)
-        guard left > 0 else { break }
-        chunk = try SnapshotFile.read(source, min(left, SnapshotFile.chunkBytes), file)
-        guard !chunk.isEmpty else { throw FileError("read", file, number: EIO) }
-        left -= chunk.count
+    /// The next bytes of its file, with what comes before the first and after the last.
+    mutating func framed(_ content: [UInt8]) -> [UInt8] {
+      var bytes = content
+      if offset == 0 {
+        bytes = []
+        for number in [id.rawValue, UInt64(length)] { bytes.append(number) }
+        bytes += content
       }
-      var end: [UInt8] = []
-      end.append(checksum.value)
-      try write(end)
-    }
-
-    func finish() throws(FileError) {
-      guard fsync(descriptor) == 0 else { throw FileError("sync", path) }
-    }
-
-    private func write(_ bytes: [UInt8]) throws(FileError) {
-      var offset = 0
-      while offset < bytes.count {
-        let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress! + offset, $0.count - offset) }
-        if count < 0, errno == EINTR { continue }
-        guard count > 0 else { throw FileError("write", path) }
-        offset += count
-      }
+      bytes.withUnsafeBytes { checksum.update($0) }
+      offset += content.count
+      if offset == length { bytes.append(checksum.value) }
+      return bytes
     }
   }
 

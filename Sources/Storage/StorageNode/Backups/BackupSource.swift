@@ -1,3 +1,4 @@
+import SQLTypes
 import EventLoop
 import FoundationEssentials
 import ProtocolStorage
@@ -9,7 +10,8 @@ import StorageWire
 @LoopActor
 final class BackupSource {
   private static let keepNanoseconds: UInt64 = 3600 * 1_000_000_000
-  private nonisolated static let messageBytes = 256 << 10
+  private static let stallMilliseconds = 600_000
+  private static let messageBytes = 256 << 10
 
   private unowned let service: StorageService
   private var holds: [Int64: (after: UInt64, until: UInt64)] = [:]
@@ -56,32 +58,36 @@ final class BackupSource {
   private func sendSnapshot(for backup: Int64, _ writer: RPCWriter<Kunlog_Storage_V1_SnapshotBytes>) async throws {
     guard !isSending else { throw RPCError(.resourceExhausted, "it gives its state to another backup") }
     isSending = true
-    let (worker, scratch) = (WorkerThread(name: "backup"), scratch)
-    defer {
-      worker.run {
-        try? FileSystem.remove(scratch)
-      } then: { [self] _ in
-        isSending = false
-      }
-      worker.shutdown()
-    }
-    try await requireRoom()
-    try FileSystem.createDirectory(scratch)
-    let path = scratch + "/snapshot"
+    defer { isSending = false }
+    let sizes = await service.engine.statistics().sizes.values
+    try requireRoom(for: sizes.max() ?? 0)
+    let size = sizes.reduce(0, +)
     keep(after: service.machine.appliedIndex, for: backup)
-    let index = try await service.machine.writeSnapshot(to: path)
-    let size = try FileSystem.size(path)
-    for offset in stride(from: 0, to: size, by: Self.messageBytes) {
-      let content = try await worker.run { Data(try FileSystem.read(path, at: offset, count: Self.messageBytes)) }
-      keep(after: index, for: backup)
-      try await writer.send(.with { ($0.index, $0.sizeBytes, $0.content) = (index, UInt64(size), content) })
+    try await service.machine.snapshot { (index, nodeState, onFixed) async throws(SQLError) in
+      try await service.engine.readSnapshot(index: index, nodeState: nodeState, scratch: scratch, onFixed: onFixed) {
+        (bytes) async throws(SQLError) in
+        keep(after: index, for: backup)
+        for start in stride(from: 0, to: bytes.count, by: Self.messageBytes) {
+          let content = Data(bytes[start...].prefix(Self.messageBytes))
+          try await send(.with { ($0.index, $0.sizeBytes, $0.content) = (index, size, content) }, writer)
+        }
+      }
+    }
+  }
+
+  /// Gives up on a backup that takes nothing, because the tablets' write-ahead logs grow meanwhile.
+  private func send<Part>(_ part: Part, _ writer: RPCWriter<Part>) async throws(SQLError) {
+    let sending = Task { @LoopActor in try await writer.send(part) }
+    let limit = LoopTimer(afterMilliseconds: Self.stallMilliseconds) { sending.cancel() }
+    defer { limit.cancel() }
+    do { try await sending.value } catch {
+      throw SQLError(.connectionFailure, "the backup takes no more data: \(error)")
     }
   }
 
   /// A backup must not fill the disk of the shard's log.
-  private func requireRoom() async throws {
-    let sizes = await service.engine.statistics().sizes.values
-    let needed = sizes.reduce(0, +) + (sizes.max() ?? 0) + (64 << 20)
+  private func requireRoom(for copyBytes: UInt64) throws {
+    let needed = copyBytes + (64 << 20)
     let free = try FileSystem.space(service.configuration.dataDirectory).freeBytes
     guard free >= needed else {
       throw RPCError(.resourceExhausted, "its disk has \(free >> 20) MB free, and a snapshot needs \(needed >> 20) MB")

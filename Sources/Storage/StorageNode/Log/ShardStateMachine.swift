@@ -364,6 +364,21 @@ final class ShardStateMachine: StateMachine {
   }
 
   func writeSnapshot(to path: String) async throws -> UInt64 {
+    let index = try await snapshot { (index, nodeState, onFixed) async throws(SQLError) in
+      try await engine.writeSnapshot(to: path, index: index, nodeState: nodeState, onFixed: onFixed)
+    }
+    // Else a restart would find the tablets behind the snapshot and restore it.
+    await checkpoint()
+    return index
+  }
+
+  /// Lets the engine take a snapshot: no entry is applied until it calls `onFixed`. Returns the snapshot's index.
+  @discardableResult
+  func snapshot(
+    _ take:
+      @LoopActor (_ index: UInt64, _ nodeState: [UInt8], _ onFixed: @escaping @LoopActor () -> Void)
+      async throws(SQLError) -> Void
+  ) async throws -> UInt64 {
     await gate.enter()
     var isInside = true
     let leave: @LoopActor () -> Void = { [gate] in
@@ -375,13 +390,11 @@ final class ShardStateMachine: StateMachine {
     let index = appliedIndex
     let nodeState = try await encoded(state)
     do throws(SQLError) {
-      try await engine.writeSnapshot(to: path, index: index, nodeState: nodeState, onFixed: leave)
+      try await take(index, nodeState, leave)
     } catch {
       if error.sqlState == .dataCorrupted { fail("\(error)") }
       throw error
     }
-    // Else a restart would find the tablets behind the snapshot and restore it.
-    await checkpoint()
     return index
   }
 

@@ -12,6 +12,7 @@ struct BackupRestore: AsyncParsableCommand {
     discussion: """
       Without --description it is a quick start on this machine, with one node for each role and shard. With it, this command \
       takes the place of 'kunlog cluster create'. The new cluster has an identity and certificates of its own.
+      With --table, that cluster runs only until the table is in the database that --to names, and is then deleted.
       """)
 
   @OptionGroup var place: RepositoryOptions
@@ -28,7 +29,22 @@ struct BackupRestore: AsyncParsableCommand {
   @Option(name: .long, help: "Of a quick start: the first port of its nodes.")
   var nodePort = 7001
 
+  @Option(name: .long, help: "Restore only this table, [SCHEMA.]NAME, with its partitions, into a running cluster.")
+  var table: String?
+
+  @Option(name: .long, help: "With --table: where it goes, as psql takes it: postgresql://USER@HOST:PORT/DATABASE.")
+  var to: String?
+
+  @Option(name: .long, help: "With --table: the database that it was in.")
+  var database = "postgres"
+
+  @Option(name: .long, help: "With --table: put it into this schema, which is created if need be.")
+  var schema: String?
+
   func validate() throws {
+    guard table == nil ? to == nil && schema == nil : to != nil && description == nil else {
+      throw ValidationError("--table needs --to and excludes --description; --to and --schema need --table.")
+    }
     guard time == nil || index == nil else { throw ValidationError("Specify --time or --index, not both.") }
     guard [postgresPort, nodePort].allSatisfy((2...65_000).contains) else {
       throw ValidationError("Ports must lie between 2 and 65000.")
@@ -55,7 +71,17 @@ struct BackupRestore: AsyncParsableCommand {
     let partial = ClusterDirectory(path: "\(directory.path).partial-\(layout.clusterID.prefix(8))")
     defer { try? FileSystem.remove(partial.path) }
     try partial.create(layout)
-    try write(point, layout, into: partial)
+    if let table, let to {
+      let one = try await TableRestore(table, of: database, in: image, to: to, schema: schema)
+      for endpoint in layout.processes.flatMap(\.endpoints)
+      where await QuickstartGrowth.accepts(host: endpoint.host, port: endpoint.port) {
+        throw CommandFailure(description: "\(endpoint) is taken. Choose another --node-port or --postgres-port.")
+      }
+      try write(point, layout, shards: one.shards, into: partial)
+      try await one.copy(from: partial)
+      return print("Restored \(table) as of \(AuditTime.text(point.time)).")
+    }
+    try write(point, layout, shards: Set(image.shards.keys), into: partial)
     try FileSystem.rename(partial.path, directory.path)
     print("Restored \(AuditTime.text(point.time)) (metadata index \(image.index)) into \(directory.path).")
     print(
@@ -84,7 +110,9 @@ struct BackupRestore: AsyncParsableCommand {
   }
 
   @LoopActor
-  private func write(_ point: RestorePoint, _ layout: ClusterLayout, into directory: ClusterDirectory) throws {
+  private func write(
+    _ point: RestorePoint, _ layout: ClusterLayout, shards: Set<ShardID>, into directory: ClusterDirectory
+  ) throws {
     let clusterID = layout.clusterIdentity!
     let metas = layout.processes(role: "meta")
     let restore = try MetaRestore(
@@ -93,7 +121,7 @@ struct BackupRestore: AsyncParsableCommand {
       principal: "restore", further: try Self.replacingNodes(of: point.contents.image, by: layout))
     for meta in metas { try point.write(restore, node: meta.id, to: directory.dataDirectory(meta.name)) }
     for process in layout.processes {
-      guard let shard = process.shard else { continue }
+      guard let shard = process.shard, shards.contains(ShardID(rawValue: shard)) else { continue }
       try point.write(
         StorageNodeConfiguration(
           clusterID: clusterID, shardID: ShardID(rawValue: shard), nodeID: process.id,

@@ -14,13 +14,14 @@ from operating import TOTAL, Writers, connect, eventually, run
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 folder = pathlib.Path(data, "backups")
 HERE, CLUSTER = ("--folder", folder), ("--data", data)
+PORTS = ("--postgres-port", port + 20, "--node-port", port + 30)
 os.environ["PGPASSWORD"] = "abc"
 
 
 @contextlib.contextmanager
 def restored(*options):
     place = f"{data}/restored"
-    run(kunlog, "backup", "restore", "--into", place, "--postgres-port", port + 20, "--node-port", port + 30, *options)
+    run(kunlog, "backup", "restore", "--into", place, *PORTS, *options)
     try:
         run(kunlog, "quickstart", "--data", place, "--detach")
         with connect(port + 20) as copy:
@@ -41,7 +42,8 @@ def mistake():
     run(kunlog, "shard", "add", "--replicas", 1, *CLUSTER)
     run(kunlog, "table", "move", "money2", "--to", 3, *CLUSTER)
     run(kunlog, "backup", "archive", *HERE, *CLUSTER)
-    db.execute("create table later (id serial primary key); insert into later default values")
+    db.execute("create table later (id serial primary key) partition by range (id)")
+    db.execute("create table later1 partition of later for values from (0) to (1000000); insert into later default values")
     writers.go_on()
     moment = datetime.datetime.now(datetime.UTC)
     time.sleep(1)
@@ -55,13 +57,15 @@ def mistake():
         print(f"restored {count} of {len(writers.acknowledged)} acknowledged rows")
         assert count < len(writers.acknowledged)
         assert copy.execute("insert into later default values returning id").fetchone()[0] > 1
-        run(
-            "sh",
-            "-c",
-            f"pg_dump -h 127.0.0.1 -p {port + 20} -U abc -t ledger postgres"
-            f" | psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -p {port} -U abc postgres",
-        )
-        assert db.execute("select count(*) from ledger").fetchone()[0] == count
+    one = (kunlog, "backup", "restore", *HERE, *when, "--into", f"{data}/one", *PORTS)
+    one += ("--to", f"postgresql://abc@127.0.0.1:{port}/postgres", "--table")
+    run(*one, "legder", status=1, says="ledger")
+    run(*one, "later", status=1, says="overwrites nothing")
+    run(*one, "ledger")
+    assert db.execute("select count(*) from ledger").fetchone()[0] == count
+    run(*one, "later", "--schema", "It's *")
+    assert db.execute("""insert into "It's *".later default values returning id""").fetchone()[0] > 1
+    assert db.execute("""select count(*) from "It's *".later""").fetchone() == (2,) and not list(pathlib.Path(data).glob("one*"))
 
 
 def damage():

@@ -1,0 +1,38 @@
+import Metadata
+import Replica
+import Testing
+
+@testable import StorageNode
+
+/// Where a shard's log ends in a restore to the time 100 and the metadata index 7, whatever its leaders' clocks said.
+struct ShardCutTests {
+  private let write = ShardEntry.Kind.transactions([], [])
+  /// The end of a large transaction, which the metadata may have decided.
+  private let reliedOn = ShardEntry.Kind.part(transaction: 1, number: 0, piece: [1], isLast: true)
+
+  private func admitted(_ entries: (ShardEntry.Kind, time: Int64, metadata: UInt64)...) throws -> [UInt64] {
+    let empty = Image()
+    let record = Record(
+      index: 7, term: 1, previousIndex: 0, timeMicroseconds: 90, principal: "test", events: [],
+      previousHash: empty.hash, hash: empty.hash)
+    var cut = ShardCut(empty.applying(record), timeMicroseconds: 100)
+    return try zip(UInt64(1)..., entries).flatMap { index, entry in
+      let logged = ShardEntry(
+        origin: .init(nodeID: 1, life: 1, sequence: index), kind: entry.0, timeMicroseconds: entry.time,
+        metadataIndex: entry.metadata)
+      return try cut.admit(CommittedEntry(index: index, term: 1, payload: logged.encoded())).map(\.index)
+    }
+  }
+
+  @Test func endsAtTheTime() throws {
+    #expect(try admitted((write, 99, 6), (write, 100, 7), (write, 101, 7), (write, 99, 7)) == [1, 2])
+  }
+
+  @Test func aSlowClockBringsInNothingOfLaterMetadata() throws {
+    #expect(try admitted((write, 50, 7), (write, 51, 8), (reliedOn, 52, 7)) == [1])
+  }
+
+  @Test func aFastClockLosesNothingThatTheMetadataRelyOn() throws {
+    #expect(try admitted((write, 150, 5), (reliedOn, 151, 6), (write, 152, 6), (reliedOn, 153, 7)) == [1, 2])
+  }
+}
