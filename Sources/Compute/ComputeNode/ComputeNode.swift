@@ -135,11 +135,11 @@ package final class ComputeNode {
     while metadata.image.clusterID == nil, !isStopped { try await loopSleep(milliseconds: 20) }
     guard !isStopped else { return }
     coordinator.abandonLeftovers(of: configuration.nodeID)
-    let listener = try ClientListener(configuration: listenerConfiguration, factory: factory)
-    self.listener = listener
-    if let gate { listener.gate = gate }
-    if let (host, port) = configuration.mysql { try listener.listenForMySQL(host: host, port: port, factory: factory) }
-    try await register()
+    // One that was leaving when it stopped may have given its ports to a successor.
+    if metadata.image.nodes[configuration.nodeID]?.drainSeconds == nil {
+      listener = try await listen(gate)
+      try await register()
+    }
     do {
       try await services.dropFormerTemporaryObjects()
     } catch {
@@ -156,7 +156,31 @@ package final class ComputeNode {
       self?.services.adjustViewKeepers()
       self?.tellHealth()
     }
-    log.info("compute node \(configuration.nodeID) serves PostgreSQL on \(configuration.postgresHost):\(listener.port)")
+    log.info("compute node \(configuration.nodeID) serves PostgreSQL on \(configuration.postgresHost):\(postgresPort)")
+  }
+
+  /// How long a successor waits for the ports of the node that it replaces.
+  private static let successionNanoseconds: UInt64 = 10_000_000_000
+
+  private func listen(_ gate: LoginGate?) async throws -> ClientListener {
+    let isSuccessor = metadata.image.nodes.values.contains {
+      $0.id != configuration.nodeID && $0.host == configuration.host && $0.postgresPort == configuration.postgresPort
+    }
+    if isSuccessor { server.health.set(Self.startedService, .serving) }
+    let deadline = Loop.now + Self.successionNanoseconds
+    func patiently<Value>(_ attempt: () throws -> Value) async throws -> Value {
+      while true {
+        do { return try attempt() } catch  where isSuccessor && Loop.now < deadline {
+          try await loopSleep(milliseconds: 1)
+        }
+      }
+    }
+    let listener = try await patiently { try ClientListener(configuration: listenerConfiguration, factory: factory) }
+    if let gate { listener.gate = gate }
+    if let (host, port) = configuration.mysql {
+      try await patiently { try listener.listenForMySQL(host: host, port: port, factory: factory) }
+    }
+    return listener
   }
 
   /// Keeps gRPC's health service in step with `/readyz`.

@@ -152,11 +152,8 @@ package final class StorageNode {
     replica?.setMachineFull(isWaitingForSpace)
   }
 
-  /// Gives open transactions, which a change of leader would roll back, half a second to end. New ones wait meanwhile.
-  package func drain() async {
-    service?.isDraining = true
-    for _ in 0..<100 where isLeader && service?.transactions.count != 0 { try? await loopSleep(milliseconds: 5) }
-  }
+  /// Gives open transactions, which a change of leader would roll back, time to end.
+  package func drain(seconds: Int) async { await service?.drain(seconds: seconds) }
 
   /// Stops serving, hands over the leadership if possible, makes everything durable and closes.
   package func stop() async {

@@ -1,3 +1,5 @@
+import RPC
+import Metadata
 import EventLoop
 import Glibc
 import MetadataClient
@@ -10,16 +12,27 @@ struct RollingRestart {
   var probe: ClusterProbe
   var timeoutSeconds: Int
 
-  /// Compute nodes come last: their plans may need the storage nodes' new version.
+  /// Compute nodes come last: their plans may need the storage nodes' new version. A leader comes after its followers, so
+  /// that it hands over once.
   ///
   /// - Parameter version: what each must say afterwards.
   func restart(_ processes: [ProcessLayout], version: String? = nil) async throws {
-    let ordered = ["meta", "storage", "manager", "compute"].flatMap { role in processes.filter { $0.role == role } }
+    guard !processes.isEmpty else { return }
+    var report = try await awaitHealth()
+    let leaders = Set(report.nodes.filter { $0.groupRole == "leader" }.map(\.id))
+    let followersFirst =
+      processes.filter { !leaders.contains($0.nodeID) } + processes.filter { leaders.contains($0.nodeID) }
+    let ordered = ["meta", "storage", "manager", "compute"].flatMap { role in followersFirst.filter { $0.role == role }
+    }
     for (number, process) in ordered.enumerated() {
-      if number == 0 { try await awaitHealth() }
       StandardStream.output.write("restarting \(process.name) (\(number + 1) of \(ordered.count))\n")
-      try await restart(process)
-      let found = try await awaitHealth().nodes.first { $0.name == process.name }?.version
+      if let shard = process.shard, report.nodes.contains(where: { $0.id == process.nodeID && $0.isOfFirstRelease }) {
+        try await restartBehindGate(process, ShardID(rawValue: shard))
+      } else {
+        try await restart(process)
+      }
+      report = try await awaitHealth()
+      let found = report.nodes.first { $0.name == process.name }?.version
       if let version, found != version {
         throw CommandFailure(
           description:
@@ -47,12 +60,32 @@ struct RollingRestart {
     }
   }
 
+  private func restartBehindGate(_ process: ProcessLayout, _ shard: ShardID) async throws {
+    let layout = try directory.requireLayout()
+    guard let compute = layout.processes(role: "compute").first, let clusterID = layout.clusterIdentity else {
+      return try await restart(process)
+    }
+    let channel = RPCChannel(host: process.host, port: process.port, tls: directory.tls(compute.name))
+    defer { channel.close() }
+    let gate = WriterGate(channel, shard, of: clusterID)
+    try await wait(pauseMilliseconds: 2000) {
+      try await gate.close()
+        ? []
+        : [
+          "Transactions stay open on \(process.name): see kunlog txn list. Ending its process rolls them back, and upgrades it."
+        ]
+    }
+    try await restart(process)
+  }
+
+  /// Nodes that are leaving do not count.
   @discardableResult
   func awaitHealth() async throws -> ClusterReport {
     let first = await probe.report()
     var report = first
     try await wait {
       report = await probe.report()
+      report.nodes.removeAll { $0.drainSeconds != nil }
       let behind = report.nodes.filter { node in
         node.appliedIndex ?? .max < first.nodes.filter { $0.role == node.role && $0.shard == node.shard }.compactMap(
           \.commitIndex
@@ -64,7 +97,8 @@ struct RollingRestart {
     return report
   }
 
-  private func wait(_ obstacles: @LoopActor () async throws -> [String]) async throws {
+  /// Returns when there is no obstacle.
+  func wait(pauseMilliseconds: Int = 100, _ obstacles: @LoopActor () async throws -> [String]) async throws {
     let start = Loop.now
     var told = start
     while case let found = try await obstacles(), !found.isEmpty {
@@ -77,7 +111,7 @@ struct RollingRestart {
         StandardStream.error.write("waiting: \(found[0])\n")
         told = Loop.now
       }
-      try await loopSleep(milliseconds: 100)
+      try await loopSleep(milliseconds: pauseMilliseconds)
     }
   }
 }

@@ -101,7 +101,7 @@ struct ExplainCommand {
     switch analyzed.plan {
     case .query(let plan):
       let source = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        return try await session.queries.openLocking(plan, parameters, scope)
+        try await session.queries.open(plan, of: analyzed, parameters, scope)
       }
       while let batch = try await source.next() {
         try scope.check()

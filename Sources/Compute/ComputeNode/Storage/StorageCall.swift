@@ -84,7 +84,10 @@ final class StorageCall: ShardCall {
   }
 
   private func send() -> Bool {
-    guard let node = client.leader(of: request.shardID, search), let link = client.watchedLink(to: node) else {
+    // Any other node would say that the transaction is lost.
+    let keeper = request.isContinuation ? client.node(of: request.transactionID, on: request.shardID) : nil
+    guard let node = keeper ?? client.leader(of: request.shardID, search), let link = client.watchedLink(to: node)
+    else {
       return false
     }
     state = .open(link.send(request), node)

@@ -371,6 +371,8 @@ package final class StorageClient: ShardAccess {
     openTransactions[shardID, default: [:]][transactionID] = node
   }
 
+  func node(of transactionID: [UInt8], on shardID: ShardID) -> NodeID? { openTransactions[shardID]?[transactionID] }
+
   /// Records that the transaction has ended.
   func forget(_ transactionID: [UInt8], on shardID: ShardID) {
     openTransactions[shardID]?[transactionID] = nil

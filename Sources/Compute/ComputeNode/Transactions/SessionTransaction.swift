@@ -41,6 +41,8 @@ final class SessionTransaction {
   var pending = PendingWork()
   /// Whether routines have run statements in it.
   var hasNestedStatements = false
+  /// Whether several statements read one snapshot.
+  private var keepsSnapshot: Bool { isRepeatableRead && (isBlock || hasNestedStatements) }
   /// Whether all shards have joined with one common snapshot (REPEATABLE READ).
   var hasClusterSnapshot = false
   /// Tables that it has named in LOCK TABLE, to read them as of one moment, as pg_dump does.
@@ -85,7 +87,7 @@ final class SessionTransaction {
 
   /// Whether a read of the shard must be part of the transaction.
   func mustJoin(_ shard: ShardID) -> Bool {
-    isRepeatableRead && (isBlock || hasNestedStatements) || isSerializable && isWriting || written.contains(shard)
+    keepsSnapshot || isSerializable && isWriting || written.contains(shard)
       || altersTables
   }
 
@@ -176,7 +178,7 @@ final class SessionTransaction {
     for fragment in fragments {
       // A fragment that writes names the written tablet first.
       let lasting =
-        isRepeatableRead && (isBlock || hasNestedStatements)
+        keepsSnapshot
         ? fragment.tablets[...] : fragment.tablets.prefix(fragment.isWrite ? 1 : 0)
       for tablet in lasting { epochs[tablet.id] = tablet.epoch }
     }

@@ -121,7 +121,7 @@ struct ForeignKeyChecks {
     _ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope
   ) async throws(SQLError) -> [[StoredValue]] {
     guard !keys.isEmpty, let table = session.image.tables[reference.tableID] else { return [] }
-    try await lockSnapshot(of: table, scope)
+    try await lockSnapshot(of: table)
     let names = names(reference.key.columns, of: table)
     var found: [[StoredValue]] = []
     for part in KeyCondition.parts(keys) {
@@ -139,11 +139,8 @@ struct ForeignKeyChecks {
   }
 
   /// A REPEATABLE READ transaction reads an old snapshot. Locking the tablets makes sure that nothing is newer.
-  private func lockSnapshot(of table: TableDefinition, _ scope: StatementScope) async throws(SQLError) {
-    guard session.transaction?.isRepeatableRead == true else { return }
-    try await session.withReplanning(scope) { () throws(AttemptFailure) in
-      try await session.writes.lock(PartitionTree(table.id, image: session.image).leaves, scope)
-    }
+  private func lockSnapshot(of table: TableDefinition) async throws(SQLError) {
+    if session.transaction?.isRepeatableRead == true { try await session.writes.lock(table: table.id) }
   }
 
   // MARK: Actions

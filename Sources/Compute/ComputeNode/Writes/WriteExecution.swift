@@ -207,7 +207,7 @@ struct WriteExecution {
   }
 
   /// The result of a query for rows to change. If the compute node finishes the query, whole tablets are locked before.
-  func lockedRows(
+  func rowsToChange(
     _ query: QueryPlan, of relation: RelationAccess?, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowBatch {
     let isLocal = if case .local = query.bind(parameters, reading: session.queries.copyChoice) { true } else { false }
@@ -226,7 +226,7 @@ struct WriteExecution {
   private func keyedRows(
     _ plan: KeyedModifyPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> [TabletID: [[StoredValue]]] {
-    let batch = try await lockedRows(plan.query, of: plan.relation, parameters, scope)
+    let batch = try await rowsToChange(plan.query, of: plan.relation, parameters, scope)
     return try await failingAsync { () throws(SQLError) in
       var rows: [TabletID: [[StoredValue]]] = [:]
       for index in 0..<batch.rowCount {

@@ -32,8 +32,8 @@ final class StorageService {
   /// Transactions that consist of one request, and so hold their locks only for a moment.
   var briefTransactions: Set<TransactionID> = []
   var requestsAtWork = 0
-  /// New transactions are left to the next leader.
-  var isDraining = false
+  var holds = Holding.nothing
+  var heldRequests = 0
   let statistics = ExecuteStatistics()
   private var readCounter: UInt64 = 0
   /// When this replica began to lead, on the loop's clock.

@@ -77,6 +77,10 @@ final class ExecuteCall {
     defer { if !hold.isEmpty { service.prepared.release(hold) } }
     let leadership = service.machine.leadership
     do throws(Stop) {
+      if service.holds != .nothing, !request.continues {
+        await service.admit(opensTransaction: !id.bytes.isEmpty && !isAdvisory)
+        if context.isCancelled { throw .gone }
+      }
       try validate()
       try await catchUp()
       if id.bytes.isEmpty {
@@ -115,6 +119,8 @@ final class ExecuteCall {
   }
 
   // MARK: Before
+
+  private var isAdvisory: Bool { fragments.first?.advisoryLock != nil }
 
   private func validate() throws(Stop) {
     guard id.bytes.count <= 64 else { throw protocolViolation("the transaction's name is longer than 64 bytes") }
@@ -273,6 +279,7 @@ final class ExecuteCall {
     if answerFromMemory() { return }
     let entry = try await openTransaction()
     entry.isBusy = true
+    if isAdvisory { entry.isAdvisory = true }
     if request.commit, !request.continues { service.briefTransactions.insert(id) }
     defer { service.briefTransactions.remove(id) }
     let transactions = service.transactions
@@ -377,7 +384,7 @@ final class ExecuteCall {
             detail: "Its leader has changed, or nothing was heard of the transaction for too long.",
             hint: "Retry the transaction."), isTransactionLost: true))
     }
-    guard !service.isDraining else { throw .notLeader }
+
     var options = TransactionOptions(
       isReadOnly: request.readOnly, isRepeatableRead: request.repeatableRead,
       lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds))

@@ -21,6 +21,8 @@ final class OpenTransactions {
     fileprivate(set) var isStopped = false
     /// Its changes are being logged, so only the log can end it.
     var isCommitting = false
+    /// It only holds a session's advisory locks.
+    var isAdvisory = false
     fileprivate var waiters: [UnsafeContinuation<Void, Never>] = []
     init(id: TransactionID, isConnected: @escaping @LoopActor () -> Bool) {
       self.id = id

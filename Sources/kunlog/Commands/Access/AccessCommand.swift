@@ -97,11 +97,13 @@ struct AccessTokenList: AsyncParsableCommand {
     let now = Int64(time(nil))
     let tokens = client.image.accessTokens
     if json {
-      return try printJSON(
-        tokens.map {
-          Listed(
-            name: $0.name, role: $0.role.rawValue, expires: $0.expiresSeconds, isExpired: $0.isExpired(atSeconds: now))
-        })
+      return print(
+        JSONDocument.textWithFormerNames(
+          tokens.map {
+            Listed(
+              name: $0.name, role: $0.role.rawValue, expires: $0.expiresSeconds, isExpired: $0.isExpired(atSeconds: now)
+            )
+          }, isIndented: false))
     }
     var table = TextTable(header: ["NAME", "ROLE", "ENDS"])
     for token in tokens {

@@ -116,7 +116,7 @@ struct CertShow: AsyncParsableCommand {
     for file in files {
       for details in try CertificateDetails.read(file) { shown.append(Self.shown(file, details)) }
     }
-    if json { return try printJSON(shown) }
+    if json { return print(JSONDocument.textWithFormerNames(shown, isIndented: false)) }
     for (number, entry) in shown.enumerated() {
       if number > 0 { print("") }
       print("\(entry.file): \(entry.name)")

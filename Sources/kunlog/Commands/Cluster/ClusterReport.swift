@@ -103,11 +103,7 @@ struct ClusterReport: Codable, Sendable {
     case metadataLeader = "metadata_leader"
   }
 
-  var json: String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
-    return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
-  }
+  var json: String { JSONDocument.text(self) }
 
   /// For humans.
   var table: String {
@@ -140,6 +136,9 @@ struct ClusterReport: Codable, Sendable {
 }
 
 extension ClusterReport.Node {
+  /// Those do not tell their version, and stop without draining.
+  var isOfFirstRelease: Bool { state != "down" && version == nil }
+
   /// The state as shown in the table.
   var stateText: String {
     let words = [state, failure == nil ? "" : "failed", drainSeconds == nil ? "" : "draining"].filter { !$0.isEmpty }

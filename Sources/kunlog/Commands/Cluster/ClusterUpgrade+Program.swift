@@ -12,6 +12,9 @@ extension ClusterUpgrade {
           "--binary needs --data. Restart nodes without a supervisor yourself: one at a time, compute nodes last.")
     }
     let layout = try directory.requireLayout()
+    guard !keepSessions || layout.machines == nil else {
+      throw CommandFailure(description: "--keep-sessions works only in a quick start. Nothing was changed.")
+    }
     let (version, level) = try await Self.version(of: program)
     guard level >= client.image.featureLevel else {
       throw CommandFailure(
@@ -32,7 +35,16 @@ extension ClusterUpgrade {
     let pending = layout.processes.filter { process in
       nodes.contains { $0.id == process.nodeID && (force || $0.version != version) }
     }
-    try await rolling.restart(pending, version: version)
+    let replaced = pending.filter { process in
+      process.role == "compute" && process.machine == nil
+        && (keepSessions || nodes.contains { $0.id == process.nodeID && $0.isOfFirstRelease })
+    }
+    try await rolling.restart(pending.filter { !replaced.contains($0) }, version: version)
+    if layout.machines == nil {
+      let succession = ComputeSuccession(client: client, rolling: rolling)
+      for process in replaced { try await succession.replace(process) }
+      try await succession.awaitDepartures()
+    }
     print("\(pending.count) nodes were restarted with \(version).")
     if level > client.image.featureLevel { print("To use what is new, with no way back: kunlog cluster upgrade") }
   }

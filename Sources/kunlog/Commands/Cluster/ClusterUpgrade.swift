@@ -34,6 +34,11 @@ struct ClusterUpgrade: AsyncParsableCommand {
   @Option(name: .long, help: "With --binary: give up when a node has taken so many seconds.")
   var timeout: UInt16 = 600
 
+  @Flag(
+    name: .long,
+    help: "With --binary, in a quick start: new compute nodes take the ports, and the old ones keep their sessions.")
+  var keepSessions = false
+
   @LoopActor
   func run() async throws {
     let client = try await cluster.connect(principal: "operator")
@@ -57,7 +62,9 @@ struct ClusterUpgrade: AsyncParsableCommand {
   @LoopActor
   private func olderNodes(_ client: MetadataClient, than level: UInt32) async -> [String] {
     guard let tls = try? cluster.tls() else { return [] }
-    var older: [String] = []
+    var older = client.image.nodes.values.filter { $0.drainSeconds != nil }.map {
+      "\($0.name) (node \($0.id)) has not left yet"
+    }.sorted()
     for node in client.image.nodes.values.sorted(by: { $0.id < $1.id })
     where node.role == .meta || node.role == .storage {
       let channel = RPCChannel(host: node.host, port: node.port, tls: tls)

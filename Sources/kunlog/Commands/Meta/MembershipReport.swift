@@ -64,11 +64,7 @@ struct MembershipReport: Codable, Sendable {
     }
   }
 
-  var json: String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
-  }
+  var json: String { JSONDocument.text(self) }
 
   /// For humans.
   var table: String {

@@ -100,11 +100,7 @@ struct MetaStatusReport: Codable, Sendable {
     nodes = group.nodes.map { node in Node(node, furthest: best?.lastIndex ?? 0, leading, now) }
   }
 
-  var json: String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
-  }
+  var json: String { JSONDocument.text(self) }
 
   /// For humans.
   var table: String {

@@ -151,7 +151,7 @@ struct MigrationList: AsyncParsableCommand {
     let changeDocuments = changes.map { SchemaChangeDocument($0, image) }
     if json {
       let document = Document(index: image.index, migrations: documents, schemaChanges: changeDocuments)
-      return StandardStream.output.write(JSONDocument.text(document) + "\n")
+      return StandardStream.output.write(JSONDocument.textWithFormerNames(document) + "\n")
     }
     if !documents.isEmpty || changes.isEmpty { StandardStream.output.write(Self.text(documents) + "\n") }
     if !changes.isEmpty { StandardStream.output.write(Self.text(changeDocuments) + "\n") }
@@ -200,7 +200,7 @@ struct MigrationShow: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     let document = MigrationDocument(try client.image.migration(argument: id), client.image)
-    guard !json else { return StandardStream.output.write(JSONDocument.text(document) + "\n") }
+    guard !json else { return StandardStream.output.write(JSONDocument.textWithFormerNames(document) + "\n") }
     var lines = ["migration \(document.id)"]
     lines.append("  table     \(document.table ?? "dropped") (tablet \(document.tablet))")
     lines.append("  from, to  shard \(document.source), shard \(document.target)")

@@ -26,8 +26,7 @@ struct ComputeRun: RoleCommand {
   @Option(name: .long, help: "Clients at the same time; one more is refused (SQLSTATE 53300).")
   var maxConnections = ComputeNodeConfiguration.standardSessions
 
-  @Option(name: .long, help: "After SIGTERM, open transactions have so many seconds to end.")
-  var drainSeconds: UInt16 = 10
+  @OptionGroup var stopping: DrainOption
 
   @Option(name: .long, help: "Who may log in from where, in the form of pg_hba.conf; it is read again when it changes.")
   var accessFile: String?
@@ -56,7 +55,7 @@ struct ComputeRun: RoleCommand {
       let compute = ComputeNode(configuration)
       compute.onFailure = fail
       return NodeRole(
-        server: compute.server, drain: { await compute.drain(seconds: Int(drainSeconds)) },
+        server: compute.server, drain: { await compute.drain(seconds: Int(stopping.drainSeconds)) },
         start: { try await compute.start() }, stop: { await compute.stop() },
         failureCode: { compute.isRemoved ? removedExitCode : 1 },
         monitoring: MonitoringSource(metrics: { compute.metrics }, unreadiness: { compute.unreadiness }))

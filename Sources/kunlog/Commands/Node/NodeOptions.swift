@@ -59,6 +59,12 @@ struct NodeOptions: ParsableArguments {
   }
 }
 
+/// For the roles that have transactions.
+struct DrainOption: ParsableArguments {
+  @Option(name: .long, help: "After SIGTERM, open transactions have so many seconds to end.")
+  var drainSeconds: UInt16 = 10
+}
+
 /// A command that runs a node, and has a log of its own.
 protocol RoleCommand: AsyncParsableCommand {}
 

@@ -157,11 +157,7 @@ struct RecoveryReport: Codable, Sendable {
     forcedTerm = recovery.forcedTerm
   }
 
-  var json: String {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-    return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self) } ?? "{}"
-  }
+  var json: String { JSONDocument.text(self) }
 
   /// For humans: what was found, and what may be lost.
   var text: String {

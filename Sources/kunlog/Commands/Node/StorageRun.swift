@@ -31,6 +31,8 @@ struct StorageRun: RoleCommand {
     help: "The shard exists: this node waits until 'kunlog storage add' or 'rebuild' names it.")
   var join = false
 
+  @OptionGroup var stopping: DrainOption
+
   func validate() throws {
     guard join != !member.isEmpty else {
       throw ValidationError(
@@ -62,7 +64,7 @@ struct StorageRun: RoleCommand {
       storage.onFailure = fail
       client.onOutdated = fail
       return NodeRole(
-        server: storage.server, drain: { await storage.drain() },
+        server: storage.server, drain: { await storage.drain(seconds: Int(stopping.drainSeconds)) },
         start: {
           client.start()
           try await storage.start()

@@ -98,6 +98,20 @@ struct QuickstartGrowth {
     }
   }
 
+  /// Adds a compute node with another one's ports for clients, or continues an interrupted addition.
+  @LoopActor
+  func addSuccessor(of old: ProcessLayout, _ image: Image) async throws -> ProcessLayout {
+    try await Self.change(directory) { layout in
+      if let begun = layout.processes.last(where: { $0.postgresPort == old.postgresPort }), begun.id != old.id {
+        return begun
+      }
+      var free = FreePlaces(layout, image)
+      var process = try free.compute()
+      (process.postgresPort, process.mysqlPort, process.options) = (old.postgresPort, old.mysqlPort, old.options)
+      return try add([process], to: &layout)[0]
+    }
+  }
+
   private func add(_ processes: [ProcessLayout], to layout: inout ClusterLayout) throws -> [ProcessLayout] {
     for process in processes { try checkIsNew(process) }
     layout.processes += processes

@@ -45,9 +45,7 @@ struct QuickstartStatus: AsyncParsableCommand {
           state: pid == nil ? "stopped" : accepts ? "running" : "starting"))
     }
     if json {
-      let encoder = JSONEncoder()
-      encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
-      print(String(decoding: try encoder.encode(report), as: UTF8.self))
+      print(JSONDocument.text(report))
     } else {
       print(Self.table(report))
     }

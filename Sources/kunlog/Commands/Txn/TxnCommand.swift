@@ -101,7 +101,7 @@ struct TxnList: AsyncParsableCommand {
       let document = Document(
         index: client.image.index, transactions: reports.map { TransactionDocument($0) },
         silentShards: silent.map(\.rawValue))
-      StandardStream.output.write(JSONDocument.text(document) + "\n")
+      StandardStream.output.write(JSONDocument.textWithFormerNames(document) + "\n")
       return
     }
     TxnCommand.warn(silent)

@@ -3,6 +3,7 @@
 With a program, the lines that install the package are left out. `ssh` is a script that enters a machine's namespaces.
 """
 
+import json
 import os
 import pathlib
 import re
@@ -10,6 +11,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import urllib.request
 
 from operating import Writers, connect, eventually, run
 
@@ -99,8 +101,10 @@ shell("kunlog cluster apply cluster.toml", status=1, says="If it has not joined"
 assert "remove   storage-2-c" in follow(replacement)
 shell("kunlog cluster status", says="15 of 15 nodes up")
 
+rules = home / "access.conf"
+rules.write_text("host all all 10.0.0.0/24 scram-sha-256\n")
 run("ssh", "10.0.0.4", "ip address flush dev eth0; ip address add 10.0.0.14/24 dev eth0")
-describe(description.replace("10.0.0.4", "10.0.0.14") + "[compute]\nmax-connections = 77\n")
+describe(description.replace("10.0.0.4", "10.0.0.14") + f'[compute]\nmax-connections = 77\naccess-file = "{rules}"\n')
 shell("\n".join(replacement.splitlines()[1:]))
 shell("kunlog cluster status", says="10.0.0.14:6001")
 shell("kunlog cluster apply cluster.toml", says="The nodes are as described.")
@@ -108,6 +112,13 @@ assert opener().execute("show max_connections").fetchone() == ("77",)
 writers.go_on()
 writers.stop()
 print(f"{writers.check(opener())} rows; errors: {sorted({error[:2] for error in writers.errors}, key=str)}")
+
+rules.write_text("hostssl all admin 10.0.0.100/32 trust\n")
+shell("psql -w -h 10.0.0.1 -U admin postgres -c 'select 1'")
+shell("PGSSLMODE=disable psql -w -h 10.0.0.1 -U admin postgres", status=2, says="no pg_hba.conf entry")
+web = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+targets = [group["targets"][0] for group in json.load(web.open("http://10.0.0.2:6101/targets"))]
+assert len(targets) == 15 and all(b"kunlog_" in web.open(f"http://{target}/metrics").read() for target in targets), targets
 
 describe('[machines]\ne = "10.0.0.5"\n[shards.1]\n[shards.2]\n')
 follow("""kunlog backup create --folder backups

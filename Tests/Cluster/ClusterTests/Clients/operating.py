@@ -1,5 +1,6 @@
 """What the tests of operations share: commands that must succeed or be refused, and clients that write meanwhile."""
 
+import contextlib
 import random
 import subprocess
 import threading
@@ -15,6 +16,16 @@ def run(*words, status=0, says="", **options):
     done = subprocess.run([str(word) for word in words], capture_output=True, text=True, timeout=200, check=False, **options)
     assert done.returncode == status and says in done.stdout + done.stderr, (words, done.returncode, done.stdout, done.stderr)
     return done.stdout
+
+
+@contextlib.contextmanager
+def started(*words):
+    """A running command, which is killed afterwards."""
+    with subprocess.Popen([str(word) for word in words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
 
 
 def connect(port, user="abc", password="abc", host="127.0.0.1"):
@@ -34,8 +45,8 @@ def eventually(what, condition):
 class Writers:
     """Clients that move money between two shards and keep a ledger. Like a pool, they connect again when a session has ended."""
 
-    def __init__(self, opener, count):
-        self.opener, self.is_over = opener, False
+    def __init__(self, opener, count, session_transactions=10**9):
+        self.opener, self.session_transactions, self.is_over = opener, session_transactions, False
         self.begun, self.acknowledged, self.errors = {}, {}, []
         with opener() as db:
             for shard in (1, 2):
@@ -63,6 +74,8 @@ class Writers:
                 if amount:
                     db.execute("commit")
                 self.acknowledged[key] = time.time()
+                if (key + number) % self.session_transactions == 0:
+                    db.close()
             except psycopg.Error as error:
                 self.errors.append((step, error.sqlstate, str(error)[:120]))
                 if db:

@@ -1,17 +1,82 @@
-"""A rolling upgrade of a running quick start under load: upgrade.py NEW-KUNLOG DATA PORT"""
-import collections
+"""A rolling upgrade of a running quick start under load, in which no statement fails: upgrade.py NEW-KUNLOG DATA PORT"""
+import concurrent.futures
+import os
+import pathlib
+import signal
 import sys
+import time
 
-from operating import Writers, connect, run
+from operating import Writers, connect, eventually, refused, run, started
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
-run(kunlog, "cluster", "upgrade", "--binary", "/bin/true", "--data", data, status=1, says="is not kunlog")
-writers = Writers(lambda: connect(f"{port},{port + 1},{port + 2}", host="127.0.0.1,127.0.0.1,127.0.0.1"), 6)
-writers.go_on()
-run(kunlog, "cluster", "upgrade", "--binary", kunlog, "--force", "--data", data, says="13 nodes were restarted")
-run(kunlog, "cluster", "upgrade", "--data", data)
-writers.go_on()
-writers.stop()
-print(writers.check(connect(port)), "rows;", collections.Counter(writers.errors))
-# Sessions end only between transactions. A change of leader rolls back what is open, and says so.
-assert all(state == "40001" or (step == "first" and state in ("57P01", None)) for step, state, _ in writers.errors)
+HOSTS, PORTS = "127.0.0.1,127.0.0.1,127.0.0.1", f"{port},{port + 1},{port + 2}"
+UPGRADE = (kunlog, "cluster", "upgrade", "--data", data)
+os.environ["PGPASSWORD"] = "abc"
+
+
+def pgbench():
+    """Its own script: all clients queue for one row, in the middle of their transactions. It repeats nothing."""
+    while not writers.is_over:
+        run("pgbench", "-n", "-c", 4, "-T", 2, "-h", HOSTS, "-p", PORTS, "-U", "abc", "postgres", says="failed transactions: 0 ")
+
+
+def slow_transactions():
+    while not writers.is_over:
+        with connect(PORTS, host=HOSTS) as db, db.transaction():
+            db.execute("update slow set n = n + 1")
+            time.sleep(0.7)
+
+
+def upgrade():
+    """The command waits for a session that stays, and can be repeated after it was killed meanwhile."""
+    with started(*UPGRADE, "--binary", kunlog, "--force", "--keep-sessions") as command:
+        said = []
+        while not said or "compute-1 still has sessions" not in said[-1]:
+            said.append(command.stdout.readline())
+            assert said[-1], said
+    assert lasting.execute("show application_name").fetchone() == ("lasting",)
+    lasting.execute("update slow set n = 0")
+    lasting.close()
+    run(*UPGRADE, "--binary", kunlog)
+    run(*UPGRADE)
+    run(kunlog, "cluster", "status", "--data", data, says="13 of 13 nodes up")
+
+
+run(*UPGRADE, "--binary", "/bin/true", status=1, says="is not kunlog")
+lasting = connect(port)
+for sql in (
+    "set application_name = lasting",
+    "create table slow (id int primary key, n int)",
+    "create table pgbench_branches (bid int primary key, bbalance int)",
+    "create table pgbench_tellers (tid int primary key, tbalance int)",
+    "create table pgbench_accounts (aid int primary key, abalance int)",
+    "create table pgbench_history (tid int, bid int, aid int, delta int, mtime timestamp)",
+    "insert into slow values (1, 0)",
+    "insert into pgbench_branches values (1, 0)",
+    "insert into pgbench_tellers select g, 0 from generate_series(1, 10) g",
+    "insert into pgbench_accounts select g, 0 from generate_series(1, 1000) g",
+):
+    lasting.execute(sql)
+writers = Writers(lambda: connect(PORTS, host=HOSTS), 6, session_transactions=40)
+with concurrent.futures.ThreadPoolExecutor() as pool:
+    loads = [pool.submit(load) for load in (pgbench, slow_transactions)]
+    try:
+        writers.go_on()
+        upgrade()
+        writers.go_on()
+    finally:
+        writers.stop()
+    for load in loads:
+        load.result()
+assert not writers.errors, writers.errors
+idle, busy = connect(port), connect(port)
+count, total = busy.execute("select count(*), sum(delta) from pgbench_history").fetchone()
+assert busy.execute("select bbalance from pgbench_branches").fetchone() == (total,)
+print(f"{writers.check(busy)} transfers and {count} transactions of pgbench; none failed")
+
+# Without a successor, sessions end between transactions.
+busy.execute("begin; update slow set n = -1")
+os.kill(int(pathlib.Path(data, "run/compute-4.pid").read_text()), signal.SIGTERM)
+eventually("the idle session ends", lambda: refused(idle, "select 1") or idle.closed)
+busy.execute("commit")
+assert connect(port + 1).execute("select n from slow").fetchone() == (-1,)

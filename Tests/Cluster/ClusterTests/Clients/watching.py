@@ -1,6 +1,7 @@
 """What sessions do, seen and stopped from other compute nodes, and who may log in: watching.py KUNLOG DATA PORT"""
 
 import concurrent.futures
+import json
 import pathlib
 import sys
 
@@ -28,6 +29,8 @@ with concurrent.futures.ThreadPoolExecutor() as pool:
         "idle in transaction",
         "active",
     ]
+    listed = json.loads(run(kunlog, "txn", "list", "--json", "--data", data))["transactions"]
+    assert any(one["waits_for"] and one["waits_for"] == one["waitsFor"] for one in listed), listed
     run(kunlog, "top", "--count", 1, "--data", data, says="update watched set n = 2")
     assert value(guest, "select count(*) from pg_stat_activity where query like 'update%'") == 0
     assert refused(guest, f"select pg_cancel_backend({pids[1]})") == "42501"
@@ -54,6 +57,9 @@ try:
     sys.exit("an expired password was accepted")
 except psycopg.OperationalError as error:
     assert "password authentication failed" in str(error), error
+
+assert refused(guest, "create temp table own (n int)") is None and refused(connect(port), "drop role guest") == "2BP01"
+assert refused(guest, "drop table own") is None and refused(connect(port), "drop role guest") is None
 
 settings = pathlib.Path(data, "wrong.toml")
 for text, words in (("postgres-prot = 1\n", "postgres-prot"), ('node-id = 1\nlisten = "half', "wrong.toml:2")):

@@ -1,0 +1,48 @@
+import EventLoop
+
+extension StorageService {
+  /// Which new requests wait, at a leader that is about to stop.
+  enum Holding { case nothing, transactions, everything }
+
+  /// New transactions wait for the open ones between so many nanoseconds, at each attempt.
+  private static let holdNanoseconds: (least: UInt64, most: UInt64) = (500_000_000, 5_000_000_000)
+
+  /// Returns when nothing runs that a change of leader would roll back, or soon after the time is over.
+  ///
+  /// The transactions that are open now get their time while others go on. Only then new ones are held back, so that one
+  /// long transaction does not stop the shard.
+  func drain(seconds: Int) async {
+    let deadline = Loop.now + UInt64(seconds) * 1_000_000_000
+    repeat {
+      holds = .nothing
+      let (start, first) = (Loop.now, endangered)
+      let haveEnded = await wait(until: deadline) { !first.contains { transactions[$0.id] === $0 } }
+      let longest = haveEnded ? Loop.now - (first.map(\.openedAt).min() ?? start) : 0
+      let end = Loop.now + min(max(2 * longest, Self.holdNanoseconds.least), Self.holdNanoseconds.most)
+      holds = .transactions
+      guard await wait(until: end, for: { endangered.isEmpty }) else { continue }
+      holds = .everything
+      await wait(until: Loop.now + Self.holdNanoseconds.least) { requestsAtWork == heldRequests }
+      if endangered.isEmpty { return }
+    } while Loop.now < deadline
+  }
+
+  /// Returns when a request that continues no transaction may begin, or belongs to the next leader.
+  func admit(opensTransaction: Bool) async {
+    heldRequests += 1
+    defer { heldRequests -= 1 }
+    await wait(until: .max) { Task.isCancelled || holds == .nothing || holds == .transactions && !opensTransaction }
+  }
+
+  /// Sessions take their advisory locks again at the next leader.
+  private var endangered: [OpenTransactions.Entry] { transactions.all.filter { !$0.isAdvisory } }
+
+  @discardableResult
+  private func wait(until end: UInt64, for condition: () -> Bool) async -> Bool {
+    while machine.isLeader, !condition() {
+      guard Loop.now < end else { return false }
+      try? await loopSleep(milliseconds: 2)
+    }
+    return true
+  }
+}
