@@ -37,21 +37,25 @@ final class WriterGate {
       TabletID(rawValue: $0.tabletID)
     }
     let deadline = Loop.now + Self.patienceNanoseconds
+    var (sightings, quietLooks) = ([TransactionName: Sightings](), 0)
     while Loop.now < deadline {
       let request = ShardTransactions.request(shard, of: clusterID, onlyBlocking: false)
       let response = try await leader.unary(StorageMethods.transactions, request, timeoutMilliseconds: 5000)
       if response.hasNotLeader { return true }
       let all = ShardTransactions(wire: response).transactions
       let held = Set(all.filter { locks.values.contains($0.name) }.flatMap(\.lockedTablets))
-      let begun = all.filter { !locks.values.contains($0.name) && ($0.wait == nil || !$0.lockedTablets.isEmpty) }
+      let begun = all.filter {
+        !locks.values.contains($0.name) && sightings[$0.name, default: Sightings()].hasBegun($0)
+      }
       let needed = held.intersection(begun.compactMap { $0.wait?.tablet })
       for tablet in needed { try await unlock(tablet) }
       for tablet in begun.flatMap(\.lockedTablets) + needed where locks[tablet] == nil && !wanted.contains(tablet) {
         wanted.append(tablet)
       }
-      if held.isSuperset(of: locks.keys) {
-        if !wanted.isEmpty { lock(wanted.removeFirst()) } else if begun.isEmpty { return true }
-      }
+      let isSettled = held.isSuperset(of: locks.keys)
+      quietLooks = isSettled && wanted.isEmpty && begun.isEmpty ? quietLooks + 1 : 0
+      if quietLooks == Sightings.enough { return true }
+      if isSettled, !wanted.isEmpty { lock(wanted.removeFirst()) }
       try await loopSleep(milliseconds: 1)
     }
     for tablet in locks.keys { try await unlock(tablet) }
@@ -81,5 +85,22 @@ final class WriterGate {
       ($0.clusterID, $0.shardID, $0.transactionID) = (Data(clusterID.rawValue), shard.rawValue, Data(name.bytes))
     }
     _ = try await leader.unary(StorageMethods.rollback, request, timeoutMilliseconds: 5000)
+  }
+}
+
+/// Tells whether a transaction has done anything. One that has only read, or found no row to change, holds no lock; but it
+/// is older than its wait by a round trip to its client. Leaders tell whole milliseconds, so that takes many looks to see.
+private struct Sightings {
+  static let enough = 64
+  private static let roundTripMilliseconds = 0.15
+
+  private var looks = 0
+  private var headStart = 0.0
+
+  mutating func hasBegun(_ transaction: ShardTransaction) -> Bool {
+    guard let wait = transaction.wait, transaction.lockedTablets.isEmpty else { return true }
+    looks += 1
+    headStart += Double(transaction.ageMilliseconds) - Double(wait.milliseconds)
+    return headStart / Double(max(looks, Self.enough)) > Self.roundTripMilliseconds
   }
 }

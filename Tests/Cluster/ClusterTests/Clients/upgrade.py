@@ -17,7 +17,8 @@ os.environ["PGPASSWORD"] = "abc"
 def pgbench():
     """Its own script: all clients queue for one row, in the middle of their transactions. It repeats nothing."""
     while not writers.is_over:
-        run("pgbench", "-n", "-c", 4, "-T", 2, "-h", HOSTS, "-p", PORTS, "-U", "abc", "postgres", says="failed transactions: 0 ")
+        command = ("pgbench", "-n", "-c", 4, "-T", 2, "--verbose-errors", "-h", HOSTS, "-p", PORTS, "-U", "abc", "postgres")
+        run(*command, says="failed transactions: 0 ")
 
 
 def slow_transactions():
