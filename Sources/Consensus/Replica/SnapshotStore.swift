@@ -119,7 +119,7 @@ final class SnapshotStore {
       throw SnapshotError(description: "expected bytes at \(current.receivedBytes), not at \(offset)")
     }
     let path = incomingPath(offer)
-    try await worker.run { try Self.write(bytes, to: path, at: offset) }
+    try await worker.run { try FileSystem.writeSteadily(path, bytes, at: offset) }
     guard let now = incoming, now.offer == offer, now.receivedBytes == offset else {
       throw SnapshotError(description: "another snapshot is being received")
     }
@@ -157,7 +157,7 @@ final class SnapshotStore {
     let directory = directory
     _ = try? await worker.run {
       try FileSystem.remove(directory + "/\(old.metadata.index).description")
-      try FileSystem.remove(old.path)
+      try FileRemover().remove([old.path])
     }
   }
 
@@ -252,18 +252,4 @@ final class SnapshotStore {
     }
   }
 
-  private nonisolated static func write(_ bytes: [UInt8], to path: String, at offset: Int) throws {
-    let descriptor = Glibc.open(path, O_WRONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw FileError("open", path) }
-    defer { Glibc.close(descriptor) }
-    var done = 0
-    while done < bytes.count {
-      let count = bytes.withUnsafeBytes {
-        pwrite(descriptor, $0.baseAddress! + done, bytes.count - done, off_t(offset + done))
-      }
-      if count < 0, errno == EINTR { continue }
-      guard count > 0 else { throw FileError("write", path) }
-      done += count
-    }
-  }
 }

@@ -29,4 +29,12 @@ extension FileSystem {
       done += count
     }
   }
+
+  /// The same for a large file beside a log. It is synced every few megabytes: one sync at its end would hold up those of
+  /// the log for so long that its group elects another leader.
+  package static func writeSteadily(_ path: String, _ bytes: [UInt8], at offset: Int) throws(FileError) {
+    let stepBytes = 4 << 20
+    try write(path, bytes, at: offset)
+    if offset / stepBytes != (offset + bytes.count) / stepBytes { try syncFile(path) }
+  }
 }

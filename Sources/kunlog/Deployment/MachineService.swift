@@ -73,7 +73,7 @@ final class MachineService {
     }
     let path = "\(directory.path)/\(part.path)"
     try FileSystem.createDirectory(FileSystem.parent(path))
-    try FileSystem.write(path + ".partial", Array(part.content), at: Int(clamping: part.offset))
+    try FileSystem.writeSteadily(path + ".partial", Array(part.content), at: Int(clamping: part.offset))
     guard part.isLast else { return }
     try FileSystem.syncFile(path + ".partial")
     try FileSystem.rename(path + ".partial", path)

@@ -41,18 +41,32 @@ extension CatalogLookup {
       }
     }
     guard !session.isSuperuser else { return }
-    let image = session.image
-    for schema in dependencies.routineSchemas where !image.isOpen(schema) { try check(.usage, on: schema) }
+    for schema in dependencies.routineSchemas where !session.image.isOpen(schema) { try check(.usage, on: schema) }
     for access in dependencies.access {
       let role = access.viewOwner ?? session.roleID
-      let schema = image.containers(of: access.relation)[0]
-      if access.viewOwner == nil, !image.isOpen(schema) { try check(.usage, on: schema) }
-      let held = image.privileges(of: role, on: access.relation)
-      guard held.contains(access.privileges) || access.isMetByColumns(for: role, image) else {
+      let held =
+        access.viewOwner == nil
+        ? try ownPrivileges(on: access.relation) : session.image.privileges(of: role, on: access.relation)
+      guard held.contains(access.privileges) || access.isMetByColumns(for: role, session.image) else {
         throw denial(access.relation)
       }
       if !held.contains(.select) { session.hidesRows = true }
     }
+  }
+
+  /// Throws if the session may not use the relation's schema.
+  private func ownPrivileges(on relation: ObjectID) throws(SQLError) -> Privileges {
+    let (index, role) = (session.services.metadata.image.index, session.roleID)
+    if session.knownPrivileges.index != index || session.knownPrivileges.role != role {
+      session.knownPrivileges = (index, role, [:])
+    }
+    if !session.hasOwnCatalog, let known = session.knownPrivileges.held[relation] { return known }
+    let image = session.image
+    let schema = image.containers(of: relation)[0]
+    if !image.isOpen(schema) { try check(.usage, on: schema) }
+    let held = image.privileges(of: role, on: relation)
+    if !session.hasOwnCatalog { session.knownPrivileges.held[relation] = held }
+    return held
   }
 
   /// The sequence of an identity column comes with the right to write its table.

@@ -24,6 +24,8 @@ final class ComputeSession: SessionBackend {
   var isSuperuser: Bool { services.metadata.image.roles[roleID]?.isSuperuser == true }
   /// The running statement writes rows that the role may not read, so errors must not show them.
   var hidesRows = false
+  /// What a role may do with the relations that the session has used, at one index of the metadata.
+  var knownPrivileges: (index: UInt64, role: ObjectID?, held: [ObjectID: Privileges]) = (0, nil, [:])
   let database: String
   let databaseID: ObjectID
   /// The same, nil for the first database, as schemas have it.

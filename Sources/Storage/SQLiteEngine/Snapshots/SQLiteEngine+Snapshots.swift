@@ -11,7 +11,7 @@ extension SQLiteEngine {
     var size = 0
     try await readSnapshot(index: index, nodeState: nodeState, scratch: path + ".tablet", onFixed: onFixed) {
       (bytes) async throws(SQLError) in
-      try await onWorker { [size] () throws(FileError) in try FileSystem.write(path, bytes, at: size) }
+      try await onWorker { [size] () throws(FileError) in try FileSystem.writeSteadily(path, bytes, at: size) }
       size += bytes.count
     }
   }

@@ -1,9 +1,8 @@
-import EventLoop
 import Glibc
 
-/// Deletes large files in small steps. Freeing a large file at once keeps the processor busy for long, just when the
-/// statements that waited for a tablet's move go on.
-final class FileRemover: Sendable {
+/// Deletes large files in small steps. Freeing a large file at once keeps the processor and the disk busy for
+/// long, and statements wait meanwhile.
+package final class FileRemover: Sendable {
   private static let stepBytes: Int64 = 1 << 20
   /// With `stepBytes`: at most about 250 MB/s.
   private static let pauseMicroseconds: UInt32 = 4_000
@@ -13,9 +12,11 @@ final class FileRemover: Sendable {
 
   private let worker = WorkerThread(name: "remover", isBackground: true)
 
+  package init() {}
+
   /// Removes the names of files at once, and frees their space step by step once nobody else has them open. If the
   /// process ends before, the kernel frees the rest. A missing file is no error.
-  func remove(_ paths: [String]) throws(FileError) {
+  package func remove(_ paths: [String]) throws(FileError) {
     for path in paths {
       // While the file is open, removing its name does not free its space.
       let descriptor = open(path, O_RDWR | O_CLOEXEC)
@@ -28,7 +29,7 @@ final class FileRemover: Sendable {
     }
   }
 
-  func shutdown() { worker.shutdown() }
+  package func shutdown() { worker.shutdown() }
 
   private static func free(_ descriptor: Int32) {
     defer { close(descriptor) }
