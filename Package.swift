@@ -261,7 +261,7 @@ let package = Package(
           "MetadataLog", "MetadataRPC", "MetadataService", "MetadataWire", "Metrics", "Monitoring", "PostgresWire",
           "ProtocolEtcd",
           "ProtocolMetadata",
-          "RPC", "SQLTypes", "SQLite", "SQLiteEngine", "SegmentedLog",
+          "RPC", "SQLTypes", "SQLite", "SQLiteEngine", "SegmentedLog", "TabletSQL",
           "Simulator",
           "Backup", "CBuild", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
           "StorageNode", "StorageWire", arguments, logging, .product(name: "TOMLKit", package: "TOMLKit"),

@@ -5,8 +5,8 @@ import MetadataWire
 import ProtocolMetadata
 import Replica
 
-/// Keeps the records that tell the history of objects when the archive drops them for room, which the outcomes of
-/// transactions soon make it do. Each file `<last index>.records` is a `ChroniclePart`. Blocks.
+/// Keeps the records about objects that the archive drops for room: the outcomes of transactions fill it quickly.
+/// Each file `<last index>.records` is a `ChroniclePart`. Blocks.
 struct Chronicle: Sendable {
   typealias Part = Kunlog_Metadata_V1_ChroniclePart
   private static let suffix = ".records"

@@ -18,14 +18,16 @@ struct ComputeSuccession {
     StandardStream.output.write("\(new.name) takes the place of \(old.name)\n")
     let channel = RPCChannel(host: new.host, port: new.port, tls: rolling.directory.tls("operator"))
     defer { channel.close() }
-    for service in [ComputeNode.startedService, ""] {
-      // The first says that it waits for the ports, the second that it has them.
+    func awaitServing(_ service: String) async throws {
       try await rolling.wait {
         let isServing = try? await RPCHealth.isServing(channel, service: service, timeoutMilliseconds: 1000)
         return isServing == true ? [] : ["\(new.name) is not ready: see \(rolling.directory.logFile(new.name))."]
       }
-      if !service.isEmpty { _ = try await client.append([.node(.drain(old.id, graceSeconds: Self.graceSeconds))]) }
     }
+    // The old node gives up its ports only when the successor waits for them.
+    try await awaitServing(ComputeNode.startedService)
+    _ = try await client.append([.node(.drain(old.id, graceSeconds: Self.graceSeconds))])
+    try await awaitServing("")
     try rolling.directory.noteBegun(new.name)
   }
 

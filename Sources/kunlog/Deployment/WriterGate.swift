@@ -62,6 +62,7 @@ final class WriterGate {
     return false
   }
 
+  /// Not by `ShardFragment.lock`, which the first release does not know.
   private func lock(_ tablet: TabletID) {
     let name = TransactionName(Array("upgrade \(UInt32.random(in: 0...UInt32.max))".utf8))
     locks[tablet] = name

@@ -100,7 +100,7 @@ extension Image {
   }
 
   /// A table's name in SQL text.
-  func sqlName(of table: TableDefinition) -> String {
+  package func sqlName(of table: TableDefinition) -> String {
     TabletSchema.quoted(schemas[table.schemaID]?.name ?? "public") + "." + TabletSchema.quoted(table.name)
   }
 }

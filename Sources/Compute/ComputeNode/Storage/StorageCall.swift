@@ -84,7 +84,7 @@ final class StorageCall: ShardCall {
   }
 
   private func send() -> Bool {
-    // Any other node would say that the transaction is lost.
+    // A transaction goes on at the node where it began: any other would say that it is lost.
     let keeper = request.isContinuation ? client.node(of: request.transactionID, on: request.shardID) : nil
     guard let node = keeper ?? client.leader(of: request.shardID, search), let link = client.watchedLink(to: node)
     else {

@@ -4,7 +4,7 @@ extension StorageService {
   /// Which new requests wait, at a leader that is about to stop.
   enum Holding { case nothing, transactions, everything }
 
-  /// New transactions wait for the open ones between so many nanoseconds, at each attempt.
+  /// Bounds on how long one attempt holds new transactions back.
   private static let holdNanoseconds: (least: UInt64, most: UInt64) = (500_000_000, 5_000_000_000)
 
   /// Returns when nothing runs that a change of leader would roll back, or soon after the time is over.
@@ -34,7 +34,7 @@ extension StorageService {
     await wait(until: .max) { Task.isCancelled || holds == .nothing || holds == .transactions && !opensTransaction }
   }
 
-  /// Sessions take their advisory locks again at the next leader.
+  /// The transactions that a change of leader would lose. Advisory locks are taken again at the next one.
   private var endangered: [OpenTransactions.Entry] { transactions.all.filter { !$0.isAdvisory } }
 
   @discardableResult

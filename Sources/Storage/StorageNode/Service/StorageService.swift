@@ -32,6 +32,7 @@ final class StorageService {
   /// Transactions that consist of one request, and so hold their locks only for a moment.
   var briefTransactions: Set<TransactionID> = []
   var requestsAtWork = 0
+  /// While the node drains: which new requests must wait, and how many do.
   var holds = Holding.nothing
   var heldRequests = 0
   let statistics = ExecuteStatistics()

@@ -1,3 +1,4 @@
+import TabletSQL
 import ComputeNode
 import EventLoop
 import Foundation
@@ -11,6 +12,8 @@ import SQLTypes
 struct TableRestore {
   private let table: TableDefinition
   private let image: Image
+  /// The database that had the table.
+  private let database: String
   /// The running database, as psql's --dbname takes it.
   private let target: String
   /// nil: the one that the table had.
@@ -32,8 +35,9 @@ struct TableRestore {
     (self.table, self.image, self.target, self.schema) = (
       table, image, target, schema == reference.schema ? nil : schema
     )
+    self.database = database
     try await Self.run("pg_dump", ["--version"])
-    let question = "SELECT to_regclass('\(newName(table).replacing("'", with: "''"))') IS NULL"
+    let question = "SELECT to_regclass(\(TextFunctions.quoteLiteral(newName(table)))) IS NULL"
     guard try await Self.psql(["-d", target, "-c", question]) == "t\n" else {
       throw CommandFailure(
         description: "\(newName(table)) exists. A restore overwrites nothing: name another --schema.")
@@ -62,10 +66,9 @@ struct TableRestore {
 
   /// Gives a superuser of the copy a new password. Returns the environment for PostgreSQL's programs, once it works.
   private func logIn(_ directory: ClusterDirectory, _ layout: ClusterLayout) async throws -> [String: String] {
-    guard let role = image.roles.values.filter(\.isSuperuser).min(by: { $0.id < $1.id }),
-      let database = image.schemas[table.schemaID].flatMap({ image.databases[$0.databaseID ?? WellKnown.firstDatabase] }
-      )
-    else { throw CommandFailure(description: "The backup has no superuser.") }
+    guard let role = image.roles.values.filter(\.isSuperuser).min(by: { $0.id < $1.id }) else {
+      throw CommandFailure(description: "The backup has no superuser.")
+    }
     let tls = directory.tls("operator")
     let client = MetadataClient(
       .init(endpoints: try directory.metaEndpoints(), tls: tls, principal: "restore", clusterID: layout.clusterIdentity)
@@ -82,41 +85,35 @@ struct TableRestore {
     ])
     let nodes = RollingRestart(
       directory: directory, machines: Machines([:], directory), probe: probe, timeoutSeconds: 3600)
-    // The second time it knows how far the shards' logs go.
+    // First the shards elect their leaders. Only then is it known how much of their logs they must apply.
     for _ in 0..<2 { try await nodes.awaitHealth() }
     return ProcessInfo.processInfo.environment.filter { !$0.key.hasPrefix("PG") }.merging([
       "PGHOST": "127.0.0.1", "PGPORT": "\(layout.postgresPort)", "PGUSER": role.name, "PGPASSWORD": password,
-      "PGDATABASE": database.name,
+      "PGDATABASE": database,
     ]) { $1 }
   }
 
   private func dump(to file: String, login: [String: String]) async throws {
-    StandardStream.error.write("reading \(oldName(table))\n")
+    StandardStream.error.write("reading \(image.sqlName(of: table))\n")
     if let schema {
-      let moves = family(table).flatMap { ["-c", "ALTER TABLE \(oldName($0)) SET SCHEMA \(Self.quoted(schema))"] }
+      let moves = family(table).flatMap {
+        ["-c", "ALTER TABLE \(image.sqlName(of: $0)) SET SCHEMA \(TabletSchema.quoted(schema))"]
+      }
       try await Self.psql(schemaCreation + moves, login)
     }
     try await Self.run("pg_dump", ["-f", file] + family(table).flatMap { ["-t", newName($0)] }, login)
   }
 
   private var schemaCreation: [String] {
-    schema.map { ["-c", "CREATE SCHEMA IF NOT EXISTS \(Self.quoted($0))"] } ?? []
+    schema.map { ["-c", "CREATE SCHEMA IF NOT EXISTS \(TabletSchema.quoted($0))"] } ?? []
   }
 
   private func family(_ table: TableDefinition) -> [TableDefinition] {
     [table] + image.partitions(of: table.id).flatMap(family)
   }
 
-  private func oldName(_ table: TableDefinition) -> String {
-    Self.quoted(image.schemas[table.schemaID]?.name ?? "", table.name)
-  }
-
   private func newName(_ table: TableDefinition) -> String {
-    schema.map { Self.quoted($0, table.name) } ?? oldName(table)
-  }
-
-  private static func quoted(_ names: String...) -> String {
-    names.map { "\"\($0.replacing("\"", with: "\"\""))\"" }.joined(separator: ".")
+    schema.map { TabletSchema.quoted($0) + "." + TabletSchema.quoted(table.name) } ?? image.sqlName(of: table)
   }
 
   @discardableResult

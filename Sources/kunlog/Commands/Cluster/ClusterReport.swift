@@ -136,7 +136,7 @@ struct ClusterReport: Codable, Sendable {
 }
 
 extension ClusterReport.Node {
-  /// Those do not tell their version, and stop without draining.
+  /// Nodes of the first release do not tell their version, and stop without draining.
   var isOfFirstRelease: Bool { state != "down" && version == nil }
 
   /// The state as shown in the table.

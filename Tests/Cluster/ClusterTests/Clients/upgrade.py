@@ -35,6 +35,7 @@ def upgrade():
         while not said or "compute-1 still has sessions" not in said[-1]:
             said.append(command.stdout.readline())
             assert said[-1], said
+    assert sum(line.startswith("restarting ") or "takes the place of" in line for line in said) == 13, said
     assert lasting.execute("show application_name").fetchone() == ("lasting",)
     lasting.execute("update slow set n = 0")
     lasting.close()
