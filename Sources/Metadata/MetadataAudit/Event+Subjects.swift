@@ -23,7 +23,7 @@ extension Event {
     case .replicaAdded(let shard, let node), .replicaRemoved(let shard, let node): [.shard(shard), .node(node)]
     case .shard(let event): [.shard(event.shardID)]
     case .node(let event): [.node(event.nodeID)]
-    case .databaseCreated(let database): [.object(database.id)]
+    case .databaseCreated(let database), .databaseAltered(let database): [.object(database.id)]
     case .databaseDropped(let id): [.object(id)]
     case .attachment(let change): [.object(change.parentID)]
     case .commentChanged(let comment): [.object(comment.objectID)]
@@ -75,7 +75,7 @@ extension Event {
     case .settingChanged(let name, _): DefinedObject(identity: .setting(name), kind: .setting, name: name)
     case .nodeRegistered(let node): DefinedObject(identity: .node(node.id), kind: .node, name: node.name)
     case .shardCreated(let shard): DefinedObject(identity: .shard(shard.id), kind: .shard, name: shard.name)
-    case .databaseCreated(let database):
+    case .databaseCreated(let database), .databaseAltered(let database):
       DefinedObject(identity: .object(database.id), kind: .database, name: database.name)
     case .schemaCreated(let schema), .schemaAltered(let schema):
       DefinedObject(identity: .object(schema.id), kind: .schema, name: schema.name)

@@ -78,7 +78,7 @@ extension Image {
     "\(schemas[schemaID]?.name ?? "\(schemaID)").\(name)"
   }
 
-  func roleName(_ id: ObjectID) -> String { roles[id]?.name ?? "\(id)" }
+  func roleName(_ id: ObjectID) -> String { role(id)?.name ?? "\(id)" }
 
   func nodeName(_ id: NodeID) -> String { nodes[id]?.name ?? "\(id)" }
 
@@ -177,7 +177,7 @@ extension Image {
     (grants[id] ?? []).map { grant in
       let options = grant.grantOptions.words
       return .init(
-        "privileges of \(grant.grantee.map(roleName) ?? "PUBLIC")\(grant.scope.suffix)",
+        "privileges of \(grant.title(roleName))",
         grant.privileges.words.joined(separator: ", ")
           + (options.isEmpty ? "" : "; with grant option: \(options.joined(separator: ", "))"))
     }

@@ -82,7 +82,8 @@ extension Event {
     case .schemaChange(let event): event.wireKind
     case .shard(let event): event.wireKind
     case .node(let event): event.wireKind
-    case .databaseCreated, .databaseDropped, .commentChanged, .schemaCreated, .schemaDropped, .tableCreated,
+    case .databaseCreated, .databaseAltered, .databaseDropped, .commentChanged, .schemaCreated, .schemaDropped,
+      .tableCreated,
       .tableDropped,
       .tableOptionsChanged, .columnDefaultChanged, .tableAltered, .indexAltered, .schemaAltered, .indexCreated,
       .indexDropped, .sequenceCreated, .sequenceAltered, .sequenceDropped, .sequenceReserved,
@@ -94,6 +95,7 @@ extension Event {
   private var wireCatalogKind: Kunlog_Metadata_V1_Event.OneOf_Kind {
     switch self {
     case .databaseCreated(let database): .databaseCreated(database.wire)
+    case .databaseAltered(let database): .databaseAltered(database.wire)
     case .databaseDropped(let id): .databaseDropped(.with { $0.databaseID = id.rawValue })
     case .commentChanged(let comment): .commentChanged(comment.wire)
     case .schemaCreated(let schema): .schemaCreated(schema.wire)
@@ -218,6 +220,7 @@ extension Event {
   private static func catalogEvent(_ kind: Kunlog_Metadata_V1_Event.OneOf_Kind) throws(WireError) -> Event {
     switch kind {
     case .databaseCreated(let database): .databaseCreated(DatabaseDefinition(wire: database))
+    case .databaseAltered(let database): .databaseAltered(DatabaseDefinition(wire: database))
     case .databaseDropped(let event): .databaseDropped(ObjectID(rawValue: event.databaseID))
     case .commentChanged(let comment): .commentChanged(Comment(wire: comment))
     case .attachmentSet(let change): .attachment(AttachmentChange(wire: change))

@@ -115,6 +115,7 @@ extension TreeBuilder {
     case "OBJECT_SEQUENCE": .sequence
     case "OBJECT_VIEW": .view
     case "OBJECT_SCHEMA": .schema
+    case "OBJECT_DATABASE": .database
     default: nil
     }
   }
@@ -141,7 +142,9 @@ extension TreeBuilder {
     default: change = .name(newName)
     }
     guard let kind = Self.kind(type) else { return nil }
-    let name = kind == .schema ? RelationName(name: body.string("subname")) : body["relation"].map(relationName)
+    let name =
+      kind == .schema || kind == .database
+      ? RelationName(name: body.string("subname")) : body["relation"].map(relationName)
     guard let name else { return nil }
     return .alterObject(
       AlterObjectStatement(kind: kind, name: name, ifExists: body.flag("missing_ok"), change: change))
@@ -157,13 +160,13 @@ extension TreeBuilder {
   }
 
   func alterOwner(_ body: JSONValue) throws(SQLError) -> Statement? {
-    if body.string("objectType") != "OBJECT_SCHEMA" {
+    guard let kind = Self.kind(body.string("objectType")) else {
       return alterType(body.string("objectType"), body["object"], .owner(try roleName(body["newowner"])))
     }
     guard let object = body["object"] else { return nil }
     return .alterObject(
       AlterObjectStatement(
-        kind: .schema, name: RelationName(name: object.name), ifExists: false,
+        kind: kind, name: RelationName(name: object.name), ifExists: false,
         change: .owner(try roleName(body["newowner"]))))
   }
 }

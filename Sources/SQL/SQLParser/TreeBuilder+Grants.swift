@@ -14,10 +14,12 @@ extension TreeBuilder {
     if type == "GrantRoleStmt" { return statement }
 
     let word = body.string("objtype").dropFirst("OBJECT_".count).lowercased()
-    guard let kind = word == "routine" || word == "procedure" ? .function : GrantStatement.Kind(rawValue: word) else {
+    let synonyms: [String: GrantStatement.Kind] = ["routine": .function, "procedure": .function, "domain": .type]
+    guard let kind = synonyms[word] ?? GrantStatement.Kind(rawValue: word) else {
       throw unsupported("a privilege on a \(word)")
     }
     (statement.kind, statement.privileges) = (kind, privileges)
+    statement.isCascade = body.string("behavior") == "DROP_CASCADE"
     func names(_ option: String) -> [String]? {
       if case .names(let names)? = options(outer.list("options")).first(where: { $0.name == option })?.value {
         names
@@ -26,13 +28,14 @@ extension TreeBuilder {
       }
     }
     switch (body.string("targtype"), kind) {
-    case ("ACL_TARGET_DEFAULTS", .schema): throw unsupported("a default privilege on schemas")
     case ("ACL_TARGET_DEFAULTS", _):
       statement.objects = .future(of: names("roles") ?? [""], inSchemas: names("schemas") ?? [])
     case ("ACL_TARGET_ALL_IN_SCHEMA", _): statement.objects = .all(inSchemas: body.names("objects"))
     case (_, .function):
       statement.objects = .routines(
         try all(body.list("objects")) { (object) throws(SQLError) in try routineReference(object, kind: word) })
+    case (_, .type):
+      statement.objects = .named(body.list("objects").map { objectName($0["List"]?.names("items") ?? []) })
     case (_, .table), (_, .sequence): statement.objects = .named(body.list("objects").map(relationNode))
     default: statement.objects = .named(body.names("objects").map { RelationName(name: $0) })
     }

@@ -72,7 +72,10 @@ extension TreeBuilder {
         name: body.string("role"), isUser: body.string("stmt_type") == "ROLESTMT_USER",
         options: options(body.list("options")))
     case "GrantStmt", "GrantRoleStmt", "AlterDefaultPrivilegesStmt": return .grant(try grant(type, body))
-    case "DropOwnedStmt": return .dropOwned(by: grantees(body.list("roles")))
+    case "DropOwnedStmt":
+      return .dropOwned(by: grantees(body.list("roles")), isCascade: body.string("behavior") == "DROP_CASCADE")
+    case "ReassignOwnedStmt":
+      return .reassignOwned(by: grantees(body.list("roles")), to: try roleName(body["newrole"]))
     case "AlterRoleStmt":
       return .alterRole(name: try roleName(body["role"]), options: options(body.list("options")))
     case "DropRoleStmt":
@@ -107,11 +110,11 @@ extension TreeBuilder {
     return ReorganizeStatement(command: "REINDEX", object: object)
   }
 
-  /// A role by name; CURRENT_USER and similar keywords are refused.
+  /// A role by name; the empty one for CURRENT_USER.
   func roleName(_ body: JSONValue?) throws(SQLError) -> String {
     guard let body else { throw SQLError(.internalError, "a role is missing") }
     switch body.string("roletype") {
-    case "ROLESPEC_CSTRING": return body.string("rolename")
+    case "ROLESPEC_CSTRING", "ROLESPEC_CURRENT_USER", "ROLESPEC_CURRENT_ROLE": return body.string("rolename")
     case let other:
       throw unsupported(other.dropFirst("ROLESPEC_".count) + " as the name of a role", at: body.location)
     }
@@ -136,6 +139,10 @@ extension TreeBuilder {
     case "LockStmt":
       return .lockTables(
         body.list("relations").map(relationNode), mode: Int(body.integer("mode")), isNoWait: body.flag("nowait"))
+    // Commits are durable in the log, and these two modules are built in.
+    case "CheckPointStmt": return .maintenance("CHECKPOINT")
+    case "LoadStmt" where ["auto_explain", "pg_stat_statements"].contains(body.string("filename")):
+      return .maintenance("LOAD")
     case "VacuumStmt": return .maintenance(body.flag("is_vacuumcmd") ? "VACUUM" : "ANALYZE")
     default: return nil
     }

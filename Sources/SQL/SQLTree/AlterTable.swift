@@ -47,7 +47,7 @@ package enum AlterTableAction: Sendable, Hashable {
 /// ALTER … RENAME, SET SCHEMA, OWNER TO.
 package struct AlterObjectStatement: Sendable, Hashable {
   package enum Kind: String, Sendable, Hashable {
-    case table, index, sequence, view, schema
+    case table, index, sequence, view, schema, database
   }
   package enum Change: Sendable, Hashable {
     case name(String)
@@ -57,7 +57,7 @@ package struct AlterObjectStatement: Sendable, Hashable {
     case owner(String)
   }
   package var kind: Kind
-  /// Of a schema only `name` counts.
+  /// Of a schema or database only `name` counts.
   package var name: RelationName
   package var ifExists: Bool
   package var change: Change

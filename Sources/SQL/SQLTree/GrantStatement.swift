@@ -1,6 +1,6 @@
 /// GRANT, REVOKE and ALTER DEFAULT PRIVILEGES.
 package struct GrantStatement: Sendable, Hashable {
-  package enum Kind: String, Sendable, Hashable { case table, sequence, schema, database, function, role }
+  package enum Kind: String, Sendable, Hashable { case table, sequence, schema, database, function, type, role }
 
   package enum Objects: Sendable, Hashable {
     case named([RelationName])
@@ -29,6 +29,8 @@ package struct GrantStatement: Sendable, Hashable {
   package var grantees: [String]
   /// WITH GRANT OPTION or GRANT OPTION FOR; for roles, the admin option.
   package var hasOption: Bool
+  /// REVOKE also takes what the grantees have passed on.
+  package var isCascade = false
 
   package init(
     isGrant: Bool, _ privileges: [Privilege], on kind: Kind, _ objects: Objects, grantees: [String],

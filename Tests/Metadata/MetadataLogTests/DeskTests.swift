@@ -197,18 +197,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(6), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(7), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(7)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(8)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 6, not 7",
+            .featureNotSupported, "the leader understands feature level 7, not 8",
             hint: "Run a newer version of kunlog.")))
   }
 

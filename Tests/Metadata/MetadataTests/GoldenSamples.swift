@@ -17,6 +17,7 @@ let goldenSamples: [Event] = {
     .shardCreated(ShardDefinition(id: shard, name: "shard2", replicas: [NodeID(rawValue: 4), NodeID(rawValue: 5)])),
     .replicaAdded(shard, NodeID(rawValue: 6)), .replicaRemoved(shard, NodeID(rawValue: 4)),
     .databaseCreated(DatabaseDefinition(id: object, name: "postgres", ownerID: owner)),
+    .databaseAltered(DatabaseDefinition(id: object, name: "shop", ownerID: owner)),
     .schemaCreated(SchemaDefinition(id: object, name: "sales", ownerID: owner)), .schemaDropped(object),
     .tableDropped(object), .columnDefaultChanged(object, column: 2, expression: "now()"),
     .indexCreated(

@@ -112,6 +112,7 @@ import Testing
     try fixture.append(.privilege(.grant(nil, on: [table], to: [role, nil], withGrantOption: false)))
     try fixture.append(.privilege(.grant(.select, on: [table], to: [role], withGrantOption: true)))
     try fixture.append(.privilege(.revoke(nil, on: [table], from: [nil], grantOptionOnly: false)))
+    try fixture.append(.privilege(.grant(.select, on: [table], to: [member], withGrantOption: false, grantor: role)))
     try fixture.append(.privilege(.grantRoles([role], to: [member], withAdminOption: true)))
     try fixture.append(
       .materializedView(.create(draft("mv", shard: 2), query: "SELECT id FROM t", dependencies: [table])))

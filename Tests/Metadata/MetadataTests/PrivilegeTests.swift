@@ -27,6 +27,22 @@ import Testing
         != nil)
   }
 
+  @Test func aCircleOfGrantOptionsDoesNotOutlastItsSource() throws {
+    var (fixture, table, a, b) = try cluster()
+    func grant(to role: ObjectID, by grantor: ObjectID?) -> Command {
+      .privilege(.grant(.select, on: [table], to: [role], withGrantOption: true, grantor: grantor))
+    }
+    func revoke(isCascade: Bool) -> Command {
+      .privilege(.revoke(nil, on: [table], from: [b], grantOptionOnly: false, isCascade: isCascade))
+    }
+    #expect(fixture.rejection(grant(to: a, by: b))?.sqlState == .insufficientPrivilege)
+    try fixture.append(grant(to: b, by: nil), grant(to: a, by: b), grant(to: b, by: a))
+    #expect(fixture.image.supportedGrants(on: table).map(\.grantor) == [nil, b, a])
+    #expect(fixture.rejection(revoke(isCascade: false))?.message == "dependent privileges exist")
+    try fixture.append(revoke(isCascade: true))
+    #expect(fixture.image.grants[table] == nil)
+  }
+
   @Test func whatIsGrantedToARoleItsMembersAndEverybodyAddsUp() throws {
     var (fixture, table, a, b) = try cluster()
     #expect(fixture.image.privileges(of: b, on: table) == [])

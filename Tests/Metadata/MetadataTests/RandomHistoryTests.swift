@@ -83,7 +83,7 @@ import Testing
     #expect(image.migrations.ofTablet.count == image.migrations.open.count)
     for id in image.grants.keys { #expect(image.privilegeTarget(id) != nil) }
     for list in image.grants.values {
-      for grant in list { #expect(grant.grantee.map { image.roles[$0] != nil } ?? true) }
+      for role in list.flatMap({ [$0.grantee, $0.grantor] }) { #expect(role.map { image.roles[$0] != nil } ?? true) }
     }
     for membership in image.memberships.values.joined() {
       #expect(image.roles[membership.roleID] != nil && image.roles[membership.memberID] != nil)
@@ -174,14 +174,18 @@ private func randomPrivilege(_ image: Image, _ table: ObjectID, _ chance: inout 
   let roles = image.roles.keys.sorted()
   let role = roles.randomElement(using: &chance) ?? WellKnown.firstRole
   let other = roles.randomElement(using: &chance) ?? WellKnown.firstRole
-  let scope = [PrivilegeScope.contents, .newTables(of: other), .newSequences(of: other)][Int(table.rawValue % 3)]
-  return switch chance.number(0...8) {
+  let scope = [
+    PrivilegeScope.contents, .new(.table, of: other), .new(.sequence, of: other), .new(.function, of: other),
+  ][Int(table.rawValue % 4)]
+  return switch chance.number(0...9) {
   case 6: .privilege(.grant(nil, on: [table], to: [role], withGrantOption: false, scope: .column(attribute: 1)))
   case 7: .privilege(.grant(nil, on: [WellKnown.publicSchema], to: [role], withGrantOption: false, scope: scope))
   case 8: .privilege(.revoke(nil, on: [WellKnown.publicSchema], from: [role], grantOptionOnly: false, scope: scope))
   case 0: .privilege(.grant(nil, on: [table], to: [role, nil], withGrantOption: false))
   case 1: .privilege(.grant(.select, on: [table, WellKnown.publicSchema], to: [role], withGrantOption: true))
-  case 2: .privilege(.revoke(nil, on: [table], from: [role], grantOptionOnly: chance.number(0...1) == 0))
+  case 2:
+    .privilege(.revoke(nil, on: [table], from: [role], grantOptionOnly: chance.number(0...1) == 0, isCascade: true))
+  case 9: .privilege(.grant(.select, on: [table], to: [other], withGrantOption: true, grantor: role))
   case 3: .dropRole(role)
   case 4: .privilege(.grantRoles([role], to: [other], withAdminOption: false))
   default: .privilege(.revokeRoles([role], from: [other], adminOptionOnly: false))

@@ -40,7 +40,7 @@ struct ActivityTables {
         "application_name": .text(other.application),
         "query": Self.hidden,
       ]
-      guard session.acts(as: other.user) else { return row }
+      guard session.sees(other.user) else { return row }
       (row["query"], row["state"], row["backend_type"]) = (
         .text(other.query), .text(other.state), .text("client backend")
       )
@@ -65,7 +65,7 @@ struct ActivityTables {
       let mean = sum.total / Double(max(1, sum.calls))
       // FNV-1a: the same on every node.
       let id = sum.query.utf8.reduce(UInt64(0xcbf2_9ce4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
-      let isShown = session.acts(as: sum.user)
+      let isShown = session.sees(sum.user)
       return [
         "userid": oid(image.role(named: sum.user)?.id), "dbid": oid(image.database(named: sum.database)?.id),
         "toplevel": .boolean(true),

@@ -92,7 +92,7 @@ final class ClusterActivity {
     let isHere = sessions.values.contains { $0.client.map { Int64($0.processID) } == pid }
     for (node, activity) in isHere ? [(nil, await own(.init()))] : await all() {
       guard let session = activity.sessions.first(where: { $0.pid == pid }) else { continue }
-      guard caller.acts(as: session.user),
+      guard caller.acts(as: session.user, or: .signalBackend),
         caller.isSuperuser || caller.image.role(named: session.user)?.isSuperuser != true
       else {
         throw SQLError(
@@ -119,7 +119,9 @@ extension [NodeActivity.Session] {
 
 extension ComputeSession {
   /// Whether it may see what sessions of that role do.
-  func acts(as role: String) -> Bool {
-    isSuperuser || image.role(named: role).map { image.acts(roleID, as: $0.id) } == true
+  func sees(_ role: String) -> Bool { acts(as: role, or: .readAllStatistics) }
+
+  fileprivate func acts(as role: String, or predefined: PredefinedRole) -> Bool {
+    image.acts(roleID, as: predefined.id) || image.role(named: role).map { image.acts(roleID, as: $0.id) } == true
   }
 }

@@ -4,7 +4,7 @@ import SQLTree
 import SQLTypes
 import SessionModel
 
-/// CREATE and DROP DATABASE.
+/// CREATE, ALTER and DROP DATABASE.
 @LoopActor
 struct DatabaseCommands {
   let session: ComputeSession
@@ -14,19 +14,13 @@ struct DatabaseCommands {
 
   func create(_ name: String, _ options: [DefinitionOption], text: String) async throws(SQLError) {
     try refuseBlock("CREATE DATABASE")
-    guard session.isSuperuser || session.image.roles[session.roleID]?.canCreateDatabase == true else {
-      throw SQLError(.insufficientPrivilege, "permission denied to create database")
-    }
+    try checkMayCreate("create")
     var owner = session.roleID
     for option in options {
       let value = option.value.text
       let place = text.characterPosition(of: option.location)
       switch option.name {
-      case "owner":
-        guard let role = session.image.role(named: value) else {
-          throw SQLError(.undefinedObject, "role \"\(value)\" does not exist")
-        }
-        owner = role.id
+      case "owner": owner = try session.definitions.owner(value)
       case "template": try checkTemplate(value, at: place)
       case "encoding":
         guard ["utf8", "utf-8", "unicode", "6", ""].contains(value.lowercased()) else {
@@ -42,6 +36,36 @@ struct DatabaseCommands {
       }
     }
     try await session.append([.createDatabase(name: name, ownerID: owner)])
+  }
+
+  private func checkMayCreate(_ verb: String) throws(SQLError) {
+    guard session.isSuperuser || session.image.roles[session.roleID]?.canCreateDatabase == true else {
+      throw SQLError(.insufficientPrivilege, "permission denied to \(verb) database")
+    }
+  }
+
+  func alter(_ statement: AlterObjectStatement) async throws(SQLError) {
+    let database = try named(statement.name.name)
+    try session.catalog.checkOwner(database.ownerID, "database", database.name)
+    let change: ObjectChange
+    switch statement.change {
+    case .owner(let role):
+      try checkMayCreate("change owner of")
+      change = .owner(try session.definitions.owner(role))
+    case .name(let name):
+      try checkMayCreate("rename")
+      try checkUnused(database, "rename")
+      change = .name(name)
+    default: throw SQLError(.featureNotSupported, "this change of a database is not supported")
+    }
+    try await session.append([.alterObject(database.id, change)])
+  }
+
+  func named(_ name: String) throws(SQLError) -> DatabaseDefinition {
+    guard let database = session.image.database(named: name) else {
+      throw SQLError(.invalidCatalogName, "database \"\(name)\" does not exist")
+    }
+    return database
   }
 
   private func checkTemplate(_ name: String, at place: Int?) throws(SQLError) {
@@ -67,17 +91,21 @@ struct DatabaseCommands {
       return session.report(.skipped(.invalidCatalogName, message + ", skipping"))
     }
     try session.catalog.checkOwner(database.ownerID, "database", name)
+    try checkUnused(database, "drop")
+    try await session.append([.dropDatabase(database.id)])
+  }
+
+  private func checkUnused(_ database: DatabaseDefinition, _ verb: String) throws(SQLError) {
     guard database.id != session.databaseID else {
-      throw SQLError(.objectInUse, "cannot drop the currently open database")
+      throw SQLError(.objectInUse, "cannot \(verb) the currently open database")
     }
     let others = session.services.databaseSessions[database.id, default: 0]
     guard others == 0 else {
       throw SQLError(
-        .objectInUse, "database \"\(name)\" is being accessed by other users",
+        .objectInUse, "database \"\(database.name)\" is being accessed by other users",
         detail: others == 1
           ? "There is 1 other session using the database." : "There are \(others) other sessions using the database.")
     }
-    try await session.append([.dropDatabase(database.id)])
   }
 
   private func refuseBlock(_ command: String) throws(SQLError) {

@@ -12,6 +12,7 @@ extension DefinitionCommands {
     _ statement: AlterObjectStatement, text: String, _ scope: StatementScope
   ) async throws(SQLError) {
     if statement.kind == .schema { return try await alterSchema(statement) }
+    if statement.kind == .database { return try await DatabaseCommands(session: session).alter(statement) }
     let name = statement.name
     guard let relation = try session.catalog.optionalRelation(name) else {
       if let schema = name.schema, session.image.schema(named: schema) == nil {
@@ -38,11 +39,10 @@ extension DefinitionCommands {
     }
   }
 
+  /// A role to which the session may give objects.
   func owner(_ name: String) throws(SQLError) -> ObjectID {
-    guard let role = session.image.role(named: name) else {
-      throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
-    }
-    guard session.image.acts(session.roleID, as: role.id) else {
+    let role = try RoleCommands(session: session).grantee(name)
+    guard session.image.isMember(session.roleID, of: role.id) else {
       throw SQLError(.insufficientPrivilege, "must be member of role \"\(name)\"")
     }
     return role.id

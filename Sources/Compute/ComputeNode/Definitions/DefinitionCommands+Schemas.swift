@@ -9,7 +9,7 @@ extension DefinitionCommands {
   func createSchema(
     _ statement: CreateSchemaStatement, text: String, _ scope: StatementScope
   ) async throws(SQLError) {
-    let name = statement.name
+    let name = statement.name.isEmpty ? session.user : statement.name
     guard !name.hasPrefix("pg_") else {
       throw SQLError(
         .reservedName, "unacceptable schema name \"\(name)\"",

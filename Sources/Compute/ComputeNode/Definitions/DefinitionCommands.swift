@@ -67,7 +67,8 @@ struct DefinitionCommands {
     case .createRole(let name, let isUser, let options):
       try await RoleCommands(session: session).create(name, isUser: isUser, options)
     case .grant(let statement): try await GrantCommands(session: session).run(statement)
-    case .dropOwned(let names): try await GrantCommands(session: session).dropOwned(by: names)
+    case .dropOwned(let names, let isCascade): try await OwnedObjects(of: names, session).drop(isCascade: isCascade)
+    case .reassignOwned(let names, let heir): try await OwnedObjects(of: names, session).reassign(to: heir)
     case .alterRole(let name, let options): try await RoleCommands(session: session).alter(name, options)
     case .dropRole(let names, let ifExists):
       // A role goes at once. So what a query of several statements has dropped before it must be gone too.
@@ -109,6 +110,7 @@ struct DefinitionCommands {
     case .dropRole: "DROP ROLE"
     case .grant(let statement): statement.commandName
     case .dropOwned: "DROP OWNED"
+    case .reassignOwned: "REASSIGN OWNED"
     case .drop(let statement): "DROP \(statement.kind.words.uppercased())"
     default: "this statement"
     }

@@ -4,18 +4,14 @@ import SQLTree
 import SQLTypes
 import SessionModel
 
-/// GRANT, REVOKE, ALTER DEFAULT PRIVILEGES and DROP OWNED.
+/// GRANT, REVOKE and ALTER DEFAULT PRIVILEGES.
 @LoopActor
 struct GrantCommands {
   let session: ComputeSession
   private var roles: RoleCommands { RoleCommands(session: session) }
 
   func run(_ statement: GrantStatement) async throws(SQLError) {
-    guard session.image.featureLevel >= FeatureLevel.privileges else {
-      throw SQLError(
-        .featureNotSupported, "\(statement.commandName) needs feature level \(FeatureLevel.privileges)",
-        hint: "Once all nodes run this version: kunlog cluster upgrade")
-    }
+    try session.requireLevel(FeatureLevel.privileges, for: statement.commandName)
     if statement.kind == .role, case .named(let names) = statement.objects {
       return try await roles.setMembership(
         of: statement.grantees, in: names.map(\.name), isGrant: statement.isGrant, hasOption: statement.hasOption)
@@ -23,19 +19,39 @@ struct GrantCommands {
     let grantees = try statement.grantees.map { name throws(SQLError) in
       name == "public" ? nil : try roles.grantee(name).id
     }
-    var commands: [Command] = []
+    var commands: [PrivilegeCommand] = []
     for (id, scope) in try objects(statement) {
       for (scope, wanted) in try privileges(statement, on: id, scope).sorted(by: { $0.key < $1.key }) {
-        let allowed = try allowed(wanted, on: id, scope, isGrant: statement.isGrant)
+        let (allowed, grantor) = try allowed(wanted, on: id, scope, isGrant: statement.isGrant)
         guard !allowed.isEmpty else { continue }
-        commands.append(
-          .privilege(
+        var grantees = grantees
+        // PUBLIC has these without a grant, so it is their absence that is recorded.
+        if case .new(let kind, let creator) = scope, kind.isPublicByDefault, id == session.databaseID,
+          grantees.contains(nil), !statement.hasOption
+        {
+          grantees.removeAll { $0 == nil }
+          let mark = PrivilegeScope.withheld(kind, by: creator)
+          commands.append(
             statement.isGrant
-              ? .grant(allowed, on: [id], to: grantees, withGrantOption: statement.hasOption, scope: scope)
-              : .revoke(allowed, on: [id], from: grantees, grantOptionOnly: statement.hasOption, scope: scope)))
+              ? .revoke(allowed, on: [id], from: [nil], grantOptionOnly: false, scope: mark)
+              : .grant(allowed, on: [id], to: [nil], withGrantOption: false, scope: mark))
+        }
+        if statement.isGrant {
+          commands.append(
+            .grant(
+              allowed, on: [id], to: grantees, withGrantOption: statement.hasOption, scope: scope, grantor: grantor))
+          continue
+        }
+        // MySQL's REVOKE does not ask who has granted.
+        let others = session.mysql == nil ? [] : Set((session.image.grants[id] ?? []).compactMap(\.grantor)).sorted()
+        commands += ([grantor] + others).map {
+          .revoke(
+            allowed, on: [id], from: grantees, grantOptionOnly: statement.hasOption, scope: scope, grantor: $0,
+            isCascade: statement.isCascade || session.mysql != nil)
+        }
       }
     }
-    if !commands.isEmpty { try await session.append(commands) }
+    if !commands.isEmpty { try await session.append(commands.map(Command.privilege)) }
   }
 
   private func objects(_ statement: GrantStatement) throws(SQLError) -> [(ObjectID, PrivilegeScope)] {
@@ -43,14 +59,6 @@ struct GrantCommands {
     switch statement.objects {
     case .routines(let references):
       return try references.map(session.alterationPlanner(image).routine).map { ($0.id, .object) }
-    case .future where kind == .function:
-      // Everybody may call a new function.
-      if !statement.isGrant {
-        session.report(
-          .warning(
-            .warning, "default privileges on functions have no effect", hint: "REVOKE EXECUTE after CREATE FUNCTION."))
-      }
-      return []
     case .named(let names): return try names.map { name throws(SQLError) in (try object(name, kind), .object) }
     case .contents(let schema): return [(try schema.map(session.catalog.schema)?.id ?? session.databaseID, .contents)]
     case .all(let names):
@@ -59,27 +67,26 @@ struct GrantCommands {
         return image.functions.values.filter { schemas.contains($0.schemaID) }.map(\.id).sorted().map { ($0, .object) }
       }
       return image.relationNames.filter {
-        schemas.contains($0.key.schemaID) && image.privilegeTarget($0.value)?.rawValue == kind.rawValue
+        schemas.contains($0.key.schemaID) && image.privilegeTarget($0.value)?.name == kind.rawValue
       }.map(\.value).sorted().map { ($0, .object) }
     case .future(let creators, let names):
       let places = names.isEmpty ? [session.databaseID] : try names.map(session.catalog.schema).map(\.id)
-      return try creators.map(ownRole).flatMap { role in
-        places.map { ($0, kind == .table ? .newTables(of: role) : .newSequences(of: role)) }
+      guard kind != .schema || names.isEmpty else {
+        throw SQLError(SQLState(rawValue: "0LP01"), "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS")
       }
+      let target = [PrivilegeTarget.sequence, .schema, .function, .type].first { $0.name == kind.rawValue } ?? .table
+      return try creators.map(session.definitions.owner).flatMap { role in places.map { ($0, .new(target, of: role)) } }
     }
-  }
-
-  private func ownRole(_ name: String) throws(SQLError) -> ObjectID {
-    try session.definitions.owner(roles.grantee(name).name)
   }
 
   private func object(_ name: RelationName, _ kind: GrantStatement.Kind) throws(SQLError) -> ObjectID {
     if kind == .schema { return try session.catalog.schema(name.name).id }
-    if kind == .database {
-      guard let database = session.image.database(named: name.name) else {
-        throw SQLError(.invalidCatalogName, "database \"\(name.name)\" does not exist")
+    if kind == .database { return try DatabaseCommands(session: session).named(name.name).id }
+    if kind == .type {
+      guard let type = try TypeCommands(session: session).found(name) else {
+        throw SQLError(.undefinedObject, "type \"\(name.name)\" does not exist")
       }
-      return database.id
+      return type.id
     }
     let id = try session.catalog.relation(name).id
     guard let target = session.image.privilegeTarget(id), kind == .table || target == .sequence else {
@@ -111,48 +118,49 @@ struct GrantCommands {
     return all
   }
 
-  /// The part that the role may grant or revoke. Grantors are not recorded, so a grant option does not allow to revoke.
+  /// The part that the role may grant or revoke, and in whose name; nil is the owner's.
   private func allowed(_ wanted: Privileges, on id: ObjectID, _ scope: PrivilegeScope, isGrant: Bool) throws(SQLError)
-    -> Privileges
+    -> (Privileges, grantor: ObjectID?)
   {
     let (image, role) = (session.image, session.roleID)
-    if session.isSuperuser || scope.creator != nil { return wanted }
-    if scope != .contents, let owner = image.owner(of: id), image.acts(role, as: owner) { return wanted }
-    let part = wanted.intersection(image.privileges(of: role, on: id, scope: scope, toGrant: true))
-    guard isGrant, !image.privileges(of: role, on: id, scope: scope).isEmpty, part == wanted || session.mysql == nil
+    if session.isSuperuser || scope.creator != nil { return (wanted, nil) }
+    if scope != .contents, let owner = image.owner(of: id), image.acts(role, as: owner) { return (wanted, nil) }
+    // In MySQL, what a user has granted outlasts their own privileges: it counts as the owner's.
+    let recordsGrantor = session.mysql == nil && image.featureLevel >= FeatureLevel.grantors
+    let grantor = recordsGrantor ? image.grantor(for: role, of: wanted, on: id, scope: scope) : nil
+    let options = isGrant ? image.privileges(of: role, on: id, scope: scope, toGrant: true) : []
+    let part = wanted.intersection(grantor?.options ?? options)
+    guard !image.privileges(of: role, on: id, scope: scope).isEmpty, part == wanted || session.mysql == nil
     else { throw session.catalog.denial(id) }
     if part != wanted {
+      let words = "\(part.isEmpty ? "no" : "not all") privileges \(isGrant ? "were granted" : "could be revoked")"
       session.report(
-        .warning(
-          SQLState(rawValue: "01007"),
-          "\(part.isEmpty ? "no" : "not all") privileges were granted for \"\(session.catalog.name(of: id))\""))
+        .warning(SQLState(rawValue: isGrant ? "01007" : "01006"), "\(words) for \"\(session.catalog.name(of: id))\""))
     }
-    return part
-  }
-
-  // MARK: Before a role is dropped
-
-  /// Revokes what the roles were granted.
-  func dropOwned(by names: [String]) async throws(SQLError) {
-    let (ids, image) = (try names.map(ownRole), session.image)
-    let objects =
-      image.relationNames.filter { image.schemas[$0.key.schemaID] != nil }.map(\.value)
-      + image.schemas.values.filter { $0.session == nil }.map(\.id)
-    if let owned = objects.filter({ image.owner(of: $0).map(ids.contains) == true }).min() {
-      throw SQLError(
-        .featureNotSupported, "DROP OWNED of objects is not supported",
-        hint: "Drop \"\(session.catalog.name(of: owned))\", or give it another owner.")
-    }
-    let commands = ids.flatMap(revocations)
-    if !commands.isEmpty { try await session.append(commands) }
+    return (part, grantor?.role)
   }
 
   /// Commands that revoke the role's privileges on all databases, and on the objects in the session's database.
   func revocations(from role: ObjectID) -> [Command] {
     let image = session.image
     return image.grants.sorted { $0.key < $1.key }.flatMap(\.value).filter {
-      ($0.grantee == role || $0.scope.creator == role)
+      $0.names(role)
         && (image.databases[$0.objectID] != nil || image.containers(of: $0.objectID).contains(session.databaseID))
-    }.map { .privilege(.revoke(nil, on: [$0.objectID], from: [$0.grantee], grantOptionOnly: false, scope: $0.scope)) }
+    }.map {
+      .privilege(
+        .revoke(
+          nil, on: [$0.objectID], from: [$0.grantee], grantOptionOnly: false, scope: $0.scope, grantor: $0.grantor,
+          isCascade: true))
+    }
+  }
+}
+
+extension ComputeSession {
+  /// Refuses what older nodes, which may still run, would ignore.
+  func requireLevel(_ level: UInt32, for what: String) throws(SQLError) {
+    guard image.featureLevel < level else { return }
+    throw SQLError(
+      .featureNotSupported, "\(what) needs feature level \(level)",
+      hint: "Once all nodes run this version: kunlog cluster upgrade")
   }
 }

@@ -61,7 +61,7 @@ struct RoleCommands {
   }
 
   func alter(_ name: String, _ options: [DefinitionOption]) async throws(SQLError) {
-    let role = try role(name)
+    let role = try grantee(name)
     let change = try roleChange(options)
     var onlyPassword = change
     onlyPassword.password = nil
@@ -81,13 +81,18 @@ struct RoleCommands {
     return role.id
   }
 
-  /// VALID UNTIL and BYPASSRLS.
+  /// VALID UNTIL, BYPASSRLS and NOINHERIT.
   private func attachments(_ options: [DefinitionOption], of role: ObjectID?) throws(SQLError) -> [Command] {
     var commands: [Command] = []
     if let flag = options.first(where: { $0.name == "bypassrls" }), session.image.featureLevel >= FeatureLevel.routines
     {
       commands = session.image.setting(OptionName.bypassesRowSecurity, of: role, to: flag.text == "true" ? "on" : nil)
       if !commands.isEmpty { try checkSuperuser("must be superuser to change bypassrls attribute") }
+    }
+    if let flag = options.first(where: { $0.name == "inherit" }) {
+      try checkMayChangeRoles()
+      if flag.text != "true" { try session.requireLevel(FeatureLevel.grantors, for: "NOINHERIT") }
+      commands += session.image.setting(OptionName.noInherit, of: role, to: flag.text == "true" ? nil : "on")
     }
     guard let limit = options.first(where: { $0.name == "validUntil" }) else { return commands }
     try checkMayChangeRoles()
@@ -109,6 +114,10 @@ struct RoleCommands {
         throw SQLError(.objectInUse, "current user cannot be dropped")
       }
       if role.isSuperuser { try checkSuperuser("must be superuser to drop superusers") }
+      guard PredefinedRole(role.id) == nil else {
+        throw SQLError(
+          .dependentObjectsStillExist, "cannot drop role \(name) because it is required by the database system")
+      }
       // In MySQL, privileges go with their user.
       if session.mysql != nil { commands += GrantCommands(session: session).revocations(from: role.id) }
       commands.append(.dropRole(role.id))
@@ -116,7 +125,7 @@ struct RoleCommands {
     if !commands.isEmpty { try await session.append(commands) }
   }
 
-  /// A role that GRANT or REVOKE names; the empty name is CURRENT_USER.
+  /// A role by its name; the empty name is CURRENT_USER.
   func grantee(_ name: String) throws(SQLError) -> RoleDefinition { try role(name.isEmpty ? session.user : name) }
 
   private func role(_ name: String) throws(SQLError) -> RoleDefinition {
@@ -162,8 +171,7 @@ struct RoleCommands {
       case ("password", .none): change.password = RoleChange.Password.none
       case ("password", .string(let password)): change.password = try .verifier(verifier(password))
       // REPLICATION has no effect here. Dumps set it for superusers.
-      case ("inherit", .boolean(true)), ("isreplication", _), ("bypassrls", _), ("validUntil", _): break
-
+      case ("inherit", _), ("isreplication", _), ("bypassrls", _), ("validUntil", _): break
       default: throw SQLError(.featureNotSupported, "role option \"\(option.name)\" is not supported")
       }
     }

@@ -91,7 +91,7 @@ struct RoutineCommands {
       case "name": function.name = value
       case "schema":
         function.schemaID = try session.catalog.allowedSchema(RelationName(schema: value, name: function.name)).id
-      case "owner": function.ownerID = try session.definitions.owner(value.isEmpty ? session.user : value)
+      case "owner": function.ownerID = try session.definitions.owner(value)
       default:
         throw SQLError(.featureNotSupported, "the option \(option.name.uppercased()) of functions is not supported")
       }

@@ -149,11 +149,7 @@ struct TypeCommands {
       case .name(let new): type.name = new
       case .schema(let schema):
         type.schemaID = try session.catalog.allowedSchema(RelationName(schema: schema, name: type.name)).id
-      case .owner(let role):
-        guard let owner = session.image.role(named: role) else {
-          throw SQLError(.undefinedObject, "role \"\(role)\" does not exist")
-        }
-        type.ownerID = owner.id
+      case .owner(let role): type.ownerID = try session.definitions.owner(role)
       case .constraintName(let old, let new):
         guard case .domain(var domain) = type.kind, let place = domain.constraints.firstIndex(where: { $0.name == old })
         else {

@@ -72,7 +72,7 @@ struct CatalogNames: Sendable {
       return visible ? Self.quoted(name) : Self.quoted(schema) + "." + Self.quoted(name)
     case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type, view)
     case SQLType.regnamespace.oid: return image.schemas[id].map { Self.quoted($0.name) }
-    case SQLType.regrole.oid: return image.roles[id].map { Self.quoted($0.name) }
+    case SQLType.regrole.oid: return image.role(id).map { Self.quoted($0.name) }
     case SQLType.regtype.oid where oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension:
       return UserTypeNames.name(oid, image, session) ?? name(.regclass, oid)
     default: return ConversionContext.typeName(type, oid)

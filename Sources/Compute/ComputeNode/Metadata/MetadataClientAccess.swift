@@ -76,7 +76,7 @@ extension Event {
       .viewReplaced, .viewDropped, .columnDefaultChanged, .tableOptionsChanged, .databaseCreated, .schemaCreated,
       .schemaDropped:
       false
-    case .schemaAltered, .indexAltered, .commentChanged, .databaseDropped, .type: false
+    case .schemaAltered, .indexAltered, .commentChanged, .databaseAltered, .databaseDropped, .type: false
     case .tableAltered(_, let changesTablets): changesTablets
     case .migration(.routed), .transaction(.definitionsAdded): true
     default: family == .catalog || family == .placement

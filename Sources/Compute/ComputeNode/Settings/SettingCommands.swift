@@ -92,7 +92,7 @@ struct SettingCommands {
     }
     // The login role must still exist: a new role of the same name must not lend it rights.
     guard image.roles[session.login.id] != nil,
-      isSessionUser ? base.isSuperuser || role.id == base.id : image.acts(base.id, as: role.id)
+      isSessionUser ? base.isSuperuser || role.id == base.id : image.isMember(base.id, of: role.id)
     else {
       throw SQLError(
         .insufficientPrivilege,

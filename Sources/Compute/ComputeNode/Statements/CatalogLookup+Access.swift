@@ -83,6 +83,28 @@ extension CatalogLookup {
     try check([.usage, .update], on: id)
   }
 
+  /// New columns, functions and types need USAGE on the types that they name. Values of a type need none.
+  func checkTypes(in command: Command) throws(SQLError) {
+    let types: [SQLType]
+    switch command {
+    case .createTable(let draft): types = draft.columns.map(\.type)
+    case .createView(let draft, _): types = draft.columns.map(\.type)
+    case .function(.create(let function, _)): types = function.arguments.map(\.type) + [function.result ?? .void]
+    case .type(.create(let type)): types = type.parts
+    case .alterTable(_, let actions):
+      types = actions.compactMap { action in
+        if case .addColumn(let column, _) = action { return column.type }
+        if case .setType(_, let type, _) = action { return type }
+        return nil
+      }
+    default: return
+    }
+    for type in types {
+      let id = ObjectID(rawValue: (type.elementType ?? type).oid)
+      if session.image.types[id] != nil { try check(.usage, on: id) }
+    }
+  }
+
   /// The schema for a new object, if the role may create objects there.
   func allowedSchema(_ name: RelationName) throws(SQLError) -> SchemaDefinition {
     let schema = try creationSchema(name)
@@ -92,12 +114,13 @@ extension CatalogLookup {
 
   func denial(_ id: ObjectID) -> SQLError {
     let image = session.image
-    let kind = image.views[id] != nil ? "view" : image.privilegeTarget(id)?.rawValue ?? "relation"
+    let kind = image.views[id] != nil ? "view" : image.privilegeTarget(id)?.name ?? "relation"
     return SQLError(.insufficientPrivilege, "permission denied for \(kind) \(name(of: id))")
   }
 
   func name(of id: ObjectID) -> String {
-    session.image.relation(id)?.name ?? session.image.functions[id]?.name ?? session.image.schemas[id]?.name ?? session
-      .image.databases[id]?.name ?? "\(id)"
+    let image = session.image
+    let ofMember = image.relation(id)?.name ?? image.functions[id]?.name ?? image.types[id]?.name
+    return ofMember ?? image.schemas[id]?.name ?? image.databases[id]?.name ?? "\(id)"
   }
 }

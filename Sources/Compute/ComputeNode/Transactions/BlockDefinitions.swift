@@ -34,6 +34,7 @@ extension ComputeSession {
   /// roles and databases.
   @discardableResult
   func append(_ commands: [Command], preconditions: [Precondition] = []) async throws(SQLError) -> [Event] {
+    if !isSuperuser { for command in commands { try catalog.checkTypes(in: command) } }
     let events: [Event]
     if definesInBlock, let transaction, commands.allSatisfy(\.isDefinition) {
       let definitions = transaction.definitions ?? BlockDefinitions(id: services.coordinator.beginDefinitions())

@@ -7,22 +7,34 @@ extension Image {
     if sequences[id] != nil { return .sequence }
     if schemas[id] != nil { return .schema }
     if databases[id] != nil { return .database }
-    return functions[id] != nil ? .function : nil
+    if functions[id] != nil { return .function }
+    return types[id] != nil ? .type : nil
   }
 
   /// The role that owns an object.
   package func owner(of id: ObjectID) -> ObjectID? {
     tables[id]?.ownerID ?? views[id]?.ownerID ?? sequences[id]?.ownerID ?? schemas[id]?.ownerID
-      ?? databases[id]?.ownerID ?? functions[id]?.ownerID
+      ?? databases[id]?.ownerID ?? functions[id]?.ownerID ?? types[id]?.ownerID
   }
 
   /// The role itself and all roles of which it is a member, directly or not, in ascending order.
-  package func roles(of id: ObjectID) -> [ObjectID] {
-    guard memberships[id] != nil else { return [id] }
+  package func roles(of id: ObjectID) -> [ObjectID] { roles(of: id) { _ in true } }
+
+  /// Those whose privileges it has without SET ROLE: a NOINHERIT role gets none from its memberships, nor passes them on.
+  package func inheritedRoles(of id: ObjectID) -> [ObjectID] { roles(of: id, through: inherits) }
+
+  package func inherits(_ role: ObjectID) -> Bool { option(OptionName.noInherit, of: role) == nil }
+
+  private func roles(of id: ObjectID, through isFollowed: (ObjectID) -> Bool) -> [ObjectID] {
+    func held(_ role: ObjectID) -> [RoleMembership] {
+      (memberships[role] ?? []) + (PredefinedRole(role) == .monitor ? PredefinedRole.memberships : [])
+    }
+    guard !held(id).isEmpty else { return [id] }
     var seen: Set<ObjectID> = [id]
     var pending = [id]
     while let role = pending.popLast() {
-      for membership in memberships[role] ?? [] where seen.insert(membership.roleID).inserted {
+      guard isFollowed(role) else { continue }
+      for membership in held(role) where seen.insert(membership.roleID).inserted {
         pending.append(membership.roleID)
       }
     }
@@ -31,7 +43,12 @@ extension Image {
 
   /// Whether the role may do what the other one may.
   package func acts(_ role: ObjectID, as other: ObjectID) -> Bool {
-    role == other || roles[role]?.isSuperuser == true || roles(of: role).contains(other)
+    role == other || roles[role]?.isSuperuser == true || inheritedRoles(of: role).contains(other)
+  }
+
+  /// Whether the role may become the other one, by SET ROLE.
+  package func isMember(_ role: ObjectID, of other: ObjectID) -> Bool {
+    roles[role]?.isSuperuser == true || roles(of: role).contains(other)
   }
 
   /// Whether the role may make others members of the other one, by the admin option.
@@ -40,13 +57,14 @@ extension Image {
       || roles(of: role).contains { memberships[$0]?.contains { $0.roleID == other && $0.isAdmin } == true }
   }
 
-  /// Everybody may use a schema or database until something is granted or revoked on it. Applications of versions without GRANT rely on it.
+  /// Everybody may use a schema, database or type until something is granted or revoked on it. Applications of versions
+  /// without GRANT rely on it.
   package func isOpen(_ id: ObjectID) -> Bool { grants[id]?.contains { $0.scope == .closed } != true }
 
   /// The schema and the database that an object is in. A schema or database is in itself.
   package func containers(of id: ObjectID) -> [ObjectID] {
     let ofRelation = tables[id]?.schemaID ?? views[id]?.schemaID ?? sequences[id]?.schemaID
-    guard let schema = schemas[ofRelation ?? functions[id]?.schemaID ?? id] else {
+    guard let schema = schemas[ofRelation ?? functions[id]?.schemaID ?? types[id]?.schemaID ?? id] else {
       return [id]
     }
     return [schema.id, schema.databaseID ?? WellKnown.firstDatabase]
@@ -65,7 +83,11 @@ extension Image {
     if scope == .contents ? roles[role]?.isSuperuser == true : owner(of: object).map({ acts(role, as: $0) }) == true {
       return all
     }
-    let (bearers, containers) = (roles(of: role), containers(of: object))
+    let containers = containers(of: object)
+    var bearers = inheritedRoles(of: role)
+    if containers.last.flatMap({ databases[$0] }).map({ bearers.contains($0.ownerID) }) == true {
+      bearers.append(PredefinedRole.databaseOwner.id)
+    }
     func granted(_ id: ObjectID, _ scope: PrivilegeScope) -> Privileges {
       (grants[id] ?? []).reduce([]) {
         $1.scope == scope && $1.grantee.map(bearers.contains) != false
@@ -75,10 +97,51 @@ extension Image {
     var found = containers.reduce(Privileges()) { $0.union(granted($1, .contents)) }
     if scope == .contents { return found }
     if target == .schema, !found.isEmpty { found.insert(.usage) }
-    if !toGrant, target != .table, target != .function, isOpen(containers[0]) {
-      found.formUnion(all.subtracting(.update))
+    if !toGrant {
+      if target != .table, target != .function, isOpen(target == .type ? object : containers[0]) {
+        found.formUnion(all.subtracting(.update))
+      }
+      for predefined in bearers.compactMap(PredefinedRole.init(_:)) {
+        found.formUnion(predefined.privileges(on: target))
+      }
     }
     return found.union(granted(object, .object)).union(granted(object, scope)).intersection(all)
+  }
+
+  /// In whose name a role grants or revokes: of the roles that it acts as, the one that holds the most of the wanted grant
+  /// options itself. nil if none holds any.
+  package func grantor(
+    for role: ObjectID, of wanted: Privileges, on object: ObjectID, scope: PrivilegeScope
+  ) -> (role: ObjectID, options: Privileges)? {
+    ([role] + inheritedRoles(of: role))
+      .map { (role: $0, options: (grants[object] ?? []).options(of: $0, scope).intersection(wanted)) }
+      .filter { !$0.options.isEmpty }
+      .max { $0.options.rawValue.nonzeroBitCount < $1.options.rawValue.nonzeroBitCount }
+  }
+
+  /// An object's grants, reduced to what an unbroken chain of grant options leads to from its owner. Each stands after
+  /// those that it rests on, which is the order in which a dump must repeat them.
+  package func supportedGrants(on object: ObjectID) -> [PrivilegeGrant] {
+    let (all, owner) = (grants[object] ?? [], owner(of: object))
+    var supported = all.filter { $0.grantor == nil || $0.grantor == owner }
+    var isGrowing = supported.count < all.count
+    while isGrowing {
+      isGrowing = false
+      for var grant in all {
+        guard let grantor = grant.grantor, grantor != owner else { continue }
+        let options = supported.options(of: grantor, grant.scope)
+        grant.privileges.formIntersection(options)
+        grant.grantOptions.formIntersection(options)
+        guard !grant.privileges.isEmpty, !supported.contains(grant) else { continue }
+        if let place = supported.firstIndex(where: grant.isSameEntry) {
+          supported[place] = grant
+        } else {
+          supported.append(grant)
+        }
+        isGrowing = true
+      }
+    }
+    return supported
   }
 
   /// Those on a table or view, or on one of its columns.
@@ -94,5 +157,12 @@ extension Image {
       tables[id].flatMap { $0.columnNumber(name).map($0.attributeNumber) }
       ?? views[id]?.columns.firstIndex { $0.name == name }.map { $0 + 1 }
     return attribute.map(PrivilegeScope.column)
+  }
+}
+
+extension [PrivilegeGrant] {
+  /// The grant options that these give to the role itself. Those on an object hold for its columns too.
+  fileprivate func options(of role: ObjectID, _ scope: PrivilegeScope) -> Privileges {
+    reduce([]) { $1.grantee == role && ($1.scope == scope || $1.scope == .object) ? $0.union($1.grantOptions) : $0 }
   }
 }

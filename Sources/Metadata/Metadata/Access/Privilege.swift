@@ -34,8 +34,22 @@ package struct Privileges: OptionSet, Sendable, Hashable {
 }
 
 /// A kind of object with privileges.
-package enum PrivilegeTarget: String, Sendable, Hashable {
-  case table, sequence, schema, database, function
+package enum PrivilegeTarget: Sendable, Hashable, Comparable {
+  case table, sequence, schema, database, function, type
+
+  package var name: String {
+    switch self {
+    case .table: "table"
+    case .sequence: "sequence"
+    case .schema: "schema"
+    case .database: "database"
+    case .function: "function"
+    case .type: "type"
+    }
+  }
+
+  /// Whether everybody may use a new one, unless its creator withholds that.
+  package var isPublicByDefault: Bool { self == .function || self == .type }
 
   /// Its possible privileges: the meaning of ALL PRIVILEGES.
   package var all: Privileges {
@@ -45,6 +59,7 @@ package enum PrivilegeTarget: String, Sendable, Hashable {
     case .schema: [.usage, .create]
     case .database: [.create, .connect, .temporary]
     case .function: .execute
+    case .type: .usage
     }
   }
 }
@@ -55,11 +70,12 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
   case column(attribute: Int)
   /// All relations in the schema or database, whenever they are made: MySQL's `db.*`. With CREATE, the grantee acts as their owner.
   case contents
-  /// Tables and views that the role makes there later get the privileges: ALTER DEFAULT PRIVILEGES.
-  case newTables(of: ObjectID)
-  case newSequences(of: ObjectID)
-  /// Marks a schema or database on which something was granted or revoked; see `Image.isOpen`.
+  /// Objects that the role makes there later get the privileges: ALTER DEFAULT PRIVILEGES. Views count as tables.
+  case new(PrivilegeTarget, of: ObjectID)
+  /// Marks a schema, database or type on which something was granted or revoked; see `Image.isOpen`.
   case closed
+  /// Marks a database in which PUBLIC does not get its default privilege on the role's new functions or types.
+  case withheld(PrivilegeTarget, by: ObjectID)
 
   /// The privileges that can be granted with it.
   package func all(on target: PrivilegeTarget) -> Privileges {
@@ -68,15 +84,24 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
     case .column: target == .table ? [.select, .insert, .update, .references] : []
     case _ where target != .schema && target != .database, .closed: []
     case .contents: PrivilegeTarget.table.all.union([.usage, .create])
-    case .newTables: PrivilegeTarget.table.all
-    case .newSequences: PrivilegeTarget.sequence.all
+    case .new(let kind, _): kind == .database || kind == target ? [] : kind.all
+    case .withheld(let kind, _): kind.isPublicByDefault && target == .database ? kind.all : []
+    }
+  }
+
+  /// The feature level from which it may be in the log.
+  var featureLevel: UInt32 {
+    switch self {
+    case .object: FeatureLevel.coordination
+    case .column, .contents, .closed, .new(.table, _), .new(.sequence, _): FeatureLevel.privileges
+    case .new, .withheld: FeatureLevel.grantors
     }
   }
 
   /// The role whose new objects it concerns.
   package var creator: ObjectID? {
     switch self {
-    case .newTables(let role), .newSequences(let role): role
+    case .new(_, let role), .withheld(_, let role): role
     default: nil
     }
   }
@@ -87,14 +112,14 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
     case .object: ""
     case .column(let attribute): " (column \(attribute))"
     case .contents: " (all relations)"
-    case .newTables(let role): " (new tables of role \(role))"
-    case .newSequences(let role): " (new sequences of role \(role))"
+    case .new(let kind, let role): " (new \(kind.name)s of role \(role))"
+    case .withheld(let kind, let role): " (withheld on new \(kind.name)s of role \(role))"
     case .closed: " (no longer by default)"
     }
   }
 }
 
-/// The privileges of a grantee on an object.
+/// The privileges that a grantee has on an object from one grantor.
 package struct PrivilegeGrant: Sendable, Hashable {
   package var objectID: ObjectID
   /// nil: PUBLIC, that is, every role.
@@ -103,15 +128,31 @@ package struct PrivilegeGrant: Sendable, Hashable {
   /// Those that the grantee may grant to others.
   package var grantOptions: Privileges
   package var scope: PrivilegeScope
+  /// The role whose grant option they come from; nil: whoever owns the object.
+  package var grantor: ObjectID?
   package init(
     objectID: ObjectID, grantee: ObjectID?, privileges: Privileges, grantOptions: Privileges = [],
-    scope: PrivilegeScope = .object
+    scope: PrivilegeScope = .object, grantor: ObjectID? = nil
   ) {
     self.scope = scope
+    self.grantor = grantor
     self.objectID = objectID
     self.grantee = grantee
     self.privileges = privileges
     self.grantOptions = grantOptions
+  }
+
+  /// Whether one takes the other's place among the grants of an object.
+  func isSameEntry(as other: PrivilegeGrant) -> Bool {
+    grantee == other.grantee && scope == other.scope && grantor == other.grantor
+  }
+
+  /// Whether it needs the role to exist.
+  package func names(_ role: ObjectID) -> Bool { grantee == role || grantor == role || scope.creator == role }
+
+  /// The entry's name in audits.
+  package func title(_ roleName: (ObjectID) -> String) -> String {
+    (grantee.map(roleName) ?? "PUBLIC") + scope.suffix + (grantor.map { " from \(roleName($0))" } ?? "")
   }
 }
 
@@ -151,9 +192,14 @@ package enum PrivilegeEvent: Sendable, Hashable {
 /// Commands about privileges (privilege.proto).
 package enum PrivilegeCommand: Sendable, Hashable {
   /// `privileges` nil: all that the object's kind has. Grantees: nil is PUBLIC.
-  case grant(Privileges?, on: [ObjectID], to: [ObjectID?], withGrantOption: Bool, scope: PrivilegeScope = .object)
-  /// `grantOptionOnly`: the privileges remain, but can no longer be granted to others.
-  case revoke(Privileges?, on: [ObjectID], from: [ObjectID?], grantOptionOnly: Bool, scope: PrivilegeScope = .object)
+  case grant(
+    Privileges?, on: [ObjectID], to: [ObjectID?], withGrantOption: Bool, scope: PrivilegeScope = .object,
+    grantor: ObjectID? = nil)
+  /// Revokes what this grantor has granted. `grantOptionOnly`: the privileges remain, but can no longer be granted to
+  /// others. `isCascade`: what the grantees have passed on goes too; without it, that is a reason to refuse.
+  case revoke(
+    Privileges?, on: [ObjectID], from: [ObjectID?], grantOptionOnly: Bool, scope: PrivilegeScope = .object,
+    grantor: ObjectID? = nil, isCascade: Bool = false)
   case grantRoles([ObjectID], to: [ObjectID], withAdminOption: Bool)
   case revokeRoles([ObjectID], from: [ObjectID], adminOptionOnly: Bool)
 }

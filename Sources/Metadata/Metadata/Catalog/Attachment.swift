@@ -88,6 +88,7 @@ package enum OptionName {
   package static let rowSecurity = "row security"
   package static let forcedRowSecurity = "forced row security"
   package static let bypassesRowSecurity = "bypass row security"
+  package static let noInherit = "no inherit"
   /// Microseconds since 2000-01-01.
   package static let validUntil = "valid until"
   /// Followed by a setting's name. Those of the whole cluster belong to `pg_catalog`.

@@ -4,6 +4,7 @@ import SQLTypes
 extension Decision {
   mutating func alterObject(_ id: ObjectID, _ change: ObjectChange) throws(Rejection) {
     if let schema = image.schemas[id] { return try alter(schema, change) }
+    if let database = image.databases[id] { return try alter(database, change) }
     switch image.relation(id) {
     case .table(let table): try alter(table, change)
     case .index(let index):

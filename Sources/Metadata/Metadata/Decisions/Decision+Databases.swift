@@ -26,14 +26,42 @@ extension SchemaDefinition {
 /// Databases and temporary schemas.
 extension Decision {
   mutating func createDatabase(_ name: String, _ owner: ObjectID) throws(Rejection) {
-    try checkName(name)
+    try checkNewDatabase(name)
     try checkRole(owner)
-    guard !image.databases.values.contains(where: { $0.name == name }) else {
-      throw Rejection(.duplicateDatabase, "database \"\(name)\" already exists")
-    }
     let id = nextID
     emit(.databaseCreated(DatabaseDefinition(id: id, name: name, ownerID: owner)))
     emit(.schemaCreated(SchemaDefinition(id: nextID, name: "public", ownerID: owner, databaseID: id)))
+  }
+
+  private func checkNewDatabase(_ name: String) throws(Rejection) {
+    try checkName(name)
+    guard image.database(named: name) == nil else {
+      throw Rejection(.duplicateDatabase, "database \"\(name)\" already exists")
+    }
+  }
+
+  mutating func alter(_ old: DatabaseDefinition, _ change: ObjectChange) throws(Rejection) {
+    var database = old
+    switch change {
+    case .name(let name):
+      guard old.id != WellKnown.firstDatabase else {
+        throw Rejection(.objectInUse, "cannot rename database \"\(old.name)\": the cluster needs it")
+      }
+      try checkNewDatabase(name)
+      database.name = name
+    case .owner(let owner):
+      try checkRole(owner)
+      guard owner != old.ownerID else { return }
+      database.ownerID = owner
+    case .schema: throw Rejection(.wrongObjectType, "a database is in no schema")
+    }
+    try require(FeatureLevel.grantors, "changes of databases")
+    emit(.databaseAltered(database))
+    // The schema `public` belongs to the database's owner, until it is given to somebody else.
+    let key = SchemaDefinition.key("public", in: old.id == WellKnown.firstDatabase ? nil : old.id)
+    if case .owner = change, let id = image.schemaNames[key], image.owner(of: id) == old.ownerID {
+      try alterObject(id, change)
+    }
   }
 
   /// With everything that it contains.

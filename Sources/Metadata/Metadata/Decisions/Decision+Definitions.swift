@@ -199,7 +199,7 @@ struct DefinitionClaims {
       }
     case .privilege(.changed(let grant)):
       changed.insert(grant.objectID)
-      needed.formUnion([grant.grantee, grant.scope.creator].compactMap { $0 })
+      needed.formUnion([grant.grantee, grant.grantor, grant.scope.creator].compactMap { $0 })
     case .function(.created(let function)), .function(.replaced(let function)):
       add(function.id, function.signature, function.schemaID, function.ownerID, image)
       needed.formUnion(function.typeObjects)

@@ -39,10 +39,7 @@ extension Decision {
     var function = draft
     guard let known = image.functionNames[draft.key].flatMap({ image.functions[$0] }) else {
       function.id = nextID
-      emit(.function(.created(function)))
-      // As in PostgreSQL, everybody may call it.
-      if !function.traits.isEmpty { add(PrivilegeGrant(objectID: function.id, grantee: nil, privileges: .execute)) }
-      return
+      return emit(.function(.created(function)))
     }
     guard orReplace else {
       throw Rejection(

@@ -4,31 +4,36 @@ import SQLTypes
 extension Decision {
   mutating func decide(_ command: PrivilegeCommand) throws(Rejection) {
     switch command {
-    case .grant(let privileges, let objects, let grantees, let withGrantOption, let scope):
+    case .grant(let privileges, let objects, let grantees, let withGrantOption, let scope, let grantor):
       for object in objects {
         let wanted = try checked(privileges, on: object, scope)
+        if let grantor { try checkGrantor(grantor, of: wanted, on: object, scope) }
         if scope.creator == nil { close(object) }
         for grantee in grantees {
           try checkGrantee(grantee, withGrantOption)
           add(
             PrivilegeGrant(
               objectID: object, grantee: grantee, privileges: wanted, grantOptions: withGrantOption ? wanted : [],
-              scope: scope))
+              scope: scope, grantor: grantor))
         }
       }
-    case .revoke(let privileges, let objects, let grantees, let grantOptionOnly, let scope):
+    case .revoke(let privileges, let objects, let grantees, let grantOptionOnly, let scope, let grantor, let isCascade):
       for grantee in grantees { try checkGrantee(grantee, false) }
       for object in objects {
         let unwanted = try checked(privileges, on: object, scope)
         if scope.creator == nil { close(object) }
         let includesColumns = scope == .object && image.privilegeTarget(object) == .table
+        let owner = image.owner(of: object)
         for old in image.grants[object] ?? []
-        where grantees.contains(old.grantee) && (old.scope == scope || includesColumns) {
+        where grantees.contains(old.grantee) && (old.scope == scope || includesColumns)
+          && old.grantor ?? owner == grantor ?? owner
+        {
           var grant = old
           grant.grantOptions.subtract(unwanted)
           if !grantOptionOnly { grant.privileges.subtract(unwanted) }
           if grant != old { emit(.privilege(.changed(grant))) }
         }
+        try revokeDependents(on: object, isCascade)
       }
     case .grantRoles(let roles, let members, let isAdmin):
       for role in roles {
@@ -41,43 +46,79 @@ extension Decision {
     }
   }
 
-  mutating func add(_ more: PrivilegeGrant) {
-    let old = image.grants[more.objectID]?.first { $0.grantee == more.grantee && $0.scope == more.scope }
+  private mutating func add(_ more: PrivilegeGrant) {
+    let old = image.grants[more.objectID]?.first(where: more.isSameEntry)
     var grant = more
     grant.privileges.formUnion(old?.privileges ?? [])
     grant.grantOptions.formUnion(old?.grantOptions ?? [])
     if grant != old { emit(.privilege(.changed(grant))) }
   }
 
-  /// Closes an open schema or database. PUBLIC keeps only PostgreSQL's default privileges.
-  private mutating func close(_ id: ObjectID) {
+  /// The compute node has checked this too, but perhaps before a REVOKE.
+  private func checkGrantor(_ grantor: ObjectID, of wanted: Privileges, on object: ObjectID, _ scope: PrivilegeScope)
+    throws(Rejection)
+  {
+    try require(FeatureLevel.grantors, "grantors")
+    let best = image.grantor(for: grantor, of: wanted, on: object, scope: scope)
+    guard best?.role == grantor, best?.options == wanted, scope != .contents, scope.creator == nil else {
+      throw Rejection(
+        .insufficientPrivilege, "role \"\(image.role(grantor)?.name ?? "\(grantor)")\" does not have the grant option")
+    }
+  }
+
+  /// Revokes what was passed on by a grant option that is gone.
+  private mutating func revokeDependents(on object: ObjectID, _ isCascade: Bool) throws(Rejection) {
+    let supported = image.supportedGrants(on: object)
+    for var grant in image.grants[object] ?? [] where grant.grantor != nil && !supported.contains(grant) {
+      guard isCascade else {
+        throw Rejection(
+          .dependentObjectsStillExist, "dependent privileges exist", hint: "Use CASCADE to revoke them too.")
+      }
+      let rest = supported.first(where: grant.isSameEntry)
+      (grant.privileges, grant.grantOptions) = (rest?.privileges ?? [], rest?.grantOptions ?? [])
+      emit(.privilege(.changed(grant)))
+    }
+  }
+
+  /// Closes an open schema, database or type. PUBLIC keeps PostgreSQL's default privileges, unless they are withheld.
+  private mutating func close(_ id: ObjectID, isWithheld: Bool = false) {
     guard image.featureLevel >= FeatureLevel.privileges, image.isOpen(id), let target = image.privilegeTarget(id),
-      target == .schema || target == .database
+      [.schema, .database, .type].contains(target)
     else { return }
     add(PrivilegeGrant(objectID: id, grantee: nil, privileges: target.all, scope: .closed))
-    if target == .database || image.schemas[id]?.name == "public" {
+    if !isWithheld, target != .schema || image.schemas[id]?.name == "public" {
       add(PrivilegeGrant(objectID: id, grantee: nil, privileges: target.all.subtracting(.create)))
     }
   }
 
-  /// Gives new relations their default privileges.
+  /// Gives new objects their default privileges.
   mutating func grantDefaults(to events: ArraySlice<Event>) {
-    guard !image.grants.isEmpty else { return }
     for (place, event) in zip(events.indices, events) {
-      let (id, schema, scope): (ObjectID, ObjectID, PrivilegeScope)
       switch event {
-      case .tableCreated(let table): (id, schema, scope) = (table.id, table.schemaID, .newTables(of: table.ownerID))
-      case .viewCreated(let view): (id, schema, scope) = (view.id, view.schemaID, .newTables(of: view.ownerID))
+      case .tableCreated(let table): grantDefaults(to: table.id)
+      case .viewCreated(let view): grantDefaults(to: view.id)
+      case .schemaCreated(let schema): grantDefaults(to: schema.id)
+      case .type(.created(let type)): grantDefaults(to: type.id)
+      case .function(.created(let function)) where !function.traits.isEmpty: grantDefaults(to: function.id)
       case .sequenceCreated(let sequence):
         // It takes the place of another one: see `restart`.
         if case .sequenceDropped? = events[..<place].last { continue }
-        (id, schema, scope) = (sequence.id, sequence.schemaID, .newSequences(of: sequence.ownerID))
+        grantDefaults(to: sequence.id)
       default: continue
       }
-      for var grant in image.containers(of: schema).flatMap({ image.grants[$0] ?? [] }) where grant.scope == scope {
-        (grant.objectID, grant.scope) = (id, .object)
-        add(grant)
-      }
+    }
+  }
+
+  private mutating func grantDefaults(to id: ObjectID) {
+    guard let target = image.privilegeTarget(id), let owner = image.owner(of: id) else { return }
+    let rules = image.containers(of: id).flatMap { image.grants[$0] ?? [] }
+    let defaults = rules.filter { $0.scope == .new(target, of: owner) }
+    let isWithheld = rules.contains { $0.scope == .withheld(target, by: owner) }
+    if target == .function, !isWithheld { add(PrivilegeGrant(objectID: id, grantee: nil, privileges: .execute)) }
+    if isWithheld || !defaults.isEmpty { close(id, isWithheld: isWithheld) }
+    for var grant in defaults {
+      (grant.objectID, grant.scope) = (id, .object)
+      add(grant)
     }
   }
 
@@ -85,7 +126,7 @@ extension Decision {
   private func checked(_ privileges: Privileges?, on id: ObjectID, _ scope: PrivilegeScope) throws(Rejection)
     -> Privileges
   {
-    if scope != .object { try require(FeatureLevel.privileges, "such privileges") }
+    try require(image.types[id] == nil ? scope.featureLevel : FeatureLevel.grantors, "such privileges")
     if let creator = scope.creator { try checkRole(creator) }
     guard let target = image.privilegeTarget(id) else {
       if let relation = image.relation(id) {
@@ -99,8 +140,8 @@ extension Decision {
     guard strange.isEmpty, !privileges.isEmpty else {
       throw Rejection(
         Decision.invalidGrantOperation,
-        "invalid privilege type \(strange.words.first ?? "(none)") for \(target.rawValue)",
-        hint: "A \(target.rawValue)\(scope.suffix) knows \(all.words.joined(separator: ", ")).")
+        "invalid privilege type \(strange.words.first ?? "(none)") for \(target.name)",
+        hint: "A \(target.name)\(scope.suffix) knows \(all.words.joined(separator: ", ")).")
     }
     return privileges
   }
@@ -114,13 +155,21 @@ extension Decision {
       }
       return
     }
-    try checkRole(grantee)
+    try checkRoleOrPredefined(grantee)
+  }
+
+  private func checkRoleOrPredefined(_ id: ObjectID) throws(Rejection) {
+    guard PredefinedRole(id) != nil else { return try checkRole(id) }
+    try require(FeatureLevel.grantors, "predefined roles")
   }
 
   private mutating func grantRole(_ role: ObjectID, to member: ObjectID, _ isAdmin: Bool) throws(Rejection) {
-    try checkRole(role)
+    try checkRoleOrPredefined(role)
     try checkRole(member)
-    let names = (image.roles[role]?.name ?? "", image.roles[member]?.name ?? "")
+    let names = (image.role(role)?.name ?? "", image.role(member)?.name ?? "")
+    guard PredefinedRole(role) != .databaseOwner else {
+      throw Rejection(Decision.invalidGrantOperation, "role \"\(names.0)\" cannot have explicit members")
+    }
     guard !image.roles(of: role).contains(member) else {
       throw Rejection(
         Decision.invalidGrantOperation, "role \"\(names.0)\" is a member of role \"\(names.1)\"",
@@ -132,7 +181,7 @@ extension Decision {
   }
 
   private mutating func revokeRole(_ role: ObjectID, from member: ObjectID, _ adminOnly: Bool) throws(Rejection) {
-    try checkRole(role)
+    try checkRoleOrPredefined(role)
     try checkRole(member)
     guard var known = image.memberships[member]?.first(where: { $0.roleID == role }) else { return }
     guard adminOnly else {
@@ -146,12 +195,12 @@ extension Decision {
 
   /// The privileges granted to a role, in PostgreSQL's words: they prevent that it is dropped.
   func grantedObjects(_ role: ObjectID) -> [String] {
-    image.grants.filter { $0.value.contains { $0.grantee == role || $0.scope.creator == role } }.map(\.key).sorted().map
-    { id in
+    image.grants.filter { $0.value.contains { $0.names(role) } }.map(\.key).sorted().map { id in
       if let relation = image.relation(id) { return "privileges for \(description(relation))" }
       if let schema = image.schemas[id] { return "privileges for schema \(quotedIdentifier(schema.name))" }
       if let database = image.databases[id] { return "privileges for database \(quotedIdentifier(database.name))" }
       if let function = image.functions[id] { return "privileges for \(description(function))" }
+      if let type = image.types[id] { return "privileges for \(description(type))" }
       return "privileges for object \(id)"
     }
   }

@@ -186,6 +186,11 @@ extension Decision {
   }
 
   func checkRole(_ id: ObjectID) throws(Rejection) {
+    if let predefined = PredefinedRole(id) {
+      throw Rejection(
+        .reservedName, "role name \"\(predefined.name)\" is reserved",
+        detail: "Predefined roles cannot be changed, and own nothing.")
+    }
     guard image.roles[id] != nil else {
       throw Rejection(.undefinedObject, "role with OID \(id) does not exist")
     }

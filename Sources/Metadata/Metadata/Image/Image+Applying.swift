@@ -173,7 +173,7 @@ extension Image {
 
   private mutating func applyCatalog(_ event: Event, at recordIndex: UInt64) {
     switch event {
-    case .databaseCreated(let database):
+    case .databaseCreated(let database), .databaseAltered(let database):
       databases[database.id] = database
       touch(database.id, recordIndex)
     case .databaseDropped(let id):

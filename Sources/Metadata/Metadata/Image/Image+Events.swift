@@ -54,7 +54,9 @@ extension Image {
   }
 
   private func appendCatalogEvents(to events: inout [Event], since older: Image) {
-    for database in changed(databases, older.databases) { events.append(.databaseCreated(database)) }
+    for database in changed(databases, older.databases) {
+      events.append(older.databases[database.id] == nil ? .databaseCreated(database) : .databaseAltered(database))
+    }
     for schema in changed(schemas, older.schemas) {
       events.append(older.schemas[schema.id] == nil ? .schemaCreated(schema) : .schemaAltered(schema))
     }
@@ -109,11 +111,9 @@ extension Image {
 
   private func appendRevocations(to events: inout [Event], since older: Image) {
     for (object, list) in older.grants.sorted(by: { $0.key < $1.key }) where privilegeTarget(object) != nil {
-      for grant in list
-      where grants[object]?.contains(where: { $0.grantee == grant.grantee && $0.scope == grant.scope }) != true {
-        events.append(
-          .privilege(
-            .changed(PrivilegeGrant(objectID: object, grantee: grant.grantee, privileges: [], scope: grant.scope))))
+      for var grant in list where grants[object]?.contains(where: grant.isSameEntry) != true {
+        (grant.privileges, grant.grantOptions) = ([], [])
+        events.append(.privilege(.changed(grant)))
       }
     }
     for (member, list) in older.memberships.sorted(by: { $0.key < $1.key }) {

@@ -4,10 +4,13 @@ extension Image {
     switch event {
     case .changed(let grant):
       var list = grants[grant.objectID] ?? []
-      list.removeAll { $0.grantee == grant.grantee && $0.scope == grant.scope }
+      list.removeAll(where: grant.isSameEntry)
       if !grant.privileges.isEmpty {
         list.append(grant)
-        list.sort { ($0.scope, $0.grantee?.rawValue ?? 0) < ($1.scope, $1.grantee?.rawValue ?? 0) }
+        list.sort {
+          ($0.scope, $0.grantee?.rawValue ?? 0, $0.grantor?.rawValue ?? 0)
+            < ($1.scope, $1.grantee?.rawValue ?? 0, $1.grantor?.rawValue ?? 0)
+        }
       }
       grants[grant.objectID] = list.isEmpty ? nil : list
     case .roleGranted(let membership):

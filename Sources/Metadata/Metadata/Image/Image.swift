@@ -362,7 +362,12 @@ extension Image {
 
   package func schema(named name: String) -> SchemaDefinition? { schemaNames[name].flatMap { schemas[$0] } }
 
-  package func role(named name: String) -> RoleDefinition? { roleNames[name].flatMap { roles[$0] } }
+  package func role(named name: String) -> RoleDefinition? {
+    roleNames[name].flatMap { roles[$0] } ?? PredefinedRole.allCases.first { $0.name == name }?.definition
+  }
+
+  /// Unlike `roles`, this and `role(named:)` also find the predefined ones.
+  package func role(_ id: ObjectID) -> RoleDefinition? { roles[id] ?? PredefinedRole(id)?.definition }
 
   /// The database of this name.
   package func database(named name: String) -> DatabaseDefinition? { databases.values.first { $0.name == name } }

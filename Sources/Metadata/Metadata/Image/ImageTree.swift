@@ -173,7 +173,7 @@ extension Image {
           .folder { [self] in
             list.map { grant in
               ImageEntry(
-                (grant.grantee.map(roleName) ?? "PUBLIC") + grant.scope.suffix,
+                grant.title(roleName),
                 .folder {
                   [
                     ImageEntry("privileges", .list(grant.privileges.words)),
@@ -186,7 +186,7 @@ extension Image {
     return entries
   }
 
-  private func roleName(_ id: ObjectID) -> String { roles[id]?.name ?? "\(id)" }
+  private func roleName(_ id: ObjectID) -> String { role(id)?.name ?? "\(id)" }
 
   fileprivate func treeNode(_ shard: ShardDefinition) -> ImageNode {
     .folder { [self] in

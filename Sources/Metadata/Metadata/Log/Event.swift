@@ -26,6 +26,8 @@ package indirect enum Event: Sendable, Hashable {
 
   // Catalog.
   case databaseCreated(DatabaseDefinition)
+  /// A new name or owner. Since feature level 7.
+  case databaseAltered(DatabaseDefinition)
   /// Since feature level 4.
   case databaseDropped(ObjectID)
   /// Since feature level 4.
@@ -96,7 +98,8 @@ extension Event {
     case .clusterCreated, .featureLevelRaised, .settingChanged, .clusterRestored: .cluster
     case .nodeRegistered, .nodeAddressChanged, .nodeRemoved, .node: .nodes
     case .shardCreated, .replicaAdded, .replicaRemoved, .shard: .shards
-    case .databaseCreated, .databaseDropped, .commentChanged, .schemaCreated, .schemaDropped, .tableCreated,
+    case .databaseCreated, .databaseAltered, .databaseDropped, .commentChanged, .schemaCreated, .schemaDropped,
+      .tableCreated,
       .tableDropped,
       .tableOptionsChanged, .columnDefaultChanged, .tableAltered, .indexAltered, .schemaAltered, .indexCreated,
       .indexDropped, .sequenceCreated, .sequenceAltered, .sequenceDropped, .sequenceReserved,
@@ -125,7 +128,8 @@ extension Event {
     case .type: FeatureLevel.userTypes
     case .attachment: FeatureLevel.routines
     case .function(.created(let function)) where !function.traits.isEmpty: FeatureLevel.routines
-    case .privilege(.changed(let grant)) where grant.scope != .object: FeatureLevel.privileges
+    case .databaseAltered: FeatureLevel.grantors
+    case .privilege(.changed(let grant)): grant.grantor == nil ? grant.scope.featureLevel : FeatureLevel.grantors
     case .schemaCreated(let schema) where schema.databaseID != nil || schema.session != nil: FeatureLevel.comments
     case .indexCreated(let index) where !index.isPlain: FeatureLevel.indexOptions
     case .tableCreated(let table) where !table.foreignKeys.isEmpty || table.columns.contains(where: \.isGenerated):
@@ -152,6 +156,7 @@ extension Event {
     case .replicaAdded: "ReplicaAdded"
     case .replicaRemoved: "ReplicaRemoved"
     case .databaseCreated: "DatabaseCreated"
+    case .databaseAltered: "DatabaseAltered"
     case .databaseDropped: "DatabaseDropped"
     case .commentChanged: "CommentChanged"
     case .attachment(.set): "AttachmentSet"
@@ -204,7 +209,7 @@ extension Event {
   private static let plainKinds = [
     "ClusterCreated", "FeatureLevelRaised", "SettingChanged", "ClusterRestored", "NodeRegistered", "NodeAddressChanged",
     "NodeRemoved",
-    "ShardCreated", "ReplicaAdded", "ReplicaRemoved", "DatabaseCreated", "DatabaseDropped",
+    "ShardCreated", "ReplicaAdded", "ReplicaRemoved", "DatabaseCreated", "DatabaseAltered", "DatabaseDropped",
     "AttachmentSet", "AttachmentDropped", "CommentChanged", "SchemaCreated", "SchemaDropped",
     "TableCreated", "TableDropped", "TableOptionsChanged",
     "ColumnDefaultChanged", "TableAltered", "IndexAltered", "SchemaAltered", "IndexCreated", "IndexDropped",

@@ -90,7 +90,8 @@ private struct SubjectResolver {
     case .migration(let event): setMigration(event, &subject)
     case .materializedView(.created(let view)): setTable(view.tableID, &subject)
     case .materializedView(.refreshed(let id, _, _)): setTable(id, &subject)
-    case .databaseCreated, .databaseDropped, .commentChanged, .schemaCreated, .schemaAltered, .schemaDropped,
+    case .databaseCreated, .databaseAltered, .databaseDropped, .commentChanged, .schemaCreated, .schemaAltered,
+      .schemaDropped,
       .viewCreated, .viewReplaced, .viewDropped,
       .clusterCreated, .clusterRestored, .featureLevelRaised, .settingChanged, .nodeRegistered, .nodeAddressChanged,
       .nodeRemoved, .node,

@@ -1,7 +1,7 @@
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 6
+  package static let newest: UInt32 = 7
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -43,6 +43,8 @@ package enum FeatureLevel {
   package static let privileges: UInt32 = 5
   /// Functions with traits; triggers, policies and options (`Attachment`).
   package static let routines: UInt32 = 6
+  /// Grantors, privileges on types, more default privileges, predefined roles, NOINHERIT, changes of databases.
+  package static let grantors: UInt32 = 7
 
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4

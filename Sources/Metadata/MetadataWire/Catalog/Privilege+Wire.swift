@@ -11,6 +11,7 @@ extension PrivilegeEvent {
           $0.granteeID = grant.grantee?.rawValue ?? 0
           $0.privileges = grant.privileges.rawValue
           $0.grantOptions = grant.grantOptions.rawValue
+          $0.grantorID = grant.grantor?.rawValue ?? 0
           if let kind = grant.scope.wire { $0.scope.kind = kind }
         })
     case .roleGranted(let membership):
@@ -35,9 +36,9 @@ extension PrivilegeEvent {
     case .privilegesChanged(let event):
       self = .changed(
         PrivilegeGrant(
-          objectID: ObjectID(rawValue: event.objectID), grantee: wireGrantee(event.granteeID),
+          objectID: ObjectID(rawValue: event.objectID), grantee: wireRole(event.granteeID),
           privileges: Privileges(rawValue: event.privileges), grantOptions: Privileges(rawValue: event.grantOptions),
-          scope: PrivilegeScope(event.scope)))
+          scope: PrivilegeScope(event.scope), grantor: wireRole(event.grantorID)))
     case .roleGranted(let event):
       self = .roleGranted(
         RoleMembership(
@@ -49,8 +50,8 @@ extension PrivilegeEvent {
   }
 }
 
-/// nil for 0: PUBLIC.
-private func wireGrantee(_ wire: UInt32) -> ObjectID? { wire == 0 ? nil : ObjectID(rawValue: wire) }
+/// nil for 0: PUBLIC as a grantee, the owner as a grantor.
+private func wireRole(_ wire: UInt32) -> ObjectID? { wire == 0 ? nil : ObjectID(rawValue: wire) }
 
 /// nil for 0: all.
 private func wirePrivileges(_ wire: UInt32) -> Privileges? { wire == 0 ? nil : Privileges(rawValue: wire) }
@@ -58,22 +59,25 @@ private func wirePrivileges(_ wire: UInt32) -> Privileges? { wire == 0 ? nil : P
 extension PrivilegeCommand {
   var wireKind: Kunlog_Metadata_V1_Command.OneOf_Kind {
     switch self {
-    case .grant(let privileges, let objects, let grantees, let withGrantOption, let scope):
+    case .grant(let privileges, let objects, let grantees, let withGrantOption, let scope, let grantor):
       .grantPrivileges(
         .with {
           $0.privileges = privileges?.rawValue ?? 0
           $0.objectIds = objects.map(\.rawValue)
           $0.granteeIds = grantees.map { $0?.rawValue ?? 0 }
           $0.withGrantOption = withGrantOption
+          $0.grantorID = grantor?.rawValue ?? 0
           if let kind = scope.wire { $0.scope.kind = kind }
         })
-    case .revoke(let privileges, let objects, let grantees, let grantOptionOnly, let scope):
+    case .revoke(let privileges, let objects, let grantees, let grantOptionOnly, let scope, let grantor, let isCascade):
       .revokePrivileges(
         .with {
           $0.privileges = privileges?.rawValue ?? 0
           $0.objectIds = objects.map(\.rawValue)
           $0.granteeIds = grantees.map { $0?.rawValue ?? 0 }
           $0.grantOptionOnly = grantOptionOnly
+          $0.grantorID = grantor?.rawValue ?? 0
+          $0.cascade = isCascade
           if let kind = scope.wire { $0.scope.kind = kind }
         })
     case .grantRoles(let roles, let members, let withAdminOption):
@@ -99,13 +103,13 @@ extension PrivilegeCommand {
     case .grantPrivileges(let command):
       self = .grant(
         wirePrivileges(command.privileges), on: command.objectIds.map(ObjectID.init),
-        to: command.granteeIds.map(wireGrantee), withGrantOption: command.withGrantOption,
-        scope: PrivilegeScope(command.scope))
+        to: command.granteeIds.map(wireRole), withGrantOption: command.withGrantOption,
+        scope: PrivilegeScope(command.scope), grantor: wireRole(command.grantorID))
     case .revokePrivileges(let command):
       self = .revoke(
         wirePrivileges(command.privileges), on: command.objectIds.map(ObjectID.init),
-        from: command.granteeIds.map(wireGrantee), grantOptionOnly: command.grantOptionOnly,
-        scope: PrivilegeScope(command.scope))
+        from: command.granteeIds.map(wireRole), grantOptionOnly: command.grantOptionOnly,
+        scope: PrivilegeScope(command.scope), grantor: wireRole(command.grantorID), isCascade: command.cascade)
     case .grantRoles(let command):
       self = .grantRoles(
         command.roleIds.map(ObjectID.init), to: command.memberIds.map(ObjectID.init),
@@ -125,8 +129,15 @@ extension PrivilegeScope {
     case .object: nil
     case .column(let attribute): .column(UInt32(clamping: attribute))
     case .contents: .contents(true)
-    case .newTables(let role): .newTablesOf(role.rawValue)
-    case .newSequences(let role): .newSequencesOf(role.rawValue)
+    case .new(.table, let role): .newTablesOf(role.rawValue)
+    case .new(.sequence, let role): .newSequencesOf(role.rawValue)
+    case .new(.function, let role): .newFunctionsOf(role.rawValue)
+    case .new(.type, let role): .newTypesOf(role.rawValue)
+    case .new(.schema, let role): .newSchemasOf(role.rawValue)
+    case .withheld(.function, let role): .functionsWithheldBy(role.rawValue)
+    case .withheld(.type, let role): .typesWithheldBy(role.rawValue)
+    // No privilege fits these, and none fits the mark: the leader refuses them alike.
+    case .new, .withheld: .closed(true)
     case .closed: .closed(true)
     }
   }
@@ -137,8 +148,13 @@ extension PrivilegeScope {
       case nil: .object
       case .column(let attribute): .column(attribute: Int(attribute))
       case .contents: .contents
-      case .newTablesOf(let role): .newTables(of: ObjectID(rawValue: role))
-      case .newSequencesOf(let role): .newSequences(of: ObjectID(rawValue: role))
+      case .newTablesOf(let role): .new(.table, of: ObjectID(rawValue: role))
+      case .newSequencesOf(let role): .new(.sequence, of: ObjectID(rawValue: role))
+      case .newFunctionsOf(let role): .new(.function, of: ObjectID(rawValue: role))
+      case .newTypesOf(let role): .new(.type, of: ObjectID(rawValue: role))
+      case .newSchemasOf(let role): .new(.schema, of: ObjectID(rawValue: role))
+      case .functionsWithheldBy(let role): .withheld(.function, by: ObjectID(rawValue: role))
+      case .typesWithheldBy(let role): .withheld(.type, by: ObjectID(rawValue: role))
       case .closed: .closed
       }
   }

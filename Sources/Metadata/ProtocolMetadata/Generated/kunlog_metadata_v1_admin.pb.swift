@@ -372,6 +372,9 @@ package nonisolated struct Kunlog_Metadata_V1_TransferLeadershipRequest: Sendabl
   /// 0: the voter whose log is furthest.
   package var nodeID: UInt64 = 0
 
+  /// A shard's leader gives open transactions a moment to end. With this it then refuses (55006) rather than roll any back.
+  package var sparesTransactions: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -981,7 +984,7 @@ nonisolated extension Kunlog_Metadata_V1_ChangeMembersResponse: SwiftProtobuf.Me
 
 nonisolated extension Kunlog_Metadata_V1_TransferLeadershipRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TransferLeadershipRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}node_id\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}node_id\0\u{3}spares_transactions\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -991,6 +994,7 @@ nonisolated extension Kunlog_Metadata_V1_TransferLeadershipRequest: SwiftProtobu
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.nodeID) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.sparesTransactions) }()
       default: break
       }
     }
@@ -1003,12 +1007,16 @@ nonisolated extension Kunlog_Metadata_V1_TransferLeadershipRequest: SwiftProtobu
     if self.nodeID != 0 {
       try visitor.visitSingularUInt64Field(value: self.nodeID, fieldNumber: 2)
     }
+    if self.sparesTransactions != false {
+      try visitor.visitSingularBoolField(value: self.sparesTransactions, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_TransferLeadershipRequest, rhs: Kunlog_Metadata_V1_TransferLeadershipRequest) -> Bool {
     if lhs.clusterID != rhs.clusterID {return false}
     if lhs.nodeID != rhs.nodeID {return false}
+    if lhs.sparesTransactions != rhs.sparesTransactions {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

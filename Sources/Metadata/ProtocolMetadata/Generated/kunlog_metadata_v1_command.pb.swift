@@ -1675,7 +1675,7 @@ package nonisolated struct Kunlog_Metadata_V1_TableAction: Sendable {
   package init() {}
 }
 
-/// ALTER … RENAME TO, SET SCHEMA, OWNER TO, of relations and schemas.
+/// ALTER … RENAME TO, SET SCHEMA, OWNER TO, of relations, schemas and databases.
 package nonisolated struct Kunlog_Metadata_V1_AlterObject: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for

@@ -64,13 +64,55 @@ package nonisolated struct Kunlog_Metadata_V1_PrivilegeScope: Sendable {
     set {kind = .newSequencesOf(newValue)}
   }
 
-  /// Marks a schema or database on which something was granted or revoked. Without it, everybody may use it.
+  /// Marks a schema, database or type on which something was granted or revoked. Without it, everybody may use it.
   package var closed: Bool {
     get {
       if case .closed(let v)? = kind {return v}
       return false
     }
     set {kind = .closed(newValue)}
+  }
+
+  /// Since feature level 7: default privileges on functions, types and schemas.
+  package var newFunctionsOf: UInt32 {
+    get {
+      if case .newFunctionsOf(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .newFunctionsOf(newValue)}
+  }
+
+  package var newTypesOf: UInt32 {
+    get {
+      if case .newTypesOf(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .newTypesOf(newValue)}
+  }
+
+  package var newSchemasOf: UInt32 {
+    get {
+      if case .newSchemasOf(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .newSchemasOf(newValue)}
+  }
+
+  /// Since feature level 7. Mark a database in which PUBLIC gets nothing on this role's new functions, or types.
+  package var functionsWithheldBy: UInt32 {
+    get {
+      if case .functionsWithheldBy(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .functionsWithheldBy(newValue)}
+  }
+
+  package var typesWithheldBy: UInt32 {
+    get {
+      if case .typesWithheldBy(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .typesWithheldBy(newValue)}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -84,8 +126,15 @@ package nonisolated struct Kunlog_Metadata_V1_PrivilegeScope: Sendable {
     case newTablesOf(UInt32)
     /// The same for sequences.
     case newSequencesOf(UInt32)
-    /// Marks a schema or database on which something was granted or revoked. Without it, everybody may use it.
+    /// Marks a schema, database or type on which something was granted or revoked. Without it, everybody may use it.
     case closed(Bool)
+    /// Since feature level 7: default privileges on functions, types and schemas.
+    case newFunctionsOf(UInt32)
+    case newTypesOf(UInt32)
+    case newSchemasOf(UInt32)
+    /// Since feature level 7. Mark a database in which PUBLIC gets nothing on this role's new functions, or types.
+    case functionsWithheldBy(UInt32)
+    case typesWithheldBy(UInt32)
 
   }
 
@@ -98,12 +147,12 @@ package nonisolated struct Kunlog_Metadata_V1_PrivilegesChanged: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// A table, view, sequence, schema, database or function.
+  /// A table, view, sequence, schema, database, function or (since feature level 7) type.
   package var objectID: UInt32 = 0
 
   package var granteeID: UInt32 = 0
 
-  /// All that the grantee has on the object from now on; 0: nothing.
+  /// All that the grantee has on the object from this grantor, from now on; 0: nothing.
   package var privileges: UInt32 = 0
 
   /// Those of them that it may pass on.
@@ -118,6 +167,9 @@ package nonisolated struct Kunlog_Metadata_V1_PrivilegesChanged: Sendable {
   /// Clears the value of `scope`. Subsequent reads from it will return its default value.
   package mutating func clearScope() {self._scope = nil}
 
+  /// The role whose grant option they come from; 0: whoever owns the object. Since feature level 7.
+  package var grantorID: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -131,6 +183,7 @@ package nonisolated struct Kunlog_Metadata_V1_RoleGranted: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
+  /// Since feature level 7 also the oid of one of PostgreSQL's predefined roles, which no event creates.
   package var roleID: UInt32 = 0
 
   package var memberID: UInt32 = 0
@@ -182,6 +235,9 @@ package nonisolated struct Kunlog_Metadata_V1_GrantPrivileges: Sendable {
   /// Clears the value of `scope`. Subsequent reads from it will return its default value.
   package mutating func clearScope() {self._scope = nil}
 
+  /// 0: the object's owner. Another one must have the grant option (42501).
+  package var grantorID: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -213,6 +269,12 @@ package nonisolated struct Kunlog_Metadata_V1_RevokePrivileges: Sendable {
   package var hasScope: Bool {self._scope != nil}
   /// Clears the value of `scope`. Subsequent reads from it will return its default value.
   package mutating func clearScope() {self._scope = nil}
+
+  /// Only what this role has granted is revoked; 0: the object's owner.
+  package var grantorID: UInt32 = 0
+
+  /// What the grantees have passed on is revoked too. Without it, that is a reason to refuse (2BP01).
+  package var cascade: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -261,7 +323,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_PrivilegeScope: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PrivilegeScope"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{1}contents\0\u{3}new_tables_of\0\u{3}new_sequences_of\0\u{1}closed\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{1}contents\0\u{3}new_tables_of\0\u{3}new_sequences_of\0\u{1}closed\0\u{3}new_functions_of\0\u{3}new_types_of\0\u{3}new_schemas_of\0\u{3}functions_withheld_by\0\u{3}types_withheld_by\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -309,6 +371,46 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegeScope: SwiftProtobuf.Message, 
           self.kind = .closed(v)
         }
       }()
+      case 6: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .newFunctionsOf(v)
+        }
+      }()
+      case 7: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .newTypesOf(v)
+        }
+      }()
+      case 8: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .newSchemasOf(v)
+        }
+      }()
+      case 9: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .functionsWithheldBy(v)
+        }
+      }()
+      case 10: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .typesWithheldBy(v)
+        }
+      }()
       default: break
       }
     }
@@ -340,6 +442,26 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegeScope: SwiftProtobuf.Message, 
       guard case .closed(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularBoolField(value: v, fieldNumber: 5)
     }()
+    case .newFunctionsOf?: try {
+      guard case .newFunctionsOf(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 6)
+    }()
+    case .newTypesOf?: try {
+      guard case .newTypesOf(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 7)
+    }()
+    case .newSchemasOf?: try {
+      guard case .newSchemasOf(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 8)
+    }()
+    case .functionsWithheldBy?: try {
+      guard case .functionsWithheldBy(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 9)
+    }()
+    case .typesWithheldBy?: try {
+      guard case .typesWithheldBy(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 10)
+    }()
     case nil: break
     }
     try unknownFields.traverse(visitor: &visitor)
@@ -354,7 +476,7 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegeScope: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Metadata_V1_PrivilegesChanged: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PrivilegesChanged"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}object_id\0\u{3}grantee_id\0\u{1}privileges\0\u{3}grant_options\0\u{1}scope\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}object_id\0\u{3}grantee_id\0\u{1}privileges\0\u{3}grant_options\0\u{1}scope\0\u{3}grantor_id\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -367,6 +489,7 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegesChanged: SwiftProtobuf.Messag
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.privileges) }()
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.grantOptions) }()
       case 5: try { try decoder.decodeSingularMessageField(value: &self._scope) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.grantorID) }()
       default: break
       }
     }
@@ -392,6 +515,9 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegesChanged: SwiftProtobuf.Messag
     try { if let v = self._scope {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
     } }()
+    if self.grantorID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.grantorID, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -401,6 +527,7 @@ nonisolated extension Kunlog_Metadata_V1_PrivilegesChanged: SwiftProtobuf.Messag
     if lhs.privileges != rhs.privileges {return false}
     if lhs.grantOptions != rhs.grantOptions {return false}
     if lhs._scope != rhs._scope {return false}
+    if lhs.grantorID != rhs.grantorID {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -483,7 +610,7 @@ nonisolated extension Kunlog_Metadata_V1_RoleRevoked: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GrantPrivileges"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}privileges\0\u{3}object_ids\0\u{3}grantee_ids\0\u{3}with_grant_option\0\u{1}scope\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}privileges\0\u{3}object_ids\0\u{3}grantee_ids\0\u{3}with_grant_option\0\u{1}scope\0\u{3}grantor_id\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -496,6 +623,7 @@ nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message,
       case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.granteeIds) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.withGrantOption) }()
       case 5: try { try decoder.decodeSingularMessageField(value: &self._scope) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.grantorID) }()
       default: break
       }
     }
@@ -521,6 +649,9 @@ nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message,
     try { if let v = self._scope {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
     } }()
+    if self.grantorID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.grantorID, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -530,6 +661,7 @@ nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message,
     if lhs.granteeIds != rhs.granteeIds {return false}
     if lhs.withGrantOption != rhs.withGrantOption {return false}
     if lhs._scope != rhs._scope {return false}
+    if lhs.grantorID != rhs.grantorID {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -537,7 +669,7 @@ nonisolated extension Kunlog_Metadata_V1_GrantPrivileges: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_RevokePrivileges: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".RevokePrivileges"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}privileges\0\u{3}object_ids\0\u{3}grantee_ids\0\u{3}grant_option_only\0\u{1}scope\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}privileges\0\u{3}object_ids\0\u{3}grantee_ids\0\u{3}grant_option_only\0\u{1}scope\0\u{3}grantor_id\0\u{1}cascade\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -550,6 +682,8 @@ nonisolated extension Kunlog_Metadata_V1_RevokePrivileges: SwiftProtobuf.Message
       case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.granteeIds) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.grantOptionOnly) }()
       case 5: try { try decoder.decodeSingularMessageField(value: &self._scope) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.grantorID) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.cascade) }()
       default: break
       }
     }
@@ -575,6 +709,12 @@ nonisolated extension Kunlog_Metadata_V1_RevokePrivileges: SwiftProtobuf.Message
     try { if let v = self._scope {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
     } }()
+    if self.grantorID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.grantorID, fieldNumber: 6)
+    }
+    if self.cascade != false {
+      try visitor.visitSingularBoolField(value: self.cascade, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -584,6 +724,8 @@ nonisolated extension Kunlog_Metadata_V1_RevokePrivileges: SwiftProtobuf.Message
     if lhs.granteeIds != rhs.granteeIds {return false}
     if lhs.grantOptionOnly != rhs.grantOptionOnly {return false}
     if lhs._scope != rhs._scope {return false}
+    if lhs.grantorID != rhs.grantorID {return false}
+    if lhs.cascade != rhs.cascade {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

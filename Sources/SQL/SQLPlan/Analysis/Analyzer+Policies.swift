@@ -104,7 +104,7 @@ package struct RoleStanding: Sendable, Hashable {
   var bypasses: Bool
 
   init(_ role: ObjectID, _ image: Image) {
-    roles = Set(image.roles(of: role))
+    roles = Set(image.inheritedRoles(of: role))
     bypasses = image.roles[role]?.isSuperuser == true || image.option(OptionName.bypassesRowSecurity, of: role) != nil
   }
 

@@ -45,7 +45,6 @@ enum AccessList {
 
   private static func role(_ name: Substring, _ view: CatalogView) -> UInt32 {
     guard !name.isEmpty, let plain = try? RelationNames.parts(String(name)).last else { return 0 }
-    return view.image.role(named: plain)?.id.rawValue
-      ?? (plain == CatalogView.databaseOwnerName ? CatalogView.databaseOwnerOID : 0)
+    return view.image.role(named: plain)?.id.rawValue ?? 0
   }
 }

@@ -80,9 +80,7 @@ package enum CatalogFunctions {
     to_regtype text => regtype stable pg_catalog_to_regtype
     to_regnamespace text => regnamespace stable pg_catalog_to_regnamespace
     to_regrole text => regrole stable pg_catalog_to_regrole
-    has_type_privilege oid text => bool stable 1
     has_tablespace_privilege oid text => bool stable 1
-    has_type_privilege name oid text => bool stable 1
     has_language_privilege oid text => bool stable 1
     row_security_active regclass => bool stable pg_catalog_row_security_active
     pg_reload_conf => bool volatile 1

@@ -17,32 +17,26 @@ extension CatalogView {
 
   private var sortedRoles: [RoleDefinition] { image.roles.values.sorted { $0.id < $1.id } }
 
-  /// The roles, and PostgreSQL's role that stands for a database's owner: the schema `public` belongs to it.
   func authorizationIdentifiers() -> [CatalogRow] {
-    let databaseOwner: CatalogRow = [
-      "oid": .oid(Self.databaseOwnerOID), "rolname": .name(Self.databaseOwnerName), "rolinherit": .boolean(true),
-      "rolconnlimit": .integer(-1),
-    ]
     let showsVerifiers = image.role(named: session.user)?.isSuperuser == true
-    return [databaseOwner]
-      + sortedRoles.map {
-        [
-          "oid": .oid($0.id.rawValue), "rolname": .name($0.name), "rolsuper": .boolean($0.isSuperuser),
-          "rolinherit": .boolean(true),
-          "rolcreaterole": .boolean($0.canCreateRole), "rolcreatedb": .boolean($0.canCreateDatabase),
-          "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean(RoleStanding($0.id, image).bypasses),
-          "rolvaliduntil": validUntil($0),
-          "rolconnlimit": .integer(Int64($0.connectionLimit)),
-          "rolpassword": (showsVerifiers ? $0.verifier : nil).map { .text(RoleVerifier.parts($0).scram) } ?? .null,
-        ]
-      }
+    return (PredefinedRole.allCases.map(\.definition) + sortedRoles).map {
+      [
+        "oid": .oid($0.id.rawValue), "rolname": .name($0.name), "rolsuper": .boolean($0.isSuperuser),
+        "rolinherit": .boolean(image.inherits($0.id)),
+        "rolcreaterole": .boolean($0.canCreateRole), "rolcreatedb": .boolean($0.canCreateDatabase),
+        "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean(RoleStanding($0.id, image).bypasses),
+        "rolvaliduntil": validUntil($0),
+        "rolconnlimit": .integer(Int64($0.connectionLimit)),
+        "rolpassword": (showsVerifiers ? $0.verifier : nil).map { .text(RoleVerifier.parts($0).scram) } ?? .null,
+      ]
+    }
   }
 
-  /// pg_roles: like pg_authid, without the password.
   private func validUntil(_ role: RoleDefinition) -> StoredValue {
     image.option(OptionName.validUntil, of: role.id).flatMap { Int64($0) }.map(StoredValue.integer) ?? .null
   }
 
+  /// pg_roles: like pg_authid, without the password.
   func roles() -> [CatalogRow] {
     authorizationIdentifiers().map { row in
       var row = row
@@ -55,7 +49,9 @@ extension CatalogView {
     sortedRoles.filter(\.canLogin).map {
       [
         "usename": .name($0.name), "usesysid": .oid($0.id.rawValue), "usecreatedb": .boolean($0.canCreateDatabase),
-        "usesuper": .boolean($0.isSuperuser), "usebypassrls": .boolean($0.isSuperuser), "passwd": .text("********"),
+        "usesuper": .boolean($0.isSuperuser), "usebypassrls": .boolean(RoleStanding($0.id, image).bypasses),
+        "valuntil": validUntil($0),
+        "passwd": .text("********"),
       ]
     }
   }

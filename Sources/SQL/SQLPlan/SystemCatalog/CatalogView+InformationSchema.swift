@@ -8,7 +8,7 @@ extension CatalogView {
   private static func yes(_ value: Bool) -> StoredValue { .text(value ? "YES" : "NO") }
 
   func informationSchemata() -> [CatalogRow] {
-    schemas.map {
+    schemas.filter { isShown($0.id) }.map {
       ["catalog_name": catalog, "schema_name": .name($0.name), "schema_owner": .name(roleName(shownOwner(of: $0)))]
     }
   }
@@ -37,7 +37,7 @@ extension CatalogView {
       }
     }
     for table in tables {
-      for (position, column) in table.columns.enumerated() {
+      for (position, column) in table.columns.enumerated() where isShown(column.name, of: table.id) {
         var row = columnRow(
           schemaName(table.schemaID), table.name, table.attributeNumber(ofColumn: position + 1), column.name,
           column.type,
@@ -63,7 +63,7 @@ extension CatalogView {
     }
     for view in views {
       let writable = writableColumns(of: view)
-      for (position, column) in view.columns.enumerated() {
+      for (position, column) in view.columns.enumerated() where isShown(column.name, of: view.id) {
         rows.append(
           columnRow(schemaName(view.schemaID), view.name, position + 1, column.name, column.type, isNullable: true))
         rows[rows.count - 1]["is_updatable"] = Self.yes(writable?[position] == true)

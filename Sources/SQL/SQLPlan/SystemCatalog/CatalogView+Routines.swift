@@ -44,7 +44,7 @@ extension CatalogView {
   }
 
   func informationRoutines() -> [CatalogRow] {
-    routines.map { function in
+    routines.filter { isShown($0.id) }.map { function in
       let (database, schema) = (StoredValue.name(session.database), StoredValue.name(schemaName(function.schemaID)))
       var row: CatalogRow = [
         "specific_catalog": database, "specific_schema": schema,

@@ -20,6 +20,7 @@ extension CatalogView {
     for type in definedTypes {
       let described = image.described(SQLType(oid: type.id.rawValue))
       var row = typeRow(described, type.schemaID, type.ownerID)
+      row["typacl"] = accessList(type.id)
       if case .composite = type.kind { row["typrelid"] = .oid(type.id.rawValue) }
       rows.append(row)
       if let array = described.arrayType { rows.append(typeRow(array, type.schemaID, type.ownerID)) }

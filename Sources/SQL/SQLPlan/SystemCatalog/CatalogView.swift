@@ -9,6 +9,8 @@ package struct CatalogView: Sendable {
   let parse: Planner.Parse
   /// The relations to list; nil: all.
   var only: Set<ObjectID>?
+  /// If set, only objects on which this role has a privilege are listed; see `limited`.
+  var reader: ObjectID?
   package init(image: Image, session: SessionInfo, parse: @escaping Planner.Parse) {
     self.image = image
     self.session = session
@@ -19,9 +21,7 @@ package struct CatalogView: Sendable {
   static let informationSchemaOID: UInt32 = 13000
   static let kunlogSchemaOID: UInt32 = 13700
   static let bootstrapOwnerOID: UInt32 = 10
-  /// PostgreSQL's predefined role that stands for the owner of a database.
-  static let databaseOwnerOID: UInt32 = 6171
-  static let databaseOwnerName = "pg_database_owner"
+  static let databaseOwnerOID = PredefinedRole.databaseOwner.rawValue
   static let btreeOID: UInt32 = 403
   static let heapOID: UInt32 = 2
 
@@ -45,7 +45,10 @@ package struct CatalogView: Sendable {
   }
 
   /// The ids to list, in order. They are sorted rather than the definitions, of which there may be very many.
-  private func listed(_ all: some Collection<ObjectID>) -> [ObjectID] { only?.sorted() ?? all.sorted() }
+  private func listed(_ all: some Collection<ObjectID>) -> [ObjectID] {
+    let sorted = only?.sorted() ?? all.sorted()
+    return reader == nil ? sorted : sorted.filter { isShown(image.indexes[$0]?.tableID ?? $0) }
+  }
 
   func isSeen(_ schema: ObjectID) -> Bool { image.schemas[schema] != nil }
 
@@ -80,8 +83,7 @@ package struct CatalogView: Sendable {
   }
 
   func roleName(_ id: UInt32) -> String {
-    if id == Self.databaseOwnerOID { return Self.databaseOwnerName }
-    return image.roles[ObjectID(rawValue: id)]?.name
+    image.role(ObjectID(rawValue: id))?.name
       ?? (id == Self.bootstrapOwnerOID ? "kunlog" : "unknown (OID=\(id))")
   }
 

@@ -3,7 +3,7 @@ import SQLTypes
 
 /// `has_table_privilege([role,] object, [column,] privileges)` and its kin. Each argument but the last is a name or a number.
 enum PrivilegeQuestion: String, CaseIterable {
-  case table, sequence, schema, database, column, role, function
+  case table, sequence, schema, database, column, role, function, type
   case anyColumn = "any_column"
 
   var sqliteName: String { "pg_catalog_has_\(rawValue)" }
@@ -45,7 +45,13 @@ enum PrivilegeQuestion: String, CaseIterable {
       }
       let held: Privileges
       switch self {
-      case .role: held = (toGrant ? image.administers(role, id) : image.acts(role, as: id)) ? wanted : []
+      case .role where toGrant: held = image.administers(role, id) ? wanted : []
+      case .role:
+        let other =
+          PredefinedRole(id) == .databaseOwner ? image.database(named: view.session.database)?.ownerID ?? id : id
+        held = (words.first == "member" ? image.isMember(role, of: other) : image.acts(role, as: other)) ? wanted : []
+      // The type of a table's rows.
+      case .type where image.types[id] == nil && image.relation(id) != nil: held = .usage
       case _ where image.privilegeTarget(id) == nil:
         guard id < .firstUser || image.indexes[id] != nil else { return .null }
         held = image.roles[role]?.isSuperuser == true ? wanted : [.select, .usage, .execute]
@@ -58,19 +64,24 @@ enum PrivilegeQuestion: String, CaseIterable {
   }
 
   private func find(_ argument: StoredValue, _ view: CatalogView) throws(SQLError) -> ObjectID {
-    guard let name = argument.textValue else { return ObjectID(rawValue: UInt32(clamping: argument.integerValue ?? 0)) }
+    guard let name = argument.textValue else {
+      let id = ObjectID(rawValue: UInt32(clamping: argument.integerValue ?? 0))
+      return self == .type ? view.image.types.values.first { $0.arrayID == id }?.id ?? id : id
+    }
     let (id, state): (ObjectID?, SQLState)
     switch self {
     case .role:
       (id, state) = (
-        name == "public" || name == CatalogView.databaseOwnerName
-          ? ObjectID(rawValue: 0) : view.image.role(named: name)?.id, .undefinedObject
+        name == "public" ? ObjectID(rawValue: 0) : view.image.role(named: name)?.id, .undefinedObject
       )
     case .schema:
       (id, state) = (
         view.schemaOID(named: name) == 0 ? nil : ObjectID(rawValue: view.schemaOID(named: name)), .invalidSchemaName
       )
     case .database: (id, state) = (view.image.database(named: name)?.id, .invalidCatalogName)
+    case .type:
+      let type = UserTypeNames.type(name, view.image, view.session) ?? SQLType.named(name)
+      (id, state) = (type.map { ObjectID(rawValue: ($0.elementType ?? $0).oid) }, .undefinedObject)
     case .function: return ObjectID(rawValue: try FunctionNames.oid(name, as: .regprocedure, view))
     default: return ObjectID(rawValue: try RelationNames.oid(name, view))
     }

@@ -12,7 +12,7 @@ package enum SystemCatalog {
       catalog, wanted in
       guard let producer else { return [] }
       let wanted = wanted.map { (name: columns[$0].name, neutralValue: columns[$0].neutralValue) }
-      return producer(catalog).map { row in
+      return producer(shape.schema == "information_schema" ? catalog.limited : catalog).map { row in
         assert(row.names.allSatisfy { name in columns.contains { $0.name == name } }, "unknown column in \(shape.name)")
         return wanted.map { row[$0.name] ?? $0.neutralValue }
       }
@@ -96,6 +96,10 @@ package enum SystemCatalog {
       "triggers": { $0.informationTriggers() },
       "table_privileges": { $0.tablePrivileges() },
       "role_table_grants": { $0.tablePrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
+      "column_privileges": { $0.columnPrivileges() },
+      "role_column_grants": { $0.columnPrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
+      "routine_privileges": { $0.routinePrivileges() },
+      "role_routine_grants": { $0.routinePrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
       "sequences": { $0.informationSequences() },
       "table_constraints": { $0.informationTableConstraints() },
       "key_column_usage": { $0.informationKeyColumns() },

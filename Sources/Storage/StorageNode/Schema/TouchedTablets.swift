@@ -23,7 +23,8 @@ extension MetadataClient.Change {
         touched.formUnion(after.transactions.definitions[id]?.tablets ?? [])
       case .clusterCreated, .clusterRestored, .featureLevelRaised: return nil
       case .settingChanged, .nodeRegistered, .nodeAddressChanged, .nodeRemoved, .node, .shardCreated, .replicaAdded,
-        .replicaRemoved, .shard, .databaseCreated, .databaseDropped, .commentChanged, .schemaCreated, .schemaDropped,
+        .replicaRemoved, .shard, .databaseCreated, .databaseAltered, .databaseDropped, .commentChanged, .schemaCreated,
+        .schemaDropped,
         .tableCreated, .tableDropped,
         .tableOptionsChanged,
         .columnDefaultChanged, .tableAltered, .indexAltered, .schemaAltered, .sequenceCreated, .sequenceAltered,

@@ -51,7 +51,7 @@ extension EventText {
     case .changed(let grant):
       let words = grant.privileges.words
       let options = grant.grantOptions.words
-      return "\(grant.grantee.map { names[$0] } ?? "PUBLIC")\(grant.scope.suffix) on \(names[grant.objectID]): "
+      return "\(grant.title { names[$0] }) on \(names[grant.objectID]): "
         + (words.isEmpty ? "nothing" : words.joined(separator: ", "))
         + (options.isEmpty ? "" : "; with grant option: \(options.joined(separator: ", "))")
     case .roleGranted(let membership):

@@ -11,7 +11,7 @@ struct ObjectNames {
   mutating func learn(_ record: Record) {
     for event in record.events {
       switch event {
-      case .databaseCreated(let database): learned[database.id] = database.name
+      case .databaseCreated(let database), .databaseAltered(let database): learned[database.id] = database.name
       case .schemaCreated(let schema): learned[schema.id] = schema.name
       case .tableCreated(let table): learned[table.id] = table.name
       case .indexCreated(let index): learned[index.id] = index.name
@@ -31,7 +31,7 @@ struct ObjectNames {
   subscript(id: ObjectID) -> String {
     let place = learned[id] ?? image.relation(id)?.name ?? image.schemas[id]?.name ?? image.databases[id]?.name
     let other = image.functions[id]?.signature ?? image.types[id]?.name ?? image.extensions[id]?.name
-    let name = place ?? image.roles[id]?.name ?? other
+    let name = place ?? image.role(id)?.name ?? other
     return name.map { "\($0) (\(id))" } ?? "\(id)"
   }
 

@@ -106,7 +106,7 @@ enum EventText {
 
   private static func catalogText(_ event: Event, _ names: ObjectNames) -> String {
     switch event {
-    case .databaseCreated(let database): return "\(database.name) (\(database.id))"
+    case .databaseCreated(let database), .databaseAltered(let database): return "\(database.name) (\(database.id))"
     case .schemaCreated(let schema), .schemaAltered(let schema): return "\(schema.name) (\(schema.id))"
     case .attachment(.set(let part)):
       return "\(names[part.parentID]): \(part.kind) \(part.name) (\(part.id)) \(part.option ?? "")"

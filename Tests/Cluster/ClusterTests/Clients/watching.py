@@ -34,6 +34,9 @@ with concurrent.futures.ThreadPoolExecutor() as pool:
     run(kunlog, "top", "--count", 1, "--data", data, says="update watched set n = 2")
     assert value(guest, "select count(*) from pg_stat_activity where query like 'update%'") == 0
     assert refused(guest, f"select pg_cancel_backend({pids[1]})") == "42501"
+    watcher.execute("grant pg_monitor, pg_signal_backend to guest")
+    eventually("a monitor sees all", lambda: value(guest, "select count(*) from pg_stat_activity where query like 'update%'"))
+    assert refused(guest, f"select pg_cancel_backend({pids[1]})") == "42501", "that is a superuser's session"
     assert value(watcher, "select pg_cancel_backend(%s)", pids[1]) and waiting.result() == "57014"
 assert value(watcher, "select pg_terminate_backend(%s)", pids[0])
 assert value(waiter, "update watched set n = n + 5 returning n") == 5

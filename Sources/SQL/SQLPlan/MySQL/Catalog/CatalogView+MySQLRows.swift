@@ -55,7 +55,7 @@ extension CatalogView {
   }
 
   private var schemata: [CatalogRow] {
-    schemas.filter { $0.session == nil && $0.name != "pg_catalog" }.map { schema in
+    schemas.filter { $0.session == nil && $0.name != "pg_catalog" && isShown($0.id) }.map { schema in
       let collation = image.mysqlCollation(ofSchema: schema.id)
       return [
         "schema_name": .text(schema.name), "default_character_set_name": .text(collation.characterSet),

@@ -21,7 +21,7 @@ enum MySQLSchema {
         word.last == "#" ? .int8 : .text.with(collation: isExact ? .binary : .folded))
     }
     var relation = VirtualRelation(schema: schema, name: name, oid: 0, columns: columns) { catalog, wanted in
-      catalog.mysqlRows(name).map { row in
+      catalog.limited.mysqlRows(name).map { row in
         wanted.map { row[names[$0]] ?? (names[$0].contains("catalog") ? .text("def") : .null) }
       }
     }
