@@ -20,6 +20,10 @@ package final class GroupAdmin<Machine: StateMachine> {
   private let replica: Replica<Machine>
   private let recorder: MembershipRecorder<Machine>
   private let image: @LoopActor () -> Image
+  /// Called before the leadership is handed over. Holds new work back, and returns false if work would still be lost.
+  package var drain: @LoopActor () async -> Bool = { true }
+  /// Called afterwards, however it has ended.
+  package var resume: @LoopActor () -> Void = {}
 
   /// - Parameter image: returns this node's image of the metadata log.
   package init(
@@ -49,7 +53,7 @@ package final class GroupAdmin<Machine: StateMachine> {
     }
     server.handle(AdminMethods.transferLeadership) { [self] request, _ in
       try check(request.clusterID)
-      return try await transfer(to: request.nodeID)
+      return try await transfer(to: request.nodeID, sparesTransactions: request.sparesTransactions)
     }
   }
 
@@ -101,7 +105,7 @@ package final class GroupAdmin<Machine: StateMachine> {
   }
 
   private func handOver(to successor: UInt64) async throws -> ChangeResponse {
-    switch try await transfer(to: successor).kind {
+    switch try await transfer(to: successor, sparesTransactions: false).kind {
     case .rejected(let rejection): .with { $0.rejected = rejection }
     default: .with { $0.notLeader = notLeader }
     }
@@ -111,7 +115,7 @@ package final class GroupAdmin<Machine: StateMachine> {
 
   // MARK: - Leadership transfer
 
-  private func transfer(to node: UInt64) async throws -> TransferResponse {
+  private func transfer(to node: UInt64, sparesTransactions: Bool) async throws -> TransferResponse {
     let status = replica.status
     guard replica.isLeader else { return .with { $0.notLeader = notLeader } }
     if node != 0 {
@@ -131,6 +135,16 @@ package final class GroupAdmin<Machine: StateMachine> {
               hint: "Start it, or name another voter."
             ).wire
         }
+      }
+    }
+    defer { resume() }
+    guard await drain() || !sparesTransactions else {
+      return .with {
+        $0.rejected =
+          Rejection(
+            .objectInUse, "transactions stay open on the leader of \(kind.text)",
+            hint: "See kunlog txn list. With kunlog shard transfer --force they are rolled back."
+          ).wire
       }
     }
     do throws(ReplicaError) {

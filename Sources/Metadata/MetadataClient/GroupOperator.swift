@@ -163,11 +163,13 @@ package final class GroupOperator {
   }
 
   /// Transfers the leadership; returns once there is a new leader.
-  package func transfer(to id: NodeID?) async throws -> GroupMembership {
+  ///
+  /// - Parameter sparesTransactions: fail rather than roll back transactions that stay open on a shard's leader.
+  package func transfer(to id: NodeID?, sparesTransactions: Bool = false) async throws -> GroupMembership {
     let before = try await membership()
     if let id, before.leaderID == id { return before }
     do throws(MetadataError) {
-      try await client.transferLeadership(to: id)
+      try await client.transferLeadership(to: id, sparesTransactions: sparesTransactions)
     } catch {
       throw GroupFailure(description: await explanation(error))
     }

@@ -90,11 +90,12 @@ package final class ReplicationGroupClient {
 
   /// Transfers the leadership to a voter, nil: to the one with the longest log. Returns once the old leader resigned.
   package func transferLeadership(
-    to node: NodeID?, timeoutMilliseconds: Int = 5_000
+    to node: NodeID?, sparesTransactions: Bool = false, timeoutMilliseconds: Int = 10_000
   ) async throws(MetadataError) {
     let request = Kunlog_Metadata_V1_TransferLeadershipRequest.with {
       $0.clusterID = .init(clusterID?.rawValue ?? [])
       $0.nodeID = node?.rawValue ?? 0
+      $0.sparesTransactions = sparesTransactions
     }
     let _: Bool = try await askLeader(timeoutMilliseconds) {
       (channel, milliseconds) async throws(RPCError) -> Answer<Bool> in

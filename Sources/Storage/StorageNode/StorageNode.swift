@@ -82,7 +82,7 @@ package final class StorageNode {
       feed: feed, machine: machine, reconciler: reconciler, shardID: configuration.shardID, logger: logger,
       propose: { (payload) async throws(ReplicaError) in try await replica.propose(payload) })
     let members = try ShardMembers(configuration, replica: replica, feed: feed)
-    members.register(at: server)
+    members.register(at: server, service)
     members.onRemoval = { [weak self] reason in
       self?.isRemoved = true
       self?.onFailure?(reason)
@@ -153,7 +153,7 @@ package final class StorageNode {
   }
 
   /// Gives open transactions, which a change of leader would roll back, time to end.
-  package func drain(seconds: Int) async { await service?.drain(seconds: seconds) }
+  package func drain(seconds: Int) async { _ = await service?.drain(seconds: seconds) }
 
   /// Stops serving, hands over the leadership if possible, makes everything durable and closes.
   package func stop() async {

@@ -65,15 +65,17 @@ final class ClusterChange {
   }
 
   /// What will be done.
-  var plan: [String] {
+  func plan() async -> [String] {
     let kept = wanted.processes.compactMap { process -> String? in
       guard old.processes.contains(where: { $0.id == process.id }), directory.hasBegun(process) else {
         return "start    \(process.name) at \(process.host):\(process.port)"
       }
       return old.processes.contains(process) ? nil : "restart  \(process.name) with its new options or address"
     }
-    return kept + newClasses.map { "set      the class of shard \($0) to \($1)" }
-      + leaving.map { "remove   \($0.name)" }
+    let steps =
+      kept + newClasses.map { "set      the class of shard \($0) to \($1)" } + leaving.map { "remove   \($0.name)" }
+    let spreads = steps.isEmpty ? !(await rolling.leaderChanges().isEmpty) : wanted.processes(role: "storage").count > 1
+    return steps + (spreads ? ["spread   the leaders of shards over the machines"] : [])
   }
 
   private var newClasses: [(ShardID, String)] {
@@ -141,6 +143,7 @@ final class ClusterChange {
     for machine in names { stale.formUnion(try await machines.status(machine).processes.filter(\.value.isStale).keys) }
     try await rolling.restart(wanted.processes.filter { stale.contains($0.name) })
     try await rolling.awaitHealth()
+    try await rolling.spreadLeaders()
   }
 
   private func publish(_ layout: ClusterLayout) async throws {

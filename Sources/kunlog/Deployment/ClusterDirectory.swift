@@ -89,6 +89,10 @@ struct ClusterDirectory: Sendable {
   func metaEndpoints() throws -> [MetadataEndpoint] {
     let began = try requireLayout().processes(role: "meta").map { MetadataEndpoint(host: $0.host, port: $0.port) }
     let known = EndpointFile.read(metaEndpointsFile)
+    guard !known.isEmpty || !began.isEmpty else {
+      throw CommandFailure(
+        description: "The cluster in \(path) has no nodes yet. First: kunlog cluster apply DESCRIPTION")
+    }
     return known + began.filter { !known.contains($0) }
   }
 

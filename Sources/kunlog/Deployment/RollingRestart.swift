@@ -1,5 +1,6 @@
 import RPC
 import Metadata
+import Coordination
 import EventLoop
 import Glibc
 import MetadataClient
@@ -76,6 +77,26 @@ struct RollingRestart {
         ]
     }
     try await restart(process)
+  }
+
+  /// The shards that should get another leader, so that one machine does not lead them all.
+  func leaderChanges() async -> [(shard: ShardID, leader: NodeID)] {
+    var leaders: [ShardID: NodeID] = [:]
+    for node in await probe.report().nodes where node.groupRole == "leader" {
+      if let shard = node.shard { leaders[ShardID(rawValue: shard)] = NodeID(rawValue: node.id) }
+    }
+    return LeaderPlacement.changes(from: leaders, probe.client.image)
+  }
+
+  /// A shard whose transactions stay open keeps its leader.
+  func spreadLeaders() async throws {
+    for (shard, leader) in await leaderChanges() {
+      let group = try ShardReplicas(probe.client, shard, tls: directory.tls("operator"), timeoutSeconds: timeoutSeconds)
+      defer { group.close() }
+      do { try await group.transfer(to: leader, sparesTransactions: true) } catch {
+        StandardStream.error.write("Shard \(shard) keeps its leader: \(error)\n")
+      }
+    }
   }
 
   /// Nodes that are leaving do not count.

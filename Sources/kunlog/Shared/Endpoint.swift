@@ -24,7 +24,9 @@ struct Endpoint: Codable, Hashable, Sendable, CustomStringConvertible {
   }
 
   static func list(_ text: String) throws -> [Endpoint] {
-    try text.split(separator: ",").map { try Endpoint(String($0)) }
+    let all = try text.split(separator: ",").map { try Endpoint(String($0)) }
+    guard !all.isEmpty else { throw ValidationError("'\(text)' names no address: write HOST:PORT,HOST:PORT,…") }
+    return all
   }
 }
 

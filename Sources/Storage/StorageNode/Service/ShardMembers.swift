@@ -49,7 +49,11 @@ final class ShardMembers {
     feed.observe { [weak self] in self?.look() }
   }
 
-  func register(at server: RPCServer) { admin.register(at: server) }
+  func register(at server: RPCServer, _ service: StorageService) {
+    admin.drain = { [weak service] in await service?.drain(seconds: 1) ?? true }
+    admin.resume = { [weak service] in service?.holds = .nothing }
+    admin.register(at: server)
+  }
 
   /// Begins to watch the metadata. Registers the node if it was started to join an existing group.
   func begin() {

@@ -1,17 +1,17 @@
 import EventLoop
 
 extension StorageService {
-  /// Which new requests wait, at a leader that is about to stop.
+  /// Which new requests wait, at a leader that is about to hand over.
   enum Holding { case nothing, transactions, everything }
 
   /// Bounds on how long one attempt holds new transactions back.
   private static let holdNanoseconds: (least: UInt64, most: UInt64) = (500_000_000, 5_000_000_000)
 
-  /// Returns when nothing runs that a change of leader would roll back, or soon after the time is over.
+  /// Returns true when nothing runs that a change of leader would roll back, or false soon after the time is over.
   ///
   /// The transactions that are open now get their time while others go on. Only then new ones are held back, so that one
   /// long transaction does not stop the shard.
-  func drain(seconds: Int) async {
+  func drain(seconds: Int) async -> Bool {
     let deadline = Loop.now + UInt64(seconds) * 1_000_000_000
     repeat {
       holds = .nothing
@@ -23,8 +23,9 @@ extension StorageService {
       guard await wait(until: end, for: { endangered.isEmpty }) else { continue }
       holds = .everything
       await wait(until: Loop.now + Self.holdNanoseconds.least) { requestsAtWork == heldRequests }
-      if endangered.isEmpty { return }
+      if endangered.isEmpty { return true }
     } while Loop.now < deadline
+    return false
   }
 
   /// Returns when a request that continues no transaction may begin, or belongs to the next leader.

@@ -21,12 +21,11 @@ struct ClusterApply: AsyncParsableCommand {
 
   @LoopActor
   func run() async throws {
-
     let change = try await ClusterChange(
       location.directory, to: try ClusterDescription(file: description), timeoutSeconds: Int(timeout))
     defer { change.close() }
-    StandardStream.output.write(
-      (change.plan.isEmpty ? ["The nodes are as described."] : change.plan).map { $0 + "\n" }.joined())
+    let plan = await change.plan()
+    StandardStream.output.write((plan.isEmpty ? ["The nodes are as described."] : plan).map { $0 + "\n" }.joined())
     guard !dryRun else { return }
     try await change.checkMachines()
     if !change.leaving.isEmpty, !yes {

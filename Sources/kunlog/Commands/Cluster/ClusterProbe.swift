@@ -11,7 +11,7 @@ import StorageNode
 /// Queries the status of every node in the image. Keeps its connections for repeated queries.
 @LoopActor
 final class ClusterProbe {
-  private let client: MetadataClient
+  let client: MetadataClient
   private let channels: NodeChannels
 
   init(client: MetadataClient, tls: TLSConfiguration) {

@@ -44,6 +44,8 @@ extension ClusterUpgrade {
       let succession = ComputeSuccession(client: client, rolling: rolling)
       for process in replaced { try await succession.replace(process) }
       try await succession.awaitDepartures()
+    } else {
+      try await rolling.spreadLeaders()
     }
     print("\(pending.count) nodes were restarted with \(version).")
     if level > client.image.featureLevel { print("To use what is new, with no way back: kunlog cluster upgrade") }

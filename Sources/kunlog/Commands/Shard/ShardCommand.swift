@@ -12,7 +12,7 @@ struct ShardCommand: AsyncParsableCommand {
     abstract: "Look at shards, now or as they were; add, drain and remove them, say what they are for.",
     subcommands: [
       ShardList.self, ShardShow.self, ShardAdd.self, ShardDrain.self, ShardUndrain.self, ShardRemove.self,
-      ShardSetClass.self,
+      ShardSetClass.self, ShardTransfer.self,
     ])
 }
 

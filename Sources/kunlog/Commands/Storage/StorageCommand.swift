@@ -76,14 +76,18 @@ struct ShardReplicas {
   }
 
   init(_ options: ReplicaOptions, _ client: MetadataClient, _ id: ShardID) throws {
+    try self.init(client, id, tls: options.cluster.tls(), timeoutSeconds: options.timeout)
+  }
+
+  init(_ client: MetadataClient, _ id: ShardID, tls: TLSConfiguration, timeoutSeconds: Int) throws {
     let nodes = (client.image.shards[id]?.replicas ?? []).compactMap { client.image.nodes[$0] }
     guard !nodes.isEmpty else { throw CommandFailure(description: "Shard \(id) has no replicas.") }
     self.id = id
     self.client = client
     group = ReplicationGroupClient(
-      endpoints: nodes.map { MetadataEndpoint(host: $0.host, port: $0.port) }, tls: try options.cluster.tls(),
+      endpoints: nodes.map { MetadataEndpoint(host: $0.host, port: $0.port) }, tls: tls,
       clusterID: client.image.clusterID)
-    goals = GroupOperator(client: group, words: .shard(id), timeoutSeconds: options.timeout) {
+    goals = GroupOperator(client: group, words: .shard(id), timeoutSeconds: timeoutSeconds) {
       StandardStream.error.write($0 + "\n")
     }
   }

@@ -70,6 +70,10 @@ def opener():
     return connect(5432, "admin", (home / ".kunlog/cluster/password").read_text().strip(), "10.0.0.1,10.0.0.2")
 
 
+def leading_machines():
+    return {shard["leader"][-1] for shard in json.loads(shell("kunlog cluster status --json"))["shards"]}
+
+
 def describe(text):
     (home / "cluster.toml").write_text(text)
 
@@ -88,9 +92,24 @@ else:
     (home / "bin/kunlog").symlink_to(program)
 
 describe(description)
-assert "(Kunlog)" in follow(first)
+follow("\n".join(first.splitlines()[:3]))
+shell("kunlog cluster status", status=1, says="has no nodes yet")
+assert "(Kunlog)" in follow("\n".join(first.splitlines()[3:]))
+assert len(leading_machines()) == 2
 writers = Writers(opener, 4)
 writers.go_on()
+
+with opener() as slow:
+    slow.execute("begin; insert into ledger values (-1, 0)")
+    shell("kunlog shard transfer 1", status=1, says="transactions stay open")
+    slow.execute("commit")
+for shard in (1, 2):
+    shell(f"kunlog shard transfer {shard} --to storage-{shard}-c", says=f"storage-{shard}-c leads shard {shard}")
+assert leading_machines() == {"c"}
+shell("kunlog cluster apply cluster.toml", says="spread ")
+writers.go_on()
+assert len(leading_machines()) == 2 and not writers.errors, writers.errors
+opener().execute("delete from ledger where id = -1")
 
 machines[3].kill()
 writers.go_on()

@@ -1,0 +1,35 @@
+import ArgumentParser
+import EventLoop
+import Metadata
+import MetadataClient
+
+/// `kunlog shard transfer`.
+struct ShardTransfer: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "transfer", abstract: "Hand the leadership of a shard to another replica, between transactions.")
+
+  @OptionGroup var options: ReplicaOptions
+  @Argument(help: "The shard: its number or its name.")
+  var shard: String
+  @Option(name: .long, help: "The replica that is to lead: its number or its name (default: the one that is furthest).")
+  var to: String?
+  @Flag(name: .long, help: "Roll back transactions that stay open for more than a second.")
+  var force = false
+
+  @LoopActor
+  func run() async throws {
+    try await ShardReplicas.run(options) { client in
+      let group = try ShardReplicas(options, client, try client.image.requireShard(shard))
+      defer { group.close() }
+      try await group.transfer(to: to.map(client.image.requireStorageNode)?.id, sparesTransactions: !force)
+    }
+  }
+}
+
+extension ShardReplicas {
+  func transfer(to node: NodeID?, sparesTransactions: Bool) async throws {
+    let members = try await goals.transfer(to: node, sparesTransactions: sparesTransactions)
+    StandardStream.output.write(
+      "\(members.leaderID.flatMap(members.member)?.name ?? "Another replica") leads shard \(id)\n")
+  }
+}
