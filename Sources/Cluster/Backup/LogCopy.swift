@@ -11,15 +11,17 @@ package final class LogCopy: @unchecked Sendable {
   private var cutter = PieceCutter()
   private var entries = LogEntries()
   private var entryBytes = 0
+  private var storing: Pipeline<(piece: BackupStep.Piece, isSnapshot: Bool)>
 
   package init(_ repository: Repository, continuing log: BackupStep.Log = BackupStep.Log()) {
     self.repository = repository
     self.log = log
+    storing = Pipeline(width: repository.jobs)
   }
 
   package func add(snapshot bytes: Data, at index: UInt64) throws {
     (log.snapshotIndex, log.through) = (index, index)
-    log.snapshot += try bytes.withUnsafeBytes { cutter.add($0) }.map(repository.put)
+    for piece in bytes.withUnsafeBytes({ cutter.add($0) }) { try store(piece, isSnapshot: true) }
   }
 
   package func add(_ entry: LogEntries.Entry) throws {
@@ -30,13 +32,27 @@ package final class LogCopy: @unchecked Sendable {
   }
 
   package func finish() throws -> BackupStep.Log {
-    if !cutter.rest.isEmpty { log.snapshot.append(try repository.put(cutter.rest)) }
+    if !cutter.rest.isEmpty { try store(cutter.rest, isSnapshot: true) }
     if !entries.entries.isEmpty { try flush() }
+    while try collect() {}
     return log
   }
 
   private func flush() throws {
-    log.entries.append(try repository.put(try entries.serializedBytes() as [UInt8]))
+    try store(try entries.serializedBytes(), isSnapshot: false)
     (entries, entryBytes) = (LogEntries(), 0)
+  }
+
+  private func store(_ bytes: [UInt8], isSnapshot: Bool) throws {
+    if storing.isFull { try collect() }
+    storing.add { [repository] in (try repository.put(bytes), isSnapshot) }
+  }
+
+  /// Notes the oldest piece once it is stored; false if none is under way.
+  @discardableResult
+  private func collect() throws -> Bool {
+    guard let (piece, isSnapshot) = try storing.next() else { return false }
+    if isSnapshot { log.snapshot.append(piece) } else { log.entries.append(piece) }
+    return true
   }
 }

@@ -23,11 +23,13 @@ package final class Repository: Sendable {
   package static let format = 1
   private static let firstLine = "kunlog backup \(format)"
   private let store: any BackupStore
+  /// How many pieces of one shard are read or written at once.
+  let jobs: Int
   /// Files that need not be written again.
   private let present = Mutex(Set<String>())
   private let written = Atomic(0)
 
-  package init(_ store: any BackupStore) { self.store = store }
+  package init(_ store: any BackupStore, jobs: Int = 1) { (self.store, self.jobs) = (store, jobs) }
 
   /// What this process has added to the store.
   package var writtenBytes: Int { written.load(ordering: .relaxed) }
@@ -56,6 +58,25 @@ package final class Repository: Sendable {
       Self.digest(bytes) == piece.sha256
     else { throw Self.damaged(Self.name(piece)) }
     return bytes
+  }
+
+  /// Gives the bytes of pieces in order, and fetches ahead.
+  package struct Reader {
+    fileprivate let repository: Repository
+    fileprivate var waiting: ArraySlice<BackupStep.Piece>
+    fileprivate var fetching: Pipeline<[UInt8]>
+
+    /// nil after the last.
+    package mutating func next() throws -> [UInt8]? {
+      while !fetching.isFull, let piece = waiting.popFirst() {
+        fetching.add { [repository] in try repository.get(piece) }
+      }
+      return try fetching.next()
+    }
+  }
+
+  package func reader(of pieces: [BackupStep.Piece]) -> Reader {
+    Reader(repository: self, waiting: pieces[...], fetching: Pipeline(width: jobs))
   }
 
   // MARK: Steps

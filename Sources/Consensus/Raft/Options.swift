@@ -39,6 +39,8 @@ package struct Options: Sendable, Equatable {
   /// How long a due write may make no progress before the disk counts as stalled. A leader without a disk serves nobody
   /// and steps down; another one leads within two election timeouts.
   package var stalledWriteMilliseconds: UInt64 { electionTimeoutMilliseconds * 3 / 2 }
+  /// How much longer a leader goes on with a stalled disk. For groups in which a change of leader loses work.
+  package var diskGraceMilliseconds: UInt64 = 0
   /// Write latency from which a disk counts as slow, so that others should lead if they can.
   package var slowWriteMilliseconds: UInt64 { electionTimeoutMilliseconds / 2 }
 

@@ -31,7 +31,9 @@ extension Raft {
   mutating func tickLeader() {
     if now >= spareDeadline { (spareDeadline, isReplicationDue) = (.max, true) }
     let isReckless = options.mutants.contains(.leadsWithHungDisk)
-    if isDiskStalled, !isReckless { return handOver() }
+    let stalled =
+      max(writes.stalledMilliseconds(at: now), options.diskGraceMilliseconds) - options.diskGraceMilliseconds
+    if stalled >= options.stalledWriteMilliseconds, !isReckless { return handOver() }
     if now >= quorumCheckDeadline + options.heartbeatMilliseconds, !isLateTickExcused {
       // This node itself was delayed: process messages that arrived meanwhile first.
       isLateTickExcused = true
@@ -52,7 +54,7 @@ extension Raft {
     if now >= heartbeatDeadline {
       heartbeatDeadline = now + options.heartbeatMilliseconds
       // A leader whose disk hangs must not prevent an election (etcd #13527).
-      if writes.stalledMilliseconds(at: now) < options.electionTimeoutMilliseconds || isReckless { startRound() }
+      if stalled < options.electionTimeoutMilliseconds || isReckless { startRound() }
     }
   }
 

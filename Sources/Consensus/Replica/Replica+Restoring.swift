@@ -11,8 +11,15 @@ extension Replica {
   func restore(_ recovered: inout Raft.Recovered, _ log: LogStore) async throws(ReplicaStartError) -> UInt64 {
     do { try await snapshots.open() } catch { throw .other("\(error)") }
     let appliedIndex = machine.appliedIndex
-    switch StartDecision(recovered: recovered, appliedIndex: appliedIndex, stored: snapshots.all) {
-    case .ready: return appliedIndex
+    var decision: StartDecision {
+      StartDecision(recovered: recovered, appliedIndex: appliedIndex, stored: snapshots.all)
+    }
+    if decision != .ready { await snapshots.verify() }
+    switch decision {
+    case .ready:
+      // Snapshots are as large as the state, and only other members need them now; those check what they receive.
+      LoopActor.start { [snapshots] in await snapshots.verify() }
+      return appliedIndex
     case .stateAheadOfLog(let applied, let last): throw .stateAheadOfLog(appliedIndex: applied, lastIndex: last)
     case .snapshotMissing(let index): return try await beginAnew(without: index, &recovered, log)
     case .restore(let metadata):

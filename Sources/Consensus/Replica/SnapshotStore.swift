@@ -63,11 +63,23 @@ final class SnapshotStore {
     thread = nil
   }
 
-  /// Reads the directory, deletes temporary files, and verifies every snapshot's bytes.
+  /// Reads the directory and deletes temporary files. The snapshots' bytes are not read: see `verify`.
   func open() async throws {
     let directory = directory
     kept = try await worker.run { try Self.read(directory) }
     release()
+  }
+
+  /// Forgets the snapshots whose bytes are damaged. It reads all of them, beside the store's other work.
+  func verify() async {
+    for stored in kept {
+      let found = try? await WorkerThread(name: "verify", isBackground: true).run { try Self.measure(stored.path) }
+      guard found?.checksum != stored.checksum || found?.sizeBytes != stored.sizeBytes, kept.contains(stored) else {
+        continue
+      }
+      Self.logger.error("ignoring the snapshot \(stored.path): it is damaged or missing")
+      kept.removeAll { $0 == stored }
+    }
   }
 
   /// Ends the idle thread: snapshots are rare.
@@ -178,9 +190,7 @@ final class SnapshotStore {
         try FileSystem.remove(directory + "/" + name)
       } else if name.hasSuffix(".description") {
         let bytes = try FileSystem.read(directory + "/" + name)
-        guard let stored = described(bytes, name: name, in: directory),
-          let (size, checksum) = try? measure(stored.path), size == stored.sizeBytes, checksum == stored.checksum
-        else {
+        guard let stored = described(bytes, name: name, in: directory) else {
           logger.error("ignoring the snapshot of \(directory)/\(name): it is damaged or missing")
           continue
         }

@@ -34,7 +34,8 @@ package final class FileRemover: Sendable {
   private static func free(_ descriptor: Int32) {
     defer { close(descriptor) }
     var status = stat()
-    guard fstat(descriptor, &status) == 0, status.st_size > stepBytes else { return }
+    // A file that has another name, in a copy of the directory by hard links, must stay whole.
+    guard fstat(descriptor, &status) == 0, status.st_nlink == 0, status.st_size > stepBytes else { return }
     var looks = 0
     while !isAlone(descriptor) {
       looks += 1

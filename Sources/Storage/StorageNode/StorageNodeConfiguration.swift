@@ -61,6 +61,8 @@ package struct StorageNodeConfiguration: Sendable {
       dataDirectory: "\(dataDirectory)/log")
     // Longer than for meta nodes, because the loop also serves statements and may be delayed by them.
     replica.raft.electionTimeoutMilliseconds = 300
+    // A busy disk stalls for a second or two, and a change of leader rolls open transactions back.
+    replica.raft.diskGraceMilliseconds = 4000
     replica.raft.announcesCommits = false
     replica.raft.leaseMilliseconds = 40
     replica.raft.spareIntervalMilliseconds = 10

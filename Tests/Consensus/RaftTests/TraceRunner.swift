@@ -60,6 +60,7 @@ struct TraceRunner {
     case "time": cluster.now = try number(words[1])
     case "unannounced": cluster.options.announcesCommits = false
     case "lease": cluster.options.leaseMilliseconds = try number(words[1])
+    case "grace": cluster.options.diskGraceMilliseconds = try number(words[1])
     case "window": cluster.options.maximumInflightAppends = Int(try number(words[1]))
     case "recent": cluster.options.recentBytes = Int(try number(words[1]))
     case "uncommitted": cluster.options.maximumUncommittedBytes = Int(try number(words[1]))

@@ -92,6 +92,7 @@ struct SnapshotStoreTests {
       try FileSystem.write(store.directory + "/30.snapshot", Array("snapshot 3x".utf8))
       let damaged = SnapshotStore(directory: store.directory)
       try await damaged.open()
+      await damaged.verify()
       #expect(damaged.latest?.metadata.index == 20)
     }
   }

@@ -25,12 +25,16 @@ struct RepositoryOptions: ParsableArguments {
   var listCommand: String?
   @Option(name: .long, help: "A command that deletes %f; only --keep needs it.")
   var deleteCommand: String?
+  @Option(
+    name: .long, help: "How many pieces of a shard are stored or fetched at once. More help with a distant store.")
+  var jobs = 3
 
   private var commands: [String: String] {
     ["put": putCommand, "get": getCommand, "list": listCommand, "delete": deleteCommand].compactMapValues { $0 }
   }
 
   func validate() throws {
+    guard (1...64).contains(jobs) else { throw ValidationError("--jobs must be between 1 and 64.") }
     guard folder == nil ? listCommand != nil && getCommand != nil : commands.isEmpty else {
       throw ValidationError("Specify either --folder, or --put-command, --get-command and --list-command.")
     }
@@ -40,7 +44,7 @@ struct RepositoryOptions: ParsableArguments {
     }
   }
 
-  func open() -> Repository { Repository(folder.map(FolderStore.init) ?? CommandStore(commands)) }
+  func open() -> Repository { Repository(folder.map(FolderStore.init) ?? CommandStore(commands), jobs: jobs) }
 }
 
 extension Repository {
@@ -188,11 +192,12 @@ struct BackupVerify: AsyncParsableCommand {
     var isWhole = true
     for backup in try repository.requireBackups() {
       do {
-        let pieces = Set(try repository.chain(of: backup, to: backup.last).flatMap(\.pieces)).subtracting(good)
+        let pieces = Array(Set(try repository.chain(of: backup, to: backup.last).flatMap(\.pieces)).subtracting(good))
+        var reader = repository.reader(of: pieces)
         let progress = ProgressBar("pieces")
         defer { progress.finish() }
         for (number, piece) in pieces.enumerated() {
-          _ = try repository.get(piece)
+          _ = try reader.next()
           good.insert(piece)
           progress.update(fraction: Double(number) / Double(pieces.count), count: number)
         }

@@ -65,14 +65,14 @@ struct RestorePoint {
     }
   }
 
-  private func entries(_ piece: BackupStep.Piece) throws -> [CommittedEntry] {
-    try LogEntries(serializedBytes: try repository.get(piece)).entries.map {
+  private func entries(_ bytes: [UInt8]) throws -> [CommittedEntry] {
+    try LogEntries(serializedBytes: bytes).entries.map {
       CommittedEntry(index: $0.index, term: $0.term, payload: Array($0.payload))
     }
   }
 
   private func records(_ piece: BackupStep.Piece) throws -> [MetadataBackup.SealedRecord] {
-    try entries(piece).map {
+    try entries(repository.get(piece)).map {
       .init(record: try Record(body: $0.payload, index: $0.index, term: $0.term), body: $0.payload)
     }
   }
@@ -92,20 +92,21 @@ struct RestorePoint {
 
   func write(_ node: StorageNodeConfiguration) throws {
     let logs = steps.compactMap { $0.shards[node.shardID.rawValue] }
-    var (snapshot, pieces) = (logs[0].snapshot[...], logs.flatMap(\.entries)[...])
+    let pieces = logs.flatMap(\.entries)
+    var (snapshot, later) = (repository.reader(of: logs[0].snapshot), repository.reader(of: pieces))
     var cut = ShardCut(contents.image, timeMicroseconds: time)
-    let (progress, all) = (ProgressBar("pieces for \(node.name)"), snapshot.count + pieces.count)
+    let (progress, all) = (ProgressBar("pieces for \(node.name)"), logs[0].snapshot.count + pieces.count)
     defer { progress.finish() }
-    func show() {
-      let done = all - snapshot.count - pieces.count
+    var done = 0
+    func read(_ reader: inout Repository.Reader) throws -> [UInt8]? {
       progress.update(fraction: Double(done) / Double(all + 1), count: done)
+      done += 1
+      return try reader.next()
     }
     try node.restore(at: logs[0].snapshotIndex) {
-      show()
-      return try snapshot.popFirst().map(repository.get)
+      try read(&snapshot)
     } entries: {
-      show()
-      return try (cut.isReached ? nil : pieces.popFirst()).map { try entries($0).flatMap { try cut.admit($0) } }
+      try (cut.isReached ? nil : read(&later)).map { try entries($0).flatMap { try cut.admit($0) } }
     }
   }
 }
