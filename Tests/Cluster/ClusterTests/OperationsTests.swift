@@ -5,7 +5,8 @@ extension RealProcesses {
   @Suite
   struct OperationsTests {
     @Test(
-      "Scripts on a quick start", arguments: [["watching", "queues", "orders", "continuous", "upgrade"], ["backups"]])
+      "Scripts on a quick start",
+      arguments: [["watching", "queues", "orders", "continuous", "dumps", "upgrade"], ["backups"]])
     func scripts(_ names: [String]) throws {
       let cluster = try Cluster(nodePort: 19101, postgresPort: 15941)
       for name in names {

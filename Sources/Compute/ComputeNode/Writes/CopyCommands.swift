@@ -99,12 +99,15 @@ struct CopyCommands {
   private func copyIn(
     _ statement: CopyStatement, _ options: CopyOptions, text: String, _ scope: StatementScope, endsTransaction: Bool
   ) throws(SQLError) -> StatementResult {
-    guard case .table(let name, let names) = statement.source else {
+    guard case .table(var name, let names) = statement.source else {
       throw SQLError(.syntaxError, "COPY FROM needs a table")
     }
     try session.transactions.checkWritable("COPY FROM")
     switch try session.catalog.relation(name, text: text) {
-    case .table: break
+    case .table(let table):
+      if let root = hashRoot(restoring: table, columns: names) {
+        name = RelationName(schema: session.image.schemas[root.schemaID]?.name, name: root.name)
+      }
     case .view(let view) where !session.image.triggers(of: view.id).isEmpty: break
     case .view(let view): throw SQLError(.wrongObjectType, "cannot copy to view \"\(view.name)\"")
     case .sequence(let sequence): throw SQLError(.wrongObjectType, "cannot copy to sequence \"\(sequence.name)\"")
@@ -128,6 +131,23 @@ struct CopyCommands {
         session: session, scope: scope, plan: plan, slots: slots, condition: condition, options: options,
         tableName: name.name,
         columns: columns.map { CopyColumn(name: $0.name, type: $0.type) }, endsTransaction: endsTransaction))
+  }
+
+  /// PostgreSQL's dumps fill each hash partition by its name, but its hash function is not ours. Returns the table through
+  /// which such rows go instead; nil if this is no dump, or if that could change more than where the rows are.
+  private func hashRoot(restoring partition: TableDefinition, columns: [String]) -> TableDefinition? {
+    let image = session.image
+    var chain = [partition]
+    while let parent = chain.last?.partition.flatMap({ image.tables[$0.parentID] }) { chain.append(parent) }
+    // pg_restore --jobs empties each partition in the transaction that fills it, which would delete rows of the others.
+    let (committed, own) = (session.services.metadata.image.tablet(of: partition.id), image.tablet(of: partition.id))
+    let isEmptied = committed.map { $0.id != own?.id || $0.generation != own?.generation } ?? false
+    guard let top = chain.lastIndex(where: { $0.partitioning?.strategy == .hash }), top > 0, !isEmptied,
+      !session.settings.flag("row_security"), columns.count == partition.columns.count(where: { !$0.isGenerated }),
+      chain[...top].allSatisfy({ image.attachments[$0.id] == nil }),
+      image.privileges(of: session.roleID, on: chain[top].id).contains(.insert)
+    else { return nil }
+    return chain[top]
   }
 }
 

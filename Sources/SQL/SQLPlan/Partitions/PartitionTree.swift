@@ -128,8 +128,12 @@ package struct PartitionRouter: Sendable {
   }
 
   private func violation(_ table: TableDefinition) -> SQLError {
-    SQLError(
+    var error = SQLError(
       .checkViolation, "new row for relation \"\(table.name)\" violates partition constraint", table: table.name)
+    if case .hash? = table.partition?.bound {
+      error.hint = "Write to the partitioned table. For PostgreSQL's dumps: pg_dump --load-via-partition-root."
+    }
+    return error
   }
 
   private func noPartition(_ node: PartitionTree.Node, _ key: [StoredValue]) -> SQLError {

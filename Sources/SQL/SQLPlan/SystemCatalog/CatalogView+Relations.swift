@@ -232,7 +232,10 @@ extension CatalogView {
         "partnatts": .number(partitioning.columns.count), "partdefid": .oid(standard?.id.rawValue ?? 0),
         "partattrs": .text(
           partitioning.columns.map { String(table.attributeNumber(ofColumn: $0)) }.joined(separator: " ")),
-        "partclass": .text(""),
+        // pg_dump takes this class to mean that another server would hash the keys differently, which is so. It then
+        // loads the partitions through their table.
+        "partclass": .text(
+          partitioning.strategy == .hash ? "\(SystemOperatorClass.oid("enum_ops", "hash", of: .oid))" : ""),
         "partcollation": .text(""),
       ]
     }
