@@ -86,7 +86,8 @@ def seconds_until_ready(data: str, name: str) -> float:
 
 def benchmark(arguments: argparse.Namespace) -> None:
     program = find_kunlog(arguments.kunlog, ROOT)
-    with tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as name, quick_start(program, name) as (data, port):
+    scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
+    with scratch as name, quick_start(program, name) as (data, port):
         privileges(data, port, arguments.rounds)
         # The supervisor delays the start of a node that has lived less than this.
         time.sleep(10)

@@ -1,10 +1,13 @@
 # Alerts for a Kunlog cluster. `severity: page`: data or service is at stake now; `ticket`: it will be.
-# Each is tried in alerts_test.yml. The labels node and role come from prometheus.yml.
+# Each is tried in alerts_test.yml. The labels node and role come from /targets of the meta nodes.
 groups:
   - name: kunlog-nodes
     rules:
       - alert: KunlogNodeDown
-        expr: up{job="kunlog"} == 0
+        # Prometheus keeps the last list of a meta node that is gone, and so asks nodes that have left since.
+        expr: |
+          up{job="kunlog"} == 0 and on (node) label_replace(kunlog_meta_member_info, "node", "$1", "member", "(.*)")
+            or up{job="kunlog"} == 0 unless on () kunlog_meta_member_info
         for: 30s
         labels: {severity: page}
         annotations:
@@ -128,6 +131,13 @@ groups:
 
   - name: kunlog-disks
     rules:
+      - alert: KunlogDiskFillsUp
+        expr: kunlog_storage_disk_free_bytes < kunlog_storage_tablets_size_bytes
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: The disk of {{ $labels.node }} has no room for another snapshot
+          action: Enlarge it, or move tables away (kunlog rebalance --plan). Without snapshots the log cannot be compacted.
       - alert: KunlogDiskFull
         expr: kunlog_log_disk_full == 1
         labels: {severity: page}

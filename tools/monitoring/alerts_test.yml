@@ -367,6 +367,39 @@ tests:
           - labels: '{alertname="KunlogEntriesLost"}'
             value: 1
 
+  - name: a node that has left is not down, one that belongs to the cluster is
+    interval: 10s
+    input_series:
+      - series: 'up{job="kunlog",node="meta-1",role="meta"}'
+        values: '0x30'
+      - series: 'up{job="kunlog",node="meta-2",role="meta"}'
+        values: '0x30'
+      - series: 'kunlog_meta_member_info{node="meta-3",member="meta-2"}'
+        values: '1x30'
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - labels: '{alertname="KunlogNodeDown",node="meta-2"}'
+            value: 1
+
+  - name: KunlogDiskFillsUp
+    interval: 1m
+    input_series:
+      - series: 'kunlog_storage_disk_free_bytes{node="storage-1-1"}'
+        values: '900x20 400x30'
+      - series: 'kunlog_storage_tablets_size_bytes{node="storage-1-1"}'
+        values: '500x50'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - labels: '{alertname="KunlogDiskFillsUp"}'
+            value: 1
+
   - name: KunlogDiskFull
     interval: 10s
     input_series:

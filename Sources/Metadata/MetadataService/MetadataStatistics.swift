@@ -77,6 +77,9 @@ extension MetadataService {
     set.gauge(
       "kunlog_meta_cluster_info", "The cluster that this node belongs to; always 1.", 1,
       ("cluster_id", clusterID.text), ("name", image.clusterName))
+    for node in image.nodes.values.sorted(by: { $0.id < $1.id }) {
+      set.gauge("kunlog_meta_member_info", "A node that belongs to the cluster; always 1.", 1, ("member", node.name))
+    }
     addObjects(image, to: &set)
     set.gauge("kunlog_meta_subscribers", "Subscriptions that are open.", hub.count)
     set.gauge(

@@ -157,6 +157,7 @@ final class Supervisor {
     children[index].pauseMilliseconds = pause
     children[index].failure = status == .code(0) ? "" : lastLine(of: children[index].layout.name)
     onEvent?("\(children[index].layout.name) ended (\(status)); starting it again\(pause > 0 ? " in \(pause) ms" : "")")
+    if case .code(1...) = status { onEvent?("  " + children[index].failure) }
     children[index].retry = LoopTimer(afterMilliseconds: max(1, pause)) { [weak self] in
       guard let self, !self.isStopping else { return }
       do { try self.start(index) } catch { self.onEvent?("\(self.children[index].layout.name) cannot start: \(error)") }

@@ -158,6 +158,8 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
   /// The continuous views that this node keeps.
   package var views: Dictionary<UInt32,Kunlog_Operations_V1_NodeActivity.View> = [:]
 
+  package var databases: Dictionary<UInt32,Kunlog_Operations_V1_NodeActivity.Database> = [:]
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Session: Sendable {
@@ -267,6 +269,20 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
     package init() {}
 
     fileprivate var _lagMilliseconds: Int64? = nil
+  }
+
+  package nonisolated struct Database: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var commits: UInt64 = 0
+
+    package var rollbacks: UInt64 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
   }
 
   package init() {}
@@ -592,7 +608,7 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeActivity"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -604,6 +620,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.statements) }()
       case 3: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Table>.self, value: &self.tables) }()
       case 4: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.View>.self, value: &self.views) }()
+      case 5: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Database>.self, value: &self.databases) }()
       default: break
       }
     }
@@ -622,6 +639,9 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if !self.views.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.View>.self, value: self.views, fieldNumber: 4)
     }
+    if !self.databases.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Database>.self, value: self.databases, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -630,6 +650,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if lhs.statements != rhs.statements {return false}
     if lhs.tables != rhs.tables {return false}
     if lhs.views != rhs.views {return false}
+    if lhs.databases != rhs.databases {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -874,6 +895,41 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.View: SwiftProtobuf.Mess
     if lhs._lagMilliseconds != rhs._lagMilliseconds {return false}
     if lhs.fullRefreshes != rhs.fullRefreshes {return false}
     if lhs.failure != rhs.failure {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeActivity.Database: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".Database"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}commits\0\u{1}rollbacks\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.commits) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.rollbacks) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.commits != 0 {
+      try visitor.visitSingularUInt64Field(value: self.commits, fieldNumber: 1)
+    }
+    if self.rollbacks != 0 {
+      try visitor.visitSingularUInt64Field(value: self.rollbacks, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeActivity.Database, rhs: Kunlog_Operations_V1_NodeActivity.Database) -> Bool {
+    if lhs.commits != rhs.commits {return false}
+    if lhs.rollbacks != rhs.rollbacks {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -5,7 +5,7 @@ import ProtocolOperations
 import SQLPlan
 import SQLTypes
 
-/// `pg_stat_activity`, `pg_stat_statements` and `pg_stat_user_tables`, over all compute nodes.
+/// `pg_stat_activity`, `pg_stat_statements`, `pg_stat_database` and `pg_stat_user_tables`, over all compute nodes.
 @LoopActor
 struct ActivityTables {
   private typealias Row = [String: StoredValue]
@@ -19,6 +19,7 @@ struct ActivityTables {
     case "pg_stat_activity": rows = await sessions()
     case "pg_stat_statements": rows = await statements()
     case "pg_stat_user_tables", "pg_stat_all_tables": rows = await tables()
+    case "pg_stat_database": rows = await databases()
     default: return nil
     }
     return rows.map { row in relation.columns.map { row[$0.name] ?? .null } }
@@ -73,6 +74,23 @@ struct ActivityTables {
         "calls": .integer(Int64(sum.calls)), "rows": .integer(Int64(sum.rows)), "total_exec_time": .real(sum.total),
         "min_exec_time": .real(sum.minimum), "max_exec_time": .real(sum.maximum), "mean_exec_time": .real(mean),
         "stddev_exec_time": .real(max(0, sum.sumOfSquares / Double(max(1, sum.calls)) - mean * mean).squareRoot()),
+      ]
+    }
+  }
+
+  private func databases() async -> [Row] {
+    let all = await session.services.activity.all(withStatements: true).map(\.activity)
+    let image = session.services.metadata.image
+    return image.databases.values.sorted { $0.id < $1.id }.map { database in
+      let counts = all.compactMap { $0.databases[database.id.rawValue] }
+      let tables = all.flatMap(\.tables).filter { image.containers(of: ObjectID(rawValue: $0.key)).last == database.id }
+      func sum(_ values: [UInt64]) -> StoredValue { .integer(Int64(values.reduce(0, +))) }
+      return [
+        "datid": oid(database.id), "datname": .text(database.name),
+        "numbackends": .integer(Int64(all.flatMap(\.sessions).count { $0.database == database.name })),
+        "xact_commit": sum(counts.map(\.commits)), "xact_rollback": sum(counts.map(\.rollbacks)),
+        "tup_inserted": sum(tables.map(\.value.inserted)), "tup_updated": sum(tables.map(\.value.updated)),
+        "tup_deleted": sum(tables.map(\.value.deleted)),
       ]
     }
   }

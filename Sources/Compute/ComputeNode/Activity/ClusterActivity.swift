@@ -41,7 +41,10 @@ final class ClusterActivity {
     return .with {
       $0.views = views
       $0.sessions = sessions.values.map(\.report).sorted { $0.pid < $1.pid }
-      if request.withStatements { ($0.statements, $0.tables) = (services.tallies.all, services.tallies.tables) }
+      guard request.withStatements else { return }
+      ($0.statements, $0.tables, $0.databases) = (
+        services.tallies.all, services.tallies.tables, services.tallies.databases
+      )
     }
   }
 

@@ -39,6 +39,7 @@ extension ComputeSession {
     activity.changed = services.clock()
     let milliseconds = Double(max(0, activity.changed - run.start)) / 1000
     if milliseconds >= statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
+    if !isInBlock { countTransaction(endingWith: run.outcome) }
     guard let outcome = run.outcome else { return }
     let (command, tallies) = (run.command, services.tallies)
     let tally =
@@ -53,6 +54,13 @@ extension ComputeSession {
     case .updated(let rows), .merged(let rows): tallies.tables[table, default: .init()].updated += UInt64(rows)
     case .deleted(let rows): tallies.tables[table, default: .init()].deleted += UInt64(rows)
     default: tallies.tables[table, default: .init()].inserted += UInt64(outcome.rowCount)
+    }
+  }
+
+  private func countTransaction(endingWith outcome: StatementOutcome?) {
+    switch outcome {
+    case nil, .command("ROLLBACK"): services.tallies.databases[databaseID.rawValue, default: .init()].rollbacks += 1
+    default: services.tallies.databases[databaseID.rawValue, default: .init()].commits += 1
     }
   }
 

@@ -27,6 +27,7 @@ final class StatementTallies {
   private static let maximum = 5000
   private var statements: [[String]: Tally] = [:]
   var tables: [UInt32: NodeActivity.Table] = [:]
+  var databases: [UInt32: NodeActivity.Database] = [:]
 
   var all: [NodeActivity.Statement] { statements.values.map(\.figures) }
 

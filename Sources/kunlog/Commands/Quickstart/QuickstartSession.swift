@@ -147,7 +147,8 @@ final class QuickstartSession {
   private func note(_ event: String) {
     events.append(event)
     if events.count > 100 { events.removeFirst(50) }
-    if !isInTerminal { say(event) }
+    // In a terminal, the table shows them once the cluster is ready.
+    if !isInTerminal || layoutTimer == nil { say(event) }
   }
 
   private func say(_ line: String) { write(line + "\n") }

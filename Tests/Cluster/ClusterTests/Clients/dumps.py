@@ -65,6 +65,7 @@ assert kunlog("shop", "shop_clerk", "clerk").psql("SELECT count(*), sales.total(
 
 # In parallel, each partition is emptied before its COPY: rows must not be passed on to the others then.
 kunlog("postgres").psql("CREATE DATABASE parallel")
-run("pg_restore", "-j2", "-d", "parallel", archive, env=kunlog("parallel").environment(), status=1, says="--load-via-partition-root")
+restore = ("pg_restore", "-j2", "-d", "parallel", archive)
+run(*restore, env=kunlog("parallel").environment(), status=1, says="--load-via-partition-root")
 for name in ("shop", "parallel"):
     kunlog("postgres").psql(f"DROP DATABASE {name}")

@@ -41,6 +41,13 @@ with concurrent.futures.ThreadPoolExecutor() as pool:
 assert value(watcher, "select pg_terminate_backend(%s)", pids[0])
 assert value(waiter, "update watched set n = n + 5 returning n") == 5
 
+COUNTS = "select xact_commit, xact_rollback, tup_updated, numbackends from pg_stat_database where datname = 'postgres'"
+before = watcher.execute(COUNTS).fetchone()
+for sql in ("begin", "update watched set n = 6", "commit", "begin", "rollback", "select 1 / (n - 6) from watched"):
+    refused(waiter, sql)
+after = watcher.execute(COUNTS).fetchone()
+assert [new - old for old, new in zip(before, after)][:3] == [2, 2, 1] and after[3] == 3, (before, after)
+
 for key, db in enumerate((waiter, watcher, watcher)):
     db.execute(f"select n from watched where id = {key}")
 assert value(waiter, "select calls from pg_stat_statements where query like 'select n from watched%'") == 3
