@@ -1,6 +1,7 @@
 import EventLoop
 import Raft
 import SegmentedLog
+import Synchronization
 
 /// A group's durable log on this node: segments on disk, written by a thread of its own, with recent entries in memory.
 ///
@@ -308,8 +309,15 @@ package final class LogStore: TurnParticipant {
       case .hardState, .compaction, .promise: break
       }
     }
-    for number in changes.dropped { files[number] = nil }
+    if !changes.dropped.isEmpty { closeFiles(changes.dropped) }
     cache.trim(notAfter: positionedIndex)
+  }
+
+  /// Closing a deleted file frees its blocks. For the segments of a large compaction that takes seconds, in which the loop
+  /// would miss its heartbeats.
+  private func closeFiles(_ numbers: [UInt64]) {
+    let dropped = Mutex(numbers.compactMap { files.removeValue(forKey: $0) })
+    WorkerThread(name: "log-close", isBackground: true).post { dropped.withLock { $0.removeAll() } }
   }
 
   // MARK: - Sizes
