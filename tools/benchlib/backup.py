@@ -29,6 +29,7 @@ def add_arguments(commands) -> None:
     backup.add_argument("--gigabytes", type=float, default=1, help="of rows (1); each replica needs three times that")
     backup.add_argument("--replicas", type=int, default=3, help="of the shard (3)")
     backup.add_argument("--rate", type=int, default=300, help="reads with an update, per second (300)")
+    backup.add_argument("--max-rate", type=int, nargs="*", default=[], help="further backups, limited to so many MB/s")
     backup.add_argument("--later", type=int, default=10, help="seconds of load between backup and restored moment (10)")
     backup.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     backup.add_argument("--scratch", default="/var/tmp", help="where the servers live, on the disk to be measured (/var/tmp)")
@@ -36,7 +37,7 @@ def add_arguments(commands) -> None:
 
 
 def check_arguments(parser: argparse.ArgumentParser, arguments: argparse.Namespace) -> None:
-    if min(arguments.gigabytes, arguments.replicas, arguments.rate, arguments.later) <= 0:
+    if min(arguments.gigabytes, arguments.replicas, arguments.rate, arguments.later, *arguments.max_rate) <= 0:
         parser.error("every number must be above 0")
 
 
@@ -123,7 +124,10 @@ def benchmark(arguments: argparse.Namespace) -> None:
             kunlog = Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres")
             run([program, "shard", "add", "--replicas", str(arguments.replicas), "--data", data])
             fill(kunlog, arguments.gigabytes, "WITH (shard = 3)")
-            ours = measure(kunlog, [program, "backup", "create", *folder, "--data", data], arguments, directory)
+            create = [program, "backup", "create", *folder, "--data", data, "--full"]
+            ours = measure(kunlog, create, arguments, directory)
+            for rate in arguments.max_rate:
+                measure(kunlog, [*create, "--max-rate", str(rate), "--keep", "1"], arguments, directory)
             under_load(kunlog, arguments.rate, directory, lambda: time.sleep(arguments.later))
             run([program, "backup", "archive", *folder, "--data", data])
             totals = kunlog.psql(TOTALS)

@@ -27,10 +27,18 @@ package struct ShardCopy {
     }
   }
 
-  /// - Parameter progress: is told the length of each part, and that of the whole snapshot.
-  package func snapshot(progress: (Int, UInt64) -> Void) async throws -> BackupStep.Log {
-    try await fetch(BackupMethods.readSnapshot, BackupStep.Log(), seen: { progress($0.content.count, $0.sizeBytes) }) {
-      part, copy in
+  /// - Parameters:
+  ///   - bytesPerSecond: nil: as fast as it comes.
+  ///   - progress: is told the length of each part, and that of the whole snapshot.
+  package func snapshot(bytesPerSecond: Int?, progress: (Int, UInt64) -> Void) async throws -> BackupStep.Log {
+    var due = Loop.now
+    return try await fetch(BackupMethods.readSnapshot, BackupStep.Log()) { part in
+      progress(part.content.count, part.sizeBytes)
+      guard let bytesPerSecond else { return }
+      // Time that was lost is not made up in a burst.
+      due = max(due, Loop.now - 20_000_000) + UInt64(part.content.count * 1_000_000_000 / bytesPerSecond)
+      if case let now = Loop.now, due > now { try await loopSleep(milliseconds: Int((due - now) / 1_000_000)) }
+    } add: { part, copy in
       try copy.add(snapshot: part.content, at: part.index)
     }
   }
@@ -50,8 +58,9 @@ package struct ShardCopy {
   }
 
   private func fetch<Part>(
-    _ method: RPCMethod<BackupMethods.Request, Part>, _ log: BackupStep.Log, seen: (Part) -> Void,
-    _ add: @escaping @Sendable (Part, LogCopy) throws -> Void
+    _ method: RPCMethod<BackupMethods.Request, Part>, _ log: BackupStep.Log,
+    seen: @LoopActor (Part) async throws -> Void,
+    add: @escaping @Sendable (Part, LogCopy) throws -> Void
   ) async throws -> BackupStep.Log {
     var request = request
     request.after = log.through
@@ -64,7 +73,7 @@ package struct ShardCopy {
       defer { reader.cancel() }
       do {
         while let part = try await reader.next() {
-          seen(part)
+          try await seen(part)
           try await worker.run { try add(part, copy) }
         }
         return try await worker.run { try copy.finish() }

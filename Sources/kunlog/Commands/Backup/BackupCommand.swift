@@ -76,9 +76,12 @@ struct BackupCreate: AsyncParsableCommand {
   var full = false
   @Option(name: .long, help: "Afterwards delete all but so many backups, with their archived logs.")
   var keep: Int?
+  @Option(name: .long, help: "Read at most so many MB/s from each shard, to leave its disk to the clients.")
+  var maxRate: UInt16?
 
   func validate() throws {
     guard keep ?? 1 > 0 else { throw ValidationError("--keep must be at least 1.") }
+    guard maxRate != 0 else { throw ValidationError("--max-rate must be at least 1.") }
   }
 
   @LoopActor
@@ -91,7 +94,7 @@ struct BackupCreate: AsyncParsableCommand {
       try writer.requireOwn(base)
       if !full { try repository.reuse(base) }
     }
-    let step = try await writer.create()
+    let step = try await writer.create(bytesPerSecond: maxRate.map { Int($0) * 1_000_000 })
     print(
       "backup of \(AuditTime.text(step.time)): \(step.shards.count) shards, \(ByteText.size(step.pieces.reduce(0) { $0 + $1.sizeBytes })); "
         + "\(ByteText.size(UInt64(repository.writtenBytes))) were written")

@@ -37,13 +37,14 @@ final class BackupWriter {
     }
   }
 
-  func create() async throws -> BackupStep {
+  /// - Parameter bytesPerSecond: the limit for each shard.
+  func create(bytesPerSecond: Int?) async throws -> BackupStep {
     try await client.catchUp()
     let holder = Loop.wallClockMicroseconds()
     let progress = ProgressBar("MB")
     var (done, sizes) = (0, [UInt32: UInt64]())
     let snapshots = try await forShards(client.image, holder) { shard, copy in
-      try await copy.snapshot { count, size in
+      try await copy.snapshot(bytesPerSecond: bytesPerSecond) { count, size in
         done += count
         sizes[shard] = size
         progress.update(fraction: Double(done) / Double(sizes.values.reduce(1, +)), count: done >> 20)

@@ -98,7 +98,7 @@ def commands():
         status=1,
         says="--put-command has failed",
     )
-    run(kunlog, "backup", "create", "--config", file, "--keep", 1, says="1 older backups are deleted")
+    run(kunlog, "backup", "create", "--config", file, "--keep", 1, "--max-rate", 50, says="1 older backups are deleted")
     db.execute("insert into later values (7)")
     index = json.loads(run(kunlog, "cluster", "status", "--json", *CLUSTER))["metadata_index"]
     db.execute("drop table later")
