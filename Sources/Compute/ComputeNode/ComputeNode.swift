@@ -247,15 +247,22 @@ package final class ComputeNode {
     }
   }
 
-  /// Takes no new clients, and ends each session when it is between transactions. Returns when none is left, or the time is over.
+  /// Takes no new clients, and after a moment ends each session when it is between transactions. Returns when none is left,
+  /// or the time is over.
   package func drain(seconds: Int) async {
     let since = Loop.now
     leavesSince = since
     tellHealth()
-    listener?.drain()
-    while sessionCount > 0, Loop.now - since < UInt64(seconds) * 1_000_000_000 {
-      try? await loopSleep(milliseconds: 10)
+    func awaitDepartures(milliseconds: Int) async {
+      while listener?.connectionCount ?? 0 > 0, Loop.now - since < UInt64(milliseconds) * 1_000_000 {
+        try? await loopSleep(milliseconds: 10)
+      }
     }
+    // Clients that connect for each request are gone in a moment, and would not repeat one that is cut off.
+    listener?.stopAccepting()
+    await awaitDepartures(milliseconds: min(2000, seconds * 500))
+    listener?.drain()
+    await awaitDepartures(milliseconds: seconds * 1000)
   }
 
   /// Ends all sessions, then stops everything else.

@@ -3,6 +3,7 @@ import concurrent.futures
 import os
 import pathlib
 import signal
+import socket
 import sys
 import time
 
@@ -79,6 +80,8 @@ print(f"{writers.check(busy)} transfers and {count} transactions of pgbench; non
 # Without a successor, sessions end between transactions.
 busy.execute("begin; update slow set n = -1")
 os.kill(int(pathlib.Path(data, "run/compute-4.pid").read_text()), signal.SIGTERM)
+eventually("the port is closed", lambda: socket.socket().connect_ex(("127.0.0.1", port)))
+assert idle.execute("select 1").fetchone() == (1,), "a short session gets time to end by itself"
 eventually("the idle session ends", lambda: refused(idle, "select 1") or idle.closed)
 busy.execute("commit")
 assert connect(port + 1).execute("select n from slow").fetchone() == (-1,)
