@@ -98,7 +98,9 @@ struct OwnedObjects {
     let all = Array(before.relationNames.values) + before.functions.keys + before.types.keys
     return all.filter { id in
       guard !lost.contains(id), before.privilegeTarget(id) != nil else { return false }
-      if after.privilegeTarget(id) == nil { return before.tables[id]?.partition == nil }
+      // A partition goes with its table, whoever owns it.
+      if let parent = before.tables[id]?.partition?.parentID, after.tables[parent] == nil { return false }
+      if after.privilegeTarget(id) == nil { return true }
       return after.tables[id] != before.tables[id] || after.attachments[id] != before.attachments[id]
     }.min()
   }

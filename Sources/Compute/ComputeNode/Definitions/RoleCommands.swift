@@ -61,7 +61,8 @@ struct RoleCommands {
   }
 
   func alter(_ name: String, _ options: [DefinitionOption]) async throws(SQLError) {
-    let role = try grantee(name)
+    // In MySQL the empty name is the anonymous user, who does not exist here.
+    let role = try session.mysql == nil ? grantee(name) : role(name)
     let change = try roleChange(options)
     var onlyPassword = change
     onlyPassword.password = nil

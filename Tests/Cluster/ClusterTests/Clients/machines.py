@@ -101,7 +101,7 @@ writers.go_on()
 
 with opener() as slow:
     slow.execute("begin; insert into ledger values (-1, 0)")
-    shell("kunlog shard transfer 1", status=1, says="transactions stay open")
+    shell("kunlog shard transfer 1", status=1, says="Transactions stay open")
     slow.execute("commit")
 for shard in (1, 2):
     shell(f"kunlog shard transfer {shard} --to storage-{shard}-c", says=f"storage-{shard}-c leads shard {shard}")
