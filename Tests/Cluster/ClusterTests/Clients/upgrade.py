@@ -4,7 +4,6 @@ import os
 import pathlib
 import signal
 import socket
-import subprocess
 import sys
 import time
 
@@ -13,20 +12,16 @@ from operating import Writers, connect, eventually, refused, run, started
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 HOSTS, PORTS = "127.0.0.1,127.0.0.1,127.0.0.1", f"{port},{port + 1},{port + 2}"
 UPGRADE = (kunlog, "cluster", "upgrade", "--data", data)
-WAITS = (("txn", "list"), ("top", "--count", 1))
 os.environ["PGPASSWORD"] = "abc"
+# Swift's tests start programs with signals blocked, and pgbench ends by SIGALRM.
+signal.pthread_sigmask(signal.SIG_SETMASK, [])
 
 
 def pgbench():
     """Its own script: all clients queue for one row, in the middle of their transactions. It repeats nothing."""
     while not writers.is_over:
         command = ("pgbench", "-n", "-c", 4, "-T", 2, "--verbose-errors", "-h", HOSTS, "-p", PORTS, "-U", "abc", "postgres")
-        with started(*command) as bench:
-            try:
-                said = bench.communicate(timeout=60)[0]
-            except subprocess.TimeoutExpired:
-                said = "pgbench hangs:\n" + "".join(run(kunlog, *words, "--data", data) for words in WAITS)
-        assert bench.returncode == 0 and "failed transactions: 0 " in said, said
+        run(*command, says="failed transactions: 0 ")
 
 
 def slow_transactions():
