@@ -16,7 +16,7 @@ struct Pipeline<Value: Sendable> {
 
   init(width: Int) { self.width = width }
 
-  /// Then `next` must be called before `add`.
+  /// Whether all threads have a job. If so, call `next` before `add`.
   var isFull: Bool { running.count >= width }
 
   mutating func add(_ work: @escaping @Sendable () throws -> Value) {

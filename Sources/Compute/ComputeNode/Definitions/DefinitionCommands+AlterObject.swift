@@ -76,13 +76,7 @@ extension DefinitionCommands {
   private func append(_ command: Command) async throws(SQLError) {
     let before = session.image
     var commands = [command]
-    let events: [Event]
-    switch decide(AppendRequest(principal: session.user, commands: commands), before) {
-    case .success(let decided): events = decided
-    case .failure(let rejection): throw rejection.sqlError
-    }
-    var after = before
-    for event in events { after.apply(event, at: before.index + 1) }
+    let after = try before.foreseeing(commands, by: session.user)
     let planner = session.alterationPlanner(after)
     let changed = { (id: ObjectID) in
       guard let old = before.relation(id), let new = after.relation(id) else { return false }

@@ -174,13 +174,7 @@ final class TableAlteration {
   /// Adds a command; throws why the log would refuse it.
   func add(_ command: Command) throws(SQLError) {
     commands.append(command)
-    switch decide(AppendRequest(principal: session.user, commands: commands), before) {
-    case .success(let events):
-      var image = before
-      for event in events { image.apply(event, at: before.index + 1) }
-      after = image
-    case .failure(let rejection): throw rejection.sqlError
-    }
+    after = try before.foreseeing(commands, by: session.user)
   }
 
   /// Records what has been added, unless the table has changed since it was looked at.

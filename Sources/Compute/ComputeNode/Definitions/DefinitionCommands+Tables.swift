@@ -249,11 +249,10 @@ extension DefinitionCommands {
   func collated(_ type: SQLType, by name: QualifiedName?) throws(SQLError) -> SQLType {
     guard let name = name?.last else { return type }
     let collated = try type.collated(by: name)
-    guard session.image.featureLevel < FeatureLevel.collations else { return collated }
-    guard collated.collation?.isByCodePoint == false else { return type }
-    throw SQLError(
-      .featureNotSupported, "collation \"\(name)\" needs feature level \(FeatureLevel.collations)",
-      hint: "Once all nodes run this version: kunlog cluster upgrade")
+    if collated.collation?.isByCodePoint == false {
+      try session.requireLevel(FeatureLevel.collations, for: "collation \"\(name)\"")
+    }
+    return session.image.featureLevel < FeatureLevel.collations ? type : collated
   }
 
   private func apply(

@@ -47,10 +47,7 @@ struct OwnedObjects {
     var rest = image
     var commands: [Command] = []
     func take(_ command: Command) throws(SQLError) {
-      switch decide(AppendRequest(principal: session.user, commands: [command]), rest) {
-      case .success(let events): for event in events { rest.apply(event, at: image.index + 1) }
-      case .failure(let rejection): throw rejection.sqlError
-      }
+      rest = try rest.foreseeing([command], by: session.user)
       commands.append(command)
     }
     for command in roles.flatMap(GrantCommands(session: session).revocations) + policyChanges { try take(command) }

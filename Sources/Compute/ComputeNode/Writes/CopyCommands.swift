@@ -133,8 +133,8 @@ struct CopyCommands {
         columns: columns.map { CopyColumn(name: $0.name, type: $0.type) }, endsTransaction: endsTransaction))
   }
 
-  /// PostgreSQL's dumps fill each hash partition by its name, but its hash function is not ours. Returns the table through
-  /// which such rows go instead; nil if this is no dump, or if that could change more than where the rows are.
+  /// PostgreSQL's dumps fill each hash partition by its name, but its hash function is not ours. Returns the partitioned
+  /// table to copy into instead. nil if this is no dump, or if defaults, triggers or privileges would make a difference.
   private func hashRoot(restoring partition: TableDefinition, columns: [String]) -> TableDefinition? {
     let image = session.image
     var chain = [partition]
