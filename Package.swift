@@ -177,7 +177,7 @@ let package = Package(
       "Storage",
       [
         target("StorageModel", ["Metadata", "SQLTypes"]),
-        target("StorageEngine", ["EventLoop", "Metadata", "SQLTypes", "StorageModel"]),
+        target("StorageEngine", ["Coordination", "EventLoop", "Metadata", "SQLTypes", "StorageModel"]),
         target(
           "SQLiteEngine",
           [
@@ -233,6 +233,7 @@ let package = Package(
           "ClusterManager",
           [
             "AccessControl", "Coordination", "Metadata", "MetadataClient", "Metrics", "EventLoop", "RPC", "StorageWire",
+            "ProtocolStorage",
             logging,
           ], unoptimized),
         target("Coordination", ["Metadata", "SQLTypes"]),

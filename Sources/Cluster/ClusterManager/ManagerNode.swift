@@ -54,6 +54,7 @@ package final class ManagerNode {
   private var rebalancer: Rebalancer!
   private let mirrors: MirrorKeeper
   private var keeper: ReplicaKeeper!
+  private var verification: BackgroundVerification!
   private var isKeeping = false
   private var electionTimer: LoopTimer?
   private var isElecting = false
@@ -75,6 +76,7 @@ package final class ManagerNode {
     keeper = ReplicaKeeper(client: client, tls: configuration.tls, starter: configuration.starter) {
       [unowned self] in channel(to: $0)
     }
+    verification = BackgroundVerification(client: client, tls: configuration.tls) { [unowned self] in channel(to: $0) }
     election.onChange = { [weak self] epoch in self?.migrations.act(in: epoch) }
     resolver = TransactionResolver(client: client, isServing: { [unowned self] in isServing[$0] }) {
       [unowned self] in channel(to: $0)
@@ -112,6 +114,7 @@ package final class ManagerNode {
         self.isProbing = false
       }
       self.keep()
+      if self.election.epoch != nil { self.verification.tick() } else { self.verification.stop() }
     }
   }
 
@@ -133,6 +136,7 @@ package final class ManagerNode {
     electionTimer?.cancel()
     migrations.stop()
     keeper.stop()
+    verification.stop()
     await election.resign()
     client.stop()
     for channel in channels.values { channel.close() }
@@ -163,6 +167,7 @@ package final class ManagerNode {
     migrations.addMetrics(to: &set)
     rebalancer.addMetrics(to: &set)
     keeper.addMetrics(to: &set)
+    verification.addMetrics(to: &set)
     set.counter("kunlog_manager_probes_total", "Health checks of all nodes by this manager.", probes)
     set.add(client.metrics)
     set.add(server.metrics)

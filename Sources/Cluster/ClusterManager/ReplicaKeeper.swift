@@ -115,7 +115,7 @@ final class ReplicaKeeper {
     for shard in image.shards.values.sorted(by: { $0.id < $1.id })
     where shard.replicas.contains(where: { image.nodes[$0]?.failure != nil }) {
       if let failed = failedAt[shard.id], now - failed < Self.backoffMilliseconds { continue }
-      let group = client(of: shard, image)
+      let group = ReplicationGroupClient(of: shard.id, in: image, tls: tls)
       defer { group?.close() }
       let membership = try? await group?.membership(timeoutMilliseconds: Self.callMilliseconds)
       shards.append(
@@ -131,11 +131,6 @@ final class ReplicaKeeper {
       membership.members.map {
         .init(id: $0.nodeID, isVoter: $0.standing != .learner, isAlive: $0.isAlive ?? false)
       }, isChanging: membership.isJoint)
-  }
-
-  private func client(of shard: ShardDefinition, _ image: Image) -> ReplicationGroupClient? {
-    let endpoints = shard.replicas.compactMap { image.nodes[$0] }.map { MetadataEndpoint(host: $0.host, port: $0.port) }
-    return endpoints.isEmpty ? nil : ReplicationGroupClient(endpoints: endpoints, tls: tls, clusterID: image.clusterID)
   }
 
   /// Storage nodes without a shard that report to be waiting for this one, including learners already being added.
@@ -180,7 +175,7 @@ final class ReplicaKeeper {
     } else {
       return
     }
-    guard let definition = image.shards[shard], let group = client(of: definition, image) else { return }
+    guard let group = ReplicationGroupClient(of: shard, in: image, tls: tls) else { return }
     defer { group.close() }
     let text = "\(new.name) is to take the place of \(name) in shard \(shard): \(image.nodes[old]?.failure ?? "")"
     logger.notice("\(text)")

@@ -70,6 +70,7 @@ package final class SQLiteEngine: StorageEngine {
   /// Tablets whose files list their changes for a copy, also one that an earlier process has made.
   var notingChanges: Set<TabletID> = []
   package var onFull: (@LoopActor (EngineSpace) -> Void)?
+  package var onSetAside: (@LoopActor (TabletID) -> Void)?
   /// Whether logged entries wait for disk space.
   var isFull = false
   /// Transactions whose `apply` failed midway and will be retried, from their logged changes.

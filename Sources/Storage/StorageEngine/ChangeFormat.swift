@@ -17,15 +17,15 @@ import SQLTypes
 ///
 /// The columns are the table's. A table without primary key has a hidden integer key before them (`TabletSchema.hiddenKeyColumn`).
 ///
-/// An insert carries the new row, a delete the old one, an update the old row (key columns, changed columns, and the other
-/// columns of unique indexes that change) and the new row (changed columns).
+/// An insert carries the new row, a delete the old one, an update the old row (key columns, changed columns, and all
+/// columns of the unique indexes, and of their conditions, that have a changed one) and the new row (changed columns).
 package enum ChangeFormat {
   package static let version: UInt8 = 1
   package static let headerBytes = 3
   /// The tag of a value that an update does not change.
   package static let unchangedTag: UInt8 = 5
 
-  package enum Kind: UInt8 {
+  package enum Kind: UInt8, Sendable {
     case insert = 1
     case update = 2
     case delete = 3

@@ -111,7 +111,8 @@ package protocol StorageEngine: AnyObject {
 
   /// Applies entries in order. One call at a time. Tablets skip entries that they already contain, so replays are
   /// harmless. If it throws, this replica can no longer follow the log. A definition that the engine refuses, the same
-  /// on every replica, is no failure: see `TabletSummary.refusals`.
+  /// on every replica, is no failure: see `TabletSummary.refusals`. Nor is a change that contradicts a tablet's rows:
+  /// see `TabletConflict`.
   ///
   /// A full disk is no failure either: the engine uses its reserve, then waits for space, and reports both (`onFull`).
   func apply(_ entries: [EngineEntry]) async throws(SQLError)
@@ -127,10 +128,23 @@ package protocol StorageEngine: AnyObject {
   var isSettled: Bool { get }
   /// Called when the disk becomes full, and when there is space again.
   var onFull: (@LoopActor (EngineSpace) -> Void)? { get set }
+  /// Called when a tablet gets its first conflict.
+  var onSetAside: (@LoopActor (TabletID) -> Void)? { get set }
   /// Makes everything that waits for disk space fail, because the node is stopping.
   func stopWaiting()
   /// Records that all entries up to `index` are applied, together with the node's own state at that index.
   func checkpoint(at index: UInt64, nodeState: [UInt8]) async throws(SQLError)
+
+  // Comparing and repairing single tablets.
+
+  /// The oldest conflicts of a tablet after the first `skipped`, at most `limit`.
+  func conflicts(of tablet: TabletID, skipped: Int, limit: Int) async throws(SQLError) -> [TabletConflict]
+  /// Keeps the tablets readable as the entries accepted so far leave them. No entry may be accepted until it returns.
+  func fix(_ tablets: [TabletID]) async throws(SQLError) -> any FixedTablets
+  /// Replaces a tablet by the one in the snapshot that `fetch` writes to the given path. No entry may be accepted until
+  /// `fetch` is called, and the snapshot must contain all earlier ones. Later entries for the tablet wait meanwhile. One
+  /// call at a time; changes nothing if it throws.
+  func replace(_ tablet: TabletID, fetch: @LoopActor (String) async throws(SQLError) -> Void) async throws(SQLError)
 
   // The state as a whole.
 
@@ -140,8 +154,10 @@ package protocol StorageEngine: AnyObject {
     to path: String, index: UInt64, nodeState: [UInt8], onFixed: @escaping @LoopActor () -> Void
   ) async throws(SQLError)
   /// Passes on the bytes of such a file, a part at a time. `scratch` is a path for the copy of one tablet, if it needs one.
+  ///
+  /// - Parameter only: the tablets to put into it; nil: all.
   func readSnapshot(
-    index: UInt64, nodeState: [UInt8], scratch: String, onFixed: @escaping @LoopActor () -> Void,
+    of only: [TabletID]?, index: UInt64, nodeState: [UInt8], scratch: String, onFixed: @escaping @LoopActor () -> Void,
     into take: SnapshotSink
   ) async throws(SQLError)
   /// Replaces all tablets by those in the file and returns its state. Changes nothing if the file is damaged.
@@ -229,6 +245,10 @@ package struct TabletSummary: Sendable, Hashable {
   package var refusals: [TabletPart: String]
   /// Whether it listed its changes for a copy (`TabletChange.beginShadow`) when it was opened.
   package var notesChanges = false
+  /// How many `TabletConflict`s it has. With any, the tablet is set aside.
+  package var conflicts = 0
+  /// Whether statements may read and write it.
+  package var isUsable: Bool { refusals.isEmpty && conflicts == 0 }
   package init(
     indexes: Set<ObjectID>, generation: UInt64, appliedIndex: UInt64, definitionIndex: UInt64 = 0,
     refusals: [TabletPart: String] = [:]
@@ -263,12 +283,19 @@ package enum TabletPart: Sendable, Hashable {
 }
 
 extension TabletSummary {
-  /// The error (58000) for statements on a tablet with refused definitions; nil if there are none.
+  /// The error for statements on a tablet that is set aside (XX001) or has refused definitions (58000); nil if it is
+  /// usable.
   ///
   /// - Parameters:
   ///   - table: the table's name in the metadata.
   ///   - index: finds the name of an index.
   package func refusal(of table: String, index: (ObjectID) -> String?) -> SQLError? {
+    if conflicts > 0 {
+      return SQLError(
+        .dataCorrupted, "table \"\(table)\" is set aside: committed changes conflict with its rows",
+        detail: "Changes that were not applied: \(conflicts). All others are in the table.",
+        hint: "An operator lists them and brings the table back with kunlog table recover.", table: table)
+    }
     if let reason = refusals[.table] {
       return SQLError(
         .systemError, "table \"\(table)\" cannot be used: the storage engine refused its definition", detail: reason,
@@ -344,12 +371,14 @@ package enum TabletChange: Sendable, Hashable {
   case beginShadow(TabletID, TableDefinition, indexes: [IndexDefinition])
   /// Drops the copy.
   case endShadow(TabletID)
+  /// Drops the oldest conflicts, which an operator has seen.
+  case dropConflicts(TabletID, count: Int)
 
   /// The changed tablet.
   package var tabletID: TabletID {
     switch self {
     case .create(let id, _, _, _), .drop(let id), .createIndex(let id, _, _), .dropIndex(let id, _), .clear(let id, _),
-      .alter(let id, _, _), .beginShadow(let id, _, _), .endShadow(let id):
+      .alter(let id, _, _), .beginShadow(let id, _, _), .endShadow(let id), .dropConflicts(let id, _):
       id
     }
   }

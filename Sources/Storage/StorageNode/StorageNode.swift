@@ -67,6 +67,9 @@ package final class StorageNode {
 
   private func open() async throws {
     engine.onFull = { [weak self] in self?.spaceChanged($0) }
+    engine.onSetAside = { [logger] in
+      logger.critical("tablet \($0) is set aside: logged changes conflict with its rows. Run kunlog table recover")
+    }
     let opened = try await engine.open()
     let machine = try ShardStateMachine(
       engine: engine, opened: opened, nodeID: configuration.nodeID.rawValue, logger: logger)
@@ -100,6 +103,7 @@ package final class StorageNode {
     machine.onFailure = { [weak self] in self?.onFailure?($0) }
     service.register(on: server)
     BackupSource(service).register(on: server)
+    TabletService(service, logger: logger).register(on: server)
     server.handle(StorageMethods.touched) { [service] request, _ in try await service.touched(request) }
     machine.knownMetadataIndex = { [feed] in feed.image.index }
     server.addDescriptors(ProtocolStorageDescriptors.fileDescriptorSet)

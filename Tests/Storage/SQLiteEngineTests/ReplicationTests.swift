@@ -314,7 +314,7 @@ struct ReplicationTests {
     let (path, scratch) = ("\(source.directory)/snapshot", "\(source.directory)/copy")
     var (parts, wasCopied) = ([[UInt8]](), false)
     try await source.engine.readSnapshot(
-      index: source.index, nodeState: [], scratch: scratch, onFixed: {},
+      of: nil, index: source.index, nodeState: [], scratch: scratch, onFixed: {},
       into: { bytes in
         parts.append(bytes)
         wasCopied = wasCopied || FileSystem.exists(scratch)

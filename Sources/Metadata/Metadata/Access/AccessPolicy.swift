@@ -139,6 +139,12 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case keepForBackup = "kunlog.storage.v1.Backups/Keep"
   case readSnapshot = "kunlog.storage.v1.Backups/ReadSnapshot"
   case readShardLog = "kunlog.storage.v1.Backups/ReadLog"
+  case tabletChecksums = "kunlog.storage.v1.Tablets/Checksums"
+  case markShardLog = "kunlog.storage.v1.Tablets/Mark"
+  case rebuildTablet = "kunlog.storage.v1.Tablets/Rebuild"
+  case readTablet = "kunlog.storage.v1.Tablets/Read"
+  case tabletConflicts = "kunlog.storage.v1.Tablets/Conflicts"
+  case resumeTablet = "kunlog.storage.v1.Tablets/Resume"
   case describeNode = "kunlog.operations.v1.Node/Describe"
   case sessionActivity = "kunlog.operations.v1.Sessions/Activity"
   case stopSession = "kunlog.operations.v1.Sessions/Stop"
@@ -158,14 +164,14 @@ extension AccessPolicy {
     case .readImage, .readIndex, .subscribe, .metadataStatus, .imageAt: .everybody
     case .logHead, .proveRecord, .proveConsistency: .everybody
     case .listMembers, .chronicle, .logStatus, .verifyLog: [.meta, .manager, .admin, .operator, .reader]
-    case .changeMembers: [.manager, .admin, .operator]
-    case .transferLeadership: [.admin, .operator]
+    case .changeMembers, .transferLeadership: [.manager, .admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)
     case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify, .touched: .compute
     case .moveStep: [.manager, .admin]
-    case .readMovedRows, .readMovedChanges: .storage
+    case .readMovedRows, .readMovedChanges, .readTablet: .storage
+    case .tabletChecksums, .markShardLog, .rebuildTablet: [.manager, .admin, .operator]
     case .transactions: [.compute, .manager, .admin, .operator, .reader]
-    case .keepForBackup, .readSnapshot, .readShardLog: .admin
+    case .keepForBackup, .readSnapshot, .readShardLog, .tabletConflicts, .resumeTablet: .admin
     case .sessionActivity, .stopSession: [.compute, .admin]
     case .describeNode, .storageStatus, .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
     }

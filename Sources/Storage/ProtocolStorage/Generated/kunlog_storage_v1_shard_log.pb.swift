@@ -568,6 +568,10 @@ package nonisolated struct Kunlog_Storage_V1_SchemaEntry: Sendable {
 
   package var changes: [Kunlog_Storage_V1_LoggedTabletChange] = []
 
+  /// Not 0: the entry changes nothing, and marks the place at which replicas take checksums (Tablets.Mark). It is no kind
+  /// of its own, so that older programs pass over it.
+  package var mark: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -649,6 +653,15 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
     set {kind = .endShadow(newValue)}
   }
 
+  /// Drops this many of the conflicts for which the tablet is set aside.
+  package var dropConflicts: UInt64 {
+    get {
+      if case .dropConflicts(let v)? = kind {return v}
+      return 0
+    }
+    set {kind = .dropConflicts(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -663,6 +676,8 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
     case beginShadow(Kunlog_Storage_V1_AlterTablet)
     /// Drops the copy.
     case endShadow(Bool)
+    /// Drops this many of the conflicts for which the tablet is set aside.
+    case dropConflicts(UInt64)
 
   }
 
@@ -1990,7 +2005,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedChangeset: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_SchemaEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SchemaEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}metadata_index\0\u{1}changes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}metadata_index\0\u{1}changes\0\u{1}mark\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2000,6 +2015,7 @@ nonisolated extension Kunlog_Storage_V1_SchemaEntry: SwiftProtobuf.Message, Swif
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
       case 2: try { try decoder.decodeRepeatedMessageField(value: &self.changes) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.mark) }()
       default: break
       }
     }
@@ -2012,12 +2028,16 @@ nonisolated extension Kunlog_Storage_V1_SchemaEntry: SwiftProtobuf.Message, Swif
     if !self.changes.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.changes, fieldNumber: 2)
     }
+    if self.mark != 0 {
+      try visitor.visitSingularUInt64Field(value: self.mark, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_SchemaEntry, rhs: Kunlog_Storage_V1_SchemaEntry) -> Bool {
     if lhs.metadataIndex != rhs.metadataIndex {return false}
     if lhs.changes != rhs.changes {return false}
+    if lhs.mark != rhs.mark {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2025,7 +2045,7 @@ nonisolated extension Kunlog_Storage_V1_SchemaEntry: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_LoggedTabletChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedTabletChange"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}create\0\u{1}drop\0\u{3}create_index\0\u{3}drop_index\0\u{1}clear\0\u{1}alter\0\u{3}begin_shadow\0\u{3}end_shadow\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}create\0\u{1}drop\0\u{3}create_index\0\u{3}drop_index\0\u{1}clear\0\u{1}alter\0\u{3}begin_shadow\0\u{3}end_shadow\0\u{3}drop_conflicts\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2118,6 +2138,14 @@ nonisolated extension Kunlog_Storage_V1_LoggedTabletChange: SwiftProtobuf.Messag
           self.kind = .endShadow(v)
         }
       }()
+      case 10: try {
+        var v: UInt64?
+        try decoder.decodeSingularUInt64Field(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .dropConflicts(v)
+        }
+      }()
       default: break
       }
     }
@@ -2163,6 +2191,10 @@ nonisolated extension Kunlog_Storage_V1_LoggedTabletChange: SwiftProtobuf.Messag
     case .endShadow?: try {
       guard case .endShadow(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularBoolField(value: v, fieldNumber: 9)
+    }()
+    case .dropConflicts?: try {
+      guard case .dropConflicts(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
     }()
     case nil: break
     }

@@ -1228,51 +1228,107 @@ package nonisolated struct Kunlog_Storage_V1_TabletUsage: Sendable {
   package init() {}
 }
 
-package nonisolated struct Kunlog_Storage_V1_StatusResponse: Sendable {
+package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var shardID: UInt32 = 0
+  package var shardID: UInt32 {
+    get {_storage._shardID}
+    set {_uniqueStorage()._shardID = newValue}
+  }
 
-  package var nodeID: UInt64 = 0
+  package var nodeID: UInt64 {
+    get {_storage._nodeID}
+    set {_uniqueStorage()._nodeID = newValue}
+  }
 
   /// "leader", "follower", "candidate", "learner".
-  package var role: String = String()
+  package var role: String {
+    get {_storage._role}
+    set {_uniqueStorage()._role = newValue}
+  }
 
-  package var term: UInt64 = 0
+  package var term: UInt64 {
+    get {_storage._term}
+    set {_uniqueStorage()._term = newValue}
+  }
 
-  package var leaderNodeID: UInt64 = 0
+  package var leaderNodeID: UInt64 {
+    get {_storage._leaderNodeID}
+    set {_uniqueStorage()._leaderNodeID = newValue}
+  }
 
-  package var commitIndex: UInt64 = 0
+  package var commitIndex: UInt64 {
+    get {_storage._commitIndex}
+    set {_uniqueStorage()._commitIndex = newValue}
+  }
 
-  package var appliedIndex: UInt64 = 0
+  package var appliedIndex: UInt64 {
+    get {_storage._appliedIndex}
+    set {_uniqueStorage()._appliedIndex = newValue}
+  }
 
-  package var lastIndex: UInt64 = 0
+  package var lastIndex: UInt64 {
+    get {_storage._lastIndex}
+    set {_uniqueStorage()._lastIndex = newValue}
+  }
 
   /// The metadata index that the shard has reached, as far as this replica knows.
-  package var metadataIndex: UInt64 = 0
+  package var metadataIndex: UInt64 {
+    get {_storage._metadataIndex}
+    set {_uniqueStorage()._metadataIndex = newValue}
+  }
 
-  package var tablets: UInt64 = 0
+  package var tablets: UInt64 {
+    get {_storage._tablets}
+    set {_uniqueStorage()._tablets = newValue}
+  }
 
-  package var sizeBytes: UInt64 = 0
+  package var sizeBytes: UInt64 {
+    get {_storage._sizeBytes}
+    set {_uniqueStorage()._sizeBytes = newValue}
+  }
 
-  package var openTransactions: UInt32 = 0
+  package var openTransactions: UInt32 {
+    get {_storage._openTransactions}
+    set {_uniqueStorage()._openTransactions = newValue}
+  }
 
   /// By tablet, if requested.
-  package var usage: [Kunlog_Storage_V1_TabletUsage] = []
+  package var usage: [Kunlog_Storage_V1_TabletUsage] {
+    get {_storage._usage}
+    set {_uniqueStorage()._usage = newValue}
+  }
 
   /// Free space and size of the file system with this replica's data; 0: unknown.
-  package var diskFreeBytes: UInt64 = 0
+  package var diskFreeBytes: UInt64 {
+    get {_storage._diskFreeBytes}
+    set {_uniqueStorage()._diskFreeBytes = newValue}
+  }
 
-  package var diskTotalBytes: UInt64 = 0
+  package var diskTotalBytes: UInt64 {
+    get {_storage._diskTotalBytes}
+    set {_uniqueStorage()._diskTotalBytes = newValue}
+  }
 
   /// The newest feature level that this node's program supports; 0: below 3.
-  package var featureLevel: UInt32 = 0
+  package var featureLevel: UInt32 {
+    get {_storage._featureLevel}
+    set {_uniqueStorage()._featureLevel = newValue}
+  }
+
+  /// Tablets that serve no statements, because logged changes could not be applied to them.
+  package var setAsideTabletIds: [UInt64] {
+    get {_storage._setAsideTabletIds}
+    set {_uniqueStorage()._setAsideTabletIds = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
@@ -3275,104 +3331,177 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0")
+
+  fileprivate class _StorageClass {
+    var _shardID: UInt32 = 0
+    var _nodeID: UInt64 = 0
+    var _role: String = String()
+    var _term: UInt64 = 0
+    var _leaderNodeID: UInt64 = 0
+    var _commitIndex: UInt64 = 0
+    var _appliedIndex: UInt64 = 0
+    var _lastIndex: UInt64 = 0
+    var _metadataIndex: UInt64 = 0
+    var _tablets: UInt64 = 0
+    var _sizeBytes: UInt64 = 0
+    var _openTransactions: UInt32 = 0
+    var _usage: [Kunlog_Storage_V1_TabletUsage] = []
+    var _diskFreeBytes: UInt64 = 0
+    var _diskTotalBytes: UInt64 = 0
+    var _featureLevel: UInt32 = 0
+    var _setAsideTabletIds: [UInt64] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _shardID = source._shardID
+      _nodeID = source._nodeID
+      _role = source._role
+      _term = source._term
+      _leaderNodeID = source._leaderNodeID
+      _commitIndex = source._commitIndex
+      _appliedIndex = source._appliedIndex
+      _lastIndex = source._lastIndex
+      _metadataIndex = source._metadataIndex
+      _tablets = source._tablets
+      _sizeBytes = source._sizeBytes
+      _openTransactions = source._openTransactions
+      _usage = source._usage
+      _diskFreeBytes = source._diskFreeBytes
+      _diskTotalBytes = source._diskTotalBytes
+      _featureLevel = source._featureLevel
+      _setAsideTabletIds = source._setAsideTabletIds
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
-      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.nodeID) }()
-      case 3: try { try decoder.decodeSingularStringField(value: &self.role) }()
-      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.term) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.leaderNodeID) }()
-      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.commitIndex) }()
-      case 7: try { try decoder.decodeSingularUInt64Field(value: &self.appliedIndex) }()
-      case 8: try { try decoder.decodeSingularUInt64Field(value: &self.lastIndex) }()
-      case 9: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
-      case 10: try { try decoder.decodeSingularUInt64Field(value: &self.tablets) }()
-      case 11: try { try decoder.decodeSingularUInt64Field(value: &self.sizeBytes) }()
-      case 12: try { try decoder.decodeSingularUInt32Field(value: &self.openTransactions) }()
-      case 13: try { try decoder.decodeRepeatedMessageField(value: &self.usage) }()
-      case 14: try { try decoder.decodeSingularUInt64Field(value: &self.diskFreeBytes) }()
-      case 15: try { try decoder.decodeSingularUInt64Field(value: &self.diskTotalBytes) }()
-      case 20: try { try decoder.decodeSingularUInt32Field(value: &self.featureLevel) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt32Field(value: &_storage._shardID) }()
+        case 2: try { try decoder.decodeSingularUInt64Field(value: &_storage._nodeID) }()
+        case 3: try { try decoder.decodeSingularStringField(value: &_storage._role) }()
+        case 4: try { try decoder.decodeSingularUInt64Field(value: &_storage._term) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._leaderNodeID) }()
+        case 6: try { try decoder.decodeSingularUInt64Field(value: &_storage._commitIndex) }()
+        case 7: try { try decoder.decodeSingularUInt64Field(value: &_storage._appliedIndex) }()
+        case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._lastIndex) }()
+        case 9: try { try decoder.decodeSingularUInt64Field(value: &_storage._metadataIndex) }()
+        case 10: try { try decoder.decodeSingularUInt64Field(value: &_storage._tablets) }()
+        case 11: try { try decoder.decodeSingularUInt64Field(value: &_storage._sizeBytes) }()
+        case 12: try { try decoder.decodeSingularUInt32Field(value: &_storage._openTransactions) }()
+        case 13: try { try decoder.decodeRepeatedMessageField(value: &_storage._usage) }()
+        case 14: try { try decoder.decodeSingularUInt64Field(value: &_storage._diskFreeBytes) }()
+        case 15: try { try decoder.decodeSingularUInt64Field(value: &_storage._diskTotalBytes) }()
+        case 20: try { try decoder.decodeSingularUInt32Field(value: &_storage._featureLevel) }()
+        case 21: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._setAsideTabletIds) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if self.shardID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 1)
-    }
-    if self.nodeID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.nodeID, fieldNumber: 2)
-    }
-    if !self.role.isEmpty {
-      try visitor.visitSingularStringField(value: self.role, fieldNumber: 3)
-    }
-    if self.term != 0 {
-      try visitor.visitSingularUInt64Field(value: self.term, fieldNumber: 4)
-    }
-    if self.leaderNodeID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.leaderNodeID, fieldNumber: 5)
-    }
-    if self.commitIndex != 0 {
-      try visitor.visitSingularUInt64Field(value: self.commitIndex, fieldNumber: 6)
-    }
-    if self.appliedIndex != 0 {
-      try visitor.visitSingularUInt64Field(value: self.appliedIndex, fieldNumber: 7)
-    }
-    if self.lastIndex != 0 {
-      try visitor.visitSingularUInt64Field(value: self.lastIndex, fieldNumber: 8)
-    }
-    if self.metadataIndex != 0 {
-      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 9)
-    }
-    if self.tablets != 0 {
-      try visitor.visitSingularUInt64Field(value: self.tablets, fieldNumber: 10)
-    }
-    if self.sizeBytes != 0 {
-      try visitor.visitSingularUInt64Field(value: self.sizeBytes, fieldNumber: 11)
-    }
-    if self.openTransactions != 0 {
-      try visitor.visitSingularUInt32Field(value: self.openTransactions, fieldNumber: 12)
-    }
-    if !self.usage.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.usage, fieldNumber: 13)
-    }
-    if self.diskFreeBytes != 0 {
-      try visitor.visitSingularUInt64Field(value: self.diskFreeBytes, fieldNumber: 14)
-    }
-    if self.diskTotalBytes != 0 {
-      try visitor.visitSingularUInt64Field(value: self.diskTotalBytes, fieldNumber: 15)
-    }
-    if self.featureLevel != 0 {
-      try visitor.visitSingularUInt32Field(value: self.featureLevel, fieldNumber: 20)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      if _storage._shardID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._shardID, fieldNumber: 1)
+      }
+      if _storage._nodeID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._nodeID, fieldNumber: 2)
+      }
+      if !_storage._role.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._role, fieldNumber: 3)
+      }
+      if _storage._term != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._term, fieldNumber: 4)
+      }
+      if _storage._leaderNodeID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._leaderNodeID, fieldNumber: 5)
+      }
+      if _storage._commitIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._commitIndex, fieldNumber: 6)
+      }
+      if _storage._appliedIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._appliedIndex, fieldNumber: 7)
+      }
+      if _storage._lastIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._lastIndex, fieldNumber: 8)
+      }
+      if _storage._metadataIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._metadataIndex, fieldNumber: 9)
+      }
+      if _storage._tablets != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._tablets, fieldNumber: 10)
+      }
+      if _storage._sizeBytes != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._sizeBytes, fieldNumber: 11)
+      }
+      if _storage._openTransactions != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._openTransactions, fieldNumber: 12)
+      }
+      if !_storage._usage.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._usage, fieldNumber: 13)
+      }
+      if _storage._diskFreeBytes != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._diskFreeBytes, fieldNumber: 14)
+      }
+      if _storage._diskTotalBytes != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._diskTotalBytes, fieldNumber: 15)
+      }
+      if _storage._featureLevel != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._featureLevel, fieldNumber: 20)
+      }
+      if !_storage._setAsideTabletIds.isEmpty {
+        try visitor.visitPackedUInt64Field(value: _storage._setAsideTabletIds, fieldNumber: 21)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_StatusResponse, rhs: Kunlog_Storage_V1_StatusResponse) -> Bool {
-    if lhs.shardID != rhs.shardID {return false}
-    if lhs.nodeID != rhs.nodeID {return false}
-    if lhs.role != rhs.role {return false}
-    if lhs.term != rhs.term {return false}
-    if lhs.leaderNodeID != rhs.leaderNodeID {return false}
-    if lhs.commitIndex != rhs.commitIndex {return false}
-    if lhs.appliedIndex != rhs.appliedIndex {return false}
-    if lhs.lastIndex != rhs.lastIndex {return false}
-    if lhs.metadataIndex != rhs.metadataIndex {return false}
-    if lhs.tablets != rhs.tablets {return false}
-    if lhs.sizeBytes != rhs.sizeBytes {return false}
-    if lhs.openTransactions != rhs.openTransactions {return false}
-    if lhs.usage != rhs.usage {return false}
-    if lhs.diskFreeBytes != rhs.diskFreeBytes {return false}
-    if lhs.diskTotalBytes != rhs.diskTotalBytes {return false}
-    if lhs.featureLevel != rhs.featureLevel {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._shardID != rhs_storage._shardID {return false}
+        if _storage._nodeID != rhs_storage._nodeID {return false}
+        if _storage._role != rhs_storage._role {return false}
+        if _storage._term != rhs_storage._term {return false}
+        if _storage._leaderNodeID != rhs_storage._leaderNodeID {return false}
+        if _storage._commitIndex != rhs_storage._commitIndex {return false}
+        if _storage._appliedIndex != rhs_storage._appliedIndex {return false}
+        if _storage._lastIndex != rhs_storage._lastIndex {return false}
+        if _storage._metadataIndex != rhs_storage._metadataIndex {return false}
+        if _storage._tablets != rhs_storage._tablets {return false}
+        if _storage._sizeBytes != rhs_storage._sizeBytes {return false}
+        if _storage._openTransactions != rhs_storage._openTransactions {return false}
+        if _storage._usage != rhs_storage._usage {return false}
+        if _storage._diskFreeBytes != rhs_storage._diskFreeBytes {return false}
+        if _storage._diskTotalBytes != rhs_storage._diskTotalBytes {return false}
+        if _storage._featureLevel != rhs_storage._featureLevel {return false}
+        if _storage._setAsideTabletIds != rhs_storage._setAsideTabletIds {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -2,8 +2,12 @@ import SQLTypes
 import CSQLite
 import SQLite
 import StorageEngine
+import TabletSQL
 
-/// Records the row changes of a connection through SQLite's preupdate hook.
+/// Records the row changes of a connection. Temporary triggers on the tablet's table pass it each row's values.
+///
+/// SQLite's preupdate hook would be a little faster, but in version 3.40 its old values are wrong: NULL for a column
+/// that was added with a default, and a double for an integer key behind a REAL column.
 ///
 /// Confined like its connection: one worker's job at a time.
 final class ChangeRecorder {
@@ -22,26 +26,21 @@ final class ChangeRecorder {
   let maximumBytes: Int
   /// Whether a statement was interrupted because of `maximumBytes`.
   private(set) var isFull = false
-  /// Only changes of this table are recorded, not those of `_kunlog_tablet`.
-  private let tableName: [CChar]
   var isEnabled = true
   /// Set while a statement runs that locks rows.
   var notesUnchangedRows = false
 
   /// Rows since `startCounting`.
   private var counts: (all: UInt64, changed: UInt64, unchanged: UInt64) = (0, 0, 0)
-  // Scratch for updates.
-  private var oldRow: [UInt8] = []
-  private var newRow: [UInt8] = []
-  private var oldPlaces: [Range<Int>] = []
-  private var newPlaces: [Range<Int>] = []
+  /// The values of the change that a trigger is passing: the old row, then the new one.
+  private var values: [UInt8] = []
+  private var places: [Range<Int>] = []
 
-  init(tableName: String, columnCount: Int, keyColumns: [Int], columnGroups: [[Int]], maximumBytes: Int) {
+  init(columnCount: Int, keyColumns: [Int], columnGroups: [[Int]], maximumBytes: Int) {
     header = ChangeFormat.header(columnCount: columnCount)
     bytes = header
     unchangedRows = header
     self.maximumBytes = maximumBytes
-    self.tableName = Array(tableName.utf8CString)
     self.columnCount = columnCount
     self.columnGroups = columnGroups
     isKey = (0..<columnCount).map { keyColumns.contains($0) }
@@ -124,110 +123,89 @@ final class ChangeRecorder {
     return unchangedRows
   }
 
-  /// Installs the hook. The recorder must outlive the connection.
-  func attach(to handle: OpaquePointer) {
-    sqlite3_preupdate_hook(
-      handle,
-      { context, handle, operation, database, table, _, _ in
-        Unmanaged<ChangeRecorder>.fromOpaque(context!).takeUnretainedValue()
-          .record(handle!, operation, database!, table!)
-      }, Unmanaged.passUnretained(self).toOpaque())
+  // MARK: Triggers
+
+  private static let function = "_kunlog_record"
+  /// Values in one call. SQLite allows 127 arguments.
+  private static let valuesPerCall = 120
+  private static let events: [(name: String, kind: ChangeFormat.Kind, rows: [String])] = [
+    ("INSERT", .insert, ["NEW"]), ("UPDATE", .update, ["OLD", "NEW"]), ("DELETE", .delete, ["OLD"]),
+  ]
+
+  /// The statements that create the triggers for a table with these columns.
+  static func triggers(on table: String, columns: [String]) -> [String] {
+    events.map { event in
+      let values = event.rows.flatMap { row in columns.map { "\(row).\(TabletSchema.quoted($0))" } }
+      let calls = stride(from: 0, to: values.count, by: valuesPerCall).map { first in
+        let list = values[first...].prefix(valuesPerCall).joined(separator: ", ")
+        return "SELECT \(function)(\(event.kind.rawValue), \(first), \(list));"
+      }
+      return "CREATE TEMP TRIGGER \(function)_\(event.name) AFTER \(event.name) ON main.\(TabletSchema.quoted(table)) "
+        + "BEGIN \(calls.joined(separator: " ")) END"
+    }
   }
 
-  private func record(
-    _ handle: OpaquePointer, _ operation: Int32, _ database: UnsafePointer<CChar>, _ table: UnsafePointer<CChar>
-  ) {
-    guard isEnabled, isTabletTable(table) else { return }
+  /// The statements that drop the triggers.
+  static var triggerRemovals: [String] { events.map { "DROP TRIGGER temp.\(function)_\($0.name)" } }
+
+  /// Registers the function that the triggers call; false: out of memory. The recorder must outlive the connection.
+  func attach(to handle: OpaquePointer) -> Bool {
+    sqlite3_create_function_v2(
+      handle, Self.function, -1, SQLITE_UTF8, Unmanaged.passUnretained(self).toOpaque(),
+      { context, count, arguments in
+        Unmanaged<ChangeRecorder>.fromOpaque(sqlite3_user_data(context)).takeUnretainedValue()
+          .take(UnsafeBufferPointer(start: arguments, count: Int(count)), context)
+      }, nil, nil, nil) == SQLITE_OK
+  }
+
+  /// - Parameter arguments: the kind of change, how many of its values have come before, and the next values.
+  private func take(_ arguments: UnsafeBufferPointer<OpaquePointer?>, _ context: OpaquePointer?) {
+    guard isEnabled, let kind = ChangeFormat.Kind(rawValue: UInt8(sqlite3_value_int(arguments[0]))) else { return }
     guard bytes.count <= maximumBytes else {
       isFull = true
-      sqlite3_interrupt(handle)
+      sqlite3_interrupt(sqlite3_context_db_handle(context))
       return
     }
+    if sqlite3_value_int(arguments[1]) == 0 {
+      values.removeAll(keepingCapacity: values.capacity <= 1 << 16)
+      places.removeAll(keepingCapacity: true)
+    }
+    for argument in arguments.dropFirst(2) {
+      let start = values.count
+      EncodedValue.append(argument!, to: &values)
+      places.append(start..<values.count)
+    }
+    guard places.count == (kind == .update ? 2 : 1) * columnCount else { return }
     counts.all += 1
-    switch operation {
-    case SQLITE_INSERT:
-      bytes.append(ChangeFormat.Kind.insert.rawValue)
-      for column in 0..<columnCount { append(handle, Int32(column), isNew: true, to: &bytes) }
-    case SQLITE_DELETE:
-      bytes.append(ChangeFormat.Kind.delete.rawValue)
-      for column in 0..<columnCount { append(handle, Int32(column), isNew: false, to: &bytes) }
-    default:
-      recordUpdate(handle)
-    }
+    guard kind != .update else { return recordUpdate() }
+    bytes.append(kind.rawValue)
+    bytes += values
   }
 
-  private func isTabletTable(_ table: UnsafePointer<CChar>) -> Bool {
-    for (place, character) in tableName.enumerated() where table[place] != character { return false }
-    return true
-  }
-
-  private func recordUpdate(_ handle: OpaquePointer) {
-    gather(handle, isNew: false, into: &oldRow, &oldPlaces)
-    gather(handle, isNew: true, into: &newRow, &newPlaces)
-    let isChanged = (0..<columnCount).map { column in
-      !oldRow[oldPlaces[column]].elementsEqual(newRow[newPlaces[column]])
-    }
+  private func recordUpdate() {
+    let isChanged = (0..<columnCount).map { !values[places[$0]].elementsEqual(values[places[columnCount + $0]]) }
     guard isChanged.contains(true) else {
       counts.unchanged += 1
-      if notesUnchangedRows { noteUnchangedRow() }
+      if notesUnchangedRows { appendUpdate(old: isKey, new: isChanged, to: &unchangedRows) }
       return
     }
     counts.changed += 1
-    var isNeeded = isKey
+    var isNeeded = zip(isKey, isChanged).map { $0 || $1 }
     for group in columnGroups where group.contains(where: { isChanged[$0] }) {
       for column in group { isNeeded[column] = true }
     }
-    bytes.append(ChangeFormat.Kind.update.rawValue)
-    for column in 0..<columnCount {
-      if isChanged[column] || isNeeded[column] {
-        bytes.append(contentsOf: oldRow[oldPlaces[column]])
-      } else {
-        bytes.append(ChangeFormat.unchangedTag)
-      }
-    }
-    for column in 0..<columnCount {
-      if isChanged[column] {
-        bytes.append(contentsOf: newRow[newPlaces[column]])
-      } else {
-        bytes.append(ChangeFormat.unchangedTag)
-      }
-    }
+    appendUpdate(old: isNeeded, new: isChanged, to: &bytes)
   }
 
-  /// Records the row in `oldRow`.
-  private func noteUnchangedRow() {
-    unchangedRows.append(ChangeFormat.Kind.update.rawValue)
-    for column in 0..<columnCount {
-      if isKey[column] {
-        unchangedRows.append(contentsOf: oldRow[oldPlaces[column]])
+  /// Appends the update in `values`, with the given columns of the old and of the new row.
+  private func appendUpdate(old: [Bool], new: [Bool], to changes: inout [UInt8]) {
+    changes.append(ChangeFormat.Kind.update.rawValue)
+    for place in places.indices {
+      if place < columnCount ? old[place] : new[place - columnCount] {
+        changes += values[places[place]]
       } else {
-        unchangedRows.append(ChangeFormat.unchangedTag)
+        changes.append(ChangeFormat.unchangedTag)
       }
     }
-    unchangedRows.append(contentsOf: repeatElement(ChangeFormat.unchangedTag, count: columnCount))
-  }
-
-  private func gather(
-    _ handle: OpaquePointer, isNew: Bool, into row: inout [UInt8], _ places: inout [Range<Int>]
-  ) {
-    row.removeAll(keepingCapacity: true)
-    places.removeAll(keepingCapacity: true)
-    for column in 0..<columnCount {
-      let start = row.count
-      append(handle, Int32(column), isNew: isNew, to: &row)
-      places.append(start..<row.count)
-    }
-  }
-
-  private func append(_ handle: OpaquePointer, _ column: Int32, isNew: Bool, to row: inout [UInt8]) {
-    var value: OpaquePointer?
-    let result =
-      isNew ? sqlite3_preupdate_new(handle, column, &value) : sqlite3_preupdate_old(handle, column, &value)
-    guard result == SQLITE_OK, let value else {
-      // Out of memory. The statement itself fails for the same reason.
-      row.append(0)
-      return
-    }
-    EncodedValue.append(value, to: &row)
   }
 }

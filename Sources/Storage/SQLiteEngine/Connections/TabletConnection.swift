@@ -96,12 +96,16 @@ final class TabletConnection: @unchecked Sendable {
     }
     let columns = try TabletColumns(database, tablet)
     let locking = try Self.locking(database, tablet, columns)
-    recorder = ChangeRecorder(
-      tableName: TabletSchema.tableName(tablet), columnCount: columns.names.count, keyColumns: columns.key,
-      columnGroups: locking.columnGroups, maximumBytes: maximumChangeBytes)
+    let recorder = ChangeRecorder(
+      columnCount: columns.names.count, keyColumns: columns.key, columnGroups: locking.columnGroups,
+      maximumBytes: maximumChangeBytes)
+    self.recorder = recorder
     self.columns = columns
     self.locking = locking
-    recorder?.attach(to: handle)
+    guard recorder.attach(to: handle) else {
+      throw EngineFailure(error: SQLError(.outOfMemory, "out of memory"), tabletID: tablet)
+    }
+    try execute(ChangeRecorder.triggers(on: TabletSchema.tableName(tablet), columns: columns.names))
   }
 
   deinit { close() }
@@ -122,12 +126,11 @@ final class TabletConnection: @unchecked Sendable {
   /// Alters a tablet's table within the open transaction. If that fails, the tablet is as before.
   func redefine(_ other: TabletID, as definition: TabletRedefinition) throws(EngineFailure) {
     isRedefined = true
-    let isRecording = recorder?.isEnabled
-    recorder?.isEnabled = false
-    defer { if let isRecording { recorder?.isEnabled = isRecording } }
     forgetStatements()
     try run("SAVEPOINT redefinition")
     do throws(EngineFailure) {
+      // The recorder's triggers name columns. A rollback brings them back together with the table's definition.
+      if recorder != nil { try execute(ChangeRecorder.triggerRemovals) }
       var alteration = TabletAlteration(id: other, table: definition.table, indexes: definition.indexes)
       if other != tablet { alteration.database = "a\(other)" }
       let refusals = try alteration.perform(self)
@@ -137,8 +140,11 @@ final class TabletConnection: @unchecked Sendable {
           error: SQLError(.featureNotSupported, "the definition of the table is not supported", detail: reason),
           tabletID: other)
       }
-      try run("RELEASE redefinition")
       try readSchema()
+      if recorder != nil {
+        try execute(ChangeRecorder.triggers(on: TabletSchema.tableName(tablet), columns: tableColumns().names))
+      }
+      try run("RELEASE redefinition")
     } catch {
       if isInTransaction {
         try run("ROLLBACK TO redefinition")
@@ -184,7 +190,8 @@ final class TabletConnection: @unchecked Sendable {
     let common = "PRAGMA temp_store=FILE; PRAGMA secure_delete=OFF; PRAGMA journal_size_limit=4194304;"
     return switch purpose {
     case .reader: common + "PRAGMA query_only=ON;"
-    case .writer: common
+    // Without recursive triggers, none fires for the rows that REPLACE deletes.
+    case .writer: common + "PRAGMA recursive_triggers=ON;"
     case .applier: common + "PRAGMA ignore_check_constraints=ON;"
     }
   }
@@ -257,6 +264,12 @@ final class TabletConnection: @unchecked Sendable {
     let statement = try prepare(sql)
     defer { statement.release() }
     try checked { () throws(SQLiteError) in while try statement.step() {} }
+  }
+
+  /// Runs statements that are not worth a place in the cache.
+  private func execute(_ statements: [String]) throws(EngineFailure) {
+    let database = try database()
+    try checked { () throws(SQLiteError) in try database.execute(statements.joined(separator: "; ")) }
   }
 
   /// Runs a statement without parameters and returns its rows.

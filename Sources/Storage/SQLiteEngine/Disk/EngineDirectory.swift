@@ -14,9 +14,11 @@ import TabletSQL
 ///     CLEAN        there while closed in order: every tablet is synced
 ///     RESERVE      space for what is logged already when the disk is full
 ///     CHECKPOINT   an index up to which every entry is contained, and the node's state as of it
+///     TABLETS      which tablets must have a file
 ///     tablets/     t<id>.sqlite, with -wal and -shm; .new while it is made. A schema change can replace it by
 ///                  t<id>-1.sqlite, and so on: the highest number counts
 ///     restoring/   a snapshot on its way in
+///     fetched      a snapshot of one tablet, from another replica
 ///
 /// SQLite never syncs, so the files may be torn after a crash of the machine. (A crash of the process does no harm: the
 /// kernel keeps what was written.) They are then deleted and rebuilt from the shard's snapshot and log.
@@ -35,10 +37,15 @@ struct EngineDirectory: Sendable {
 
   var tablets: String { "\(path)/tablets" }
   var restoring: String { "\(path)/restoring" }
+  var fetched: String { "\(path)/fetched" }
+  var register: TabletRegister { TabletRegister(path: "\(path)/TABLETS") }
   private var checkpoint: String { "\(path)/CHECKPOINT" }
   private var clean: String { "\(path)/CLEAN" }
 
   func tabletPath(_ id: TabletID) -> String { path(of: id, versions[id]) }
+
+  /// Where a snapshot's tablet is unpacked.
+  func restoringPath(_ id: TabletID) -> String { "\(restoring)/\(TabletSchema.tableName(id)).sqlite" }
 
   private func path(of id: TabletID, _ version: Int) -> String {
     "\(tablets)/\(TabletSchema.tableName(id))\(version == 0 ? "" : "-\(version)").sqlite"
@@ -97,6 +104,7 @@ struct EngineDirectory: Sendable {
       try FileSystem.atomicReplace(formatFile, Array(Self.format.utf8))
     }
     try FileSystem.remove(restoring)
+    try FileSystem.remove(fetched)
     let bootFile = "\(path)/BOOT"
     let boot = (try? FileSystem.readText("/proc/sys/kernel/random/boot_id")) ?? "unknown"
     let lastBoot = FileSystem.exists(bootFile) ? try FileSystem.readText(bootFile) : boot
@@ -136,27 +144,22 @@ struct EngineDirectory: Sendable {
     do throws(FileError) {
       if let refusal = try prepare() { return .failure(refusal) }
       try findVersions()
-      var state = readCheckpoint()
       var found: [TabletID: TabletSummary] = [:]
       for id in try tabletIDs() {
         if lostWrites(of: id) != nil {
           try distrust(id)
-          state = EngineState(index: 0, nodeState: [])
           continue
         }
         switch TabletFile.summary(tabletPath(id), id, isAlone: true) {
-        case .tablet(let summary):
-          found[id] = summary
-        case .unfinished:
-          try removeTablet(id)
-        case .damaged:
-          // Its rows come back from the shard's log or snapshot.
-          try removeTablet(id)
-          state = EngineState(index: 0, nodeState: [])
+        case .tablet(let summary): found[id] = summary
+        case .unfinished: try removeTablet(id)
+        case .damaged: try distrust(id)
         case .noSpace(let error): return .failure(error)
         }
       }
-      return .success((state, found))
+      for id in register.read().subtracting(found.keys) { try distrust(id) }
+      register.write(found.keys)
+      return .success((readCheckpoint(), found))
     } catch {
       return .failure(SQLError(error))
     }
@@ -176,6 +179,7 @@ struct EngineDirectory: Sendable {
           return .failure(SQLError(.dataCorrupted, "tablet \(id) of the shard's snapshot is damaged"))
         }
       }
+      register.write(found.keys)
       try writeCheckpoint(state)
       return .success(found)
     } catch {
@@ -263,7 +267,7 @@ struct EngineDirectory: Sendable {
       }
     }
     try FileSystem.syncDirectory(tablets)
-    if FileSystem.exists(checkpoint) { try FileSystem.syncFile(checkpoint) }
+    for file in [checkpoint, register.path] where FileSystem.exists(file) { try FileSystem.syncFile(file) }
     try FileSystem.atomicReplace(clean, [])
     try FileSystem.syncDirectory(path)
   }

@@ -23,6 +23,11 @@ final class ApplyLanes {
       isReplacement = entry.isReplacement
     }
 
+    /// A job that belongs to no entry.
+    fileprivate init(holding tablet: TabletID) {
+      (index, tablets, sizeBytes, isReplacement) = (0, [tablet], 0, false)
+    }
+
     /// Returns once the job is done, or was abandoned because the engine has failed.
     @LoopActor func done() async { await task?.value }
   }
@@ -49,7 +54,24 @@ final class ApplyLanes {
 
   /// Applies an entry after the earlier jobs of its tablets.
   func add(_ entry: EngineEntry, _ apply: @escaping @LoopActor (EngineEntry) async throws(SQLError) -> Void) {
-    let job = Job(entry)
+    add(Job(entry)) { () async throws(SQLError) in try await apply(entry) }
+  }
+
+  /// Runs the body after the tablet's earlier jobs, and before its later ones.
+  func hold(_ tablet: TabletID, _ body: @LoopActor () async throws(SQLError) -> Void) async throws(SQLError) {
+    let (before, gate) = (last[tablet], SerialGate())
+    await gate.enter()
+    defer { gate.leave() }
+    add(Job(holding: tablet)) {
+      await gate.enter()
+      gate.leave()
+    }
+    await before?.done()
+    if let failure { throw failure }
+    try await body()
+  }
+
+  private func add(_ job: Job, _ work: @escaping @LoopActor () async throws(SQLError) -> Void) {
     let before = job.tablets.compactMap { last[$0] }
     counter += 1
     let number = counter
@@ -60,7 +82,7 @@ final class ApplyLanes {
       for other in before { await other.done() }
       if !before.isEmpty { self.waitingBytes -= job.sizeBytes }
       if self.failure == nil {
-        do throws(SQLError) { try await apply(entry) } catch { self.failure = self.failure ?? error }
+        do throws(SQLError) { try await work() } catch { self.failure = self.failure ?? error }
       }
       self.jobs[number] = nil
       for tablet in job.tablets where self.last[tablet] === job { self.last[tablet] = nil }
@@ -122,7 +144,7 @@ extension EngineEntry {
     case .schema(let changes, _):
       changes.contains {
         switch $0 {
-        case .create, .drop: false
+        case .create, .drop, .dropConflicts: false
         case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow: true
         }
       }
@@ -134,7 +156,7 @@ extension EngineEntry {
     return changes.contains {
       switch $0 {
       case .create, .drop: true
-      case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow: false
+      case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow, .dropConflicts: false
       }
     }
   }

@@ -4,8 +4,7 @@ import SQLite
 import StorageEngine
 import TabletSQL
 
-/// Applies recorded changes to a tablet. The tablet must contain what it contained on the replica that recorded them. A
-/// missing row, or one that already exists, means that this replica has diverged.
+/// Applies recorded changes to a tablet, which must contain what it contained where they were recorded.
 struct ChangeApplier {
   private let connection: TabletConnection
   private let tablet: TabletID
@@ -41,7 +40,7 @@ struct ChangeApplier {
   /// The transaction has altered the table here.
   private func redefine(_ place: Int) throws(EngineFailure) {
     guard let definitions = connection.definitions[tablet], definitions.indices.contains(place) else {
-      throw diverged("a definition is missing")
+      throw mismatch("a definition is missing")
     }
     try connection.redefine(tablet, as: definitions[place])
     texts.columns = try Self.columns(of: tablet, connection)
@@ -49,12 +48,33 @@ struct ChangeApplier {
     texts.updates = [:]
   }
 
-  /// Applies a changeset.
+  /// Applies a changeset. Throws at the first change that the tablet cannot take.
   func apply(_ changeset: [UInt8]) throws(EngineFailure) {
+    try apply(changeset) { (failure, _) throws(EngineFailure) in throw failure }
+  }
+
+  /// Applies the changeset of a log entry, and stores the changes that the tablet cannot take. Throws only if the
+  /// machine or the file fails.
+  ///
+  /// - Returns: how many it has stored.
+  func apply(_ changeset: [UInt8], at index: UInt64) throws(EngineFailure) -> Int {
+    var count = 0
+    try apply(changeset) { (failure, change) throws(EngineFailure) in
+      guard failure.isRefusal, connection.isInTransaction else { throw failure }
+      try ConflictTable(connection).add(change, failure, at: index)
+      count += 1
+    }
+    return count
+  }
+
+  /// Is told why a change has failed. The change is nil if the rest of the changeset cannot be read.
+  private typealias FailureHandler = (EngineFailure, ConflictTable.Change?) throws(EngineFailure) -> Void
+
+  private func apply(_ changeset: [UInt8], onFailure: FailureHandler) throws(EngineFailure) {
     var failure: EngineFailure?
     changeset.withUnsafeBytes { bytes in
       do throws(EngineFailure) {
-        try apply(bytes)
+        if let unread = try apply(bytes, onFailure) { try onFailure(unread, nil) }
       } catch {
         failure = error
       }
@@ -62,33 +82,38 @@ struct ChangeApplier {
     if let failure { throw failure }
   }
 
-  private func apply(_ bytes: UnsafeRawBufferPointer) throws(EngineFailure) {
+  /// - Returns: why it has ended early.
+  private func apply(
+    _ bytes: UnsafeRawBufferPointer, _ onFailure: FailureHandler
+  ) throws(EngineFailure) -> EngineFailure? {
     do {
       var reader = try ChangeReader(bytes)
       var old: [Range<Int>] = []
       var new: [Range<Int>] = []
       while let kind = try reader.nextKind() {
-        guard kind == .definition || reader.columnCount == columns.names.count else {
-          throw diverged("its columns differ")
+        guard kind != .definition else {
+          let place = try reader.nextDefinition()
+          do throws(EngineFailure) { try redefine(place) } catch { return error }
+          continue
         }
-        switch kind {
-        case .definition: try redefine(try reader.nextDefinition())
-        case .insert:
-          try reader.nextRow(into: &new)
-          try insert(new, bytes)
-        case .delete:
-          try reader.nextRow(into: &old)
-          try delete(old, bytes)
-        case .update:
-          try reader.nextRow(into: &old)
-          try reader.nextRow(into: &new)
-          try update(old, new, bytes)
+        if kind != .insert { try reader.nextRow(into: &old) }
+        if kind != .delete { try reader.nextRow(into: &new) }
+        do throws(EngineFailure) {
+          guard reader.columnCount == columns.names.count else { throw mismatch("the table has other columns") }
+          switch kind {
+          case .insert: try insert(new, bytes)
+          case .delete: try delete(old, bytes)
+          default: try update(old, new, bytes)
+          }
+        } catch {
+          try onFailure(error, ConflictTable.Change(kind, old: old, new: new, in: bytes))
         }
       }
+      return nil
     } catch let failure as EngineFailure {
       throw failure
     } catch {
-      throw diverged("the logged changes are damaged: \(error)")
+      return mismatch("the changes are damaged: \(error)")
     }
   }
 
@@ -96,7 +121,7 @@ struct ChangeApplier {
     let statement = try connection.prepare(columns.insertText)
     defer { statement.release() }
     for (place, range) in row.enumerated() { try bind(statement, place + 1, range, bytes) }
-    try finish(statement, "a row that is inserted exists already")
+    try finish(statement)
   }
 
   private func delete(_ row: [Range<Int>], _ bytes: UnsafeRawBufferPointer) throws(EngineFailure) {
@@ -105,7 +130,7 @@ struct ChangeApplier {
     let statement = try connection.prepare(text)
     defer { statement.release() }
     for (place, column) in columns.key.enumerated() { try bind(statement, place + 1, row[column], bytes) }
-    try finish(statement, "a row that is deleted does not exist")
+    try finish(statement)
   }
 
   private func update(
@@ -118,7 +143,7 @@ struct ChangeApplier {
     for (place, column) in columns.key.enumerated() {
       try bind(statement, changed.count + place + 1, old[column], bytes)
     }
-    try finish(statement, "a row that is updated does not exist")
+    try finish(statement)
   }
 
   private func updateText(_ changed: [Int]) -> String {
@@ -139,24 +164,18 @@ struct ChangeApplier {
     _ statement: SQLiteStatement, _ parameter: Int, _ range: Range<Int>, _ bytes: UnsafeRawBufferPointer
   ) throws(EngineFailure) {
     guard statement.bind(bytes, at: range.lowerBound, to: parameter) != nil else {
-      throw diverged("the logged changes are damaged")
+      throw mismatch("a value is damaged")
     }
   }
 
-  private func finish(_ statement: SQLiteStatement, _ problem: String) throws(EngineFailure) {
-    do throws(EngineFailure) {
-      _ = try connection.checked { () throws(SQLiteError) in try statement.step() }
-    } catch {
-      throw error.constraint == nil ? error : diverged(problem)
-    }
-    guard connection.changes == 1 else { throw diverged(problem) }
+  private func finish(_ statement: SQLiteStatement) throws(EngineFailure) {
+    _ = try connection.checked { () throws(SQLiteError) in try statement.step() }
+    guard connection.changes == 1 else { throw mismatch("the row does not exist") }
   }
 
-  private func diverged(_ problem: String) -> EngineFailure {
+  private func mismatch(_ problem: String) -> EngineFailure {
     EngineFailure(
-      error: SQLError(
-        .dataCorrupted, "tablet \(connection.tablet) differs from the shard's log: \(problem)",
-        hint: "Remove this replica's data directory: it fetches everything from the others."),
-      tabletID: connection.tablet)
+      error: SQLError(.internalError, "recorded changes do not fit tablet \(tablet)", detail: problem), tabletID: tablet
+    )
   }
 }

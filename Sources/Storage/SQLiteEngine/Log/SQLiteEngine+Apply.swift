@@ -140,14 +140,15 @@ extension SQLiteEngine {
       appliers[tablet] = applier
       return applier
     } catch {
-      throw error.error
+      throw await givingUp(after: error)
     }
   }
 
   private func perform(_ steps: [Step]) async throws(SQLError) {
     guard !steps.isEmpty else { return }
     let gate = visibility
-    let failure: EngineFailure? = await workers.run {
+    let conflicts: [TabletID: Int] = try await work { () throws(EngineFailure) in
+      var conflicts: [TabletID: Int] = [:]
       var open: [TabletID: (applier: TabletConnection, index: UInt64, gate: TabletGate)] = [:]
       defer { for (_, _, gate) in open.values { gate.leave() } }
       do throws(EngineFailure) {
@@ -162,7 +163,8 @@ extension SQLiteEngine {
             }
             open[applier.tablet]!.index = index
             applier.definitions = [applier.tablet: changeset.definitions]
-            try ChangeApplier(applier).apply(changeset.bytes)
+            let count = try ChangeApplier(applier).apply(changeset.bytes, at: index)
+            if count > 0 { conflicts[applier.tablet, default: 0] += count }
             if !changeset.definitions.isEmpty { try applier.setDefinitionIndex(changeset.definitionIndex) }
           case .commit(let writers, let index):
             try Self.commit(writers, index, gate)
@@ -170,13 +172,16 @@ extension SQLiteEngine {
         }
         for (applier, index, _) in open.values { try applier.setAppliedIndex(index) }
         try Self.commit(open.values.map(\.applier), gate)
-        return nil
+        return conflicts
       } catch {
         for (applier, _, _) in open.values { applier.endTransaction("ROLLBACK") }
-        return error
+        throw error
       }
     }
-    if let failure { throw failure.error }
+    for (tablet, count) in conflicts.sorted(by: { $0.key < $1.key }) {
+      if tablets[tablet]?.conflicts == 0 { onSetAside?(tablet) }
+      tablets[tablet]?.conflicts += count
+    }
   }
 
   /// On a worker. Commits all tablets of a transaction at once, so that readers of several tablets see all of it or
@@ -223,7 +228,9 @@ extension SQLiteEngine {
       pool.retire(id)
       let maker = maker
       tablets[id] = try await work { () throws(EngineFailure) in
-        try maker.create(id, table, indexes: indexes, generation: generation, index: index)
+        let summary = try maker.create(id, table, indexes: indexes, generation: generation, index: index)
+        directory.register.add(id)
+        return summary
       }
       contains(id, through: index)
     case .drop:
@@ -234,6 +241,7 @@ extension SQLiteEngine {
       pool.retire(id)
       let remover = remover
       try await work { () throws(EngineFailure) in
+        directory.register.remove(id)
         try Self.files { () throws(FileError) in try remover.remove(directory.tabletFiles(id)) }
       }
     case .createIndex(_, let table, let definition):
@@ -283,13 +291,21 @@ extension SQLiteEngine {
       try await alter(id, at: index) { (connection) throws(EngineFailure) in
         try ShadowFile.forgetChanges(connection)
         if summary.refusals[.table] == nil { try connection.deleteAllRows(of: id) }
+        try ConflictTable(connection).drop(.max)
         try connection.integer("UPDATE _kunlog_tablet SET generation = ?1", Int64(generation))
       }
+      tablets[id]?.conflicts = 0
       notingChanges.remove(id)
       tablets[id]?.generation = generation
     case .beginShadow(_, let table, let indexes):
       if summary != nil { try await beginShadow(id, table, indexes, at: index) }
     case .endShadow: if summary != nil { try await endShadow(of: id, at: index) }
+    case .dropConflicts(_, let count):
+      guard let summary, summary.conflicts > 0 else { return }
+      let left = try await alter(id, at: index) { (connection) throws(EngineFailure) in
+        try ConflictTable(connection).drop(count)
+      }
+      tablets[id]?.conflicts = left
     }
   }
 
@@ -317,13 +333,22 @@ extension SQLiteEngine {
     return result
   }
 
-  private func work<T: Sendable>(
+  func work<T: Sendable>(
     _ body: @escaping @Sendable () throws(EngineFailure) -> T
   ) async throws(SQLError) -> T {
     let result: Result<T, EngineFailure> = await workers.run {
       do throws(EngineFailure) { return .success(try body()) } catch { return .failure(error) }
     }
-    do throws(EngineFailure) { return try result.get() } catch { throw error.error }
+    do throws(EngineFailure) { return try result.get() } catch { throw await givingUp(after: error) }
+  }
+
+  /// Deletes a file that SQLite has found damaged, or every start would fail at the same entry. The next start brings
+  /// the tablet back from the shard's snapshot and log.
+  private func givingUp(after failure: EngineFailure) async -> SQLError {
+    if failure.error.sqlState == .dataCorrupted, let id = failure.tabletID {
+      await workers.run { [directory] in try? directory.distrust(id) }
+    }
+    return failure.error
   }
 
   private nonisolated static func files(_ body: () throws(FileError) -> Void) throws(EngineFailure) {

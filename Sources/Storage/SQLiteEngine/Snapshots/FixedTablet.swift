@@ -14,28 +14,35 @@ final class FixedTablet: @unchecked Sendable {
   private static let pagesPerStep = 256
   private static let bytesPerStep = 256 << 10
 
-  private let connection: TabletConnection
+  let connection: TabletConnection
   private var part: SnapshotFile.Part
   /// nil: no copy is needed.
   private let copyPath: String?
   private var copying: SQLiteBackup?
   private var isCopied = false
 
-  /// - Parameter scratch: where a copy may be made, from the first `next` until `close`.
-  init(_ id: TabletID, path: String, scratch: String) throws(EngineFailure) {
-    let connection = try TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: false)
+  /// - Parameter scratch: where a copy may be made, from the first `next` until `close`. nil: only its rows are read,
+  ///   through `connection`.
+  init(_ id: TabletID, path: String, scratch: String?) throws(EngineFailure) {
+    let connection = try TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: scratch == nil)
     do throws(EngineFailure) {
       try connection.beginSnapshot()
       let length = try connection.integer("SELECT page_count * page_size FROM pragma_page_count, pragma_page_size")
       part = SnapshotFile.Part(id, length: Int(length ?? 0))
-      let other = try TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: false)
-      defer { other.close() }
-      copyPath = try other.database().checkpointWhole() ? nil : scratch
+      if scratch != nil, try !Self.checkpointWhole(id, path) { copyPath = scratch } else { copyPath = nil }
     } catch {
       connection.close()
       throw error
     }
     self.connection = connection
+  }
+
+  /// The read transaction must be open: it keeps a writer from restarting the write-ahead log under the checkpoint, which
+  /// damages the file before SQLite 3.51.3 (sqlite.org/wal.html#walresetbug).
+  private static func checkpointWhole(_ id: TabletID, _ path: String) throws(EngineFailure) -> Bool {
+    let other = try TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: false)
+    defer { other.close() }
+    return try other.database().checkpointWhole()
   }
 
   /// Does a small step, and returns the next bytes: none while it copies, nil after the last.

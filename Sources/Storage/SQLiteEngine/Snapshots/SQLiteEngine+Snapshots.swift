@@ -9,7 +9,7 @@ extension SQLiteEngine {
     to path: String, index: UInt64, nodeState: [UInt8], onFixed: @escaping @LoopActor () -> Void
   ) async throws(SQLError) {
     var size = 0
-    try await readSnapshot(index: index, nodeState: nodeState, scratch: path + ".tablet", onFixed: onFixed) {
+    try await readSnapshot(of: nil, index: index, nodeState: nodeState, scratch: path + ".tablet", onFixed: onFixed) {
       (bytes) async throws(SQLError) in
       try await onWorker { [size] () throws(FileError) in try FileSystem.writeSteadily(path, bytes, at: size) }
       size += bytes.count
@@ -17,14 +17,11 @@ extension SQLiteEngine {
   }
 
   package func readSnapshot(
-    index: UInt64, nodeState: [UInt8], scratch: String, onFixed: @escaping @LoopActor () -> Void,
-    into take: SnapshotSink
+    of only: [TabletID]?, index: UInt64, nodeState: [UInt8], scratch: String,
+    onFixed: @escaping @LoopActor () -> Void, into take: SnapshotSink
   ) async throws(SQLError) {
-    try await lanes.settleReplacements()
-    let ids = tablets.keys.sorted()
-    acceptance += 1
-    let snapshot = SnapshotInProgress(Set(ids), acceptance, lanes.last, scratch: scratch)
-    snapshots.append(snapshot)
+    let snapshot = try await beginSnapshot(of: only, scratch: scratch)
+    let ids = snapshot.pending.sorted()
     onFixed()
     let result: Result<Void, SQLError>
     do throws(SQLError) {
@@ -34,27 +31,56 @@ extension SQLiteEngine {
     } catch {
       result = .failure(error)
     }
-    snapshots.removeAll { $0 === snapshot }
-    for task in snapshot.fixing.values {
-      if case .success(let tablet) = await task.value { await workers.run { tablet.close() } }
-    }
+    await end(snapshot)
     try result.get()
     // If the kernel has lost writes, the snapshot may contain old pages.
     try await checkWriteBack()
   }
 
-  private func read(_ id: TabletID, of snapshot: SnapshotInProgress, into take: SnapshotSink) async throws(SQLError) {
+  /// Keeps tablets readable as the entries accepted so far leave them, until `end`.
+  ///
+  /// - Parameters:
+  ///   - only: nil: all tablets.
+  ///   - scratch: see `FixedTablet`.
+  func beginSnapshot(of only: [TabletID]?, scratch: String?) async throws(SQLError) -> SnapshotInProgress {
+    try await lanes.settleReplacements()
+    let ids = only?.filter { tablets[$0] != nil } ?? Array(tablets.keys)
+    acceptance += 1
+    let snapshot = SnapshotInProgress(Set(ids), acceptance, lanes.last, scratch: scratch)
+    snapshots.append(snapshot)
+    return snapshot
+  }
+
+  func end(_ snapshot: SnapshotInProgress) async {
+    snapshots.removeAll { $0 === snapshot }
+    for task in snapshot.fixing.values {
+      if case .success(let tablet) = await task.value { await workers.run { tablet.close() } }
+    }
+  }
+
+  /// Runs the body with a tablet of the snapshot, which is closed afterwards.
+  func with<Value>(
+    _ id: TabletID, of snapshot: SnapshotInProgress, _ body: @LoopActor (FixedTablet) async throws(SQLError) -> Value
+  ) async throws(SQLError) -> Value {
     // Entries that were accepted before the snapshot are part of it.
     await snapshot.underWay.removeValue(forKey: id)?.done()
     if let failure = lanes.failure { throw failure }
     try snapshot.requireCurrent()
     let tablet = try await fixed(id, in: snapshot).value.mapError(\.error).get()
-    while let bytes = try await workers.run({ Result { () throws(SQLError) in try tablet.next() } }).get() {
-      try snapshot.requireCurrent()
-      if !bytes.isEmpty { try await take(bytes) }
-    }
+    let value = try await body(tablet)
+    try snapshot.requireCurrent()
     snapshot.fixing[id] = nil
     await workers.run { tablet.close() }
+    return value
+  }
+
+  private func read(_ id: TabletID, of snapshot: SnapshotInProgress, into take: SnapshotSink) async throws(SQLError) {
+    try await with(id, of: snapshot) { (tablet) async throws(SQLError) in
+      while let bytes = try await workers.run({ Result { () throws(SQLError) in try tablet.next() } }).get() {
+        try snapshot.requireCurrent()
+        if !bytes.isEmpty { try await take(bytes) }
+      }
+    }
   }
 
   private func fixed(_ id: TabletID, in snapshot: SnapshotInProgress) -> Task<Result<FixedTablet, EngineFailure>, Never>
@@ -73,7 +99,7 @@ extension SQLiteEngine {
   /// the tablets.
   func fixForSnapshots(_ ids: some Sequence<TabletID>, _ acceptance: UInt64) async {
     for snapshot in snapshots where snapshot.acceptance < acceptance {
-      for id in ids where snapshot.pending.contains(id) || snapshot.fixing[id] != nil {
+      for id in ids where snapshot.contains(id) {
         _ = await fixed(id, in: snapshot).value
       }
     }
@@ -127,7 +153,7 @@ final class SnapshotInProgress {
   fileprivate var pending: Set<TabletID>
   /// Tablets with an open read transaction, not written yet.
   fileprivate var fixing: [TabletID: Task<Result<FixedTablet, EngineFailure>, Never>] = [:]
-  fileprivate let scratch: String
+  fileprivate let scratch: String?
   /// Set when all tablets were replaced: the snapshot is useless.
   var isOvertaken = false
   /// Its place among the calls that bring entries, see `SQLiteEngine.acceptance`.
@@ -136,13 +162,16 @@ final class SnapshotInProgress {
   fileprivate var underWay: [TabletID: ApplyLanes.Job]
 
   fileprivate init(
-    _ pending: Set<TabletID>, _ acceptance: UInt64, _ underWay: [TabletID: ApplyLanes.Job], scratch: String
+    _ pending: Set<TabletID>, _ acceptance: UInt64, _ underWay: [TabletID: ApplyLanes.Job], scratch: String?
   ) {
     self.pending = pending
     self.acceptance = acceptance
     self.underWay = underWay
     self.scratch = scratch
   }
+
+  /// Whether the tablet is in it and has not been read yet.
+  func contains(_ id: TabletID) -> Bool { pending.contains(id) || fixing[id] != nil }
 
   fileprivate func requireCurrent() throws(SQLError) {
     if isOvertaken { throw SQLError(.internalError, "the tablets were replaced while a snapshot of them was written") }

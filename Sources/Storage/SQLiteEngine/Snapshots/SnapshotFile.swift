@@ -4,7 +4,6 @@ import Metadata
 import SQLTypes
 import SegmentedLog
 import StorageEngine
-import TabletSQL
 
 /// A snapshot of all tablets in one file:
 ///
@@ -87,7 +86,7 @@ enum SnapshotFile {
       let id = TabletID(rawValue: start.number(at: 0))
       var checksum = CRC32C()
       start.withUnsafeBytes { checksum.update($0) }
-      let target = "\(directory.restoring)/\(TabletSchema.tableName(id)).sqlite"
+      let target = directory.restoringPath(id)
       try copy(start.number(at: 8), from: source, path, to: target, &checksum)
       try verify(checksum, source, path, "tablet \(id)")
     }

@@ -181,7 +181,7 @@ extension SQLiteEngine {
     of id: TabletID, _ table: TableDefinition, _ indexes: [IndexDefinition], at index: UInt64
   ) async throws(SQLError) -> Bool {
     guard let builder = shadows.removeValue(forKey: id), var summary = tablets[id] else { return false }
-    guard summary.refusals.isEmpty, let secondary = builder.file.fits(table, indexes) else {
+    guard summary.isUsable, let secondary = builder.file.fits(table, indexes) else {
       await builder.abandon()
       return false
     }

@@ -48,6 +48,7 @@ enum TabletFile {
       definitionIndex: UInt64(definitionIndex ?? 0), refusals: refusals)
     summary.notesChanges =
       try connection.integer("SELECT count(*) FROM sqlite_schema WHERE name = '_kunlog_change'") == 1
+    summary.conflicts = try ConflictTable(connection).count()
     return .tablet(summary)
   }
 }

@@ -7,7 +7,8 @@ import TabletSQL
 /// What the writes of a tablet lock: rows, and the values of unique indexes.
 ///
 /// A row is named by its stored key, a value of a unique index by the index and the value. If equal values can have
-/// different bytes, or an index is over expressions, all its values have one name. (Their writers then wait for each other.)
+/// different bytes, or an index is over expressions, all its values have one name, and their writers wait for each other.
+/// A value of a partial index is locked whether or not the row meets the condition.
 struct RowLocking: Sendable {
   typealias Row = TabletLocks.Row
   typealias RowKey = TabletLocks.RowKey
@@ -17,6 +18,8 @@ struct RowLocking: Sendable {
     var number: UInt32
     /// Indexes of its columns; nil if it is over expressions.
     var columns: [Int]?
+    /// Indexes of all columns that decide about a row's value in it, also those of its expressions and its condition.
+    var inputs: [Int]
     /// Whether equal values have equal bytes, once texts are folded.
     var isExact: Bool
     /// Those of its columns that are compared as `FoldedText`.
@@ -41,8 +44,8 @@ struct RowLocking: Sendable {
   /// Whether SQLite numbers the rows, because the table has no primary key.
   let hasHiddenKey: Bool
 
-  /// Columns of unique indexes over several: if one of them changes, the recorder notes the others too.
-  var columnGroups: [[Int]] { uniqueIndexes.compactMap(\.columns).filter { $0.count > 1 } }
+  /// Inputs of unique indexes that have several: if one of them changes, the recorder notes the others too.
+  var columnGroups: [[Int]] { uniqueIndexes.filter { $0.columns != nil && $0.inputs.count > 1 }.map(\.inputs) }
 
   init(_ database: SQLiteDatabase, _ tablet: TabletID, _ columns: TabletColumns) throws(SQLiteError) {
     let table = TabletSchema.tableName(tablet)
@@ -55,16 +58,22 @@ struct RowLocking: Sendable {
     }
     var indexes: [UniqueIndex] = []
     for index in try database.prepare(
-      "SELECT name, origin FROM pragma_index_list('\(table)') WHERE \"unique\" = 1 ORDER BY name"
+      "SELECT name, origin, sql FROM pragma_index_list('\(table)') LEFT JOIN main.sqlite_schema USING (name) "
+        + "WHERE \"unique\" = 1 ORDER BY name"
     ).all() {
       let name = index[0].textValue ?? ""
       let parts = try database.prepare(
         "SELECT cid, coll FROM pragma_index_xinfo('\(name)') WHERE key = 1 ORDER BY seqno"
       ).all()
       let places = parts.map { Int($0[0].integerValue ?? -1) }
+      // The SQL of a tablet quotes every column. A constant that looks like one only makes writers wait.
+      let definition = Array((index[2].textValue ?? "").utf8)
+      let inputs = columns.names.indices.filter {
+        places.contains($0) || definition.contains(TabletSchema.quoted(columns.names[$0]).utf8)
+      }
       var found = UniqueIndex(
         number: TabletSchema.indexID(name)?.rawValue ?? 0, columns: places.allSatisfy { $0 >= 0 } ? places : nil,
-        isExact: true)
+        inputs: inputs, isExact: true)
       for (place, part) in zip(places, parts) where place >= 0 {
         if part[1].textValue == SQLType.foldedCollation {
           found.folded.insert(place)
@@ -105,9 +114,9 @@ struct RowLocking: Sendable {
       let isChanged = { (column: Int) in bytes[new[column].lowerBound] != ChangeFormat.unchangedTag }
       let written = old.indices.map { isChanged($0) ? new[$0] : old[$0] }
       var strength = key.contains(where: isChanged) ? RowLockStrength.update : .noKeyUpdate
-      for index in uniqueIndexes where (index.columns ?? Array(old.indices)).contains(where: isChanged) {
+      for index in uniqueIndexes where index.inputs.contains(where: isChanged) {
         // Other rows can refer to the values.
-        strength = .update
+        if index.columns?.contains(where: isChanged) == true { strength = .update }
         for row in [old, written] { if let value = name(of: index, row, bytes) { add(value, .update) } }
       }
       add(name(of: old, bytes), strength)
@@ -120,10 +129,13 @@ struct RowLocking: Sendable {
     key.count == 1 ? Array(bytes[row[key[0]]]) : key.flatMap { Array(bytes[row[$0]]) }
   }
 
-  /// nil if the value is null, of which there may be many.
+  /// nil if the value is null, of which there may be many, or if an older version has not logged it.
   private func name(of index: UniqueIndex, _ row: [Range<Int>], _ bytes: UnsafeRawBufferPointer) -> RowKey? {
     let columns = index.columns ?? []
-    guard !columns.contains(where: { bytes[row[$0].lowerBound] == 0 }) else { return nil }
+    for column in columns {
+      let tag = bytes[row[column].lowerBound]
+      if tag == 0 || tag == ChangeFormat.unchangedTag { return nil }
+    }
     return Self.prefix(index) + (index.isExact ? columns.flatMap { index.name($0, Array(bytes[row[$0]])) } : [])
   }
 

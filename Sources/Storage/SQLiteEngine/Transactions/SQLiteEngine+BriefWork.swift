@@ -14,7 +14,7 @@ extension SQLiteEngine {
 
   package func lookUp(_ fragment: ShardFragment, session: ShardSession) -> EncodedRows? {
     guard fragment.tablets.count == 1, let tablet = fragment.tablets.first, !fragment.isWrite,
-      let summary = tablets[tablet.id], summary.refusals.isEmpty,
+      let summary = tablets[tablet.id], summary.isUsable,
       summary.definitionIndex == tablet.definitionIndex, let connection = pool.takeIdle(.reader, [tablet.id])
     else { return nil }
     defer { pool.give(connection) }

@@ -318,7 +318,14 @@ extension TabletConnection {
     guard !changes.isEmpty else { return }
     recorder?.isEnabled = false
     defer { recorder?.isEnabled = true }
-    try ChangeApplier(self, tablet: other).apply(changes)
+    do throws(EngineFailure) { try ChangeApplier(self, tablet: other).apply(changes) } catch {
+      // The violation is not the present statement's.
+      guard error.constraint != nil else { throw error }
+      throw EngineFailure(
+        error: SQLError(
+          .serializationFailure, "could not serialize access: an earlier change conflicts with a concurrent one",
+          hint: "Retry the transaction."), tabletID: error.tabletID)
+    }
   }
 
   /// Applies an overlay's changes within a transaction and sets its savepoints at the same places.

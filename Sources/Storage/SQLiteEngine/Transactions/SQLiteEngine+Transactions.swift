@@ -356,7 +356,7 @@ extension SQLiteEngine {
 
   func checkUsable(_ tablet: TabletID) throws(EngineFailure) {
     guard let summary = tablets[tablet] else { throw missing(tablet) }
-    guard !summary.refusals.isEmpty, let error = summary.refusal(of: "tablet \(tablet)", index: { _ in nil }) else {
+    guard !summary.isUsable, let error = summary.refusal(of: "tablet \(tablet)", index: { _ in nil }) else {
       return
     }
     throw EngineFailure(error: error, tabletID: tablet)

@@ -64,7 +64,9 @@ final class BackupSource {
     let size = sizes.reduce(0, +)
     keep(after: service.machine.appliedIndex, for: backup)
     try await service.machine.snapshot { (index, nodeState, onFixed) async throws(SQLError) in
-      try await service.engine.readSnapshot(index: index, nodeState: nodeState, scratch: scratch, onFixed: onFixed) {
+      try await service.engine.readSnapshot(
+        of: nil, index: index, nodeState: nodeState, scratch: scratch, onFixed: onFixed
+      ) {
         (bytes) async throws(SQLError) in
         keep(after: index, for: backup)
         for start in stride(from: 0, to: bytes.count, by: Self.messageBytes) {

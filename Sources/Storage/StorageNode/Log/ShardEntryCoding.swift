@@ -30,6 +30,8 @@ struct ShardEntry: Equatable {
     case fence(TabletID, FenceEntry)
     /// Concerns a tablet that arrives from another shard.
     case arrival(TabletID, ArrivalEntry)
+    /// Changes nothing. Replicas that wait for this number take checksums here.
+    case mark(UInt64)
   }
   /// A transaction that commits with an entry.
   struct Member: Equatable {
@@ -82,6 +84,7 @@ extension ShardEntry {
         $0.abandoned = transaction
       case .fence(let tablet, let fence): $0.fence = fence.message(tablet)
       case .arrival(let tablet, let arrival): $0.arrival = arrival.message(tablet)
+      case .mark(let mark): $0.schema.mark = mark
       case .schema(let metadataIndex, let changes):
         $0.schema.metadataIndex = metadataIndex
         $0.schema.changes = changes.map(TabletChangeCoding.message)
@@ -123,6 +126,7 @@ extension ShardEntry {
       kind = .fence(TabletID(rawValue: fence.tabletID), try FenceEntry(fence))
     case .arrival(let arrival):
       kind = .arrival(TabletID(rawValue: arrival.tabletID), try ArrivalEntry(arrival))
+    case .schema(let entry) where entry.mark != 0: kind = .mark(entry.mark)
     case .schema(let entry):
       kind = .schema(metadataIndex: entry.metadataIndex, try entry.changes.map(TabletChangeCoding.change))
     case nil:

@@ -63,6 +63,8 @@ final class ShardStateMachine: StateMachine {
   var onFailure: (@LoopActor (String) -> Void)?
   /// Called after fences were set or lifted.
   var onFences: (@LoopActor () -> Void)?
+  /// Called at a mark, with its number and index, when the engine has accepted exactly the entries before it.
+  var onMark: (@LoopActor (UInt64, UInt64) async -> Void)?
   /// Called after entries were applied.
   var onApplied: (@LoopActor () -> Void)?
   /// The first entries that moves and backups still need, see `StateMachine.heldIndex`.
@@ -189,6 +191,9 @@ final class ShardStateMachine: StateMachine {
     try entry(.schema(metadataIndex: metadataIndex, changes))
   }
 
+  /// Makes an entry at which replicas take checksums.
+  func markEntry(_ mark: UInt64) throws -> [UInt8] { try entry(.mark(mark)) }
+
   // MARK: StateMachine
 
   var heldIndex: UInt64? { neededIndexes.compactMap { $0() }.min() }
@@ -218,16 +223,16 @@ final class ShardStateMachine: StateMachine {
         finished.append((transaction, entry.index))
         if let change { batch.append(change) }
         outputs.append(entry.index)
+      case .mark(let mark):
+        try await accept(batch)
+        batch = []
+        await onMark?(mark, entry.index)
+        outputs.append(entry.index)
       case .void: outputs.append(0)
       }
       partsSince = state.parts.isEmpty ? nil : partsSince ?? entry.index
     }
-    do {
-      for index in try await engine.accept(batch) { follow(index) }
-    } catch {
-      logger.critical("the shard's log cannot be applied: \(error)")
-      throw error
-    }
+    try await accept(batch)
     appliedIndex = max(appliedIndex, entries.last?.index ?? 0)
     if appliedIndex - checkpointedIndex >= Self.entriesPerCheckpoint { Task { await self.checkpoint() } }
     for transaction in prepared { onPrepared?(transaction) }
@@ -237,6 +242,15 @@ final class ShardStateMachine: StateMachine {
     if state.fences != fences { onFences?() }
     onApplied?()
     return outputs
+  }
+
+  private func accept(_ batch: [EngineEntry]) async throws {
+    do {
+      for index in try await engine.accept(batch) { follow(index) }
+    } catch {
+      logger.critical("the shard's log cannot be applied: \(error)")
+      throw error
+    }
   }
 
   func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void) {
@@ -278,6 +292,7 @@ final class ShardStateMachine: StateMachine {
     case prepared(PreparedTransaction)
     /// It decides a prepared transaction. If that commits, there is an entry for the engine.
     case finished(PreparedTransaction, EngineEntry?)
+    case mark(UInt64)
     /// It has no effect, for instance because earlier parts of its transaction are missing.
     case void
   }
@@ -300,6 +315,7 @@ final class ShardStateMachine: StateMachine {
       state.metadataIndex = max(state.metadataIndex, metadataIndex)
       for case .drop(let tablet) in changes { state.dropped(tablet) }
       return .engine(.schema(changes, index: entry.index))
+    case .mark(let mark): return .mark(mark)
     case .fence(let tablet, let fence):
       return state.apply(fence, to: tablet, at: entry.index) ? .kept : .void
     case .arrival(let tablet, let arrival):
@@ -379,6 +395,23 @@ final class ShardStateMachine: StateMachine {
       @LoopActor (_ index: UInt64, _ nodeState: [UInt8], _ onFixed: @escaping @LoopActor () -> Void)
       async throws(SQLError) -> Void
   ) async throws -> UInt64 {
+    try await pausing { resume in
+      let index = appliedIndex
+      let nodeState = try await encoded(state)
+      do throws(SQLError) {
+        try await take(index, nodeState, resume)
+      } catch {
+        if error.sqlState == .dataCorrupted { fail("\(error)") }
+        throw error
+      }
+      return index
+    }
+  }
+
+  /// Applies no entry until the body calls `resume` or returns.
+  func pausing<Value>(
+    _ body: @LoopActor (_ resume: @escaping @LoopActor () -> Void) async throws -> Value
+  ) async throws -> Value {
     await gate.enter()
     var isInside = true
     let leave: @LoopActor () -> Void = { [gate] in
@@ -387,15 +420,7 @@ final class ShardStateMachine: StateMachine {
       gate.leave()
     }
     defer { leave() }
-    let index = appliedIndex
-    let nodeState = try await encoded(state)
-    do throws(SQLError) {
-      try await take(index, nodeState, leave)
-    } catch {
-      if error.sqlState == .dataCorrupted { fail("\(error)") }
-      throw error
-    }
-    return index
+    return try await body(leave)
   }
 
   func restoreSnapshot(from path: String, index: UInt64) async throws {

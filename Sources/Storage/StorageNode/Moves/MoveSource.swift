@@ -176,6 +176,9 @@ final class MoveSource {
     guard let summary = machine.engine.tablets[tablet], let route = image.tablets[tablet],
       let table = image.tables[route.tableID]
     else { return nil }
+    guard summary.conflicts == 0 else {
+      throw MoveFailure(.final, "table \"\(table.name)\" is set aside: first run kunlog table recover")
+    }
     guard summary.refusals.isEmpty else {
       throw MoveFailure(.final, "the storage engine refused the definition of table \"\(table.name)\": drop it")
     }

@@ -74,7 +74,7 @@ struct TabletLogFilter {
         TransactionParts.Key(
           nodeID: shardEntry.origin.nodeID, life: shardEntry.origin.life, transaction: transaction))
       return []
-    case .fence, .arrival: return []
+    case .fence, .arrival, .mark: return []
     }
   }
 

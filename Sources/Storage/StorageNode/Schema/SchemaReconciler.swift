@@ -164,7 +164,7 @@ final class SchemaReconciler {
     changing[tablet] = changes.allSatisfy {
       switch $0 {
       case .createIndex, .dropIndex: true
-      case .create, .drop, .clear, .alter, .beginShadow, .endShadow: false
+      case .create, .drop, .clear, .alter, .beginShadow, .endShadow, .dropConflicts: false
       }
     }
     LoopActor.start {
@@ -296,7 +296,7 @@ extension TabletChange {
   /// Whether it reads or deletes all rows of the tablet.
   fileprivate var isLong: Bool {
     switch self {
-    case .create, .drop: false
+    case .create, .drop, .dropConflicts: false
     case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow: true
     }
   }

@@ -97,6 +97,10 @@ extension StorageService {
     moves.addMetrics(to: &set)
     let tablets = await engine.statistics()
     set.gauge("kunlog_storage_tablets", "Tablets of this replica.", tablets.tablets)
+    set.gauge(
+      "kunlog_storage_set_aside_tablets",
+      "Tablets that serve no statements, because logged changes conflict with them.",
+      engine.tablets.values.count { $0.conflicts > 0 })
     set.gauge("kunlog_storage_tablets_size_bytes", "Size of the tablets' files.", tablets.sizeBytes)
     if let space = try? FileSystem.space(configuration.dataDirectory) {
       set.gauge(

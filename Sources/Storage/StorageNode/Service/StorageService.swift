@@ -304,6 +304,7 @@ final class StorageService {
       $0.metadataIndex = machine.isLeader ? reconciler.consumedIndex : machine.state.metadataIndex
       $0.tablets = UInt64(statistics.tablets)
       $0.sizeBytes = statistics.sizeBytes
+      $0.setAsideTabletIds = engine.tablets.filter { $0.value.conflicts > 0 }.keys.map(\.rawValue).sorted()
       $0.openTransactions = UInt32(clamping: transactions.count)
       if usage {
         $0.usage = statistics.sizes.sorted { $0.key < $1.key }.map { tablet, size in

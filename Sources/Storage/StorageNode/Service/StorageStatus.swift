@@ -25,6 +25,8 @@ package struct StorageStatus: Sendable, Hashable {
   package var space: DiskSpace?
   /// The newest feature level that its program supports; nil: below 3.
   package var featureLevel: UInt32?
+  /// Tablets that serve no statements, because logged changes conflict with them.
+  package var setAside: [TabletID]
 
   /// Asks a storage node.
   @LoopActor
@@ -36,6 +38,7 @@ package struct StorageStatus: Sendable, Hashable {
       commitIndex: wire.commitIndex, appliedIndex: wire.appliedIndex, lastIndex: wire.lastIndex,
       metadataIndex: wire.metadataIndex, tablets: wire.tablets, sizeBytes: wire.sizeBytes,
       openTransactions: Int(wire.openTransactions), space: DiskSpace(wire),
-      featureLevel: wire.featureLevel == 0 ? nil : wire.featureLevel)
+      featureLevel: wire.featureLevel == 0 ? nil : wire.featureLevel,
+      setAside: wire.setAsideTabletIds.map { TabletID(rawValue: $0) })
   }
 }

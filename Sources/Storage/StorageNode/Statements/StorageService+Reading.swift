@@ -32,7 +32,7 @@ extension StorageService {
       // The table was altered since the request was planned.
       return .staleRoute(tablet, requiredIndex: max(image.index, summary.definitionIndex))
     }
-    guard !summary.refusals.isEmpty else { return nil }
+    guard !summary.isUsable else { return nil }
     let table = image.tables[route.tableID]?.name ?? "\(route.tableID)"
     let error = summary.refusal(of: table) { image.indexes[$0]?.name }
     return .failure(Failures.message(error ?? SQLError(.internalError, "table \"\(table)\" cannot be used")))

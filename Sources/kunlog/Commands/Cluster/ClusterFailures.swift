@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterManager
 import Coordination
 import EventLoop
 import Metadata
@@ -20,7 +21,11 @@ struct ClusterFailures: AsyncParsableCommand {
   var markAfter: UInt64?
 
   @Option(name: .long, help: "Replace a storage node that has not answered for so many seconds; off: never.")
-  var replaceAfter: ReplacePatience?
+  var replaceAfter: SecondsOrOff?
+
+  @Option(
+    name: .long, help: "Compare the replicas of all shards, at most every so many seconds (600 at first); off: never.")
+  var verifyEvery: SecondsOrOff?
 
   func validate() throws {
     guard (1...86_400).contains(markAfter ?? 1) else {
@@ -39,19 +44,26 @@ struct ClusterFailures: AsyncParsableCommand {
       commands.append(
         .setSetting(name: FailurePolicy.Settings.replaceName, value: replaceAfter.seconds.map(String.init)))
     }
+    if let verifyEvery {
+      commands.append(.setSetting(name: BackgroundVerification.settingName, value: "\(verifyEvery.seconds ?? 0)"))
+    }
     if !commands.isEmpty { _ = try await client.append(commands) }
     let settings = FailurePolicy.Settings(client.image)
     print(
       "nodes are marked after \(settings.markSeconds) s; storage nodes are "
         + (settings.replaceSeconds.map { "replaced after \($0) s" } ?? "not replaced by themselves"))
+    let seconds = BackgroundVerification.seconds(client.image)
+    if client.image.settings[BackgroundVerification.settingName] != nil {
+      print(seconds > 0 ? "replicas are compared every \(seconds) s" : "replicas are not compared by themselves")
+    }
     let failed = client.image.nodes.values.filter { $0.failure != nil }.sorted { $0.id < $1.id }
     for node in failed { print("\(node.name) (\(node.id)) has failed: \(node.failure ?? "")") }
     if failed.isEmpty { print("no node is marked as failed") }
   }
 }
 
-/// Seconds after which a node is replaced, or never.
-enum ReplacePatience: ExpressibleByArgument, Equatable {
+/// Seconds after which something is done, or never.
+enum SecondsOrOff: ExpressibleByArgument, Equatable {
   case after(UInt64)
   case off
 

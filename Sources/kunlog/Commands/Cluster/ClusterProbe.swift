@@ -82,6 +82,7 @@ final class ClusterProbe {
         node.metadataIndex = status.metadataIndex
         node.tablets = status.tablets
         node.sizeBytes = status.sizeBytes
+        node.setAside = status.setAside.map { image.tableName(of: $0) ?? "tablet \($0)" }
         if let space = status.space, space.isLow {
           node.warnings.append("The disk of \(node.name) is nearly full: \(ByteText.size(space.freeBytes)) are free.")
         }

@@ -33,6 +33,8 @@ struct ClusterReport: Codable, Sendable {
     var version: String?
     /// What is wrong with its disk or its clock.
     var warnings: [String] = []
+    /// Tables that it has set aside, because logged changes conflict with their rows.
+    var setAside: [String] = []
 
     enum CodingKeys: String, CodingKey {
       case id, name, role, address, shard, state, term, tablets, failure, version
@@ -93,6 +95,16 @@ struct ClusterReport: Codable, Sendable {
       report.outages.append("No compute node takes clients.")
     }
     report.warnings = absences + nodes.flatMap(\.warnings)
+    for shard in shards {
+      let replicas = nodes.filter { $0.shard == shard.id }
+      for table in Set(replicas.flatMap(\.setAside)).sorted() {
+        let names = replicas.filter { $0.setAside.contains(table) }.map(\.name)
+        let text =
+          "Table \(table) is set aside on \(names.joined(separator: ", ")): committed changes conflict with its rows. "
+          + "To list them and bring it back: kunlog table recover \(table)"
+        report.warnings.append(text)
+      }
+    }
     return report
   }
 

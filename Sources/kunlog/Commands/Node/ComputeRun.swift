@@ -4,6 +4,7 @@ import EventLoop
 import Metadata
 import MetadataClient
 import Monitoring
+import SQLite
 
 /// `kunlog compute [run]`: accepts clients, plans and runs their statements.
 struct ComputeRun: RoleCommand {
@@ -38,6 +39,7 @@ struct ComputeRun: RoleCommand {
   }
 
   func run() async throws {
+    if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
     let listen = try node.endpoint()
     let postgres = try Endpoint(postgres)
     // Clients may use TLS with the node's own certificate; they need not present one.

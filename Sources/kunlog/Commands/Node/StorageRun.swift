@@ -3,6 +3,7 @@ import EventLoop
 import Metadata
 import MetadataClient
 import Monitoring
+import SQLite
 import SQLiteEngine
 import StorageNode
 
@@ -46,6 +47,7 @@ struct StorageRun: RoleCommand {
   }
 
   func run() async throws {
+    if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
     let listen = try node.endpoint()
     let configuration = StorageNodeConfiguration(
       clusterID: try node.cluster(), shardID: ShardID(rawValue: shard), nodeID: NodeID(rawValue: node.nodeID),

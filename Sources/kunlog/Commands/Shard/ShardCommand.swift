@@ -9,10 +9,10 @@ import MetadataClient
 struct ShardCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "shard",
-    abstract: "Look at shards, now or as they were; add, drain and remove them, say what they are for.",
+    abstract: "Look at shards, now or as they were; add, drain, verify and remove them, say what they are for.",
     subcommands: [
       ShardList.self, ShardShow.self, ShardAdd.self, ShardDrain.self, ShardUndrain.self, ShardRemove.self,
-      ShardSetClass.self, ShardTransfer.self,
+      ShardSetClass.self, ShardTransfer.self, ShardVerify.self,
     ])
 }
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterManager
 import EventLoop
 import Metadata
 import MetadataClient
@@ -80,13 +81,12 @@ struct ShardReplicas {
   }
 
   init(_ client: MetadataClient, _ id: ShardID, tls: TLSConfiguration, timeoutSeconds: Int) throws {
-    let nodes = (client.image.shards[id]?.replicas ?? []).compactMap { client.image.nodes[$0] }
-    guard !nodes.isEmpty else { throw CommandFailure(description: "Shard \(id) has no replicas.") }
+    guard let group = ReplicationGroupClient(of: id, in: client.image, tls: tls) else {
+      throw CommandFailure(description: "Shard \(id) has no replicas.")
+    }
     self.id = id
     self.client = client
-    group = ReplicationGroupClient(
-      endpoints: nodes.map { MetadataEndpoint(host: $0.host, port: $0.port) }, tls: tls,
-      clusterID: client.image.clusterID)
+    self.group = group
     goals = GroupOperator(client: group, words: .shard(id), timeoutSeconds: timeoutSeconds) {
       StandardStream.error.write($0 + "\n")
     }

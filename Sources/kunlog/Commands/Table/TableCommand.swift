@@ -7,8 +7,8 @@ import MetadataClient
 /// `kunlog table`: tables according to the metadata.
 struct TableCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "table", abstract: "Look at tables, now or as they were, and move them from shard to shard.",
-    subcommands: [TableList.self, TableShow.self, TableMove.self])
+    commandName: "table", abstract: "Look at tables, now or as they were; move them from shard to shard, recover them.",
+    subcommands: [TableList.self, TableShow.self, TableMove.self, TableRecover.self])
 }
 
 /// `kunlog table list`.
@@ -69,27 +69,13 @@ struct TableShow: AsyncParsableCommand {
   @Argument(help: "The table: NAME, SCHEMA.NAME, or its id.")
   var table: String
 
-  private func reference() throws -> ObjectReference {
-    do throws(ObjectReference.Malformed) { return try ObjectReference(words: ["table", table]) } catch {
-      throw ValidationError(error.description)
-    }
-  }
-
-  func validate() throws { _ = try reference() }
+  func validate() throws { _ = try ObjectReference(table: table) }
 
   @LoopActor
   func run() async throws {
-    let reference = try reference()
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
-    let image = try await moment.image(client, cluster)
-    guard let details = image.tableDetails(reference) else {
-      let near = image.tablesLike(reference)
-      throw CommandFailure(
-        description: "There is no table \(reference.schema).\(reference.name)"
-          + (moment.at == nil ? "." : " at index \(image.index).")
-          + (near.isEmpty ? "" : " Did you mean \(near.joined(separator: ", "))?"))
-    }
+    let details = try await moment.image(client, cluster).requireTableDetails(table, isPast: moment.at != nil)
     StandardStream.output.write((json ? JSONDocument.text(details) : Self.text(details)) + "\n")
   }
 
@@ -112,5 +98,24 @@ struct TableShow: AsyncParsableCommand {
     }
     for tablet in details.tablets { lines.append("  " + ShardShow.text(tablet)) }
     return lines.joined(separator: "\n")
+  }
+}
+
+extension ObjectReference {
+  /// Reads a table's name or id from the command line.
+  fileprivate init(table: String) throws {
+    do throws(Malformed) { try self.init(words: ["table", table]) } catch { throw ValidationError(error.description) }
+  }
+}
+
+extension Image {
+  /// Finds a table by name or id.
+  func requireTableDetails(_ table: String, isPast: Bool = false) throws -> TableDetails {
+    let reference = try ObjectReference(table: table)
+    if let details = tableDetails(reference) { return details }
+    let near = tablesLike(reference)
+    throw CommandFailure(
+      description: "There is no table \(reference.schema).\(reference.name)" + (isPast ? " at index \(index)." : ".")
+        + (near.isEmpty ? "" : " Did you mean \(near.joined(separator: ", "))?"))
   }
 }

@@ -1,0 +1,212 @@
+import EventLoop
+import FoundationEssentials
+import Logging
+import Metadata
+import ProtocolStorage
+import RPC
+import Replica
+import SQLTypes
+import StorageEngine
+import StorageWire
+
+/// The service `kunlog.storage.v1.Tablets`: gives checksums of this replica's tablets, and repairs them. It decides
+/// nothing; see `ShardVerifier`.
+@LoopActor
+final class TabletService {
+  /// A call that waits for its mark.
+  private final class Expectation {
+    let tablets: [TabletID]
+    var result: Result<(index: UInt64, fixed: any FixedTablets), SQLError>?
+    init(_ tablets: [TabletID]) { self.tablets = tablets }
+  }
+
+  /// How long to wait for an entry that is committed, or about to be.
+  private static let patienceMilliseconds: UInt64 = 30_000
+  private static let conflictsPerRead = 256
+
+  private unowned let service: StorageService
+  private let logger: Logger
+  private var expectations: [UInt64: Expectation] = [:]
+  /// Whether it sends or receives a tablet.
+  private var isCopying = false
+  private var machine: ShardStateMachine { service.machine }
+  private var scratch: String { service.configuration.dataDirectory + "/rebuild" }
+
+  init(_ service: StorageService, logger: Logger) {
+    self.service = service
+    self.logger = logger
+    try? FileSystem.remove(scratch)
+  }
+
+  func register(on server: RPCServer) {
+    machine.onMark = { [weak self] in await self?.reached(mark: $0, at: $1) }
+    server.handleStream(TabletMethods.checksums) { [self] request, writer, _ in
+      try service.check(request.clusterID, request.shardID)
+      try await sendChecksums(request, writer)
+    }
+    server.handle(TabletMethods.mark) { [self] request, _ in
+      try service.check(request.clusterID, request.shardID)
+      let index = try await propose(machine.markEntry(request.mark))
+      return .with { $0.index = index }
+    }
+    server.handle(TabletMethods.rebuild) { [self] request, _ in
+      try await copying(request) { try await rebuild(request) }
+      return .init()
+    }
+    server.handleStream(TabletMethods.read) { [self] request, writer, _ in
+      try await copying(request) { try await sendTablet(request, writer) }
+    }
+    server.handleStream(TabletMethods.conflicts) { [self] request, writer, _ in
+      try service.check(request.clusterID, request.shardID)
+      try await sendConflicts(of: TabletID(rawValue: request.tabletID), writer)
+    }
+    server.handle(TabletMethods.resume) { [self] request, _ in
+      try service.check(request.clusterID, request.shardID)
+      let change = TabletChange.dropConflicts(
+        TabletID(rawValue: request.tabletID), count: Int(clamping: request.conflicts))
+      try await propose(machine.schemaEntry(metadataIndex: 0, [change]))
+      return .init()
+    }
+  }
+
+  @discardableResult
+  private func propose(_ payload: [UInt8]) async throws(RPCError) -> UInt64 {
+    do throws(ReplicaError) { return try await service.replica.propose(payload) } catch {
+      throw RPCError(.unavailable, "\(error)")
+    }
+  }
+
+  private func wait(for what: String, until isReached: () -> Bool) async throws {
+    let deadline = Loop.now + Self.patienceMilliseconds * 1_000_000
+    while !isReached() {
+      guard Loop.now < deadline else { throw RPCError(.deadlineExceeded, "its log has not reached \(what)") }
+      try await loopSleep(milliseconds: 10)
+    }
+  }
+
+  // MARK: Checksums
+
+  private func sendChecksums(
+    _ request: TabletMethods.ChecksumsRequest, _ writer: RPCWriter<TabletMethods.ChecksumsResponse>
+  ) async throws {
+    let expectation = Expectation(request.tabletIds.map { TabletID(rawValue: $0) })
+    expectations[request.mark] = expectation
+    defer {
+      expectations[request.mark] = nil
+      if let fixed = try? expectation.result?.get().fixed { LoopActor.start { await fixed.close() } }
+    }
+    try await writer.send(.init())
+    try await wait(for: "the mark") { expectation.result != nil }
+    let (index, fixed) = try expectation.result!.get()
+    for tablet in expectation.tablets {
+      var response = TabletMethods.ChecksumsResponse.with { ($0.index, $0.tabletID) = (index, tablet.rawValue) }
+      response.checksum = try await fixed.checksum(of: tablet)
+      try await writer.send(response)
+    }
+  }
+
+  private func reached(mark: UInt64, at index: UInt64) async {
+    guard let expectation = expectations[mark], expectation.result == nil else { return }
+    do throws(SQLError) {
+      let fixed = try await service.engine.fix(expectation.tablets)
+      if expectations[mark] === expectation {
+        expectation.result = .success((index, fixed))
+      } else {
+        await fixed.close()
+      }
+    } catch {
+      expectation.result = .failure(error)
+    }
+  }
+
+  // MARK: Rebuilding
+
+  private func copying(_ request: TabletMethods.Request, _ body: @LoopActor () async throws -> Void) async throws {
+    try service.check(request.clusterID, request.shardID)
+    guard !isCopying else { throw RPCError(.resourceExhausted, "it is copying another tablet") }
+    isCopying = true
+    defer { isCopying = false }
+    try await body()
+  }
+
+  private func rebuild(_ request: TabletMethods.Request) async throws {
+    let tablet = TabletID(rawValue: request.tabletID)
+    guard let source = service.feed.image.nodes[NodeID(rawValue: request.sourceNodeID)] else {
+      throw RPCError(.notFound, "it does not know node \(request.sourceNodeID)")
+    }
+    let channel = RPCChannel(host: source.host, port: source.port, tls: service.configuration.tls)
+    defer { channel.close() }
+    try await machine.pausing { resume in
+      // A replica that is elected from now on serves only after the tablet is replaced.
+      guard service.replica.status.role != .leader else { throw RPCError(.failedPrecondition, "it leads the shard") }
+      var request = request
+      request.minimumIndex = machine.appliedIndex
+      try await service.engine.replace(tablet) { (path) async throws(SQLError) in
+        resume()
+        do { try await fetch(request, from: channel, to: path) } catch {
+          throw SQLError(.connectionFailure, "cannot copy the tablet from \(source.name): \(error)")
+        }
+      }
+    }
+    logger.warning("replaced tablet \(tablet) by that of \(source.name)")
+    // The last snapshot may contain the old file, and would bring it back after a crash of the machine.
+    guard service.replica.status.snapshotIndex > 0 else { return }
+    while true {
+      do throws(ReplicaError) {
+        try await service.replica.takeSnapshot()
+        return
+      } catch {
+        // Another one is being written, which may have begun before.
+        guard case .overloaded = error else { throw error }
+      }
+      try await loopSleep(milliseconds: 200)
+    }
+  }
+
+  private func fetch(_ request: TabletMethods.Request, from channel: RPCChannel, to path: String) async throws {
+    let reader = channel.serverStream(TabletMethods.read, request)
+    defer { reader.cancel() }
+    let thread = WorkerThread(name: "rebuild")
+    defer { thread.shutdown() }
+    var size = 0
+    while let part = try await reader.next() {
+      // A tablet must not contain entries that the log lacks.
+      try await wait(for: "entry \(part.index)") { machine.appliedIndex >= part.index }
+      try await thread.run { [size] in try FileSystem.writeSteadily(path, Array(part.content), at: size) }
+      size += part.content.count
+    }
+  }
+
+  private func sendTablet(
+    _ request: TabletMethods.Request, _ writer: RPCWriter<Kunlog_Storage_V1_SnapshotBytes>
+  ) async throws {
+    try await wait(for: "entry \(request.minimumIndex)") { machine.appliedIndex >= request.minimumIndex }
+    try await machine.pausing { resume in
+      let index = machine.appliedIndex
+      try await service.engine.readSnapshot(
+        of: [TabletID(rawValue: request.tabletID)], index: index, nodeState: [], scratch: scratch, onFixed: resume
+      ) { (bytes) async throws(SQLError) in
+        do throws(RPCError) { try await writer.send(.with { ($0.index, $0.content) = (index, Data(bytes)) }) } catch {
+          throw SQLError(.connectionFailure, "the other replica takes no more data: \(error)")
+        }
+      }
+    }
+  }
+
+  // MARK: Conflicts
+
+  private func sendConflicts(of tablet: TabletID, _ writer: RPCWriter<Kunlog_Storage_V1_TabletConflict>) async throws {
+    do throws(ReplicaError) { try await service.replica.readIndex() } catch { throw RPCError(.unavailable, "\(error)") }
+    for skipped in stride(from: 0, to: .max, by: Self.conflictsPerRead) {
+      let conflicts = try await service.engine.conflicts(of: tablet, skipped: skipped, limit: Self.conflictsPerRead)
+      for conflict in conflicts {
+        try await writer.send(
+          .with {
+            ($0.index, $0.action, $0.problem) = (conflict.index, conflict.kind.map { "\($0)" } ?? "", conflict.problem)
+            ($0.row, $0.otherRow) = (Data(conflict.row), Data(conflict.otherRow))
+          })
+      }
+      if conflicts.count < Self.conflictsPerRead { return }
+    }
+  }
+}

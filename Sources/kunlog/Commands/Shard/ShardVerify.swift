@@ -1,0 +1,86 @@
+import ArgumentParser
+import ClusterManager
+import EventLoop
+import Metadata
+import MetadataClient
+import OperationsWire
+
+/// `kunlog shard verify`.
+struct ShardVerify: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "verify",
+    abstract: "Compare the replicas of shards, and rebuild tablets that differ from the majority.",
+    discussion: """
+      All replicas read their tablets as of one entry of the shard's log, while clients go on. A leader that differs hands \
+      over first. Without a majority that agrees, nothing is overwritten. The exit status is 0 if all replicas have answered \
+      and hold the same in the end.
+      """)
+
+  @OptionGroup var cluster: ClusterOptions
+
+  @Flag(name: .long, help: "One JSON document on standard output.")
+  var json = false
+
+  @Argument(help: "Shards, by number or name (default: all).")
+  var shards: [String] = []
+
+  private struct Row: Encodable {
+    struct Finding: Encodable {
+      var tablet: UInt64
+      var repaired: Bool
+      var text: String
+    }
+    var shard: UInt32
+    /// Whether all replicas hold the same now.
+    var sound = false
+    var tablets = 0
+    var index: UInt64 = 0
+    var findings: [Finding] = []
+    /// What could not be compared, and why.
+    var unverified: [String] = []
+
+    var text: String {
+      let outcome =
+        !sound
+        ? "NOT verified" : findings.isEmpty ? "all replicas agree" : "\(findings.count) rebuilt, all replicas agree now"
+      let compared = tablets == 0 ? "no tablets compared" : "\(tablets) tablets compared at entry \(index)"
+      return (["shard \(shard): \(compared); \(outcome)"] + (findings.map(\.text) + unverified).map { "  " + $0 })
+        .joined(separator: "\n")
+    }
+  }
+
+  @LoopActor
+  func run() async throws {
+    let client = try await cluster.connect(principal: "operator")
+    defer { client.stop() }
+    try await client.catchUp()
+    let (image, tls) = (client.image, try cluster.tls())
+    let ids = shards.isEmpty ? image.shards.keys.sorted() : try shards.map(image.requireShard)
+    let channels = NodeChannels(tls: tls)
+    defer { channels.close() }
+    let total = ids.reduce(0) { sum, id in sum + image.tablets.values.count { $0.isHeld(by: id) } }
+    let bar = ProgressBar("tablets")
+    var (done, rows): (Int, [Row]) = (0, [])
+    for id in ids {
+      var row = Row(shard: id.rawValue)
+      do {
+        let report = try await ShardVerifier(id, client: client, tls: tls) { channels[$0] }.run { count in
+          done += count
+          bar.update(fraction: Double(done) / Double(max(1, total)), count: done)
+        }
+        (row.sound, row.tablets, row.index) = (report.isSound, report.tablets, report.index)
+        row.findings = report.findings.map { .init(tablet: $0.tablet.rawValue, repaired: $0.isRepaired, text: $0.text) }
+        row.unverified = report.unverified.sorted { $0.key < $1.key }.map {
+          "\(image.nodes[$0.key]?.name ?? "node \($0.key)") gave no checksums: \($0.value)"
+        }
+      } catch {
+        row.unverified = ["\(error)"]
+      }
+      bar.finish()
+      if !json { StandardStream.output.write(row.text + "\n") }
+      rows.append(row)
+    }
+    if json { StandardStream.output.write(JSONDocument.text(["shards": rows]) + "\n") }
+    guard rows.allSatisfy(\.sound) else { throw ExitCode.failure }
+  }
+}
