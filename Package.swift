@@ -245,7 +245,7 @@ let package = Package(
           ]),
         target("OperationsWire", ["EventLoop", "Metadata", "ProtocolOperations", "RPC"], unoptimized),
         target("ProtocolOperations", [protobuf], unoptimized),
-        tests("ClusterTests", ["kunlog"], exclude: ["Clients", "Releases"]),
+        tests("ClusterTests", ["kunlog"], exclude: ["Clients", "Clusters", "Releases"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
         tests("CoordinationTests", ["Coordination", "Metadata", "SQLTypes"]),
       ]),

@@ -240,3 +240,15 @@ groups:
         annotations:
           summary: Shard {{ $labels.shard }} takes {{ $value | humanizeDuration }} for a request
           action: Its leader's disk and loop, and statements that read much.
+      - alert: KunlogTableSetAside
+        expr: kunlog_storage_set_aside_tablets > 0
+        labels: {severity: page}
+        annotations:
+          summary: '{{ $labels.node }} has set a table aside, because logged changes conflict with its rows'
+          action: kunlog cluster status names it, and kunlog table recover brings it back.
+      - alert: KunlogReplicasDiffer
+        expr: kunlog_manager_differing_tablets > 0
+        labels: {severity: page}
+        annotations:
+          summary: The replicas of a tablet differ, and were not repaired
+          action: kunlog shard verify shows what each holds; see docs/repair.md.

@@ -639,3 +639,33 @@ tests:
         exp_samples:
           - labels: '{alertname="KunlogShardSlow"}'
             value: 1
+
+  - name: KunlogTableSetAside
+    interval: 10s
+    input_series:
+      - series: 'kunlog_storage_set_aside_tablets{node="storage-1-1"}'
+        values: '0x12 1x12'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - labels: '{alertname="KunlogTableSetAside"}'
+            value: 1
+
+  - name: KunlogReplicasDiffer
+    interval: 10s
+    input_series:
+      - series: 'kunlog_manager_differing_tablets{node="manager-1"}'
+        values: '0x12 1x12'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - labels: '{alertname="KunlogReplicasDiffer"}'
+            value: 1

@@ -79,10 +79,18 @@ final class Cluster {
   let postgresPort: Int
 
   /// Starts 13 processes and returns when psql can connect.
-  init(nodePort: Int, postgresPort: Int) throws {
+  ///
+  /// - Parameter archive: a stopped quick start with these ports, as the folder `data` in a .tar.xz.
+  init(nodePort: Int, postgresPort: Int, archive: String? = nil) throws {
     data = FileManager.default.temporaryDirectory.appending(path: "kunlog-cluster-\(UUID().uuidString)").path
     self.nodePort = nodePort
     self.postgresPort = postgresPort
+    if let archive {
+      try FileManager.default.createDirectory(
+        atPath: data, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+      let result = try Program.run("/usr/bin/tar", ["-C", data, "--strip-components=1", "-xJf", archive])
+      guard result.status == 0 else { throw Failure(description: result.errors) }
+    }
     try start()
   }
 

@@ -68,26 +68,6 @@ struct ReplicationTests {
     await fixture.finish()
   }
 
-  @Test("Changes that contradict the tablet are refused, not guessed at")
-  func divergence() async throws {
-    let fixture = EngineFixture()
-    try await fixture.open()
-    try await fixture.createAccounts(1)
-    let changes = try await fixture.writeAlone("INSERT INTO t1 (id, name) VALUES (1, 'one')", 1)
-    let again = await #expect(throws: SQLError.self) {
-      try await fixture.engine.apply([.changes(changes, index: 3)])
-    }
-    #expect(again?.sqlState == .dataCorrupted)
-    let damaged = await #expect(throws: SQLError.self) {
-      try await fixture.engine.apply([
-        .changes([TabletChangeset(tabletID: TabletID(rawValue: 1), bytes: [1, 3, 0, 1, 9])], index: 4)
-      ])
-    }
-    #expect(damaged?.sqlState == .dataCorrupted)
-    #expect(try await fixture.readAlone("SELECT count(*) FROM t1", [1]) == [[.integer(1)]])
-    await fixture.finish()
-  }
-
   @Test("A transaction that lost its leader is undone, and its changes applied where they were logged nevertheless")
   func lostLeadership() async throws {
     let fixture = EngineFixture()

@@ -39,6 +39,31 @@ struct RowLockTests {
     try await fixture.readAlone("SELECT amount FROM t1 ORDER BY id", [1]).map { $0[0].integerValue }
   }
 
+  @Test(
+    "Rows that enter a partial unique index with one value wait for each other",
+    arguments: [nil, IndexExpression(expression: "lower(name)", storageExpression: "lower(\"name\")", type: .text)])
+  func partialIndex(expression: IndexExpression?) async throws {
+    let fixture = try await engineWithRows()
+    try await fixture.writeAlone("UPDATE t1 SET name = 'same'", 1)
+    var index = EngineFixture.uniqueName
+    index.options.condition = IndexExpression(expression: "amount > 0", storageExpression: "\"amount\" > 0")
+    if let expression { (index.parts[0].column, index.parts[0].expression) = (0, expression) }
+    fixture.index += 1
+    try await fixture.engine.apply([
+      .schema([.createIndex(TabletID(rawValue: 1), EngineFixture.accounts, index)], index: fixture.index)
+    ])
+    let (first, second) = (try fixture.begin(), try fixture.begin())
+    try await add(1, to: 1, in: first, fixture)
+    let waiting = Task { try await add(1, to: 2, in: second, fixture) }
+    try await untilWaiting(fixture, second)
+    try await fixture.commit(first)
+    let failure = await #expect(throws: EngineFailure.self) { try await waiting.value }
+    #expect(failure?.error.sqlState == .uniqueViolation)
+    await fixture.engine.rollback(second)
+    #expect(try await amounts(fixture) == [1, 0, 0])
+    await fixture.finish()
+  }
+
   @Test("Transactions that change different rows go on side by side, and followers get both")
   func sideBySide() async throws {
     let fixture = try await engineWithRows()

@@ -38,7 +38,8 @@ struct ShardLogTests {
           .dropIndex(TabletID(rawValue: 5), ObjectID(rawValue: 6)), .clear(TabletID(rawValue: 7), generation: 8),
         ]),
       .part(transaction: 9, number: 3, piece: [0, 1, 255], isLast: false),
-      .part(transaction: 9, number: 4, piece: [], isLast: true), .abandoned(transaction: 9),
+      .part(transaction: 9, number: 4, piece: [], isLast: true), .abandoned(transaction: 9), .mark(77),
+      .schema(metadataIndex: 0, [.dropConflicts(TabletID(rawValue: 3), count: 2)]),
     ]
     for kind in kinds {
       let entry = ShardEntry(origin: ShardEntry.Origin(nodeID: 5, life: .max, sequence: 6), kind: kind)
