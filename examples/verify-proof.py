@@ -90,9 +90,14 @@ if "record" in proof:
     print(f"record {record['index']} is number {place} of the {head['count']} records of head {head['root']}")
 else:
     first = proof["first"]
-    if not 0 < first["count"] < head["count"]:
+    if not 0 < first["count"] <= head["count"]:
         refuse("the first head is not the earlier one")
-    roots = consistent_roots(first["count"], head["count"], path, bytes.fromhex(first["root"]))
+    if first["count"] == head["count"]:
+        if path:
+            refuse("the path is too long")
+        roots = [bytes.fromhex(first["root"])] * 2
+    else:
+        roots = consistent_roots(first["count"], head["count"], path, bytes.fromhex(first["root"]))
     if [root.hex() for root in roots] != [first["root"], head["root"]]:
         refuse("the log of the first head is not the beginning of the second one's")
     print(f"the {first['count']} records of head {first['root']} are the first of the {head['count']} of head {head['root']}")

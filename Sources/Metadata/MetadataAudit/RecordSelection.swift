@@ -5,7 +5,7 @@ package struct RecordSelection: Sendable {
   /// Kinds or families of events, in lower case.
   package var kinds: Set<String> = []
   package var families: Set<EventFamily> = []
-  /// The requester; a trailing `*` matches anything.
+  /// The requester, as login or as role; a trailing `*` matches anything.
   package var principal: String?
   /// Selects events that concern this object, or what belongs to it.
   package var object: ObjectMatcher?
@@ -33,7 +33,7 @@ package struct RecordSelection: Sendable {
     }
     if let since, record.timeMicroseconds < since { return nil }
     if let until, record.timeMicroseconds > until { return nil }
-    if let principal, !Self.matches(record.principal, principal) { return nil }
+    if let principal, !record.principals.contains(where: { Self.matches($0, principal) }) { return nil }
     events = events.filter { position in
       let event = record.events[position]
       if !families.isEmpty, !families.contains(event.family) { return false }

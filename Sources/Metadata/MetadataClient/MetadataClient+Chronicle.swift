@@ -16,9 +16,7 @@ extension MetadataClient {
     do {
       while let part = try await reader.next() {
         for sealed in part.records where sealed.index > records.last?.index ?? 0 {
-          guard let record = try? Record(body: Array(sealed.body), index: sealed.index, term: sealed.term),
-            record.hash.bytes == Array(sealed.hash)
-          else {
+          guard let record = try? sealed.opened() else {
             throw RPCError(
               .dataLoss, "record \(sealed.index) in the chronicle of \(endpoint) is damaged: ask another meta node")
           }

@@ -32,6 +32,8 @@ package struct VerifyAnswer: Sendable {
   package var findingsCount = 0
   /// Snapshots compared with the state computed from the records.
   package var snapshots = 0
+  /// Records in which an older version has left a password.
+  package var recordsWithPasswords: [UInt64] = []
 }
 
 extension MetadataClient {
@@ -64,6 +66,7 @@ extension MetadataClient {
           if result.hasHead { answer.head = try LogHead(wire: result.head) }
           answer.imageDigest = [UInt8](result.imageDigest)
           answer.records = result.records
+          answer.recordsWithPasswords = result.recordsWithPasswords
           answer.bytes = result.bytes
           answer.findingsCount = Int(result.findings)
           answer.snapshots = Int(result.snapshots)

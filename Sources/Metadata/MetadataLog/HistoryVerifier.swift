@@ -30,6 +30,8 @@ package struct HistoryVerifier: Sendable {
   private var isGap = true
   /// Indexes of the tree's records, from its first on; empty if not all are known.
   package private(set) var treeIndexes: [UInt64] = []
+  /// The first 1000 records in which an older version has left a password.
+  package private(set) var recordsWithPasswords: [UInt64] = []
 
   /// - Parameter image: the state before the first record; nil if not known.
   package init(after image: Image? = nil) {
@@ -46,6 +48,7 @@ package struct HistoryVerifier: Sendable {
     let known = last
     last = (index, record.hash)
     count += 1
+    if record.holdsPassword, recordsWithPasswords.count < 1000 { recordsWithPasswords.append(index) }
     if let known, !isGap, known.index != record.previousIndex || known.hash != record.previousHash {
       image = nil
       throw .brokenChain(index: index, previous: record.previousIndex, known: known.index)

@@ -89,7 +89,11 @@ package enum MetadataBackup {
         principal: record.principal, requestID: record.requestID, cause: record.cause, events: record.events
       ).encoded()
       guard RecordHash.of(index: record.index, term: record.term, body: body) == record.hash else {
-        throw .corrupt("record \(record.index): this program does not know all its fields")
+        let reason =
+          record.holdsPassword
+          ? "it holds a password, so only an admin can back it up; others can use --without-history"
+          : "this program does not know all its fields"
+        throw .corrupt("record \(record.index): \(reason)")
       }
       append(record.index, bytes: 8)
       append(record.term, bytes: 8)

@@ -78,8 +78,8 @@ final class AppendDesk {
     } else if request.principal.isEmpty {
       request.principal = "unknown"
     }
-    guard request.principal.utf8.count <= 128 else {
-      throw RPCError(.invalidArgument, "the principal's name is longer than 128 bytes")
+    guard request.principal.utf8.count <= 256 else {
+      throw RPCError(.invalidArgument, "the principal's name is longer than 256 bytes")
     }
     return request
   }

@@ -102,6 +102,7 @@ extension AuditService {
           $0.findings = UInt64(result.findings)
           $0.snapshots = UInt32(result.comparedSnapshots)
           $0.lastIndex = result.lastIndex
+          $0.recordsWithPasswords = result.recordsWithPasswords
           $0.lastHash = .init(result.lastHash.bytes)
         }
       })

@@ -30,19 +30,23 @@ final class AuditService {
   func register(at server: RPCServer) {
     registerVerify(at: server)
     registerStatus(at: server)
-    server.handleStream(AuditMethods.imageAt) { [self] request, writer, _ in
+    server.handleStream(AuditMethods.imageAt) { [self] request, writer, context in
       try service.check(request.clusterID)
       let image = try await past.image(at: try moment(request))
-      var encoder = ImageEncoder(image)
+      var encoder = ImageEncoder(context.masksPasswords ? image.masked : image)
       while let part = try encoder.next() {
         try await writer.send(.with { $0.part = .init(part) })
         // Let the loop do other work during a large image.
         try await loopSleep(milliseconds: 0)
       }
     }
-    server.handleStream(AuditMethods.chronicle) { [self] request, writer, _ in
+    server.handleStream(AuditMethods.chronicle) { [self] request, writer, context in
       try service.check(request.clusterID)
-      try await service.machine.archive?.readChronicle { try await writer.send($0) }
+      try await service.machine.archive?.readChronicle { stored in
+        var part = stored
+        if context.masksPasswords { part.records = try stored.records.map { try $0.masked() } }
+        try await writer.send(part)
+      }
     }
     server.handle(AuditMethods.head) { [self] request, _ in
       try service.check(request.clusterID)
@@ -50,9 +54,15 @@ final class AuditService {
       let count = try count(request.count, of: image)
       return try await tree().head(count: count, of: image).wire
     }
-    server.handle(AuditMethods.proveRecord) { [self] request, _ in
+    server.handle(AuditMethods.proveRecord) { [self] request, context in
       try service.check(request.clusterID)
-      return try await proof(of: request.index, count: request.count)
+      let proof = try await proof(of: request.index, count: request.count)
+      if context.masksPasswords, try proof.record.opened().holdsPassword {
+        throw RPCError(
+          .permissionDenied,
+          "record \(request.index) holds a password, and its proof contains its bytes: use an admin's certificate")
+      }
+      return proof
     }
     server.handle(AuditMethods.proveConsistency) { [self] request, _ in
       try service.check(request.clusterID)

@@ -12,7 +12,7 @@ final class FilterGroup {
   }
 
   let filter: SubscriptionFilter
-  private let sealed: SealedRecords
+  let sealed: SealedRecords
   /// The number of subscriptions.
   var members = 0
   /// By the position at which they start, for the records up to `index`.

@@ -39,6 +39,8 @@ package final class HistoryAudit: Sendable {
     package var recentHashes: [UInt64: RecordHash] = [:]
     /// The committed index according to the log itself.
     package var committedIndex: UInt64 = 0
+    /// Records in which an older version has left a password.
+    package var recordsWithPasswords: [UInt64] = []
   }
 
   /// The audit was cancelled.
@@ -256,6 +258,7 @@ package final class HistoryAudit: Sendable {
 
   private func finish(_ work: inout Work) {
     work.result.records = work.verifier.count
+    work.result.recordsWithPasswords = work.verifier.recordsWithPasswords
     if let last = work.verifier.last { (work.result.lastIndex, work.result.lastHash) = last }
     work.result.recentHashes = Dictionary(work.recent.suffix(Self.recentCount), uniquingKeysWith: { $1 })
     work.progress.bytesDone = work.progress.bytesTotal

@@ -46,7 +46,8 @@ extension MetadataService {
   ) {
     guard !context.isCancelled else { return }
     let subscription = Subscription(
-      self, request, SubscriptionCursor(place), hub.group(place.filter), writer, context, end)
+      self, request, SubscriptionCursor(place), hub.group(place.filter, masksPasswords: context.masksPasswords), writer,
+      context, end)
     hub.add(subscription)
     subscription.begin()
   }

@@ -1,5 +1,8 @@
+import AccessControl
 import EventLoop
+import Metadata
 import MetadataLog
+import MetadataWire
 import ProtocolMetadata
 import RPC
 
@@ -12,14 +15,19 @@ final class SealedRecords {
   private var messages: [UInt64: Message] = [:]
   private var sizeBytes = 0
 
-  nonisolated init() {}
+  /// Whether they are for callers who may not read passwords.
+  let masksPasswords: Bool
+
+  nonisolated init(masksPasswords: Bool) { self.masksPasswords = masksPasswords }
 
   func message(_ element: RecentRecords.Element) throws(RPCError) -> Message {
     if let known = messages[element.index] { return known }
-    let message = try Message(
-      .with {
-        $0.record = .init(index: element.index, term: element.term, hash: element.hash, body: element.body)
-      })
+    var record = Kunlog_Metadata_V1_SealedRecord(
+      index: element.index, term: element.term, hash: element.hash, body: element.body)
+    if masksPasswords {
+      do throws(WireError) { record = try record.masked() } catch { throw RPCError(.dataLoss, error.description) }
+    }
+    let message = try Message(.with { $0.record = record })
     // Subscribers that keep up request the same few records, so it does not matter which one is the oldest.
     if sizeBytes + message.sizeBytes > Self.limitBytes {
       messages.removeAll(keepingCapacity: true)
@@ -37,5 +45,13 @@ final class SealedRecords {
     all.reserveCapacity(elements.count)
     for element in elements { all.append(try message(element)) }
     return Message(joining: all)
+  }
+}
+
+extension RPCContext {
+  /// Whether the caller gets records without the passwords that older versions have recorded. Nodes and admins get the
+  /// logged bytes.
+  @LoopActor var masksPasswords: Bool {
+    AppendDesk.Asker(self)?.caller.identity.roles.isDisjoint(with: [.nodes, .admin]) ?? false
   }
 }

@@ -98,7 +98,7 @@ final class Subscription {
     case .records(let elements):
       guard !elements.isEmpty else { return true }
       service.statistics.sentRecords &+= UInt64(elements.count)
-      try send(service.hub.sealed.messages(elements))
+      try send(group.sealed.messages(elements))
       return true
     case .image(let image): work { [self] in try await send(image) }
     case .bookmark(let index):

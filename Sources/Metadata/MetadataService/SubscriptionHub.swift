@@ -16,6 +16,11 @@ final class SubscriptionHub: TurnParticipant {
     init(_ key: ObjectIdentifier) { self.key = key }
   }
 
+  private struct GroupKey: Hashable {
+    var filter: SubscriptionFilter
+    var masksPasswords: Bool
+  }
+
   /// The longest pause between two passes.
   private static let maximumPauseNanoseconds: UInt64 = 10_000_000
   /// The number of subscriptions served before the loop checks its sockets again.
@@ -25,11 +30,12 @@ final class SubscriptionHub: TurnParticipant {
   private static let sweepMilliseconds = 25
   private static let sweepParts = 10
 
-  let sealed = SealedRecords()
+  private let logged = SealedRecords(masksPasswords: false)
+  private let masked = SealedRecords(masksPasswords: true)
   private(set) var count = 0
   private var peers: [Peer] = []
   private var places: [ObjectIdentifier: Int] = [:]
-  private var groups: [SubscriptionFilter: FilterGroup] = [:]
+  private var groups: [GroupKey: FilterGroup] = [:]
 
   /// The next connection in this pass; nil: there is no pass.
   private var next: Int?
@@ -45,10 +51,11 @@ final class SubscriptionHub: TurnParticipant {
 
   // MARK: Subscribers
 
-  func group(_ filter: SubscriptionFilter) -> FilterGroup {
-    if let group = groups[filter] { return group }
-    let group = FilterGroup(filter, sealed)
-    groups[filter] = group
+  func group(_ filter: SubscriptionFilter, masksPasswords: Bool) -> FilterGroup {
+    let key = GroupKey(filter: filter, masksPasswords: masksPasswords)
+    if let group = groups[key] { return group }
+    let group = FilterGroup(filter, masksPasswords ? masked : logged)
+    groups[key] = group
     return group
   }
 
@@ -76,8 +83,9 @@ final class SubscriptionHub: TurnParticipant {
       let position = peers[place].subscriptions.firstIndex(where: { $0 === subscription })
     else { return }
     count -= 1
-    subscription.group.members -= 1
-    if subscription.group.members == 0 { groups[subscription.group.filter] = nil }
+    let group = subscription.group
+    group.members -= 1
+    if group.members == 0 { groups[GroupKey(filter: group.filter, masksPasswords: group.sealed.masksPasswords)] = nil }
     peers[place].subscriptions.remove(at: position)
     guard peers[place].subscriptions.isEmpty else { return }
     places[peers[place].key] = nil

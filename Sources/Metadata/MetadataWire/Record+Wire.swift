@@ -43,9 +43,21 @@ extension Kunlog_Metadata_V1_SealedRecord {
     self.body = .init(body)
   }
 
-  /// The record, after its hash was checked against its content. The reader must check that it continues its chain.
+  /// The same without the password that an older version has recorded, if there is one.
+  package func masked() throws(WireError) -> Self {
+    var content = try RecordBody(decoding: [UInt8](body))
+    guard content.events.contains(where: { $0.masked != nil }) else { return self }
+    content.events = content.events.map { $0.masked ?? $0 }
+    var masked = self
+    (masked.body, masked.isMasked) = (.init(try content.encoded()), true)
+    return masked
+  }
+
+  /// The record, after its hash was checked against its content; that of a masked record cannot be checked. The reader
+  /// must check that it continues its chain.
   package func opened() throws(WireError) -> Record {
-    let record = try Record(body: [UInt8](body), index: index, term: term)
+    var record = try Record(body: [UInt8](body), index: index, term: term)
+    if isMasked, record.holdsPassword, let logged = RecordHash([UInt8](hash)) { record.hash = logged }
     guard hash.elementsEqual(record.hash.bytes) else {
       throw .corrupt("record \(index): its hash does not match its content")
     }

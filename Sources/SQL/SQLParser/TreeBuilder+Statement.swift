@@ -29,9 +29,9 @@ extension TreeBuilder {
     case "DeallocateStmt": return .deallocate(name: body.optionalString("name"))
     default:
       if let statement = try routineStatement(type, body) { return statement }
-      return try definition(type, body) ?? session(type, body)
-        ?? .unsupported(
-          Self.statementName(type, body), location: statementStart)
+      if let statement = try definition(type, body) { return statement }
+      if let statement = try session(type, body) { return statement }
+      return .unsupported(Self.statementName(type, body), location: statementStart)
     }
   }
 
@@ -174,9 +174,15 @@ extension TreeBuilder {
     case "VAR_RESET_ALL": return .resetAll
     case "VAR_RESET": return .reset(name: name)
     case "VAR_SET_MULTI":
-      if name == "TRANSACTION SNAPSHOT" { throw unsupported("SET TRANSACTION SNAPSHOT") }
+      if name == "TRANSACTION SNAPSHOT" {
+        guard !isLocal else { throw unsupported("SET LOCAL TRANSACTION SNAPSHOT") }
+        let snapshot = body.list("args").first?["A_Const"]?["sval"]?.string("sval") ?? ""
+        return .setTransaction([DefinitionOption(name: "snapshot", value: .string(snapshot))], isSession: false)
+      }
       return .setTransaction(options(body.list("args")), isSession: name == "SESSION CHARACTERISTICS")
-    case "VAR_SET_CURRENT": throw unsupported("SET FROM CURRENT")
+    case "VAR_SET_CURRENT":
+      let current = FunctionCall(name: ["current_setting"], arguments: [.constant(.string(name), location: -1)])
+      return .set(name: name, values: [.function(current)], isLocal: isLocal)
     case "VAR_SET_VALUE":
       return .set(name: name, values: try expressions(body.list("args")), isLocal: isLocal)
     default: return .set(name: name, values: [], isLocal: isLocal)

@@ -108,9 +108,13 @@ extension PreparedCommand {
     switch tree {
     case .createRole: "CREATE ROLE …"
     case .alterRole: "ALTER ROLE …"
-    case .grant where text.lowercased().contains("identified"): "GRANT …"
-    default: text.utf8.count > 1024 ? String(text.unicodeScalars.prefix(1024)) : text
+    case .select, .insert, .update, .delete, .merge: Self.shortened(text)
+    default: Self.shortened(PasswordMask.shown(text))
     }
+  }
+
+  private static func shortened(_ text: String) -> String {
+    text.utf8.count > 1024 ? String(text.unicodeScalars.prefix(1024)) : text
   }
 }
 

@@ -32,16 +32,17 @@ struct ClusterTables {
   private func viewRows() async -> [[StoredValue]] {
     let image = session.image
     let nodes = await session.services.activity.all(viewsAt: image.index)
-    return image.continuousViews.filter { image.containers(of: $0).contains(session.databaseID) }.map { id in
+    let shown = image.continuousViews.filter {
+      image.containers(of: $0).contains(session.databaseID) && image.showsActivity(of: $0, to: session.roleID)
+    }
+    return shown.map { id in
       let keepers = nodes.compactMap { node, activity in
         activity.views[id.rawValue].map { (node?.id ?? session.services.nodeID, $0) }
       }
       guard let (node, view) = keepers.first(where: \.1.failure.isEmpty) ?? keepers.first else {
         return [.integer(Int64(id.rawValue)), .null, .null, .null, .null]
       }
-      // An error may quote rows.
-      let failure =
-        image.acts(session.roleID, as: image.owner(of: id) ?? id) ? view.failure : "<insufficient privilege>"
+      let failure = image.remark(view.failure, about: id, for: session.roleID)
       return [
         .integer(Int64(id.rawValue)), view.hasLagMilliseconds ? .integer(view.lagMilliseconds) : .null,
         .integer(view.fullRefreshes), .integer(Int64(clamping: node.rawValue)),
@@ -117,8 +118,14 @@ struct ClusterTables {
 
   /// Rows of `kunlog.transactions`, values in the order of its columns.
   private func transactionRows() async -> [[StoredValue]] {
-    let shards = await session.services.shards.transactions(onlyBlocking: false)
-    return TransactionReport.all(shards, session.image.transactions.open).map { transaction in
+    var shards = await session.services.shards.transactions(onlyBlocking: false)
+    var decided = session.image.transactions.open
+    if !session.image.showsActivity(of: nil, to: session.roleID) {
+      let seen = await session.services.activity.allSessions().filter { session.sees($0.user) }
+      for id in shards.keys { shards[id]?.transactions.removeAll { seen.owner(of: $0.name) == nil } }
+      decided = .init()
+    }
+    return TransactionReport.all(shards, decided).map { transaction in
       [
         transaction.name.isEmpty ? .null : .text(transaction.name), transaction.id.map { .text("\($0)") } ?? .null,
         .text(transaction.state.rawValue), .integer(Int64(clamping: transaction.ageMilliseconds)),
@@ -134,7 +141,8 @@ struct ClusterTables {
     func number(_ value: UInt64?) -> StoredValue { value.map { .integer(Int64(clamping: $0)) } ?? .null }
     let image = session.image
     let all = Array(image.migrations.open.values) + Array(image.migrations.ended.values)
-    return all.sorted { $0.plan.id < $1.plan.id }.map { migration in
+    let shown = all.filter { image.showsActivity(of: image.tablets[$0.plan.tabletID]?.tableID, to: session.roleID) }
+    return shown.sorted { $0.plan.id < $1.plan.id }.map { migration in
       let plan = migration.plan
       let name = image.tableName(of: plan.tabletID)
       return [

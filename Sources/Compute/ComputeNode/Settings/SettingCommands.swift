@@ -120,6 +120,8 @@ struct SettingCommands {
       case .constant(.decimal(let number), location: _): words.append(number)
       case .constant(.boolean(let flag), location: _): words.append(flag ? "true" : "false")
       case .cast(.constant(.string(let text), location: _), _, location: _): words.append(text)
+      // FROM CURRENT
+      case .function(let call) where call.name == ["current_setting"]: words.append(try knownValue(name))
       default: throw SQLError(.featureNotSupported, "this form of SET \(name) is not supported")
       }
     }
@@ -161,14 +163,30 @@ struct SettingCommands {
       }
       return .done(.command("SET"))
     }
-    guard session.isInBlock else {
+    if !session.isInBlock {
       session.report(.warning(.noActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
-      return .done(.command("SET"))
     }
+    if let option = options.first, option.name == "snapshot", case .string(let name) = option.value {
+      throw refusal(ofSnapshot: name)
+    }
+    guard session.isInBlock else { return .done(.command("SET")) }
     session.transactions.beginImplicitly()
     guard let transaction = session.transaction else { return .done(.command("SET")) }
     try session.transactions.apply(options, to: transaction)
     return .done(.command("SET"))
+  }
+
+  /// SET TRANSACTION SNAPSHOT, with PostgreSQL's checks in their order. No session exports snapshots, so no name is valid.
+  private func refusal(ofSnapshot name: String) -> SQLError {
+    if let transaction = session.transaction, transaction.hasRun || !transaction.savepoints.isEmpty {
+      return SQLError(.activeSQLTransaction, "SET TRANSACTION SNAPSHOT must be called before any query")
+    }
+    guard ["repeatable read", "serializable"].contains(shownValue("transaction_isolation")) else {
+      return SQLError(
+        .featureNotSupported,
+        "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ")
+    }
+    return SQLError(.invalidParameterValue, "invalid snapshot identifier: \"\(name)\"")
   }
 
   /// The columns of SHOW.
@@ -189,12 +207,16 @@ struct SettingCommands {
         batch.append([.text(definition.name), .text(shownValue(key) ?? ""), .text(definition.summary)])
       }
     } else {
-      guard let value = shownValue(name) else {
-        throw SQLError(.undefinedObject, "unrecognized configuration parameter \"\(name)\"")
-      }
-      batch.append([.text(value)])
+      batch.append([.text(try knownValue(name))])
     }
     return session.rows(columns, StaticSource(batch), scope) { _ in .command("SHOW") }
+  }
+
+  private func knownValue(_ name: String) throws(SQLError) -> String {
+    guard let value = shownValue(name) else {
+      throw SQLError(.undefinedObject, "unrecognized configuration parameter \"\(name)\"")
+    }
+    return value
   }
 
   /// The value as SHOW and current_setting return it; nil if there is no such setting.

@@ -44,13 +44,20 @@ extension CatalogLookup {
     for schema in dependencies.routineSchemas where !session.image.isOpen(schema) { try check(.usage, on: schema) }
     for access in dependencies.access {
       let role = access.viewOwner ?? session.roleID
+      if SystemCatalog.isRestricted(access.relation) {
+        guard SystemCatalog.opensRestricted(to: role, session.image) else { throw denial(access.relation) }
+        continue
+      }
       let held =
         access.viewOwner == nil
         ? try ownPrivileges(on: access.relation) : session.image.privileges(of: role, on: access.relation)
       guard held.contains(access.privileges) || access.isMetByColumns(for: role, session.image) else {
         throw denial(access.relation)
       }
-      if !held.contains(.select) { session.hidesRows = true }
+      // An error shows the table's whole row, also if the statement writes through a view.
+      let isWrittenByView = access.viewOwner != nil && access.privileges != .select
+      let own = isWrittenByView ? session.image.privileges(of: session.roleID, on: access.relation) : held
+      if !own.contains(.select) { session.hidesRows = true }
     }
   }
 
@@ -121,6 +128,9 @@ extension CatalogLookup {
   func name(of id: ObjectID) -> String {
     let image = session.image
     let ofMember = image.relation(id)?.name ?? image.functions[id]?.name ?? image.types[id]?.name
+    if ofMember == nil, SystemCatalog.isRestricted(id), let system = SystemCatalog.relation(oid: id.rawValue) {
+      return system.name
+    }
     return ofMember ?? image.schemas[id]?.name ?? image.databases[id]?.name ?? "\(id)"
   }
 }

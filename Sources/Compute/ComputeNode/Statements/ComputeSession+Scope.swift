@@ -63,11 +63,14 @@ extension ComputeSession {
     try await waiting { () throws(SQLError) in try await metadata.wait(for: index) }
   }
 
-  /// Records commands as one record of the metadata log, in this role's name. If the statement is stopped before the
+  /// Who the metadata log names for the session: the login, and the role if it acts as another one.
+  var principal: String { user == login.name ? user : "\(login.name) as \(user)" }
+
+  /// Records commands as one record of the metadata log, in the session's name. If the statement is stopped before the
   /// answer, the outcome is unknown.
   @discardableResult
   func appendAtOnce(_ commands: [Command], preconditions: [Precondition] = []) async throws(SQLError) -> [Event] {
-    let request = AppendRequest(principal: user, preconditions: preconditions, commands: stated(commands))
+    let request = AppendRequest(principal: principal, preconditions: preconditions, commands: stated(commands))
     let metadata = services.metadata
     return try await inScope { (scope) throws(SQLError) in
       try scope.check()
@@ -87,7 +90,11 @@ extension ComputeSession {
     guard let definitionStatement, services.metadata.image.featureLevel >= FeatureLevel.alterations else {
       return commands
     }
-    let statement = Command.schemaChange(.state(definitionStatement))
+    let statement = Command.schemaChange(
+      .state(
+        SchemaStatement(
+          text: PasswordMask.recorded(definitionStatement.text), principal: principal,
+          startedMicroseconds: definitionStatement.startedMicroseconds)))
     if commands.count == 1, case .transaction(.addDefinitions(let id, let inner)) = commands[0] {
       return inner.contains(where: \.definesObject)
         ? [.transaction(.addDefinitions(id, inner + [statement]))] : commands
@@ -97,7 +104,7 @@ extension ComputeSession {
 }
 
 extension Command {
-  /// Whether its statement belongs to the history. Those of roles can hold passwords.
+  /// Whether its statement belongs to the history.
   fileprivate var definesObject: Bool {
     switch self {
     case .reserveSequence, .setSequenceValue, .schemaChange: false

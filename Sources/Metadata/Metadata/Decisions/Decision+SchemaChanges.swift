@@ -21,6 +21,8 @@ extension Decision {
       if try schemaChange(id).isPaused { emit(.schemaChange(.resumed(id))) }
     case .state(var statement):
       guard !events.isEmpty else { return }
+      // A compute node of an older version sends the whole text.
+      statement.text = PasswordMask.recorded(statement.text)
       if statement.text.utf8.count > SchemaStatement.maximumLength {
         let cut = statement.text.utf8.prefix(SchemaStatement.maximumLength - 4)
         statement.text = String(decoding: cut, as: UTF8.self) + " …"

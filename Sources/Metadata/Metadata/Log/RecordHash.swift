@@ -5,18 +5,26 @@ import SQLTypes
 package struct RecordHash: Sendable, Hashable, CustomStringConvertible {
   package static let lengthBytes = 32
 
+  /// Not a SIMD vector: Swift 6.3.1 overruns the frame of an async function that keeps one across an `await`.
+  private struct Words: Hashable {
+    var first: UInt64 = 0
+    var second: UInt64 = 0
+    var third: UInt64 = 0
+    var fourth: UInt64 = 0
+  }
+
   // Stored inline rather than in an array: every record has two.
-  private var words: SIMD4<UInt64>
+  private var words: Words
 
   /// The hash before the first record.
-  package static let zero = RecordHash(words: SIMD4(repeating: 0))
+  package static let zero = RecordHash(words: Words())
 
-  private init(words: SIMD4<UInt64>) { self.words = words }
+  private init(words: Words) { self.words = words }
 
   /// nil unless there are exactly 32 bytes.
   package init?(_ bytes: UnsafeRawBufferPointer) {
     guard bytes.count == RecordHash.lengthBytes else { return nil }
-    words = bytes.loadUnaligned(as: SIMD4<UInt64>.self)
+    words = bytes.loadUnaligned(as: Words.self)
   }
 
   /// nil unless there are exactly 32 bytes.
@@ -37,7 +45,7 @@ package struct RecordHash: Sendable, Hashable, CustomStringConvertible {
   /// (`RecordBody` in record.proto) and logged by every replica. The body includes the hash of the record before.
   package static func of(index: UInt64, term: UInt64, body: [UInt8]) -> RecordHash {
     var hash = RecordHash.zero
-    withUnsafeBytes(of: SIMD2(index.littleEndian, term.littleEndian)) { place in
+    withUnsafeBytes(of: (index.littleEndian, term.littleEndian)) { place in
       body.withUnsafeBytes { body in
         withUnsafeMutableBytes(of: &hash.words) { SHA256.digest(place, body, into: $0) }
       }

@@ -584,6 +584,9 @@ package nonisolated struct Kunlog_Metadata_V1_VerifyResponse: Sendable {
 
     package var lastHash: Data = Data()
 
+    /// Records in which an older version has left a password; at most 1000.
+    package var recordsWithPasswords: [UInt64] = []
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
@@ -1583,7 +1586,7 @@ nonisolated extension Kunlog_Metadata_V1_VerifyResponse.Finding: SwiftProtobuf.M
 
 nonisolated extension Kunlog_Metadata_V1_VerifyResponse.Result: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Metadata_V1_VerifyResponse.protoMessageName + ".Result"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{3}first_index\0\u{1}head\0\u{3}image_digest\0\u{1}records\0\u{1}bytes\0\u{1}findings\0\u{1}snapshots\0\u{3}last_index\0\u{3}last_hash\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{3}first_index\0\u{1}head\0\u{3}image_digest\0\u{1}records\0\u{1}bytes\0\u{1}findings\0\u{1}snapshots\0\u{3}last_index\0\u{3}last_hash\0\u{3}records_with_passwords\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1601,6 +1604,7 @@ nonisolated extension Kunlog_Metadata_V1_VerifyResponse.Result: SwiftProtobuf.Me
       case 8: try { try decoder.decodeSingularUInt32Field(value: &self.snapshots) }()
       case 9: try { try decoder.decodeSingularUInt64Field(value: &self.lastIndex) }()
       case 10: try { try decoder.decodeSingularBytesField(value: &self.lastHash) }()
+      case 11: try { try decoder.decodeRepeatedUInt64Field(value: &self.recordsWithPasswords) }()
       default: break
       }
     }
@@ -1641,6 +1645,9 @@ nonisolated extension Kunlog_Metadata_V1_VerifyResponse.Result: SwiftProtobuf.Me
     if !self.lastHash.isEmpty {
       try visitor.visitSingularBytesField(value: self.lastHash, fieldNumber: 10)
     }
+    if !self.recordsWithPasswords.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.recordsWithPasswords, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1655,6 +1662,7 @@ nonisolated extension Kunlog_Metadata_V1_VerifyResponse.Result: SwiftProtobuf.Me
     if lhs.snapshots != rhs.snapshots {return false}
     if lhs.lastIndex != rhs.lastIndex {return false}
     if lhs.lastHash != rhs.lastHash {return false}
+    if lhs.recordsWithPasswords != rhs.recordsWithPasswords {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

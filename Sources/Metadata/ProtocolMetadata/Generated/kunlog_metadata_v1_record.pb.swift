@@ -48,6 +48,10 @@ package nonisolated struct Kunlog_Metadata_V1_Record: Sendable {
   /// Clears the value of `body`. Subsequent reads from it will return its default value.
   package mutating func clearBody() {self._body = nil}
 
+  /// An older version has recorded a password in the body, and the caller is neither a node nor an admin. The body is sent
+  /// without the password, so it does not have `hash`, which is that of the logged bytes.
+  package var isMasked: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -68,6 +72,8 @@ package nonisolated struct Kunlog_Metadata_V1_SealedRecord: Sendable {
   package var hash: Data = Data()
 
   package var body: Data = Data()
+
+  package var isMasked: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -138,7 +144,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Record: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Record"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}term\0\u{1}hash\0\u{1}body\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}term\0\u{1}hash\0\u{1}body\0\u{3}is_masked\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -150,6 +156,7 @@ nonisolated extension Kunlog_Metadata_V1_Record: SwiftProtobuf.Message, SwiftPro
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.term) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.hash) }()
       case 4: try { try decoder.decodeSingularMessageField(value: &self._body) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.isMasked) }()
       default: break
       }
     }
@@ -172,6 +179,9 @@ nonisolated extension Kunlog_Metadata_V1_Record: SwiftProtobuf.Message, SwiftPro
     try { if let v = self._body {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
     } }()
+    if self.isMasked != false {
+      try visitor.visitSingularBoolField(value: self.isMasked, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -180,6 +190,7 @@ nonisolated extension Kunlog_Metadata_V1_Record: SwiftProtobuf.Message, SwiftPro
     if lhs.term != rhs.term {return false}
     if lhs.hash != rhs.hash {return false}
     if lhs._body != rhs._body {return false}
+    if lhs.isMasked != rhs.isMasked {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -187,7 +198,7 @@ nonisolated extension Kunlog_Metadata_V1_Record: SwiftProtobuf.Message, SwiftPro
 
 nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SealedRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}term\0\u{1}hash\0\u{1}body\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}term\0\u{1}hash\0\u{1}body\0\u{3}is_masked\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -199,6 +210,7 @@ nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, Sw
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.term) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.hash) }()
       case 4: try { try decoder.decodeSingularBytesField(value: &self.body) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.isMasked) }()
       default: break
       }
     }
@@ -217,6 +229,9 @@ nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, Sw
     if !self.body.isEmpty {
       try visitor.visitSingularBytesField(value: self.body, fieldNumber: 4)
     }
+    if self.isMasked != false {
+      try visitor.visitSingularBoolField(value: self.isMasked, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -225,6 +240,7 @@ nonisolated extension Kunlog_Metadata_V1_SealedRecord: SwiftProtobuf.Message, Sw
     if lhs.term != rhs.term {return false}
     if lhs.hash != rhs.hash {return false}
     if lhs.body != rhs.body {return false}
+    if lhs.isMasked != rhs.isMasked {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -17,9 +17,16 @@ extension CatalogView {
 
   private var sortedRoles: [RoleDefinition] { image.roles.values.sorted { $0.id < $1.id } }
 
+  /// The session's role; a dropped one has only the privileges of PUBLIC.
+  var sessionRole: ObjectID { image.role(named: session.user)?.id ?? ObjectID(rawValue: 0) }
+
+  private func verifier(_ role: RoleDefinition) -> StoredValue {
+    guard SystemCatalog.opensRestricted(to: sessionRole, image), let verifier = role.verifier else { return .null }
+    return .text(RoleVerifier.parts(verifier).scram)
+  }
+
   func authorizationIdentifiers() -> [CatalogRow] {
-    let showsVerifiers = image.role(named: session.user)?.isSuperuser == true
-    return (PredefinedRole.allCases.map(\.definition) + sortedRoles).map {
+    (PredefinedRole.allCases.map(\.definition) + sortedRoles).map {
       [
         "oid": .oid($0.id.rawValue), "rolname": .name($0.name), "rolsuper": .boolean($0.isSuperuser),
         "rolinherit": .boolean(image.inherits($0.id)),
@@ -27,7 +34,7 @@ extension CatalogView {
         "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean(RoleStanding($0.id, image).bypasses),
         "rolvaliduntil": validUntil($0),
         "rolconnlimit": .integer(Int64($0.connectionLimit)),
-        "rolpassword": (showsVerifiers ? $0.verifier : nil).map { .text(RoleVerifier.parts($0).scram) } ?? .null,
+        "rolpassword": verifier($0),
       ]
     }
   }
@@ -45,13 +52,14 @@ extension CatalogView {
     }
   }
 
-  func users() -> [CatalogRow] {
+  /// pg_user, or with verifiers pg_shadow.
+  func users(withVerifiers: Bool) -> [CatalogRow] {
     sortedRoles.filter(\.canLogin).map {
       [
         "usename": .name($0.name), "usesysid": .oid($0.id.rawValue), "usecreatedb": .boolean($0.canCreateDatabase),
         "usesuper": .boolean($0.isSuperuser), "usebypassrls": .boolean(RoleStanding($0.id, image).bypasses),
         "valuntil": validUntil($0),
-        "passwd": .text("********"),
+        "passwd": withVerifiers ? verifier($0) : .text("********"),
       ]
     }
   }
@@ -90,7 +98,8 @@ extension CatalogView {
     let operators = FunctionCatalog.standard.functions.filter {
       $0.kind == .infixOperator || $0.kind == .prefixOperator
     }
-    return operators.enumerated().map { number, function in
+    return operators.enumerated().compactMap { number, function -> CatalogRow? in
+      guard lists(types: function.argumentTypes.map(\.oid) + [function.resultType.oid]) else { return nil }
       let isPrefix = function.kind == .prefixOperator
       return [
         "oid": .oid(UInt32(9000 + number)), "oprname": .name(function.name),
@@ -135,7 +144,8 @@ extension CatalogView {
   func tableGroups() -> [CatalogRow] {
     image.tablesOfGroup.keys.sorted().flatMap { group in
       image.places(of: group).flatMap { place in
-        image.tablets(at: place).map { tablet in
+        image.tablets(at: place).filter { image.showsActivity(of: rootTable($0.tableID), to: sessionRole) }.map {
+          tablet in
           [
             "table_group": .text(group), "partition_bound": groupBoundText(tablet),
             "table_name": image.tableName(of: tablet.id).map { .text($0) } ?? .null,
@@ -149,16 +159,24 @@ extension CatalogView {
   /// kunlog.schema_changes: those under way that copy or check rows, and the last that ended.
   func schemaChanges() -> [CatalogRow] {
     let all = Array(image.schemaChanges.open.values) + Array(image.schemaChanges.ended.values)
-    return all.sorted { $0.plan.id < $1.plan.id }.map { change in
-      [
+    let shown = all.filter { image.showsActivity(of: $0.plan.objectID, to: sessionRole) }
+    return shown.sorted { $0.plan.id < $1.plan.id }.map { change -> CatalogRow in
+      func remark(_ text: String) -> StoredValue {
+        text.isEmpty ? .null : .text(image.remark(text, about: change.plan.objectID, for: sessionRole))
+      }
+      return [
         "change": .integer(Int64(clamping: change.plan.id.rawValue)),
         "table_name": image.relation(change.plan.objectID).map { .text($0.name) } ?? .null,
         "state": .text(change.state), "percent": .integer(Int64(change.percent)),
-        "is_paused": .boolean(change.isPaused), "remark": change.reason.isEmpty ? .null : .text(change.reason),
-        "statement": .text(change.plan.text), "started_index": .integer(Int64(clamping: change.startedIndex)),
+        "is_paused": .boolean(change.isPaused), "remark": remark(change.reason),
+        "statement": remark(change.plan.text), "started_index": .integer(Int64(clamping: change.startedIndex)),
         "changed_index": .integer(Int64(clamping: change.changedIndex)),
       ]
     }
+  }
+
+  private func rootTable(_ id: ObjectID) -> ObjectID {
+    image.tables[id]?.partition.map { rootTable($0.parentID) } ?? id
   }
 
   private func groupBoundText(_ tablet: TabletDefinition) -> StoredValue {
@@ -220,8 +238,13 @@ extension CatalogView {
         "sequenceowner": .name(roleName($0.ownerID.rawValue)), "data_type": .integer(Int64($0.type.oid)),
         "start_value": .integer($0.start), "min_value": .integer($0.minimum), "max_value": .integer($0.maximum),
         "increment_by": .integer($0.increment), "cycle": .boolean($0.isCycle), "cache_size": .integer($0.cache),
-        "last_value": $0.lastReserved.map { .integer($0) } ?? .null,
+        "last_value": lastValue(of: $0),
       ]
     }
+  }
+
+  private func lastValue(of sequence: SequenceDefinition) -> StoredValue {
+    guard !image.privileges(of: sessionRole, on: sequence.id).isDisjoint(with: [.select, .usage]) else { return .null }
+    return sequence.lastReserved.map { .integer($0) } ?? .null
   }
 }

@@ -7,6 +7,16 @@ extension CatalogView {
     TypeTable.entries.filter { !SQLType(oid: $0.oid).isOfExtension }.map { typeRow($0) } + userTypes() + rowTypes()
   }
 
+  /// Whether `pg_type` lists all of these built-in types. Functions and operators of other types are not listed.
+  func lists(types: [UInt32]) -> Bool {
+    types.allSatisfy { oid in
+      guard let entry = TypeTable.entry(oid: oid) else { return false }
+      guard SQLType(oid: oid).isOfExtension else { return true }
+      let name = TypeTable.entry(oid: entry.elementOID)?.name ?? entry.name
+      return image.extensions.values.contains { $0.name == name }
+    }
+  }
+
   /// A type's row.
   func typeRow(
     _ entry: TypeEntry, schema: UInt32 = catalogSchemaOID, owner: UInt32 = bootstrapOwnerOID
@@ -62,7 +72,7 @@ extension CatalogView {
   }
 
   func procedures() -> [CatalogRow] {
-    SystemFunctions.all.map { function in
+    SystemFunctions.all.filter { lists(types: $0.arguments + [$0.result]) }.map { function in
       let kind = function.kind == .aggregate ? "a" : function.kind == .window ? "w" : "f"
       var row: CatalogRow = ["oid": .oid(function.oid), "proname": .name(function.name)]
       row["prosrc"] = .text(function.name)

@@ -52,6 +52,7 @@ enum PrivilegeQuestion: String, CaseIterable {
         held = (words.first == "member" ? image.isMember(role, of: other) : image.acts(role, as: other)) ? wanted : []
       // The type of a table's rows.
       case .type where image.types[id] == nil && image.relation(id) != nil: held = .usage
+      case _ where SystemCatalog.isRestricted(id) && !SystemCatalog.opensRestricted(to: role, image): held = []
       case _ where image.privilegeTarget(id) == nil:
         guard id < .firstUser || image.indexes[id] != nil else { return .null }
         held = image.roles[role]?.isSuperuser == true ? wanted : [.select, .usage, .execute]

@@ -66,10 +66,12 @@ struct TypeFunctions: Sendable {
   private static let enumeration = TypeFunctions(input: 3506, output: 3507, receive: 3532, send: 3533)
   private static let domain = TypeFunctions(input: 2597, output: 47, receive: 2598, send: 2415)
 
-  /// The types' functions, without repetition.
+  /// The functions of the supported types, without repetition.
   static let functions: [SystemFunction] = {
     var seen: Set<UInt32> = []
-    return entries.flatMap(\.functions).filter { seen.insert($0.oid).inserted }
+    return entries.flatMap(\.functions).filter {
+      !($0.arguments + [$0.result]).contains(0) && seen.insert($0.oid).inserted
+    }
   }()
 
   private static let byType = Dictionary(

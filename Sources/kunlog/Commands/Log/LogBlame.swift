@@ -39,7 +39,7 @@ struct LogBlame: AsyncParsableCommand {
     defer { client.stop() }
     let tls = try cluster.tls()
     let image = client.image
-    let chronicle = try await client.chronicle()
+    let chronicle = try await client.chronicle().map(LogHistory.shown)
     let rest = chronicle.last.map { $0.index + 1 }
     // First find the objects that had the name, then their history: an object may have got its name late.
     var matcher = ObjectMatcher(reference, image: image)

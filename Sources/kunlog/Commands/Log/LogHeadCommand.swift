@@ -69,6 +69,13 @@ struct HeadFile: Codable, Equatable {
     firstIndex = head.firstIndex
   }
 
+  /// Whether both stand for the same records. A restored cluster has another id and continues the log.
+  func hasRecords(of head: LogHead) -> Bool {
+    var other = HeadFile(head)
+    other.clusterID = clusterID
+    return self == other
+  }
+
   /// Reads a file written by `kunlog log head --json`.
   static func read(_ path: String) throws -> HeadFile {
     do {

@@ -1,17 +1,45 @@
 import ArgumentParser
 import EventLoop
 import Metadata
+import MetadataAudit
 import MetadataClient
 import RPC
 
 /// Reads existing records from the meta node that a client follows.
 enum LogHistory {
+  /// The records about whose passwords the operator has been told.
+  @LoopActor private static var warned: Set<UInt64> = []
+
+  /// A record for displays and exports. Tells the operator once if the log holds a password there.
+  @LoopActor
+  static func shown(_ record: Record) -> Record {
+    if record.holdsPassword, warned.insert(record.index).inserted {
+      StandardStream.error.write("warning: \(passwordAdvice([record.index]))\n")
+    }
+    return record.shown
+  }
+
+  static func passwordAdvice(_ records: [UInt64]) -> String {
+    "an older version has left a password in plain text in record\(records.count == 1 ? "" : "s") "
+      + records.map(String.init).joined(separator: ", ")
+      + ". The log cannot be altered: change the password of each user that the statement there names"
+  }
+
+  /// Like `readLogged`, for displays and exports.
+  @LoopActor
+  static func read(
+    _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, isQuiet: Bool = false,
+    _ body: @LoopActor (Record) throws -> Bool
+  ) async throws {
+    try await readLogged(client, tls: tls, from: from, isQuiet: isQuiet) { try body(shown($0)) }
+  }
+
   /// Passes the records from an index on (nil: from the oldest) to the closure, until it returns false or the present
   /// is reached. Checks each record against the hash chain. Prints a warning if requested records are no longer kept.
   /// - Throws: if the chain is broken.
   /// - Parameter isQuiet: omits that warning.
   @LoopActor
-  static func read(
+  static func readLogged(
     _ client: MetadataClient, tls: TLSConfiguration, from: UInt64?, isQuiet: Bool = false,
     _ body: @LoopActor (Record) throws -> Bool
   ) async throws {
@@ -57,7 +85,7 @@ extension LogHistory {
         StandardStream.error.write("records up to \(change.after.index) are not kept any more\n")
         continue
       }
-      guard try body(record) else { return }
+      guard try body(shown(record)) else { return }
     }
   }
 }

@@ -42,18 +42,26 @@ struct LogProve: AsyncParsableCommand {
     if let index {
       let proof = try await client.proof(of: index, count: wanted?.count)
       try Self.check(wanted, is: proof.head)
-      StandardStream.output.write(JSONDocument.text(RecordProofFile(proof)) + "\n")
+      if proof.record.holdsPassword {
+        StandardStream.error.write("warning: \(LogHistory.passwordAdvice([index])). The proof contains it.\n")
+      }
+      // A head from before a restore names the cluster of that time.
+      var file = RecordProofFile(proof)
+      file.head = wanted ?? file.head
+      StandardStream.output.write(JSONDocument.text(file) + "\n")
     } else if let from {
       let earlier = try HeadFile.read(from)
       let proof = try await client.consistency(from: earlier.count, to: wanted?.count)
       try Self.check(earlier, is: proof.first)
       try Self.check(wanted, is: proof.second)
-      StandardStream.output.write(JSONDocument.text(ConsistencyProofFile(proof)) + "\n")
+      var file = ConsistencyProofFile(proof)
+      (file.first, file.second) = (earlier, wanted ?? file.second)
+      StandardStream.output.write(JSONDocument.text(file) + "\n")
     }
   }
 
   private static func check(_ wanted: HeadFile?, is head: LogHead) throws {
-    guard let wanted, wanted != HeadFile(head) else { return }
+    guard let wanted, !wanted.hasRecords(of: head) else { return }
     throw LogDamaged(
       description: """
         The cluster's log does not match the given head: with \(wanted.count) records its root is \(head.root), \

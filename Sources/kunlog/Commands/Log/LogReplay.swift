@@ -31,7 +31,7 @@ struct LogReplayCommand: AsyncParsableCommand {
     var image = Image()
     var count = 0
     var failure: String?
-    try await LogHistory.read(client, tls: try cluster.tls(), from: nil, isQuiet: true) { record in
+    try await LogHistory.readLogged(client, tls: try cluster.tls(), from: nil, isQuiet: true) { record in
       guard record.index <= live.index else { return false }
       guard record.continues(image) else {
         failure =

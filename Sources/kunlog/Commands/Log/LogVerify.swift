@@ -40,6 +40,8 @@ struct LogVerify: AsyncParsableCommand {
     } else {
       try await verifyRunning(&report, wanted)
     }
+    let passwords = Set(report.nodes.flatMap(\.recordsWithPasswords)).sorted()
+    if !passwords.isEmpty { report.remarks.append(LogHistory.passwordAdvice(passwords)) }
     StandardStream.output.write(json ? JSONDocument.text(report) + "\n" : report.text)
     if !report.isGood { throw ExitCode(1) }
   }
@@ -93,11 +95,14 @@ struct LogVerify: AsyncParsableCommand {
     let through = try await client.catchUp()
     if let wanted {
       do throws(MetadataError) {
-        let found = HeadFile(try await client.head(count: wanted.count))
-        if found != wanted {
+        let found = try await client.head(count: wanted.count)
+        if !wanted.hasRecords(of: found) {
           report.problems.append(
             "the log does not match the given head: with \(wanted.count) records its root is \(found.root), the "
               + "head says \(wanted.root)")
+        } else if HeadFile(found) != wanted {
+          report.remarks.append(
+            "the head names cluster \(wanted.clusterID); this cluster continues its log, as it does after a restore")
         }
       } catch { report.problems.append("cannot check the given head: \(error)") }
     }

@@ -5,10 +5,8 @@ import SQLTypes
 enum RecordText {
   static func text(_ record: Record, _ names: ObjectNames) -> String {
     let statements = record.events.compactMap(\.statement)
-    // A commit is recorded in the compute node's name.
-    let sender = record.principal.contains("@") ? nil : statements.first?.principal
-    let principal = sender.map { "\($0)@\(record.principal)" } ?? record.principal
-    var head = "\(record.index)  \(RecordTime.text(record.timeMicroseconds))  term \(record.term)  by \(principal)"
+    var head =
+      "\(record.index)  \(RecordTime.text(record.timeMicroseconds))  term \(record.term)  by \(record.principal)"
     if let cause = record.cause { head += "  because of \(cause)" }
     let events = record.events.filter { $0.statement == nil }
     return

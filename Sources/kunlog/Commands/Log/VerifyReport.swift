@@ -41,6 +41,7 @@ struct VerifyReport: Encodable {
       case findingsCount = "findings_count"
     }
 
+    var recordsWithPasswords: [UInt64] = []
     fileprivate var recentHashes: [UInt64: RecordHash] = [:]
     fileprivate var committedIndex: UInt64 = 0
 
@@ -59,6 +60,7 @@ struct VerifyReport: Encodable {
         Finding(file: $0.path, offset: UInt64(max(0, $0.offset)), record: $0.index, what: $0.what)
       }
       findingsCount = result.findings
+      recordsWithPasswords = result.recordsWithPasswords
       recentHashes = result.recentHashes
       committedIndex = result.committedIndex
     }
@@ -78,6 +80,7 @@ struct VerifyReport: Encodable {
         Finding(file: $0.path, offset: $0.offset, record: $0.recordIndex, what: $0.what)
       }
       findingsCount = answer.findingsCount
+      recordsWithPasswords = answer.recordsWithPasswords
     }
 
     fileprivate var text: String {

@@ -73,7 +73,7 @@ struct MetaBackup: AsyncParsableCommand {
   @LoopActor
   private static func historyStart(_ client: MetadataClient, _ tls: TLSConfiguration) async throws -> UInt64? {
     var after: UInt64?
-    try await LogHistory.read(client, tls: tls, from: nil) { record in
+    try await LogHistory.readLogged(client, tls: tls, from: nil) { record in
       after = record.previousIndex
       return false
     }
@@ -107,7 +107,7 @@ struct MetaBackup: AsyncParsableCommand {
       defer { progress.finish() }
       var count = 0
       var last = after
-      try await LogHistory.read(client, tls: tls, from: after + 1, isQuiet: true) { record in
+      try await LogHistory.readLogged(client, tls: tls, from: after + 1, isQuiet: true) { record in
         guard record.index <= image.index else { return false }
         guard record.previousIndex == last else {
           throw CommandFailure(
