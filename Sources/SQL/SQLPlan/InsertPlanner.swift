@@ -376,6 +376,9 @@ struct InsertPlanner {
     _ conflict: OnConflict, _ scope: Scope, _ writer: inout SQLWriter, _ id: Int
   ) throws(SQLError) -> (String, [Int]) {
     let index = try arbiter(conflict, scope)
+    if let index, statement.mysql == nil {
+      analyzer.require(.select, on: id, columns: try analyzer.conflictColumns(of: index, table))
+    }
     var text = " ON CONFLICT"
     if let index {
       // SQLite wants a key's expression and the condition as the index has them.
@@ -399,6 +402,8 @@ struct InsertPlanner {
       RangeTable.Entry(
         name: "excluded", columns: Array(analyzer.rangeTable[id].columns.prefix(table.columns.count)),
         source: .excluded))
+    // The proposed row has the table's defaults.
+    if statement.mysql == nil { analyzer.accessPlaces[excluded] = analyzer.accessPlaces[id] }
     let columns = analyzer.scopeColumns(excluded)
     let updateScope = Scope(parent: nil)
     updateScope.items = scope.items

@@ -1,4 +1,5 @@
 import Metadata
+import SQLTypes
 
 /// What a statement does with a relation that it names. Plans only record it: each execution checks it against the
 /// privileges of that moment.
@@ -34,6 +35,21 @@ extension Analyzer {
   func require(_ privilege: Privileges, at place: Int, attributes: [Int]) {
     dependencies.access[place].privileges.formUnion(privilege)
     for attribute in attributes { dependencies.access[place].columns[attribute, default: []].formUnion(privilege) }
+  }
+
+  /// ON CONFLICT tells whether a key exists, so it reads the columns of the index. Returns them as indexes from 0.
+  func conflictColumns(of index: IndexDefinition, _ table: TableDefinition) throws(SQLError) -> [Int] {
+    var columns = index.parts.filter { $0.expression == nil }.map { $0.column - 1 }
+    for text in (index.parts.map(\.expression) + [index.options.condition]).compactMap({ $0?.expression }) {
+      // Another analyzer, which records nothing for this statement.
+      let (other, scope) = (Analyzer(planner: planner, text: nil), Scope(parent: nil))
+      _ = other.addWritten(table, alias: nil, scope)
+      let expression = try other.inStoredText { () throws(SQLError) in
+        try other.analyze(other.parseExpression(text), scope)
+      }
+      expression.visit { if case .column(_, let column, _) = $0 { columns.append(column) } }
+    }
+    return columns
   }
 
   @discardableResult

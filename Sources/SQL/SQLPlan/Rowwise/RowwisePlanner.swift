@@ -154,10 +154,11 @@ final class RowwisePlanner {
     returning = try analyzer.returningTargets(insert.returning, scope)
     let rows = RowwisePlan.Source.rows(source, inserter.autoIncrement)
     conflictClause = conflict
+    let arbiter = if let conflict { try inserter.arbiter(conflict, scope) } else { IndexDefinition?.none }
+    if let arbiter, insert.mysql == nil { require(.select, try analyzer.conflictColumns(of: arbiter, table)) }
     guard let conflict, case .update(let assignments, let condition) = conflict.action else {
       return try complete(rows)
     }
-    let arbiter = try inserter.arbiter(conflict, scope)
     guard arbiter != nil || insert.mysql != nil else {
       throw analyzer.failure(.syntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name")
     }
@@ -175,7 +176,9 @@ final class RowwisePlanner {
       uniqueKeysWithValues: row.enumerated().map { ($0, TypedExpression.parameter(count + $0 + 1, $1.type)) })
     let (seen, own) = (Scope(parent: outer), Scope(parent: nil))
     let excluded = target.columns.map {
-      Scope.Column(name: $0.name, expression: $0.expression.replacingColumns(of: target.relation, proposed))
+      Scope.Column(
+        name: $0.name, expression: $0.expression.replacingColumns(of: target.relation, proposed),
+        access: analyzer.mysql == nil ? $0.access : nil)
     }
     seen.items = scope.items + [Scope.Item(name: "excluded", columns: excluded, visibleColumns: [])]
     own.items = [

@@ -112,7 +112,7 @@ extension CatalogView {
     views.map {
       [
         "table_catalog": catalog, "table_schema": .name(schemaName($0.schemaID)), "table_name": .name($0.name),
-        "view_definition": .text(definition(of: $0)),
+        "view_definition": image.acts(sessionRole, as: $0.ownerID) ? .text(definition(of: $0)) : .null,
         "check_option": .text(image.option("check_option", of: $0.id)?.uppercased() ?? "NONE"),
         "is_updatable": Self.yes(isWritable($0)),
         "is_insertable_into": Self.yes(isWritable($0)),

@@ -49,8 +49,9 @@ extension CatalogView {
       var row: CatalogRow = [
         "specific_catalog": database, "specific_schema": schema,
         "specific_name": .name("\(function.name)_\(function.id)"), "routine_catalog": database,
-        "routine_schema": schema, "routine_name": .name(function.name), "routine_definition": .text(function.body),
+        "routine_schema": schema, "routine_name": .name(function.name),
       ]
+      if image.acts(sessionRole, as: function.ownerID) { row["routine_definition"] = .text(function.body) }
       row["routine_type"] = .text(function.isProcedure ? "PROCEDURE" : "FUNCTION")
       row["external_language"] = .text(function.isProcedural ? "PLPGSQL" : "SQL")
       if !function.isProcedure { row["data_type"] = .text(name(ofType: function.result ?? .void)) }
