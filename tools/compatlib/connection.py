@@ -86,12 +86,15 @@ class Connection:
         """IDLE, INTRANS or INERROR."""
         return pq.TransactionStatus(self.handle.transaction_status).name
 
-    def run(self, sql: str, copy_data: str | None = None, parameters: list[str] | None = None) -> list[Answer]:
+    def run(
+        self, sql: str, copy_data: str | None = None, parameters: list[str] | None = None, is_binary: bool = True
+    ) -> list[Answer]:
         """All answers to a message. With parameters, also with none, it goes by the extended protocol, and values come in
-        their binary forms."""
+        their binary forms unless `is_binary` is false."""
         try:
             if parameters is not None:
-                self.handle.send_query_params(sql.encode(), [value.encode() for value in parameters], result_format=1)
+                values = [value.encode() for value in parameters]
+                self.handle.send_query_params(sql.encode(), values, result_format=int(is_binary))
             else:
                 self.handle.send_query(sql.encode(errors="surrogateescape"))
             return self.answers(copy_data)

@@ -23,18 +23,24 @@ from benchlib.sharded import MariaDBServer, quick_start, require_mariadb
 
 CASES = Path(__file__).parent / "mysql_cases"
 # Kunlog's defaults, which differ from MariaDB's in zero dates and isolation.
+SQL_MODE = "STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
 SERVER_OPTIONS = [
     "--character-set-server=utf8mb4", "--transaction-isolation=READ-COMMITTED", "--innodb-flush-log-at-trx-commit=0",
-    "--sql-mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"]
+    f"--sql-mode={SQL_MODE}"]
+
+
+def connect(port: int, timeout: int = 60) -> Any:
+    connection = mysql.connector.connect(
+        host="127.0.0.1", port=port, user="abc", password="abc", autocommit=True, use_pure=True, ssl_disabled=True,
+        collation="utf8mb4_general_ci", time_zone="+00:00", read_timeout=timeout)
+    # Otherwise each cursor begins with a ping, which resets ROW_COUNT().
+    vars(connection)["is_connected"] = lambda: True
+    return connection
 
 
 class Session:
     def __init__(self, port: int) -> None:
-        self.connection: Any = mysql.connector.connect(
-            host="127.0.0.1", port=port, user="abc", password="abc", autocommit=True, use_pure=True, ssl_disabled=True,
-            collation="utf8mb4_general_ci", time_zone="+00:00", read_timeout=60)
-        # Otherwise each cursor begins with a ping, which resets ROW_COUNT().
-        vars(self.connection)["is_connected"] = lambda: True
+        self.connection = connect(port)
         self.message = ""
         for sql in ("DROP DATABASE IF EXISTS compat", "CREATE DATABASE compat", "USE compat"):
             self.connection.cursor().execute(sql)
@@ -65,24 +71,37 @@ def plain(value: object) -> object:
 
 
 @contextlib.contextmanager
-def ports(arguments: argparse.Namespace) -> Iterator[tuple[int, int]]:
-    """Those of MariaDB and of Kunlog."""
+def scratch_mariadb(scratch: str) -> Iterator[int]:
+    """The port of a MariaDB that has Kunlog's defaults and the user abc, and is gone afterwards."""
     require_mariadb()
     with contextlib.ExitStack() as stack:
-        directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=arguments.scratch))
+        directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=scratch))
         os.chmod(directory, 0o755)
-        port = arguments.port
-        if port is None:
-            port = stack.enter_context(quick_start(find_kunlog(arguments.kunlog, str(CASES.parents[2])), directory))[1] + 3
         server = MariaDBServer(directory, "mariadb", "127.0.0.1", lambda _: SERVER_OPTIONS)
         stack.callback(server.stop)
         server.query("CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc WITH GRANT OPTION")
-        yield server.port, port
+        yield server.port
+
+
+@contextlib.contextmanager
+def ports(arguments: argparse.Namespace) -> Iterator[tuple[int, int]]:
+    """Those of MariaDB and of Kunlog."""
+    with contextlib.ExitStack() as stack:
+        mariadb, port = stack.enter_context(scratch_mariadb(arguments.scratch)), arguments.port
+        if port is None:
+            directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=arguments.scratch))
+            port = stack.enter_context(quick_start(find_kunlog(arguments.kunlog, str(CASES.parents[2])), directory))[1] + 3
+        yield mariadb, port
+
+
+def login(port: int) -> list[str]:
+    """The first options of mariadb and mysqldump."""
+    return ["--no-defaults", "-h127.0.0.1", f"-P{port}", "-uabc", "-pabc"]
 
 
 def dump_differences(mariadb: int, kunlog: int) -> list[str]:
     def client(program: str, port: int, *options: str, script: bytes = b"") -> bytes:
-        command = [program, "--no-defaults", "-h127.0.0.1", f"-P{port}", "-uabc", "-pabc", *options]
+        command = [program, *login(port), *options]
         return subprocess.run(command, input=script, stdout=subprocess.PIPE, check=True, timeout=120).stdout
 
     def dump(port: int, *options: str) -> bytes:

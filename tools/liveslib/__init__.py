@@ -1,0 +1,1 @@
+"""The code of tools/check-lives; docs/lives.md describes it."""

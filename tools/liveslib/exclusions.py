@@ -1,0 +1,64 @@
+"""Everything that the check does not hold against Kunlog, each with its reason. Add only what the docs list."""
+
+import re
+from dataclasses import dataclass, replace
+
+from compatlib.comparison import FIRST_USER_TYPE
+from compatlib.connection import Answer
+
+from .servers import COUNTER
+from .steps import Step
+
+
+@dataclass(frozen=True)
+class Exclusion:
+    """Two answers that may differ. The patterns are searched in the statement and in the answers, as a report shows them."""
+
+    reason: str
+    sql: str = ""
+    reference: str = ""
+    kunlog: str = ""
+
+    def covers(self, step: Step, expected: Answer, found: Answer) -> bool:
+        texts = ((self.sql, step.sql), (self.reference, expected.text()), (self.kunlog, found.text()))
+        return all(re.search(pattern, text, re.DOTALL) for pattern, text in texts)
+
+
+FIRST_EXTENSION_TYPE = 14000
+SUCCESS = r"^(?!\w+: )"
+POSTGRESQL_BAD_ROW = r"^(2[123]...): "
+MYSQL_BAD_ROW = r"^(1048|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|3140|4025): "
+
+# Kunlog refuses these, so the reference server does not get them, and the life goes on.
+REFUSALS = [
+    Exclusion("sql.md, ALTER TABLE: another type for a column that a generated column uses", kunlog="^0A000: .*generated column"),
+    Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
+]
+
+# If both servers have failed, the life goes on. If only one has, their rows differ, and the life ends without a finding.
+DIFFERENCES = [
+    Exclusion(
+        "sql.md: rows come in any order, so a statement with several bad rows or values may report another one",
+        reference=POSTGRESQL_BAD_ROW, kunlog=POSTGRESQL_BAD_ROW),
+    Exclusion("the same in MySQL's dialect", reference=MYSQL_BAD_ROW, kunlog=MYSQL_BAD_ROW),
+    Exclusion(
+        "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
+        r"^(UPDATE|MERGE) .*SET (.*, )?(\S+) = [^,]*\3", "^(23505|1062): ", SUCCESS),
+    Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
+]
+
+
+def for_reference(sql: str) -> str:
+    """sql.md: Kunlog stores -0 as 0. So the reference server gets 0 for the one spelling of -0 that lives use."""
+    return re.sub(r"(?<![\"\w])-0e0", "0e0", sql)
+
+
+def comparable(answer: Answer) -> Answer:
+    """The answer without what the servers number in their own ways."""
+    # sql.md: the types of extensions are built in, so they have no user's object id.
+    answer = replace(answer, types=[FIRST_USER_TYPE if type_ >= FIRST_EXTENSION_TYPE else type_ for type_ in answer.types])
+    # mysql.md, AUTO_INCREMENT: values have gaps, as those of sequences have. So only their presence counts.
+    if answer.rows is None or COUNTER not in answer.names:
+        return answer
+    place = answer.names.index(COUNTER)
+    return replace(answer, rows=[(*row[:place], row[place] and "n", *row[place + 1:]) for row in answer.rows])
