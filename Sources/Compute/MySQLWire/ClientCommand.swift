@@ -81,7 +81,7 @@ package struct ParameterReader: Sendable {
     var values: [MySQLValue] = []
     for (place, (type, isUnsigned)) in types.enumerated() {
       if let long = longValues[place] {
-        values.append(try .init(received: long[...], type.isBlob ? .utf8 : encoding))
+        values.append(Self.string(long[...], type, encoding))
       } else if nulls[nulls.startIndex + place / 8] >> (place % 8) & 1 == 1 || type == .null {
         values.append(.null)
       } else {
@@ -121,15 +121,24 @@ package struct ParameterReader: Sendable {
       }
       return type == .date
         ? MySQLValue(.integer(moment.days), .date) : MySQLValue(.integer(moment.timestamp), .timestamp)
-    default: return try MySQLValue(received: reader.counted(), type.isBlob ? .utf8 : encoding)
+    default: return string(try reader.counted(), type, encoding)
     }
+  }
+
+  private static func string(_ bytes: ArraySlice<UInt8>, _ type: FieldType, _ encoding: ClientEncoding) -> MySQLValue {
+    type.isBlob ? MySQLValue(.blob(Array(bytes)), .binaryLiteral) : MySQLValue(received: bytes, encoding)
   }
 }
 
 extension MySQLValue {
   /// A text, or bytes if they are none.
-  package init(received bytes: ArraySlice<UInt8>, _ encoding: ClientEncoding) throws(SQLError) {
-    let text = String(validating: encoding.isConverted ? try encoding.decode(bytes)[...] : bytes, as: UTF8.self)
-    self = text.map { .text($0) } ?? MySQLValue(.blob(Array(bytes)), .bytea)
+  package init(received bytes: ArraySlice<UInt8>, _ encoding: ClientEncoding) {
+    if encoding.isConverted {
+      self = .latin1(MySQLLatin1.text(bytes))
+    } else if let text = String(validating: bytes, as: UTF8.self) {
+      self = .text(text)
+    } else {
+      self = MySQLValue(.blob(Array(bytes)), .binaryLiteral)
+    }
   }
 }

@@ -202,9 +202,5 @@ extension ClientEncoding {
   }
 
   /// Characters that it does not have become `?`.
-  func bytes(_ text: String) -> [UInt8] {
-    var bytes = Array(text.utf8)
-    if isConverted { encodeMessage(&bytes, from: 0) }
-    return bytes
-  }
+  func bytes(_ text: String) -> [UInt8] { isConverted ? MySQLLatin1.bytes(text) : Array(text.utf8) }
 }

@@ -114,6 +114,7 @@ extension MySQLParser {
     case "~": return .call("_~", try unary())
     case "!": return .not(try unary(), location: -1)
     case nil: break
+    case "_binary" where isString(token): return .call("_binary", .bytes(try stringBytes()))
     default: return try unary().cast(to: MySQLType(.longblob))
     }
     var value = try operand()
@@ -134,6 +135,8 @@ extension MySQLParser {
   mutating func operand() throws(SQLError) -> Expression {
     switch token.kind {
     case .number: return try number()
+    // Definitions keep their texts in UTF-8.
+    case .string where mode.contains(.latin1Client) && session != nil: return Expression(.latin1(try string()))
     case .string: return .string(try string())
     case .hexadecimal: return .bytes(try take(.hexadecimal, "").content)
     case .variable: return try variable()
@@ -179,8 +182,12 @@ extension MySQLParser {
       "utc_date", "utc_time", "current_user":
       guard next.key != "(" else { break }
       return sessionValue(word + "()") ?? .call(word)
-    case "n", "_utf8", "_utf8mb3", "_utf8mb4", "_latin1", "_ascii":
-      if next.kind == .string || next.kind == .hexadecimal { return .string(try string()) }
+    case "n": if isString(next) { return .string(try string()) }
+    case "_utf8", "_utf8mb3", "_utf8mb4", "_latin1", "_ascii":
+      guard isString(next) else { break }
+      place -= 1
+      let text = try string()
+      return word == "_latin1" && session != nil ? Expression(.latin1(text)) : .string(text)
     default: break
     }
     place -= 1

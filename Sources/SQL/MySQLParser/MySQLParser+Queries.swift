@@ -163,6 +163,7 @@ extension MySQLParser {
     case .constant(.string(let text), _) where name != "?": name = String(text.drop { $0 == " " }.prefix(255))
     case _ where place > 1 && peek(-2).start == start && peek(-2).key == "_binary" && peek(-1).kind == .string:
       name = peek(-1).text
+    case _ where token.start > start && peek(-1).start == start && peek(-1).kind == .string: name = peek(-1).text
     case .null where name != "?": name = "NULL"
     default: break
     }

@@ -33,6 +33,7 @@ extension MySQLParser {
 
   mutating func insert(replaces: Bool) throws(SQLError) -> Statement {
     let ignores = modifiers()
+    if mode.contains(.strict) { mode.insert(.strictComparisons) }
     take("into")
     var insert = InsertStatement(table: try relation(), source: .defaultValues)
     (insert.mysql, insert.replaces, insert.overriding) = (mode, replaces, .systemValue)
@@ -66,6 +67,7 @@ extension MySQLParser {
 
   mutating func update() throws(SQLError) -> Statement {
     _ = modifiers()
+    if mode.contains(.strict) { mode.insert(.strictComparisons) }
     let tables = try list { try $0.joins() }
     try expect("set")
     let items = try assignments()

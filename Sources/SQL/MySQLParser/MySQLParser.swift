@@ -163,10 +163,26 @@ package struct MySQLParser {
   }
 
   mutating func string() throws(SQLError) -> String {
-    if key.first == "_", peek().kind == .string { place += 1 }
-    var text = try take(token.kind == .hexadecimal ? .hexadecimal : .string, "a string").text
-    while token.kind == .string { text += try word() }
+    let introducer = key.hasPrefix("_") && isString(peek()) ? try take(.word, "").key : ""
+    if introducer == "_latin1" { return MySQLLatin1.text(try stringBytes()) }
+    let bytes = try stringBytes(areAsSent: !introducer.isEmpty)
+    guard let text = String(validating: bytes, as: UTF8.self) else { throw SQLError(invalidUTF8: bytes) }
     return text
+  }
+
+  func isString(_ token: Token) -> Bool { token.kind == .string || token.kind == .hexadecimal }
+
+  /// The bytes of a hexadecimal literal, or of strings that follow each other.
+  ///
+  /// - Parameter areAsSent: undoes the conversion from the client's character set.
+  mutating func stringBytes(areAsSent: Bool = true) throws(SQLError) -> [UInt8] {
+    var bytes: [UInt8] = []
+    repeat {
+      let part = try take(token.kind == .hexadecimal ? .hexadecimal : .string, "a string")
+      let isConverted = areAsSent && part.kind == .string && mode.contains(.latin1Client)
+      bytes += isConverted ? MySQLLatin1.bytes(part.text) : part.content
+    } while token.kind == .string
+    return bytes
   }
 
   mutating func integer() throws(SQLError) -> Int {
@@ -207,6 +223,8 @@ extension Expression {
     case (.decimal, .text(let text)): self = .constant(.decimal(text), location: -1)
     case (.double, .real(let real)):
       self = .constant(.decimal("\(real)".contains("e") ? "\(real)" : "\(real)e0"), location: -1)
+    case (.bytes, .blob(let bytes)) where value.type == .binaryLiteral: self = .call("_binary", .bytes(bytes))
+    case (.text, .text(let text)) where value.type == .latin1Literal: self = .call("_latin1", .string(text))
     case (.bytes, .blob(let bytes)): self = Expression.bytes(bytes).cast(to: MySQLType(.longblob))
     case (let kind, _) where kind.isTemporal:
       self = Expression.string(value.text()).cast(to: MySQLType(showing: value.type))

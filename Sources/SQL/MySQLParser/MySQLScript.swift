@@ -45,7 +45,8 @@ package struct MySQLScript: Sendable {
     while token.kind != .end, token.key != ";" {
       let following = try lexer.next()
       if token.kind == .string, String(validating: token.content, as: UTF8.self) == nil {
-        binary.append((token.start..<token.end, " _binary x'\(ByteaText.hexadecimal(token.content))'"))
+        let introducer = context.followsIntroducer ? "" : " _binary"
+        binary.append((token.start..<token.end, "\(introducer) x'\(ByteaText.hexadecimal(token.content))'"))
       } else if values.count <= Self.maximumValues, context.takesValue(token, before: following),
         let value = value(token)
       {
@@ -63,7 +64,8 @@ package struct MySQLScript: Sendable {
   }
 
   private func value(_ token: Token) -> MySQLValue? {
-    token.kind == .string ? .text(token.text) : Int64(lexer.text(token.start..<token.end)).map { .integer($0) }
+    guard token.kind == .string else { return Int64(lexer.text(token.start..<token.end)).map { .integer($0) } }
+    return lexer.mode.contains(.latin1Client) ? .latin1(token.text) : .text(token.text)
   }
 
   private func text(_ range: Range<Int>, replacing parts: [(range: Range<Int>, text: String)]) throws(SQLError)
@@ -137,6 +139,9 @@ private struct LiteralContext {
   private var isInRows = false
   /// For each open parenthesis, whether it is such a list.
   private var lists: [Bool] = []
+
+  /// Whether the last word names the character set of a string, as `_latin1` does.
+  var followsIntroducer: Bool { previous.hasPrefix("_") }
 
   func takesValue(_ token: Token, before next: Token) -> Bool {
     guard isActive, token.kind == .string || token.kind == .number, next.kind != .string else { return false }

@@ -117,7 +117,7 @@ package struct ColumnFit: Sendable {
     let isRefused =
       type.name == .time
       ? source.time(context).map { MySQLTime.clamped($0) != $0 } ?? true : refusesZeroDates && value == zero
-    if value.isNull || isRefused {
+    if value.isNull || isRefused || isStrict && source.isTruncated(as: type.stored, context) {
       try refuse(
         .invalidDatetimeFormat,
         "Incorrect \(type.name == .timestamp ? "datetime" : type.name.rawValue) value: '\(source.text(context).prefix(128))'"

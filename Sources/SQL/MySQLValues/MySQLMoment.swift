@@ -34,29 +34,10 @@ package struct MySQLMoment: Sendable, Equatable {
     else { return nil }
   }
 
-  /// Reads `2024-02-29 13:05:00.5` with any punctuation, and `20240229130500`; years may have two digits.
+  /// The date with which a text begins; see `WrittenDate`.
   package init?(_ text: String) {
-    let bytes = Array(text.utf8.drop { $0 == 0x20 })
-    guard bytes.first.map(isDigit) == true, !bytes.contains(where: { (0x61...0x7a).contains($0 | 0x20) && $0 != 0x54 })
-    else { return nil }
-    var fields = bytes.split { !isDigit($0) }
-    if fields[0].count > 4 {
-      let first = fields[0]
-      guard [6, 8, 10, 12, 14].contains(first.count) else { return nil }
-      let yearDigits = first.count == 8 || first.count == 14 ? 4 : 2
-      fields[0...0] = ArraySlice(
-        [first.prefix(yearDigits)] + stride(from: yearDigits, to: first.count, by: 2).map { first[$0..<$0 + 2] })
-    }
-    guard (3...7).contains(fields.count), fields.prefix(6).allSatisfy({ $0.count <= 4 }) else { return nil }
-    let numbers = (fields.prefix(6).map(number) + [0, 0, 0]).map { Int($0) }
-    guard numbers[4] < 60, numbers[5] < 60 else { return nil }
-    var year = numbers[0]
-    if fields[0].count == 2, numbers[1] > 0 { year += year < 70 ? 2000 : 1900 }
-    let seconds = Int64(numbers[3] * 3600 + numbers[4] * 60 + numbers[5])
-    self.init(
-      year: year, month: numbers[1], day: numbers[2],
-      time: seconds * Self.second + (fields.count == 7 ? fraction(fields[6]) : 0))
-    hasTime = fields.count > 3
+    guard let moment = WrittenDate(text)?.moment else { return nil }
+    self = moment
   }
 
   package var isZero: Bool { month == 0 }
@@ -76,28 +57,34 @@ package enum MySQLTime {
   package static let limit = 839 * 3600 * MySQLMoment.second - 1
 
   /// Reads `[-][days ]h:m[:s][.f]`, `hhmmss`, or the time of a date.
-  package static func read(_ text: String) -> Int64? {
-    var bytes = Array(text.utf8).drop { $0 == 0x20 }
-    if bytes.count >= 12, bytes.dropFirst().contains(0x2d) || !bytes.prefix(12).contains(where: { !isDigit($0) }) {
-      return MySQLMoment(text)?.time
+  package static func read(_ text: String) -> Int64? { scan(text)?.time }
+
+  /// The same, and whether something else follows.
+  static func scan(_ text: String) -> (time: Int64, isTruncated: Bool)? {
+    var rest = Array(text.utf8).drop(while: isBlank)
+    let leading = rest.prefix(while: isDigit).count
+    if rest.count >= 12, leading <= 4 || leading >= 8, let date = WrittenDate(text), date.isTimeApart {
+      return date.moment.map { ($0.time, date.isTruncated) }
     }
-    let sign: Int64 = bytes.first == 0x2d ? -1 : 1
-    if sign < 0 { bytes.removeFirst() }
-    let whole = bytes.prefix { $0 != 0x2e }
-    let fields = whole.split { $0 == 0x20 || $0 == 0x3a }
-    guard (1...4).contains(fields.count), fields.allSatisfy({ $0.count <= 7 && $0.allSatisfy(isDigit) }) else {
-      return nil
+    let sign: Int64 = rest.first == 0x2d ? -1 : 1
+    if sign < 0 { rest.removeFirst() }
+    func takeField(after mark: Unicode.Scalar) -> Int64? {
+      var next = mark == " " ? rest.drop(while: isBlank) : rest.dropFirst()
+      guard rest.first == UInt8(ascii: mark), next.first.map(isDigit) == true else { return nil }
+      defer { rest = next }
+      return min(number(next.takeDigits()), 9_999_999)
     }
-    var numbers = fields.map(number)
-    if numbers.count == 1 {
-      numbers = [numbers[0] / 10000, numbers[0] / 100 % 100, numbers[0] % 100]
-    } else if whole[fields[0].endIndex] == 0x20 {
-      numbers[0...1] = [numbers[0] * 24 + numbers[1]]
-    }
+    let first = rest.takeDigits()
+    guard (1...7).contains(first.count) else { return nil }
+    var numbers = [number(first)]
+    let hours = takeField(after: " ")
+    if let hours { numbers = [numbers[0] * 24 + hours] }
+    while numbers.count < 3, let field = takeField(after: ":") { numbers.append(field) }
+    if numbers.count == 1, hours == nil { numbers = [numbers[0] / 10000, numbers[0] / 100 % 100, numbers[0] % 100] }
     numbers += [0, 0]
     guard numbers[1] < 60, numbers[2] < 60 else { return nil }
-    let seconds = numbers[0] * 3600 + numbers[1] * 60 + numbers[2]
-    return sign * (seconds * MySQLMoment.second + fraction(bytes[whole.endIndex...].dropFirst().prefix(while: isDigit)))
+    let time = (numbers[0] * 3600 + numbers[1] * 60 + numbers[2]) * MySQLMoment.second + rest.takeFraction()
+    return (sign * time, !rest.allSatisfy(isBlank))
   }
 
   package static func text(_ time: Int64, digits: Int?) -> String {

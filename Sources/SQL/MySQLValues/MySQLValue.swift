@@ -73,6 +73,9 @@ package struct MySQLValue: Sendable, Hashable {
     case .integer: return target == .int8 ? Int64(text).map { .integer($0) } : nil
     case .decimal where !decimal(context).isExact: return nil
     case .date where moment(context)?.time != 0: return nil
+    case .date, .time, .moment:
+      guard !isTruncated(as: target, context), let stored = try? converted(to: target, context) else { return nil }
+      return stored.isNull ? nil : stored
     default: return try? converted(to: target, context)
     }
   }
@@ -100,7 +103,7 @@ package struct MySQLValue: Sendable, Hashable {
 
   package func bytes(_ context: ConversionContext) -> [UInt8] {
     if case .blob(let bytes) = value, type.base == .bytea { return bytes }
-    return Array(text(context).utf8)
+    return type == .latin1Literal ? MySQLLatin1.bytes(text(context)) : Array(text(context).utf8)
   }
 
   /// Without an exponent between 1e-15 and 1e15. A FLOAT has six digits.
@@ -132,8 +135,9 @@ package struct MySQLValue: Sendable, Hashable {
   /// - Returns: also whether all of a text was a number.
   func decimal(_ context: ConversionContext) -> (value: NumericValue, isExact: Bool) {
     let (text, isExact) = numberText(context)
-    guard let number = try? NumericValue(parsing: text) else { return (.zero, false) }
-    return (number, isExact)
+    if let number = try? NumericValue(parsing: text) { return (number, isExact) }
+    // Its exponent is out of range, or there is no number.
+    return (text.isEmpty ? .zero : NumericValue(rounding: double(context)), false)
   }
 
   /// The number with which the text begins; empty if there is none.
@@ -169,8 +173,7 @@ package struct MySQLValue: Sendable, Hashable {
     case (.time, .integer(let time)):
       let today = CivilCalendar.split(context.timeZone.wallClock(at: context.transactionTimestamp)).days
       return MySQLMoment(timestamp: today * MySQLMoment.dayLength + MySQLTime.clamped(time))
-    case (.integer, .integer(let number)): return MySQLMoment(padded(number, 6))
-    default: return MySQLMoment(text(context))
+    default: return writtenDate(context)?.moment
     }
   }
 

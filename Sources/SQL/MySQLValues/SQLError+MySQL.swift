@@ -4,6 +4,12 @@ extension SQLError {
   /// An error that only MySQL's clients can meet. Its SQLSTATE is `M` and MySQL's number, until it is sent.
   package init(mysql number: Int, _ message: String) { self.init(SQLState(rawValue: "M\(number)"), message) }
 
+  /// The error for bytes that were to be a text.
+  package init(invalidUTF8 bytes: [UInt8]) {
+    self.init(
+      mysql: 1300, "Invalid utf8mb4 character string: '\(ByteaText.hexadecimal(Array(bytes.prefix(32))).uppercased())'")
+  }
+
   /// The number, if the error was made with one.
   package var mysqlNumber: Int? { sqlState.rawValue.first == "M" ? Int(sqlState.rawValue.dropFirst()) : nil }
 }

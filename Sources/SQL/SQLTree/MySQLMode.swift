@@ -15,6 +15,10 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   /// The client wants to know how many rows an update has found, not how many it has changed.
   package static let foundRows = MySQLMode(rawValue: 256)
   package static let noUnsignedSubtraction = MySQLMode(rawValue: 512)
+  /// The client has written the statement in latin1.
+  package static let latin1Client = MySQLMode(rawValue: 1024)
+  /// A strict INSERT or UPDATE: it is an error to compare a date with a literal that is none.
+  package static let strictComparisons = MySQLMode(rawValue: 2048)
 }
 
 /// What MySQL's UPDATE and DELETE have beyond PostgreSQL's.

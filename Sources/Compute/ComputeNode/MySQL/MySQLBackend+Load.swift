@@ -33,7 +33,7 @@ extension MySQLBackend {
             let piece = try await client.receive()
             isAtEnd = piece.isEmpty
             for fields in try reader.rows(piece) {
-              rows.append(try row(fields, count: load.fields.count, encoding))
+              rows.append(row(fields, count: load.fields.count, encoding))
               if rows.count == Self.batchRows { try await execute(plan(insertion(load, exchange(&rows, with: [])))) }
             }
           }
@@ -47,15 +47,15 @@ extension MySQLBackend {
     }
   }
 
-  private func row(_ fields: [[UInt8]?], count: Int, _ encoding: ClientEncoding) throws(SQLError) -> [Expression] {
+  private func row(_ fields: [[UInt8]?], count: Int, _ encoding: ClientEncoding) -> [Expression] {
     if fields.count != count {
       warn(
         SQLError(mysql: fields.count < count ? 1261 : 1262, "A line has \(fields.count) fields, not \(count)"),
         level: "Warning")
     }
-    return try (0..<count).map { place throws(SQLError) in
+    return (0..<count).map { place in
       guard place < fields.count, let bytes = fields[place] else { return .null }
-      return Expression(try MySQLValue(received: bytes[...], encoding))
+      return Expression(MySQLValue(received: bytes[...], encoding))
     }
   }
 

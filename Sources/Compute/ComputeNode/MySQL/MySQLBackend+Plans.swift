@@ -20,8 +20,8 @@ extension MySQLBackend {
     fileprivate var entry: (mode: MySQLMode, types: [UInt32], command: PreparedCommand)?
   }
 
-  func script(_ bytes: [UInt8]) throws(SQLError) -> MySQLScript {
-    MySQLScript(variables.clientEncoding.isConverted ? try variables.clientEncoding.decode(bytes) : bytes)
+  func script(_ bytes: [UInt8]) -> MySQLScript {
+    MySQLScript(variables.clientEncoding.isConverted ? Array(MySQLLatin1.text(bytes).utf8) : bytes)
   }
 
   /// The script's next statement, and the script if more follow.
@@ -85,6 +85,8 @@ extension MySQLBackend {
   }
 
   private func bind(_ command: PreparedCommand, _ values: [MySQLValue]) -> Bound? {
+    // A shared plan knows only the oids of its parameters.
+    guard !values.contains(where: { $0.type == .latin1Literal }) else { return nil }
     let parameters = zip(values, command.parameterTypes).compactMap {
       $0.type == .unknown ? $0.exactly(as: $1, session.conversionContext) : $0.value
     }

@@ -76,7 +76,7 @@ struct MySQLVariables: Sendable {
         text.uppercased().split(separator: ",").flatMap { [String($0)] + (Self.combinedModes[String($0)] ?? []) })
       let known = Self.modes.filter { names.contains($0.key) }
       guard known.count == names.count else { throw refusal }
-      mode = known.reduce(mode.intersection(.foundRows)) { $0.union($1.value) }
+      mode = known.reduce(mode.intersection([.foundRows, .latin1Client])) { $0.union($1.value) }
       value = .text(known.map(\.key).joined(separator: ","))
     case "tx_isolation":
       guard ["READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ", "SERIALIZABLE"].contains(text.uppercased()) else {
@@ -87,7 +87,9 @@ struct MySQLVariables: Sendable {
       guard context.zone(mysqlName: text) != nil else {
         throw SQLError(mysql: 1298, "Unknown or incorrect time zone: '\(text)'")
       }
-    case "character_set_client": clientEncoding = ClientEncoding(try .of(characterSet: text))
+    case "character_set_client":
+      clientEncoding = ClientEncoding(try .of(characterSet: text))
+      mode = clientEncoding.isConverted ? mode.union(.latin1Client) : mode.subtracting(.latin1Client)
     case "character_set_results":
       resultCollation = value.value.isNull || text == "binary" ? .standard : try .of(characterSet: text)
       resultEncoding = ClientEncoding(resultCollation)

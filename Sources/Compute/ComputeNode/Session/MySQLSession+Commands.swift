@@ -30,7 +30,7 @@ extension MySQLSession {
       destination = .text
       switch try ClientCommand(message, capabilities) {
       case .query(let bytes) where (1...StatementPlans.largeTextBytes).contains(bytes.count):
-        var script = try backend.script(bytes)
+        var script = backend.script(bytes)
         let text = try script.next(backend.variables.mode)
         guard script.hasMore else { return begin(text, nil, backend) }
         work(.query(bytes), backend)
@@ -142,7 +142,7 @@ extension MySQLSession {
 
   private func run(script bytes: [UInt8], _ backend: MySQLBackend) async throws(SQLError) {
     guard !bytes.isEmpty else { throw SQLError(mysql: 1065, "Query was empty") }
-    var rest: MySQLScript? = try backend.script(bytes)
+    var rest: MySQLScript? = backend.script(bytes)
     while let script = rest {
       let next = try await backend.next(of: script, mayHaveMore: capabilities.contains(.severalStatements))
       rest = next.rest

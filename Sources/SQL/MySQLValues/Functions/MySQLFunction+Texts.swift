@@ -128,6 +128,12 @@ extension MySQLFunction {
     // Functions for texts work on bytes as characters below 256.
     MySQLFunction("_characters", "b>t") { a in StoredValue(scalars: a.bytes(0).map { Unicode.Scalar($0) }) },
     MySQLFunction("_bytes", "t>b") { a in .blob(a.text(0).unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }) },
+    // Bytes as a text. If they are not UTF-8, the second argument chooses between an error and NULL.
+    MySQLFunction("_text", "bi>t") { a throws(SQLError) in
+      let text = String(validating: a.bytes(0), as: UTF8.self)
+      guard text != nil || a.integer(1) == 0 else { throw SQLError(invalidUTF8: a.bytes(0)) }
+      return StoredValue(text)
+    },
     MySQLFunction("ascii", "b>i") { a in StoredValue(a.bytes(0).first ?? 0) },
     MySQLFunction("ord", "t>i") { a in
       StoredValue(String(a.text(0).unicodeScalars.prefix(1)).utf8.reduce(0) { $0 << 8 | Int($1) })

@@ -74,6 +74,12 @@ package struct MySQLFunction: Sendable {
     MySQLFunction("_convert", "tiiii>t") { a throws(SQLError) in
       try MySQLValue(a[0], a.type(1)).converted(to: a.type(3), a.context)
     },
+    // The last argument is a `MissingDay`.
+    MySQLFunction("_compared", "tiiiii>m") { a throws(SQLError) in
+      guard MySQLValue.Kind(a.type(3)).isTemporal else { return .null }
+      return try MySQLValue(a[0], a.type(1)).compared(
+        as: a.type(3), MissingDay(rawValue: a.integer(5)) ?? .unequal, a.context)
+    },
     MySQLFunction("_fit", "tiitiiitiit>t") { a throws(SQLError) in
       try ColumnFit(a, from: 3).fitted(MySQLValue(a[0], a.type(1)), a.context)
     },

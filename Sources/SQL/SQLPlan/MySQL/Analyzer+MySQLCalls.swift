@@ -61,12 +61,13 @@ extension Analyzer {
     else {
       throw SQLError(mysql: 1582, "Incorrect parameter count in the call to native function '\(name)'")
     }
-    let isBinary = zip(letters, arguments).contains { $0 == "s" && $1.kind == .bytes }
+    let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
     let collation = isBinary ? nil : try mysqlCollation(arguments)
     var values: [TypedExpression] = function.needsCollation ? [.integer(collation == .folded ? 1 : 0)] : []
     for (letter, argument) in zip(letters, arguments) {
       switch letter {
       case "s" where isBinary: values.append(try apply("_characters", [converted(argument, to: .bytea)], .text))
+      case "s" where argument.kind == .bytes: values.append(try apply("_text", [argument, .integer(1)], .text))
       case "j": values.append(try json(argument))
       default:
         values.append(
@@ -126,13 +127,18 @@ extension Analyzer {
       return try a[1].literal?.textValue.flatMap(MySQLType.init(encoded:)).map { type throws(SQLError) in
         try mysqlCast(a[0], to: type)
       }
+    case ("_binary", 1): return a[0].literal?.blobValue.map { .constant(.blob($0), .binaryLiteral) }
+    case ("_latin1", 1): return a[0].literal?.textValue.map { .constant(.text($0), .latin1Literal) }
     case ("nullif", 2):
       let value = try resolveUnknown(a[0])
       return .caseWhen(
         [.init(condition: try mysqlOperator("=", value, a[1]), result: .constant(.null, value.type))], otherwise: value,
         value.type)
     case ("greatest", 2...), ("least", 2...):
-      let type = try a.allSatisfy(\.kind.isNumber) ? mysqlCommonType(a) : comparisonType(a)
+      var type = try a.allSatisfy(\.kind.isNumber) ? mysqlCommonType(a) : comparisonType(a)
+      if type == .numeric, a.contains(where: { !$0.kind.isNumber && !$0.isInteger && $0.type != .unknown }) {
+        type = .float8
+      }
       let values = try a.map { value throws(SQLError) in try converted(value, to: type) }
       let others = (2...a.count).map { ", $\($0)" }.joined()
       return call(

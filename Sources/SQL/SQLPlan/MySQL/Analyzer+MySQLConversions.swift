@@ -107,10 +107,16 @@ extension Analyzer {
   }
 
   /// The values in a type in which they can be compared. Literals give way to columns.
-  func comparable(_ values: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
+  func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
     let type = try comparisonType(values)
-    return try values.map { value throws(SQLError) in
+    return try values.enumerated().map { place, value throws(SQLError) in
       var value = value
+      if MySQLValue.Kind(type).isTemporal {
+        return try compared(value, as: type, MissingDay(symbol, isLeft: place == 0))
+      }
+      if MySQLValue.Kind(type) == .text, value.kind == .bytes {
+        value = try apply("_text", [value, .integer(0)], .text)
+      }
       if type == .int8, value.type == .int2 || value.type == .int4 { return value }
       if type == .text, value.type == .json, !value.isColumn {
         value = try apply("json_unquote", [value], .text)
@@ -118,6 +124,41 @@ extension Analyzer {
       value = try converted(value, to: type.base)
       guard let collation = type.collation, value.type.isFolded != type.isFolded else { return value }
       return .collate(value, collation)
+    }
+  }
+
+  /// A value as the date or time that it is compared with.
+  private func compared(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay) throws(SQLError)
+    -> TypedExpression
+  {
+    // The session binds a parameter only if it is a valid date.
+    let isOpen = value.type == .unknown && value.literal == nil
+    if isOpen || value.isNullLiteral || value.kind.isTemporal || type == .date { return try converted(value, to: type) }
+    if mysql?.contains(.strictComparisons) == true, let literal = value.literal.map({ MySQLValue($0, value.type) }),
+      literal.isTruncated(as: type, .standard)
+    {
+      throw SQLError(
+        .invalidDatetimeFormat, "Truncated incorrect \(type == .time ? "time" : "datetime") value: '\(literal.text())'")
+    }
+    if let literal = value.literal, value.type == .unknown,
+      MySQLValue(literal, .unknown).exactly(as: type, .standard) != nil
+    {
+      return try converted(value, to: type)
+    }
+    let source = try value.kind == .other ? converted(value, to: .text) : value
+    return try apply(
+      "_compared", [source] + source.type.literals + type.literals + [.integer(Int(missing.rawValue))], type)
+  }
+
+  /// Whether texts are taken as bytes beside these values. Literals and parameters of bytes give way to a text column.
+  func areBinary(_ values: [TypedExpression]) -> Bool {
+    let bytes = values.filter { $0.kind == .bytes }
+    guard values.contains(where: { $0.kind == .text && !$0.relations.isEmpty }) else { return !bytes.isEmpty }
+    return bytes.contains { value in
+      if case .parameter = value { return false }
+      guard value.type == .hexadecimalLiteral || value.type == .binaryLiteral, let literal = value.literal?.blobValue
+      else { return true }
+      return String(validating: literal, as: UTF8.self) == nil
     }
   }
 
@@ -144,10 +185,12 @@ extension Analyzer {
     if kinds.contains(.time) { return .time }
     if kinds.contains(where: \.isNumber) {
       if known.allSatisfy(\.isInteger), takesLiterals(.int8) { return .int8 }
-      return known.allSatisfy { $0.isInteger || $0.kind == .decimal } ? .numeric : .float8
+      // As in MariaDB, a text and an integer are compared exactly; a text and a decimal only if the text is constant.
+      let hasDecimal = known.contains { $0.kind == .decimal && $0.type != .unsignedInteger && $0.type != .wholeNumber }
+      let hasTextColumn = known.contains { !$0.kind.isNumber && !$0.relations.isEmpty }
+      return kinds.contains(.double) || hasDecimal && hasTextColumn ? .float8 : .numeric
     }
-    // A text column stays what it is against a hexadecimal literal.
-    if known.contains(where: { $0.type == .bytea }) || kinds == [.bytes] { return .bytea }
+    if areBinary(values) { return .bytea }
     return .text.with(collation: try mysqlCollation(values))
   }
 }

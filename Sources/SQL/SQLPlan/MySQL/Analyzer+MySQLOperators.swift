@@ -68,7 +68,7 @@ extension Analyzer {
       return try arithmetic("*", .integer(-1), right.type == .unsignedInteger ? retyped(right, .wholeNumber) : right)
     }
     guard "+-*/%".contains(symbol) else {
-      let pair = try comparable([left, right])
+      let pair = try comparable([left, right], by: symbol)
       return try operatorCall(["pg_catalog", symbol], pair[0], pair[1], at: -1)
     }
     return try arithmetic(symbol, left, right)

@@ -1,0 +1,34 @@
+import SQLTypes
+
+/// MySQL's latin1: Windows' code page 1252, with control characters in its five gaps. Every byte is a character, so
+/// binary data survives the way to UTF-8 and back.
+package enum MySQLLatin1 {
+  /// The characters of 0x80 to 0x9F. All other bytes are their own code points.
+  private static let upper = Array(
+    "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ".unicodeScalars)
+
+  /// The text that the bytes stand for.
+  package static func text(_ bytes: some Sequence<UInt8>) -> String {
+    String(String.UnicodeScalarView(bytes.lazy.map { $0 &- 0x80 < 32 ? upper[Int($0) - 0x80] : Unicode.Scalar($0) }))
+  }
+
+  /// The bytes of a text. Characters that latin1 does not have become `?`.
+  package static func bytes(_ text: String) -> [UInt8] {
+    text.unicodeScalars.map { scalar in
+      if let byte = UInt8(exactly: scalar.value), byte &- 0x80 >= 32 { return byte }
+      return upper.firstIndex(of: scalar).map { 0x80 + UInt8($0) } ?? UInt8(ascii: "?")
+    }
+  }
+}
+
+extension SQLType {
+  /// A text that a client has sent in latin1. Where bytes are needed, it gives those that were sent.
+  package static let latin1Literal = SQLType.text.with(modifier: 1)
+}
+
+extension MySQLValue {
+  /// A text that a client has sent in latin1.
+  package static func latin1(_ text: String) -> MySQLValue {
+    MySQLValue(.text(text), text.utf8.allSatisfy { $0 < 0x80 } ? .unknown : .latin1Literal)
+  }
+}

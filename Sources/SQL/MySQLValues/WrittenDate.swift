@@ -1,0 +1,139 @@
+import SQLTypes
+
+/// The fields with which a text begins, if it begins with a date. The day need not exist: `2020-04-31`, `2020-00-00`.
+struct WrittenDate {
+  var year: Int
+  var month: Int
+  var day: Int
+  /// Microseconds since midnight.
+  var time: Int64
+  var hasTime: Bool
+  /// Whether the time follows a blank or `T`, or all fields are one number. Otherwise the text may be a time alone.
+  var isTimeApart: Bool
+  /// Whether something else follows, such as a time zone. MySQL ignores it, except in strict writes.
+  var isTruncated: Bool
+
+  /// Reads `2024-02-29 13:05:00.5` with any punctuation, and `20240229130500`; years may have two digits.
+  init?(_ text: String) {
+    var rest = Array(text.utf8).drop(while: isBlank)
+    if rest.first == UInt8(ascii: "+") { rest.removeFirst() }
+    var fields = [rest.takeDigits()]
+    isTimeApart = fields[0].count > 4
+    if isTimeApart {
+      guard let packed = Self.unpacked(fields[0], &rest) else { return nil }
+      fields = packed
+    } else {
+      while fields.count < 6, let mark = rest.first {
+        let isApart = fields.count == 3 && (isBlank(mark) || mark == UInt8(ascii: "T"))
+        var next = isApart && isBlank(mark) ? rest.drop(while: isBlank) : rest.dropFirst()
+        guard isApart || isPunctuation(mark) else { break }
+        guard next.first.map(isDigit) == true else {
+          if next.isEmpty { rest = next }
+          break
+        }
+        fields.append(next.takeDigits())
+        (rest, isTimeApart) = (next, isTimeApart || isApart)
+      }
+    }
+    guard fields.count >= 3, !fields[0].isEmpty, fields.allSatisfy({ $0.count <= 9 }) else { return nil }
+    let numbers = (fields.map(number) + [0, 0, 0]).map { Int($0) }
+    guard zip(numbers, [9999, 12, 31, 23, 59, 59]).allSatisfy({ $0 <= $1 }) else { return nil }
+    (year, month, day, hasTime) = (numbers[0], numbers[1], numbers[2], fields.count > 3)
+    if fields[0].count == 2, year + month + day > 0 { year += year < 70 ? 2000 : 1900 }
+    time = Int64(numbers[3] * 3600 + numbers[4] * 60 + numbers[5]) * MySQLMoment.second
+    if fields.count == 6 { time += rest.takeFraction() }
+    isTruncated = !rest.allSatisfy(isBlank)
+  }
+
+  /// The fields of `20240229130500` or `20240229T130500`.
+  private static func unpacked(_ first: ArraySlice<UInt8>, _ rest: inout ArraySlice<UInt8>) -> [ArraySlice<UInt8>]? {
+    var digits = Array(first)
+    if rest.first == UInt8(ascii: "T") {
+      rest.removeFirst()
+      digits += rest.takeDigits()
+    }
+    guard digits.count <= 14, rest.drop(while: isBlank).first.map(isDigit) != true else { return nil }
+    let yearDigits = digits.count == 8 || digits.count == 14 ? 4 : 2
+    return [digits.prefix(yearDigits)]
+      + stride(from: yearDigits, to: digits.count, by: 2).prefix(5).map { digits[$0...].prefix(2) }
+  }
+
+  /// nil if there is no such day.
+  var moment: MySQLMoment? {
+    var moment = MySQLMoment(year: year, month: month, day: day, time: time)
+    moment?.hasTime = hasTime
+    return moment
+  }
+
+  /// For a day that does not exist, the timestamp of the next one that does.
+  var nextTimestamp: Int64 {
+    let next = month == 0 ? 1 : day == 0 ? month : month + 1
+    return CivilCalendar.days(year: year, month: min(next, 12), day: 1) * MySQLMoment.dayLength
+  }
+}
+
+/// What a comparison uses in place of a day that does not exist. MySQL compares field by field, so April 31 lies between
+/// the last moment of April and the first of May, and equals neither.
+package enum MissingDay: Int64, Sendable {
+  case unequal, momentBefore, momentAfter
+
+  /// The stand-in that keeps the result of `left symbol right`.
+  package init(_ symbol: String, isLeft: Bool) {
+    switch symbol {
+    case "<", ">=": self = isLeft ? .momentBefore : .momentAfter
+    case ">", "<=": self = isLeft ? .momentAfter : .momentBefore
+    default: self = .unequal
+    }
+  }
+}
+
+extension MySQLValue {
+  /// A text or number as the date or time that a comparison uses. What cannot be read is the zero date or zero time.
+  func compared(as target: SQLType, _ missing: MissingDay, _ context: ConversionContext) throws(SQLError)
+    -> StoredValue
+  {
+    let stored = try converted(to: target, context)
+    guard stored.isNull else { return stored }
+    if Kind(target) == .time { return .integer(0) }
+    guard let written = writtenDate(context) else { return .integer(.min) }
+    if missing == .unequal { return .integer(.max - 1) }
+    let next = written.nextTimestamp
+    let instant = target.base == .timestamptz ? context.timeZone.instant(wallClock: next) : next
+    return .integer(missing == .momentBefore ? instant - 1 : instant)
+  }
+
+  /// Whether a text or number is no date or time at all, or has more behind it.
+  package func isTruncated(as target: SQLType, _ context: ConversionContext) -> Bool {
+    guard !value.isNull, !Kind(type).isTemporal else { return false }
+    if Kind(target) == .time { return MySQLTime.scan(text(context))?.isTruncated != false }
+    guard let written = writtenDate(context) else { return !Kind(type).isNumber || double(context) != 0 }
+    return written.isTruncated && !Kind(type).isNumber
+  }
+
+  func writtenDate(_ context: ConversionContext) -> WrittenDate? {
+    if Kind(type) == .integer, let number = value.integerValue { return WrittenDate(padded(number, 6)) }
+    return WrittenDate(text(context))
+  }
+}
+
+func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte &- 9 < 5 }
+
+private func isPunctuation(_ byte: UInt8) -> Bool {
+  (0x21...0x7e).contains(byte) && !isDigit(byte) && (byte | 0x20) &- 0x61 >= 26
+}
+
+extension ArraySlice<UInt8> {
+  /// Removes the digits at the start and returns them.
+  mutating func takeDigits() -> ArraySlice<UInt8> {
+    let digits = prefix(while: isDigit)
+    removeFirst(digits.count)
+    return digits
+  }
+
+  /// Removes a point with its digits from the start and returns their microseconds.
+  mutating func takeFraction() -> Int64 {
+    guard first == UInt8(ascii: ".") else { return 0 }
+    removeFirst()
+    return fraction(takeDigits())
+  }
+}
