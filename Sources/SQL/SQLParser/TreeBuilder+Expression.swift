@@ -62,6 +62,7 @@ extension TreeBuilder {
     case "List": return .row(try expressions(body.list("items")), location: location)
     case "CurrentOfExpr": throw unsupported("WHERE CURRENT OF")
     case "XmlExpr", "XmlSerialize": throw unsupported("XML", at: location)
+    // Unreachable: the grammar has no other expression.
     default: throw unsupported(Self.words(type), at: location)
     }
   }
@@ -135,6 +136,7 @@ extension TreeBuilder {
       return .between(
         try required(body["lexpr"]), low: bounds[0], high: bounds[1], isNegated: kind.hasPrefix("AEXPR_NOT"),
         isSymmetric: kind.hasSuffix("SYM"), location: location)
+    // Unreachable: the grammar has no other operation.
     default: throw unsupported(name.joined(separator: "."), at: location)
     }
   }

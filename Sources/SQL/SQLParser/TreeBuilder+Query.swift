@@ -173,6 +173,7 @@ extension TreeBuilder {
       case "JoinExpr": return .join(try self.join(body))
       case "RangeTableSample": return try self.sample(body)
       case "RangeTableFunc": throw self.unsupported("XMLTABLE", at: body.location)
+      // Unreachable: the grammar has no other entry of FROM.
       default: throw self.unsupported(Self.words(type))
       }
     }

@@ -1,0 +1,69 @@
+import MySQLParser
+import SQLTypes
+import Testing
+
+// Each line has the function that refuses, a text, and a part of the message. tools/lint checks that no refusal lacks one.
+// A tilde stands for a byte that is not UTF-8.
+
+private let statements = """
+  word | SELECT x'g' | near 'x'g'
+  quoted | SELECT 'a | the quote is not closed
+  comment | SELECT /* a | the comment is not closed
+  text | SELECT a~ | Invalid utf8mb4 character string outside of quotes. SET NAMES tells the server another character set
+  call | SELECT _f(1) | function _f does not exist
+  element | CREATE TABLE t (a int, SPATIAL KEY (a)) | a spatial index
+  column | CREATE TABLE t (a int ON UPDATE 1) | Invalid ON UPDATE clause for 'a' column
+  type | CREATE TABLE t (a colour) | Unknown data type: 'colour'
+  checked | CREATE TABLE t (a char(300)) | The length or precision 300 is too big for char; the maximum is 255
+  checked | CREATE TABLE t (a decimal(3, 4)) | The scale of a number is at most 38, and at most its precision
+  definition | CREATE TRIGGER g | CREATE TRIGGER is not supported
+  definition | CREATE colour | near 'colour
+  definition | ALTER INDEX i | ALTER INDEX is not supported
+  view | CREATE VIEW v AS SELECT 1 WITH CHECK OPTION | WITH CHECK OPTION
+  alteration | ALTER TABLE t PARTITION BY HASH (a) | partitioning a table anew
+  alteration | ALTER TABLE t colour | near 'colour
+  alteration | ALTER TABLE t TRUNCATE a | near 'a
+  partitioning | CREATE TABLE t (a int) PARTITION BY chance (a) | HASH, KEY, RANGE or LIST
+  partitioning | CREATE TABLE t (a int) PARTITION BY RANGE (a + 1) | partitioning by this expression
+  partitioning | CREATE TABLE t (a int) PARTITION BY HASH (a) PARTITIONS 0 | A table has 1 to 8192 partitions
+  partitioning | CREATE TABLE t (a int) PARTITION BY RANGE (a) SUBPARTITION BY HASH (a) | SUBPARTITION
+  comparison | SELECT a IS b | NULL, TRUE or FALSE
+  predicate | SELECT a NOT b | SQL syntax
+  operand | SELECT 1 + FROM | an expression
+  unit | SELECT a + INTERVAL 1 colour | a unit such as DAY
+  placeholder | SELECT ?, ? | near '?
+  variable | CREATE VIEW v AS SELECT @a | A view, default or check cannot contain a variable
+  variable | SELECT @@colour | Unknown system variable 'colour'
+  into | SELECT 1 INTO OUTFILE 'f' | writing a file on the server
+  table | SELECT * FROM t PARTITION (a, b) | naming several partitions
+  statement | ANALYZE t | TABLE
+  statement | FLUSH TABLES WITH READ LOCK | FLUSH TABLES with a lock
+  statement | XA START 'a' | XA is not supported
+  statement | colour | a statement
+  explain | EXPLAIN DROP TABLE t | EXPLAIN of this statement
+  lockTables | LOCK t | TABLES
+  lockTables | LOCK TABLES t | READ or WRITE
+  transactionOption | SET TRANSACTION ISOLATION LEVEL colour | an isolation level
+  settings | SET GLOBAL a = 1 | SET GLOBAL
+  load | LOAD DATA INFILE 'f' INTO TABLE t | reading a file on the server, without LOCAL,
+  load | LOAD DATA LOCAL INFILE 'f' INTO TABLE t FIELDS TERMINATED BY '' | a file with fields of fixed width
+  parse | SELECT 1 a b | near 'b
+  expect | DELETE FROM t ORDER a | BY is expected
+  take | LOAD DATA LOCAL INFILE 1 | a string is expected
+  descend | SELECT \(String(repeating: "- ", count: 401))a | the statement is nested deeper than 400 levels
+  word | CREATE TABLE t (a text COLLATE 1) | a name
+  name | DROP TABLE 1 | a name
+  integer | CREATE TABLE t (a char(b)) | a whole number
+  """
+
+@Test("Every refusal of MySQL's parser reaches the caller")
+func refusedMySQLStatements() {
+  for line in statements.split(separator: "\n") {
+    let parts = line.split(separator: " | ")
+    let error = #expect(throws: SQLError.self, "\(line.prefix(100))") {
+      var script = MySQLScript(parts[1].utf8.map { $0 == UInt8(ascii: "~") ? 0xff : $0 })
+      _ = try MySQLParser.parse(script.next([]).text, mode: [], arguments: [.init(.integer(1), .int8)]) { _ in nil }
+    }
+    #expect(error?.message.contains(parts[2]) == true, "\(line.prefix(100))")
+  }
+}
