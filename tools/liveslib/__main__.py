@@ -92,6 +92,8 @@ class Check:
         self.stages = Stages(pair, cluster, given.scratch)
         self.began = self.last_progress = time.monotonic()
         self.lives = self.findings = 0
+        # The seed with which each error was first reported.
+        self.summaries: dict[str, int] = {}
         # The lives that wait for the stages, by their seeds.
         self.batch: dict[int, Run] = {}
 
@@ -159,6 +161,12 @@ class Check:
         seconds = time.monotonic() - self.began
         print(f"WRONG: seed {', '.join(map(str, seeds))}, after {seconds:.0f} s: {stage + ': ' if stage else ''}"
               f"{finding.difference.kind} {finding.difference.detail}".strip(), flush=True)
+        if finding.summary in self.summaries:
+            print(f"-- The same errors as with seed {self.summaries[finding.summary]}\n")
+            self.clean_up(runs)
+            return
+        if finding.summary:
+            self.summaries[finding.summary] = seeds[0]
         try:
             self.clean_up(runs)
             if finding.steps and self.given.shrink_seconds:

@@ -33,6 +33,7 @@ MYSQL_BAD_ROW = r"^(1048|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|
 REFUSALS = [
     Exclusion("sql.md, ALTER TABLE: another type for a column that a generated column uses", kunlog="^0A000: .*generated column"),
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
+    Exclusion("sql.md, Keys: of types with several texts for one value; arrays for partitions", kunlog="^0A000: .*keys of type"),
 ]
 
 # If both servers have failed, the life goes on. If only one has, their rows differ, and the life ends without a finding.
@@ -40,6 +41,9 @@ DIFFERENCES = [
     Exclusion(
         "sql.md: rows come in any order, so a statement with several bad rows or values may report another one",
         reference=POSTGRESQL_BAD_ROW, kunlog=POSTGRESQL_BAD_ROW),
+    Exclusion(
+        "sql.md: a definition with several faults may report another one",
+        "^(CREATE|ALTER) ", r"^(2[23B]...|42...|0A000): ", r"^(2[23B]...|42...|0A000): "),
     Exclusion("the same in MySQL's dialect", reference=MYSQL_BAD_ROW, kunlog=MYSQL_BAD_ROW),
     Exclusion(
         "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",

@@ -46,7 +46,7 @@ class MySQLLife(Life):
     def as_text(self, column: Column) -> str:
         if column.type.family == "binary":
             return f"hex({column.name})"
-        return f"{column.name} + 0" if column.type.family == "bit" else f"CAST({column.name} AS BINARY)"
+        return f"{column.name} + 0" if column.type.family == "bit" else f"CAST(concat({column.name}) AS BINARY)"
 
     def read_tables(self) -> list[Table]:
         tables: dict[str | None, Table] = {}

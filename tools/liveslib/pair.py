@@ -6,8 +6,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
+from benchlib.common import Failure
 from compatlib.comparison import Difference, compare, compare_one
-from compatlib.connection import Answer
+from compatlib.connection import TIMEOUT, Answer
 
 from .exclusions import DIFFERENCES, REFUSALS, comparable, for_reference
 from .servers import LOST, Server
@@ -30,6 +31,12 @@ class Finding:
     def signature(self) -> tuple[str, ...]:
         """Stays the same while a script is shrunk."""
         return self.stage, self.difference.kind, self.expected.sqlstate, self.found.sqlstate
+
+    @property
+    def summary(self) -> str:
+        """Without names and values, so that findings with one cause often have the same."""
+        errors = re.sub(r'".*"|type .*|\'.*\'|`.*`|\d+', "…", self.found.message or self.expected.message, flags=re.DOTALL)
+        return " ".join([*self.signature, errors]) if self.expected.sqlstate or self.found.sqlstate else ""
 
     @property
     def is_fatal(self) -> bool:
@@ -88,7 +95,10 @@ class Pair:
             server.drop(schema)
 
     def ask_reference(self, step: Step) -> Answer:
-        return comparable(self.reference.run(replace(step, sql=for_reference(step.sql))))
+        answer = self.reference.run(replace(step, sql=for_reference(step.sql)))
+        if answer.sqlstate in (LOST, TIMEOUT):
+            raise Failure(f"{self.reference.name} does not answer ({answer.message}): {step.line()}")
+        return comparable(answer)
 
     def follow(self, run: Run, steps: Iterable[Step]) -> None:
         for step in steps:

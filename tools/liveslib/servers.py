@@ -187,7 +187,8 @@ class MySQLServer(Server):
         self.connections: dict[int, Any] = {}
 
     def run(self, step: Step) -> Answer:
-        is_prepared = step.sending is Sending.PARAMETERS
+        # The driver cannot read the rows of a prepared RETURNING from MariaDB.
+        is_prepared = step.sending is Sending.PARAMETERS and " RETURNING " not in step.sql
         try:
             if step.session not in self.connections:
                 self.connections[step.session] = connect(self.port(step.session), TIMEOUT_SECONDS)
