@@ -96,7 +96,7 @@ extension Planner {
 
   /// A view's query with the schemas of the relations that it names: it then reads the same in every session.
   package func qualified(_ query: String) throws(SQLError) -> String {
-    try replacingNames(in: query, qualifiedName)
+    try replacingNames(in: resolvingLiterals(inQuery: query), qualifiedName)
   }
 
   func qualifiedName(_ place: Analyzer.Reference) -> String? {
@@ -134,7 +134,10 @@ extension Planner {
 
   /// What the rows of a partition meet, as SQL text; nil: all do.
   package func partitionCondition(of table: ObjectID) -> String? {
-    catalog.partitionConstraint(table.rawValue)
+    // Other date styles print zones as abbreviations, which may read back as other zones.
+    var standard = self
+    standard.session.settings["datestyle"] = nil
+    return standard.catalog.partitionConstraint(table.rawValue)
   }
 
   /// The names and types that a view's query gives; nil where it cannot be read any more.

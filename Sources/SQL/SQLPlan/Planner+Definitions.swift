@@ -28,9 +28,15 @@ extension Planner {
     guard !typed.mustStayLocal else {
       throw analyzer.unsupported("a function that only compute nodes can run in CHECK")
     }
+    // Tablets get the values that the stored text has: `'today'` is the day of the definition.
+    let stored = try analyzer.storedText(expression, on: definition)
+    analyzer.text = nil
+    let resolved = try analyzer.coerceToBoolean(
+      analyzer.analyze(analyzer.parseExpression(stored), scope), clause: "CHECK", at: -1)
+    analyzer.text = text
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
     writer.inlinesConstants = true
-    let storage = try writer.expression(typed)
+    let storage = try writer.expression(resolved)
     guard writer.parameters.isEmpty else {
       throw analyzer.unsupported("a function of the session in CHECK", at: analyzer.location(expression))
     }
@@ -38,7 +44,7 @@ extension Planner {
     typed.visit { if case .column(_, let index, _) = $0 { read.insert(index) } }
     return CheckTranslation(
       column: read.count == 1 ? read.first.map { columns[$0].name } : nil,
-      expression: try analyzer.storedText(expression, on: definition),
+      expression: stored,
       storageExpression: storage)
   }
 
@@ -63,12 +69,13 @@ extension Planner {
         hint: "You will need to rewrite or cast the expression.")
     }
     _ = try analyzer.coerce(typed, to: type, .assignment, at: analyzer.location(expression))
-    let written = try ExpressionText.text(expression)
+    var written = try ExpressionText.text(expression)
+    // A plain literal is shown with its type.
+    if case .constant(.string, _) = expression { written += "::\(DefinitionWriter.name(of: type.base))" }
+    written = try resolvingLiterals(inExpression: written)
     if !analyzer.dependencies.called.isEmpty {
       return String(try qualified("SELECT " + written).dropFirst("SELECT ".count))
     }
-    // A plain literal is shown with its type.
-    if case .constant(.string, _) = expression { return "\(written)::\(DefinitionWriter.name(of: type.base))" }
     return written
   }
 
@@ -77,8 +84,10 @@ extension Planner {
     var uses: [SequenceUse] = []
     for table in image.tables.values.sorted(by: { $0.id < $1.id }) {
       for column in table.columns where column.sequenceID.map(sequences.contains) != true {
-        // Few defaults call nextval; the others need no parsing.
-        guard column.defaultExpression?.contains("nextval") == true else { continue }
+        // Few defaults name a sequence; the others need no parsing.
+        guard let text = column.defaultExpression, text.contains("nextval") || text.contains("::regclass") else {
+          continue
+        }
         let analyzer = Analyzer(planner: self, text: nil)
         guard (try? analyzer.defaultValue(column)) != nil else { continue }
         let called = analyzer.dependencies.sequences.intersection(sequences)

@@ -84,12 +84,13 @@ extension DefinitionCommands {
     }
     for view in before.views.values.sorted(by: { $0.id < $1.id }) where view.dependencies.contains(where: changed) {
       let query = try planner.query(of: view, writtenFor: before, columns: [:])
-      guard query != view.query, let now = after.views[view.id] else { continue }
-      commands.append(
+      guard query != view.query else { continue }
+      // Before the rename, which itself rewrites the names in the query's literals.
+      commands.insert(
         .createView(
           ViewDraft(
-            schemaID: now.schemaID, name: now.name, ownerID: now.ownerID, query: query, columns: now.columns,
-            dependencies: now.dependencies), orReplace: true))
+            schemaID: view.schemaID, name: view.name, ownerID: view.ownerID, query: query, columns: view.columns,
+            dependencies: view.dependencies), orReplace: true), at: commands.count - 1)
     }
     try await session.append(commands)
   }
@@ -100,6 +101,7 @@ extension DefinitionCommands {
     guard case .table(let table) = relation else {
       throw SQLError(.featureNotSupported, "renaming columns of a \(relation.kindName) is not supported")
     }
+    try await session.awaitSchemaChange(of: table.id, scope)
     try await session.lockForDefinition([table.id])
     let alteration = TableAlteration(self, table.id, text: text, scope)
     try alteration.renameColumn(column, to: newName)

@@ -350,6 +350,8 @@ extension AlterTableAction {
 extension ComputeSession {
   /// The planner for an image that is not recorded yet, or not any more.
   func alterationPlanner(_ image: Image) -> Planner {
-    Planner(image: image, session: info, functions: dialect.functions, parse: Dialect.parseStored)
+    var info = info
+    info.transactionMicroseconds = transactionMicroseconds
+    return Planner(image: image, session: info, functions: dialect.functions, parse: Dialect.parseStored)
   }
 }

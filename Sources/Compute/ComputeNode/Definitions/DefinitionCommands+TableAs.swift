@@ -116,6 +116,7 @@ extension DefinitionCommands {
     var parts = TableParts()
     for like in likes.reversed() {
       let source = try session.catalog.table(like.table, text: text)
+      try session.catalog.check(.select, on: source.id)
       var columns: [ColumnDraft] = []
       for column in source.columns {
         var copy = ColumnDraft(name: column.name, type: column.type, isNotNull: column.isNotNull)

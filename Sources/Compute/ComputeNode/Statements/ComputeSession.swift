@@ -367,16 +367,18 @@ extension ComputeSession {
   func planner(isOwn: Bool = false) -> any StatementPlanning {
     var info = info
     (info.variables, info.ignoresPolicies) = (isOwn ? nil : routines.statement?.variables, isOwn || isAltering)
+    info.transactionMicroseconds = transactionMicroseconds
     return services.planning(image, info, dialect.functions)
   }
 
   /// The session's state as planning needs it.
   var info: SessionInfo {
     if let cachedInfo { return cachedInfo }
-    let info = SessionInfo(
+    var info = SessionInfo(
       user: user, database: database, searchPath: searchPath.map { $0 == "$user" ? user : $0 },
       processID: client?.processID ?? 0,
       timeZone: settings.known("TimeZone"), settings: settings.all)
+    info.timeZones = TimeZoneSource { TimeZones.found($0) }
     cachedInfo = info
     return info
   }
@@ -403,7 +405,7 @@ extension ComputeSession {
   }
 
   /// The result of now(): microseconds since 2000-01-01 UTC.
-  private var transactionMicroseconds: Int64 { transaction?.startMicroseconds ?? statementMicroseconds }
+  var transactionMicroseconds: Int64 { transaction?.startMicroseconds ?? statementMicroseconds }
 
   /// The session's state for functions that run on shards.
   var shardSession: ShardSession {

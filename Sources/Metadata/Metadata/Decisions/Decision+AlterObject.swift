@@ -3,6 +3,13 @@ import SQLTypes
 /// RENAME TO, SET SCHEMA and OWNER TO.
 extension Decision {
   mutating func alterObject(_ id: ObjectID, _ change: ObjectChange) throws(Rejection) {
+    let before = image
+    try apply(change, to: id)
+    if case .owner = change { return }
+    try followRenames(of: id, since: before)
+  }
+
+  private mutating func apply(_ change: ObjectChange, to id: ObjectID) throws(Rejection) {
     if let schema = image.schemas[id] { return try alter(schema, change) }
     if let database = image.databases[id] { return try alter(database, change) }
     switch image.relation(id) {

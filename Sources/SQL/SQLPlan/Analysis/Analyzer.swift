@@ -31,6 +31,10 @@ final class Analyzer {
   var columnLocations: [TypedExpression: SourceLocation] = [:]
   /// The last location of a quoted literal: it is only parsed as a value when its type is known.
   var literalLocations: [String: SourceLocation] = [:]
+  /// The quoted literals that have been read as values; nil unless the caller wants them.
+  var readLiterals: [Literal]?
+  /// How the session reads literals; nil if its time zone is unknown.
+  lazy var conversion = planner.session.conversion
   /// Aliases of relations in FROM.
   var aliases: [Int: String] = [:]
   /// The oids of tables, views and system relations that FROM names, by their entries of the range table.

@@ -47,6 +47,10 @@ package struct SessionInfo: Sendable, Hashable {
   package var variables: RoutineVariables?
   /// For what the compute node itself asks, for foreign keys and the like.
   package var ignoresPolicies = false
+  /// Where the names of time zones are looked up.
+  package var timeZones = TimeZoneSource { _ in nil }
+  /// What `'now'` means in a definition, in microseconds since 2000-01-01 UTC. Plans do not depend on it.
+  package var transactionMicroseconds: Int64 = 0
   package init(
     user: String, database: String, searchPath: [String] = ["$user", "public"], processID: Int32 = 0,
     timeZone: String = "UTC", settings: [String: String] = [:]

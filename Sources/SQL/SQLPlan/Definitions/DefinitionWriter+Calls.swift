@@ -14,7 +14,7 @@ extension DefinitionWriter {
     if type.oid == SQLType.regclass.oid, let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }) {
       return CatalogView.literal(catalog.displayName(oid) ?? String(oid)) + label
     }
-    let text = ValueText.text(value, type)
+    let text = catalog.text(of: value, type)
     switch type.oid {
     case SQLType.bool.oid: return text == "t" ? "true" : "false"
     case SQLType.int4.oid: return text.hasPrefix("-") ? "'\(text)'" + label : text

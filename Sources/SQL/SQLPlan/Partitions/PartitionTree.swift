@@ -138,7 +138,7 @@ package struct PartitionRouter: Sendable {
 
   private func noPartition(_ node: PartitionTree.Node, _ key: [StoredValue]) -> SQLError {
     let names = node.keyNames.map(quoteIdentifier).joined(separator: ", ")
-    let values = zip(key, node.keyTypes).map(ValueText.text).joined(separator: ", ")
+    let values = zip(key, node.keyTypes).map { ValueText.text($0, $1, .standard) }.joined(separator: ", ")
     return SQLError(
       .checkViolation, "no partition of relation \"\(node.name)\" found for row",
       detail: "Partition key of the failing row contains (\(names)) = (\(values)).", table: node.name)

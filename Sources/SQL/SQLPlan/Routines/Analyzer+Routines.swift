@@ -213,7 +213,8 @@ extension Analyzer {
 
   /// An analysed expression over a table as the catalog keeps it: users' functions have their schemas.
   func storedText(_ expression: Expression, on table: TableDefinition) throws(SQLError) -> String {
-    let written = try ExpressionText.text(expression)
+    let written = try planner.resolvingLiterals(
+      inExpression: ExpressionText.text(expression), on: table, rows: [table.name])
     guard !dependencies.called.isEmpty else { return written }
     return String(
       try planner.condition("(\(written)) ISNULL", on: table, rows: [table.name]).text.dropFirst().dropLast(

@@ -156,6 +156,7 @@ extension Planner {
     text: String, columns: [String], dependencies: [ObjectID]
   ) {
     guard !text.isEmpty else { return ("", [], []) }
+    let text = try resolvingLiterals(inExpression: text, on: table, rows: rows)
     let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
     analyzer.clause = .whereClause
     for name in rows { _ = analyzer.addWritten(table, alias: name, scope) }

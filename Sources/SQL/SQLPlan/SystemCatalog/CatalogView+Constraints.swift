@@ -215,7 +215,7 @@ extension CatalogView {
   func boundLiteral(_ value: StoredValue, _ type: SQLType?) -> String {
     guard !value.isNull else { return "NULL" }
     let type = type ?? .text
-    let text = ValueText.text(value, type)
+    let text = self.text(of: value, type)
     return TypeTable.entry(oid: type.oid)?.category == .numeric || type.oid == SQLType.bool.oid
       ? text : Self.literal(text)
   }

@@ -5,7 +5,8 @@ import SQLTypes
 extension CatalogView {
   /// `pg_get_viewdef`.
   func definition(of view: ViewDefinition, isPretty: Bool = false) -> String {
-    (DefinitionReader(catalog: self).query(view, isPretty: isPretty) ?? " " + view.query) + ";"
+    (DefinitionReader(catalog: self).query(view, isPretty: isPretty) ?? " " + RegisteredNames.text(view.query, self))
+      + ";"
   }
 
   /// The same for a materialized view, whose columns are those of its table.
@@ -20,8 +21,13 @@ extension CatalogView {
   /// A check or the condition of an index. Unless it is pretty, operators are in parentheses.
   func condition(_ text: String, of table: TableDefinition, isPretty: Bool = false) -> String {
     if let known = DefinitionReader(catalog: self).condition(text, of: table, isPretty: isPretty) { return known.text }
-    let plain = Self.withoutParentheses(text)
+    let plain = Self.withoutParentheses(RegisteredNames.text(text, self))
     return isPretty ? plain : "(\(plain))"
+  }
+
+  /// A constant of a definition. Times are printed with the session's zone and styles.
+  func text(of value: StoredValue, _ type: SQLType) -> String {
+    ValueText.text(value, type, type.isTemporal ? session.conversion ?? .standard : .standard)
   }
 
   /// `pg_get_expr`: an expression over a table's columns, such as a default. Others are returned as they are.
@@ -30,7 +36,9 @@ extension CatalogView {
     // Most defaults are short words, calls without arguments, or literals with their types. These are printed as they are
     // stored, so they need not be parsed.
     let isWord = !text.contains { "'(-".contains($0) } && text.utf8.count < 10
-    let isLiteral = text.hasPrefix("'") && text.contains("'::") && !text.contains("(")
+    // Times are stored in UTC and printed as the session wants them.
+    let isTime = ["'::time", "'::date", "'::interval", "'::ts"].contains { text.contains($0) }
+    let isLiteral = text.hasPrefix("'") && text.contains("'::") && !text.contains("(") && !isTime
     guard !isWord, !isLiteral, !text.hasSuffix("()"), !text.hasPrefix("nextval("), !text.hasPrefix("FOR VALUES"),
       let table = table.flatMap({ image.tables[ObjectID(rawValue: $0)] })
     else { return text }

@@ -92,7 +92,7 @@ extension CatalogView {
   }
 
   private func sequence(of column: ColumnDefinition, _ text: String) -> UInt32? {
-    guard text.contains("nextval") else { return nil }
+    guard text.contains("::regclass") else { return nil }
     return RegisteredNames.relations(in: text, self).first ?? column.sequenceID?.rawValue
   }
 

@@ -44,7 +44,7 @@ extension CatalogView {
     row["typnotnull"] = .boolean(domain.isNotNull)
     row["typcollation"] = .oid(Self.collation(of: domain.base))
     if let expression = domain.defaultExpression {
-      row["typdefault"] = .text(expression)
+      row["typdefault"] = .text(RegisteredNames.text(expression, self))
       row["typdefaultbin"] = .text(expression)
     }
     return row

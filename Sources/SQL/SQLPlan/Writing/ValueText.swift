@@ -2,8 +2,8 @@ import SQLTypes
 
 /// Formats stored values as PostgreSQL does, for messages.
 enum ValueText {
-  static func text(_ value: StoredValue, _ type: SQLType) -> String {
-    value.isNull ? "null" : TypeOutput.text(value, as: type) ?? "null"
+  static func text(_ value: StoredValue, _ type: SQLType, _ context: ConversionContext) -> String {
+    TypeOutput.text(value, as: type, context: context) ?? "null"
   }
 }
 

@@ -37,8 +37,10 @@ package struct ConversionContext: Sendable {
   /// Whether the texts are those of elements in stored arrays, rather than those that users see.
   package private(set) var isStored = false
 
-  /// UTC, ISO, MDY, no catalog.
+  /// UTC, ISO, MDY, no catalog: for texts that every session reads alike, never for what a client has written.
   package static let standard = ConversionContext()
+  /// For the texts within stored arrays and records.
+  package static let stored = standard.forElements
 
   /// A context with these settings; the rest as in ``standard``.
   package init(

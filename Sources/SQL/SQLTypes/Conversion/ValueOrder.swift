@@ -61,7 +61,7 @@ package enum ValueOrder {
     return shapes.0 == shapes.1 ? 0 : shapes.0.lexicographicallyPrecedes(shapes.1) ? -1 : 1
   }
 
-  private static let storing = ConversionContext.standard.forElements
+  private static let storing = ConversionContext.stored
 
   private static func rank(_ value: StoredValue) -> Int {
     switch value {

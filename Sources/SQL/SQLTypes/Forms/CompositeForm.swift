@@ -43,7 +43,7 @@ package struct CompositeForm: TypeForm {
 
   /// The fields of a stored value; those that were added since it was stored are null.
   package func fields(_ value: StoredValue) -> [StoredValue] {
-    let storing = ConversionContext.standard.forElements
+    let storing = ConversionContext.stored
     let texts = (try? RecordText.parse(value.textValue ?? "()")) ?? []
     return attributes.enumerated().map { place, attribute in
       guard place < texts.count, let text = texts[place] else { return .null }

@@ -22,15 +22,24 @@ package struct RangeForm: TypeForm {
     }
     guard isDiscrete else { return RangeValue(lower: lower, upper: upper) }
     var (lower, upper) = (lower, upper)
-    if lower.value != nil, !lower.isInclusive { lower = .init(try next(lower.value), isInclusive: true) }
-    if upper.value != nil, upper.isInclusive { upper = .init(try next(upper.value), isInclusive: false) }
-    if let first = lower.value, let second = upper.value, RangeKey.compare(first, second) >= 0 { return .empty }
+    if hasNext(lower.value), !lower.isInclusive { lower = .init(try next(lower.value), isInclusive: true) }
+    if hasNext(upper.value), upper.isInclusive { upper = .init(try next(upper.value), isInclusive: false) }
+    if let first = lower.value, let second = upper.value, RangeKey.compare(first, second) == 0,
+      !lower.isInclusive || !upper.isInclusive
+    {
+      return .empty
+    }
     return RangeValue(lower: lower, upper: upper)
+  }
+
+  /// An infinite date has no next one, so its bound keeps its inclusion.
+  private func hasNext(_ value: StoredValue?) -> Bool {
+    guard case .integer(let integer)? = value else { return false }
+    return subtype != .date || !CivilCalendar.isInfinite(date: integer)
   }
 
   private func next(_ value: StoredValue?) throws(SQLError) -> StoredValue? {
     guard case .integer(let integer)? = value else { return value }
-    if subtype == .date, CivilCalendar.isInfinite(date: integer) { return value }
     let limit = subtype == .int8 ? Int64.max : subtype == .int4 ? Int64(Int32.max) : CivilCalendar.dateRange.upperBound
     guard integer < limit else {
       throw subtype == .date

@@ -89,7 +89,9 @@ package enum JSONConversion {
     switch type.oid {
     case SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.float4.oid, SQLType.float8.oid,
       SQLType.numeric.oid:
-      guard let text = TypeOutput.text(value, as: type), text.utf8.last.map(isDigit) == true else { return nil }
+      guard let text = TypeOutput.text(value, as: type, context: .standard), text.utf8.last.map(isDigit) == true else {
+        return nil
+      }
       return text
     default: return nil
     }

@@ -31,11 +31,11 @@ struct JSONPathMoment {
 
   var text: String {
     let parts = [
-      days.flatMap { TypeOutput.text(.integer($0), as: .date) },
-      time.flatMap { TypeOutput.text(.integer($0), as: .time) },
+      days.flatMap { TypeOutput.text(.integer($0), as: .date, context: .standard) },
+      time.flatMap { TypeOutput.text(.integer($0), as: .time, context: .standard) },
     ]
     let zone = offsetSeconds.map {
-      "\($0 < 0 ? "-" : "+")\(TypeOutput.text(.integer(Int64(abs($0)) * 1_000_000), as: .time)?.prefix(5) ?? "")"
+      ($0 < 0 ? "-" : "+") + String(DateTimeText.time(Int64(abs($0)) * 1_000_000).prefix(5))
     }
     return parts.compactMap { $0 }.joined(separator: "T") + (zone ?? "")
   }

@@ -60,7 +60,8 @@ extension Analyzer {
     }
     var items: [TypedExpression] = []
     for text in try ArrayText.parse(literal).texts {
-      let value = try text.map { text throws(SQLError) in try TypeInput.parse(text, as: element.base) } ?? .null
+      let value =
+        try text.map { text throws(SQLError) in try TypeInput.parse(text, as: element.base, context: .stored) } ?? .null
       items.append(.constant(value, element.base))
     }
     return items

@@ -1,3 +1,4 @@
+import Metadata
 import SQLTree
 import SQLTypes
 
@@ -102,7 +103,7 @@ extension Analyzer {
         .cannotCoerce, "cannot cast type \(source.displayName) to \(target.base.displayName)", at: location)
     }
     if case .constant(let value, _) = expression,
-      let folded = try ConstantFolder.cast(value, from: source, to: target, session: planner.session)
+      let folded = try ConstantFolder.cast(value, from: source, to: target)
     {
       return .constant(folded, target.base)
     }
@@ -113,10 +114,15 @@ extension Analyzer {
     return .call(TypedExpression.Call(signature: signature, arguments: [expression], type: target.base))
   }
 
-  /// Casts that depend on the session's time zone or the catalog are stable, all others immutable.
+  /// Casts that depend on the session's time zone, its styles or the catalog are stable, all others immutable.
   private func castVolatility(_ source: SQLType, _ target: SQLType) -> Volatility {
     let zoned = [SQLType.timestamptz.oid]
-    if zoned.contains(source.oid) || zoned.contains(target.oid) { return .stable }
+    if [source, target].contains(where: { $0.hasPart { zoned.contains($0.oid) } }) { return .stable }
+    if source.oid == SQLType.time.oid, target.oid == SQLType.timetz.oid { return .stable }
+    // Casts from and to text. A time of day is printed alike in all styles.
+    if source.isTemporal != target.isTemporal, ![SQLType.time.oid, SQLType.timetz.oid].contains(source.oid) {
+      return .stable
+    }
     // The names of an enum's values can change.
     if source.category == .enumeration || target.category == .enumeration { return .stable }
     return source.isRegistered || target.isRegistered ? .stable : .immutable
@@ -178,11 +184,19 @@ extension Analyzer {
     _ literal: String, to target: SQLType, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
     let location = literalLocations[literal] ?? location
-    if target.isRegistered, let name = try registeredConstant(literal, target, at: location) { return name }
+    // The fields of an interval determine the meaning of a number without a unit.
+    let read = target.oid == SQLType.interval.oid ? target : target.base
+    if viewDepth == 0, mysql == nil { readLiterals?.append(Literal(text: literal, type: read, location: location)) }
+    if target.isRegistered, let name = try registeredConstant(literal, target, at: location) {
+      if target.oid == SQLType.regclass.oid, case .constant(.integer(let oid), _) = name,
+        let sequence = UInt32(exactly: oid).flatMap({ planner.image.sequences[ObjectID(rawValue: $0)] })
+      {
+        dependencies.sequences.insert(sequence.id)
+      }
+      return name
+    }
     do throws(SQLError) {
-      // The fields of an interval determine the meaning of a number without a unit.
-      let read = target.oid == SQLType.interval.oid ? target : target.base
-      if let value = try ConstantFolder.input(literal, read, session: planner.session) {
+      if let value = try ConstantFolder.input(literal, read, session: conversion) {
         return .constant(value, read)
       }
     } catch { throw error.at(position(location)) }

@@ -4,30 +4,20 @@ import SQLTypes
 /// for conversions they do not support; the compute node's SQLite then does them.
 enum ConstantFolder {
   /// The value of a quoted literal.
-  static func input(_ text: String, _ type: SQLType, session: SessionInfo) throws(SQLError) -> StoredValue? {
-    if type.category == .dateTime || type.category == .timespan, !hasStandardFormats(session) { return nil }
-    switch type.oid {
-    case SQLType.date.oid, SQLType.time.oid, SQLType.timestamp.oid:
-      // `now`, `today` and so on depend on the transaction that runs the statement.
-      return isRelative(text) ? nil : try moment(text, type)
-    case SQLType.timestamptz.oid:
-      guard !isRelative(text), isUTC(session.timeZone) else { return nil }
-      return try moment(text, type)
-    case SQLType.timetz.oid: return nil
-    default:
-      // Arrays of types that depend on the session are converted by the session.
-      if let element = type.elementType {
-        guard element.category != .dateTime, !element.isRegistered else { return nil }
-      }
-      return type.isRegistered ? nil : try TypeInput.parse(text, as: type)
-    }
-  }
-
-  /// A date or time. Time zone names are known only at execution.
-  private static func moment(_ text: String, _ type: SQLType) throws(SQLError) -> StoredValue? {
+  ///
+  /// - Parameter session: how the session reads times; asked only if the type has any.
+  static func input(
+    _ text: String, _ type: SQLType, session: @autoclosure () -> ConversionContext?
+  ) throws(SQLError) -> StoredValue? {
+    // Names are looked up, and the offset of a time of day depends on the date, when the statement runs.
+    guard !type.hasPart(where: { $0.isRegistered || $0.oid == SQLType.timetz.oid }) else { return nil }
+    guard type.isTemporal else { return try TypeInput.parse(text, as: type, context: .standard) }
+    // `now`, `today` and so on depend on the transaction that runs the statement.
+    guard !isRelative(text), let context = session() else { return nil }
     do throws(SQLError) {
-      return try TypeInput.parse(text, as: type)
+      return try TypeInput.parse(text, as: type, context: context)
     } catch {
+      // The planner may lack the zone that the literal names.
       if error.sqlState == .invalidParameterValue { return nil }
       throw error
     }
@@ -38,19 +28,9 @@ enum ConstantFolder {
     return ["now", "today", "tomorrow", "yesterday"].contains { lowered.contains($0) }
   }
 
-  /// Whether DateStyle and IntervalStyle parse input as the defaults do.
-  private static func hasStandardFormats(_ session: SessionInfo) -> Bool {
-    (session.settings["datestyle"] ?? "ISO, MDY").hasSuffix("MDY")
-      && session.settings["intervalstyle"] != "sql_standard"
-  }
-
-  private static func isUTC(_ zone: String) -> Bool {
-    ["UTC", "GMT", "ETC/UTC", "Z", "ZULU", "UCT"].contains(zone.uppercased())
-  }
-
   /// Casts a constant from one type to another.
   static func cast(
-    _ value: StoredValue, from source: SQLType, to target: SQLType, session: SessionInfo
+    _ value: StoredValue, from source: SQLType, to target: SQLType
   ) throws(SQLError) -> StoredValue? {
     switch (value, target.oid) {
     case (.null, _): return .null

@@ -1,0 +1,77 @@
+import SQLTypes
+
+/// Stored definitions name relations in literals, such as `nextval('public.ticket'::regclass)`. These follow a rename.
+extension Decision {
+  /// Rewrites the literals that name a relation whose name or schema has changed.
+  ///
+  /// - Parameter object: the relation or schema that was altered.
+  mutating func followRenames(of object: ObjectID, since before: Image) throws(Rejection) {
+    let schemaID = before.relation(object)?.schemaID ?? object
+    guard let database = before.containers(of: schemaID).last else { return }
+    let literals = renamedLiterals(in: schemaID, since: before)
+    guard !literals.isEmpty else { return }
+    func renew(_ text: inout String) {
+      for (old, new) in literals { text = TextFunctions.replace(text, old, with: new) }
+    }
+    func renew(_ text: inout String?) { if text != nil { renew(&text!) } }
+    let image = image
+    func isNear(_ id: ObjectID) -> Bool { image.containers(of: id).last == database }
+    for old in image.tables.values.sorted(by: { $0.id < $1.id }) where isNear(old.id) {
+      var table = old
+      for place in table.columns.indices { renew(&table.columns[place].defaultExpression) }
+      for place in table.checks.indices { renew(&table.checks[place].expression) }
+      if table != old { try alter(old.id, changesTablets: false) { $0 = table } }
+      guard var view = image.materializedViews[old.id] else { continue }
+      renew(&view.query)
+      if view != image.materializedViews[old.id] { emit(.materializedView(.created(view))) }
+    }
+    for var view in image.views.values.sorted(by: { $0.id < $1.id }) where isNear(view.id) {
+      renew(&view.query)
+      if view != image.views[view.id] { emit(.viewReplaced(view)) }
+    }
+    for var type in image.types.values.sorted(by: { $0.id < $1.id }) where isNear(type.id) {
+      guard case .domain(var domain) = type.kind else { continue }
+      renew(&domain.defaultExpression)
+      for place in domain.constraints.indices { renew(&domain.constraints[place].expression) }
+      type.kind = .domain(domain)
+      if type != image.types[type.id] { emit(.type(.altered(type))) }
+    }
+    for var function in image.functions.values.sorted(by: { $0.id < $1.id }) where isNear(function.id) {
+      for place in function.arguments.indices { renew(&function.arguments[place].defaultExpression) }
+      if function != image.functions[function.id] { emit(.function(.replaced(function))) }
+    }
+    for old in image.allAttachments where isNear(old.parentID) {
+      var attachment = old
+      switch old.content {
+      case .trigger(var trigger):
+        renew(&trigger.condition)
+        attachment.content = .trigger(trigger)
+      case .policy(var policy):
+        renew(&policy.condition)
+        renew(&policy.check)
+        attachment.content = .policy(policy)
+      case .option(var value):
+        if old.name.hasPrefix(OptionName.columnDefault) { renew(&value) }
+        attachment.content = .option(value)
+      }
+      if attachment != old { emit(.attachment(.set(attachment))) }
+    }
+  }
+
+  /// The former and the present literals of the relations that were in a schema, where they differ.
+  private func renamedLiterals(in schemaID: ObjectID, since before: Image) -> [(old: String, new: String)] {
+    func literal(_ id: ObjectID, in image: Image) -> String? {
+      guard let relation = image.relation(id), let schema = image.schemas[relation.schemaID] else { return nil }
+      let words = schema.session == nil ? [schema.name, relation.name] : [relation.name]
+      return quotedLiteral(words.map(TextFunctions.quoteIdentifier).joined(separator: ".")) + "::regclass"
+    }
+    let isSchemaRenamed = before.schemas[schemaID]?.name != image.schemas[schemaID]?.name
+    let moved = before.relationNames.filter { key, id in
+      key.schemaID == schemaID && (isSchemaRenamed || image.relationNames[key] != id)
+    }
+    return moved.map(\.value).sorted().compactMap { id in
+      guard let old = literal(id, in: before), let new = literal(id, in: image) else { return nil }
+      return (old, new)
+    }
+  }
+}

@@ -1,0 +1,38 @@
+import SQLTypes
+
+/// Finds time zones by name. It comes from the compute node, because the planner reads no files.
+package struct TimeZoneSource: Sendable, Hashable {
+  let find: @Sendable (String) -> TimeZoneRule?
+  package init(_ find: @escaping @Sendable (String) -> TimeZoneRule?) { self.find = find }
+
+  // A process has one database of zones, so sessions do not differ in it.
+  package static func == (left: Self, right: Self) -> Bool { true }
+  package func hash(into hasher: inout Hasher) {}
+}
+
+extension SessionInfo {
+  /// How the session reads and prints values, without the catalog; nil if its time zone is unknown.
+  var conversion: ConversionContext? {
+    var context = ConversionContext(transactionTimestamp: transactionMicroseconds)
+    context.findTimeZone = timeZones.find
+    guard let zone = context.zone(named: timeZone) else { return nil }
+    context.timeZone = zone
+    context.setFormats(
+      dateStyle: settings["datestyle"] ?? "", intervalStyle: settings["intervalstyle"] ?? "",
+      byteaOutput: settings["bytea_output"] ?? "", extraFloatDigits: settings["extra_float_digits"] ?? "")
+    return context
+  }
+}
+
+extension SQLType {
+  /// Whether the type, or a type that it is made of, passes the test.
+  func hasPart(where test: (SQLType) -> Bool) -> Bool {
+    if test(self) { return true }
+    if let element = elementType { return element.hasPart(where: test) }
+    if let range = entry?.form as? RangeForm { return range.subtype.hasPart(where: test) }
+    return definition?.parts.contains { $0.hasPart(where: test) } ?? false
+  }
+
+  /// Whether the meaning of its texts depends on TimeZone, DateStyle, IntervalStyle or the clock.
+  var isTemporal: Bool { hasPart { $0.category == .dateTime || $0.category == .timespan } }
+}
