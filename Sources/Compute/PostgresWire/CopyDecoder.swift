@@ -87,6 +87,7 @@ package struct CopyDecoder: Sendable {
         hasMetEndMarker = true
         return nil
       }
+      try checkText(line)
       if isHeaderPending {
         isHeaderPending = false
         if options.header == .match { try checkHeader(line) }
@@ -98,7 +99,6 @@ package struct CopyDecoder: Sendable {
   }
 
   private mutating func row(_ line: Range<Int>) throws(SQLError) -> [StoredValue] {
-    try checkText(line)
     try split(line)
     let fields = splitter.fields
     // For a table without columns, an empty line is a row.

@@ -135,7 +135,6 @@ struct CopyFieldSplitter: Sendable {
       wasQuoted
       ? column < forceNull.count && forceNull[column]
       : !(column < forceNotNull.count && forceNotNull[column])
-        || (column < forceNull.count && forceNull[column])
     fields.append(Field(range: range, isNull: isNullString && mayBeNull))
   }
 }

@@ -148,6 +148,14 @@ struct CopyDecoderTests {
     ]
     #expect(try decode(",\"\"\n", options) == [[.text(""), .null]])
   }
+
+  @Test func `With both force options on one column, only the quoted null string is null`() throws {
+    let options = [
+      option("format", "csv"), CopyOptions.Option(name: "force_null", argument: .list(["a", "b"])),
+      CopyOptions.Option(name: "force_not_null", argument: .list(["a", "b"])),
+    ]
+    #expect(try decode(",\"\"\n", options) == [[.text(""), .null]])
+  }
 }
 
 @Suite("COPY options")
@@ -277,10 +285,11 @@ struct CopyEncoderTests {
     ) { try CopyOptions([option("encoding", "utf16")], isFrom: true) }
   }
 
-  @Test func `A file in UTF-16 is called so`() {
+  @Test(arguments: ["false", "true"])
+  func `A file in UTF-16 is called so, with or without a header`(header: String) {
     let utf16: [UInt8] = [0xff, 0xfe, 0x31, 0, 0x09, 0, 0x32, 0, 0x0a, 0]
     #expect {
-      try decode(utf16, [], client: "UTF8")
+      try decode(utf16, [option("header", header)], client: "UTF8")
     } throws: { error in
       let error = error as? SQLError
       return error?.message == "invalid byte sequence for encoding \"UTF8\": 0xff"

@@ -50,8 +50,7 @@ extension Analyzer {
       let usesNeighbours =
         isLateral
         && !neighbours(scope, outer: outer).isDisjoint(with: QueryWalker.outerRelations(of: query, rangeTable))
-      let isFenced = !dependencies.called.isEmpty && query.ownExpressions.contains { $0.isVolatile && $0.callsRoutine }
-      let id = rangeTable.add(isFenced ? query.fenced : query, name: alias.name, isLateral: usesNeighbours)
+      let id = rangeTable.add(query, name: alias.name, isLateral: usesNeighbours)
       return (.relation(id), [try scopeItem(id, alias.name, alias, at: location)])
     case .function(let calls, _, let hasOrdinality, let alias, let columns, let location):
       return try functionInFrom(calls, hasOrdinality, alias, columns, scope, at: location)
@@ -84,9 +83,13 @@ extension Analyzer {
   ) throws(SQLError) -> Scope.Item {
     let names = alias?.columnNames ?? []
     var columns = scopeColumns(id)
-    // The fields of a function's records are its columns.
-    if case .setFunction = rangeTable[id].source, let fields = self.columns(of: columns[0].expression) {
-      columns.replaceSubrange(0...0, with: fields)
+    var isScalar = false
+    switch rangeTable[id].source {
+    case .setFunction, .lockstep, .single:
+      isScalar = columns.count == 1 && columns[0].expression.type.composite == nil
+      // The fields of a function's records are its columns.
+      columns = columns.flatMap { self.columns(of: $0.expression) ?? [$0] }
+    default: break
     }
     if mysql != nil, case .table(let table) = rangeTable[id].source {
       columns = MySQLTable(table, planner.image).order.map { columns[$0] }
@@ -99,7 +102,7 @@ extension Analyzer {
     }
     for (place, name) in names.enumerated() { columns[place].name = name }
     if let alias { aliases[id] = alias.name }
-    return Scope.Item(name: alias?.name ?? name, schema: schema, columns: columns, visibleColumns: columns)
+    return Scope.Item(name: alias?.name ?? name, schema: schema, columns: columns, visibleColumns: columns, isScalar: isScalar)
   }
 
   private func table(
@@ -135,6 +138,9 @@ extension Analyzer {
     }
     relations[id] = found.oid
     if case .relation(let relation) = found { guardAccess(to: id, relation.id, .select) }
+    if SystemCatalog.isRestricted(ObjectID(rawValue: found.oid)) {
+      guardAccess(to: id, ObjectID(rawValue: found.oid), .select)
+    }
     return (id, try scopeItem(id, name.name, alias, schema: name.schema, at: name.location))
   }
 
@@ -197,7 +203,7 @@ extension Analyzer {
     } else if !hasOrdinality, let relation = catalogRelation(call) {
       id = relation
     } else if let function = try records == nil ? setFunction(call, scope) : records {
-      let own = name.contains("_array_elements") ? "value" : routine?.columnName ?? alias?.name ?? name
+      let own = Self.columnName(name, routine) ?? alias?.name ?? name
       var columns = [RangeTable.Column(name: own, type: function.type)]
       if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }
       id = rangeTable.add(RangeTable.Entry(name: name, columns: columns, source: .setFunction(function)))
@@ -213,6 +219,12 @@ extension Analyzer {
     return (.relation(id), [try scopeItem(id, name, alias, at: location)])
   }
 
+  /// The name of a function's only OUT parameter; nil if it has none.
+  private static func columnName(_ function: String, _ routine: RoutineCall?) -> String? {
+    if let routine { return routine.columnName }
+    return function.contains("_array_elements") ? "value" : nil
+  }
+
   /// Functions that run in lockstep, row by row.
   private func lockstep(
     _ calls: [FunctionCall], _ hasOrdinality: Bool, _ alias: TableAlias?, _ scope: Scope, at location: SourceLocation
@@ -225,7 +237,8 @@ extension Analyzer {
         throw unsupported("function \(name) in ROWS FROM", at: call.location)
       }
       functions.append(function)
-      columns.append(RangeTable.Column(name: name, type: function.type))
+      let own = Self.columnName(name, try routine(call, scope)) ?? name
+      columns.append(RangeTable.Column(name: own, type: function.type))
     }
     try checkLockstep(functions, at: location)
     if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }

@@ -63,9 +63,9 @@ extension Analyzer {
       targets: targets, from: from, condition: condition, groupBy: groupBy, having: having,
       hasAggregates: hasAggregates, hasWindows: hasWindows)
     select.distinct = try distinct(core, targets, columns, orderBy, scope)
-    // Set-returning functions are expanded after grouping, unless their results are grouped.
+    // Set-returning functions are expanded after groups, windows and DISTINCT ON, unless their results are grouped.
     let isExpandedLate =
-      !functions.isEmpty && (select.isGrouped || select.hasWindows)
+      !functions.isEmpty && (select.isGrouped || select.hasWindows || select.picksRows(before: functions, orderBy))
       && groupBy.allSatisfy { $0.relations.isDisjoint(with: functions) }
     if !isExpandedLate { select.from += functions.map { .relation($0) } }
     if select.isGrouped, mysql?.contains(.onlyFullGroupBy) != false {

@@ -1,22 +1,25 @@
 import SQLTypes
 
-// Set-returning functions in the select list of a query with groups or windows multiply the resulting rows. The grouped
+// Set-returning functions in the select list of a query with groups, windows or DISTINCT ON multiply the resulting rows. The grouped
 // query becomes a subquery in FROM, next to the functions.
 extension Analyzer {
   /// The query with its functions applied after groups and windows; `functions` are their relations.
   func expandingLate(_ query: Query, _ select: Select, functions: [Int]) -> Query {
     var inner = select
     inner.targets = []
-    inner.distinct = .no
+    let picksFirst = select.picksRows(before: functions, query.orderBy)
+    if !picksFirst { inner.distinct = .no }
     func collect(_ expression: TypedExpression) {
       for part in expression.partsOutside(functions) where !inner.targets.contains(part) { inner.targets.append(part) }
     }
     for target in select.targets { collect(target) }
     for key in query.orderBy { collect(key.expression) }
+    if case .on(let keys) = select.distinct { keys.forEach(collect) }
     for function in setFunctions(functions) { function.arguments.forEach(collect) }
     let columns = inner.targets.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }
-    let id = rangeTable.add(
-      Query(body: .select(inner), columns: columns, outputRelation: -1), name: "*SELECT*")
+    var rows = Query(body: .select(inner), columns: columns, outputRelation: -1)
+    if picksFirst { rows.orderBy = query.orderBy }
+    let id = rangeTable.add(rows, name: "*SELECT*")
     func outside(_ expression: TypedExpression) -> TypedExpression {
       if let index = inner.targets.firstIndex(of: expression) {
         return .column(relation: id, index: index, expression.type)
@@ -32,7 +35,7 @@ extension Analyzer {
     }
     var outer = Select(targets: select.targets.map(outside), from: ([id] + functions).map { .relation($0) })
     outer.distinct = select.distinct
-    if case .on(let keys) = select.distinct { outer.distinct = .on(keys.map(outside)) }
+    if case .on(let keys) = select.distinct { outer.distinct = picksFirst ? .no : .on(keys.map(outside)) }
     var result = query
     result.body = .select(outer)
     result.orderBy = query.orderBy.map {
@@ -50,6 +53,15 @@ extension Analyzer {
       default: []
       }
     }
+  }
+}
+
+extension Select {
+  /// Whether DISTINCT ON picks its rows before the functions multiply them. As in PostgreSQL, it does if there is an
+  /// ORDER BY and no key depends on the functions.
+  func picksRows(before functions: [Int], _ orderBy: [SortKey]) -> Bool {
+    guard case .on(let keys) = distinct, !orderBy.isEmpty else { return false }
+    return (keys + orderBy.map(\.expression)).allSatisfy { $0.relations.isDisjoint(with: functions) }
   }
 }
 

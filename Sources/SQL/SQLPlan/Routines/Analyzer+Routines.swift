@@ -77,18 +77,22 @@ extension Analyzer {
       call.name.count == 1 && !isProcedure ? candidates(catalog.functions(named: call.name[0]), count: given.count) : []
     switch choose(
       matches.map(\.candidate).reduce(builtIn) { known, own in
-        known.contains { $0.types == own.types && (own.signature.isVariadic || $0.signature.resultType != .void) }
-          ? known : known + [own]
+        known.contains { $0.types == own.types } ? known : known + [own]
       }, types)
     {
     case .none where builtIn.isEmpty: throw noFunction(call, types)
     case .none: return nil
-    case .several:
-      throw failure(.ambiguousFunction, "function \(signatureText(call, types)) is not unique", at: call.location)
+    case .several: throw notUnique(call, types)
     case .one(let chosen):
       guard let (function, targets, _) = matches.first(where: { $0.candidate.signature === chosen.signature }) else {
         return nil
       }
+      // Through defaults, several functions of one schema can take the same types.
+      let equal = matches.count {
+        $0.function.schemaID == function.schemaID && $0.candidate.types == chosen.types
+          && $0.candidate.signature.isVariadic == chosen.signature.isVariadic
+      }
+      guard equal == 1 else { throw notUnique(call, types) }
       guard function.isProcedure == isProcedure else {
         throw failure(
           .wrongObjectType, "\(signatureText(call, types)) is \(isProcedure ? "not " : "")a procedure",
@@ -100,6 +104,12 @@ extension Analyzer {
       if viewDepth == 0 { routineReferences[call.location] = function.id }
       return try bind(function, given, to: targets, chosen, at: call.location)
     }
+  }
+
+  private func notUnique(_ call: FunctionCall, _ types: [SQLType]) -> SQLError {
+    failure(
+      .ambiguousFunction, "function \(signatureText(call, types)) is not unique", at: call.location,
+      hint: "Could not choose a best candidate function. You might need to add explicit type casts.")
   }
 
   /// The parameter for each argument, if the function can be called so.

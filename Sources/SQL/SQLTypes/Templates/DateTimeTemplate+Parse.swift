@@ -13,6 +13,9 @@ extension DateTimeTemplate {
       throw SQLError(.datetimeFieldOverflow, "timestamp out of range: \"\(text)\"")
     }
     guard let offset = fields.offsetSeconds else { return zone.instant(wallClock: wallClock) }
+    guard abs(offset) < 16 * 3600, fields.offsetMinute < 60 else {
+      throw SQLError(.invalidTimeZoneDisplacementValue, "time zone displacement out of range: \"\(text)\"")
+    }
     return wallClock - Int64(offset) * CivilCalendar.microsecondsPerSecond
   }
 
@@ -77,10 +80,14 @@ private struct TemplateFields {
   var second = 0
   var microsecond = 0
   var millisecond = 0
+  /// FF1 to FF6 round the time to a multiple of this.
+  var roundingMicroseconds = 1
   var secondOfDay: Int?
   var offsetHour: Int?
   var offsetMinute = 0
   var offsetIsNegative = false
+  /// The numbers read so far, by the names of their fields.
+  private var numbers: [String: Int] = [:]
 
   var offsetSeconds: Int? {
     offsetHour.map { ($0 * 3600 + offsetMinute * 60) * (offsetIsNegative ? -1 : 1) }
@@ -89,7 +96,8 @@ private struct TemplateFields {
   private static let widths: [String: Int] = [
     "sssss": 5, "ssss": 5, "yyyy": 4, "iyyy": 4, "hh24": 2, "hh12": 2, "iddd": 3, "ddd": 3, "yyy": 3, "iyy": 3,
     "hh": 2, "mi": 2, "ss": 2, "ms": 3, "us": 6, "yy": 2, "iy": 2, "mm": 2, "dd": 2, "id": 1, "ww": 2, "iw": 2,
-    "cc": 2, "y": 1, "i": 1, "d": 1, "w": 1, "q": 1, "j": 7, "tzh": 2, "tzm": 2, "y,yyy": 5,
+    "cc": 2, "y": 1, "i": 1, "d": 1, "w": 1, "q": 1, "j": 7, "tzh": 2, "tzm": 2, "y,yyy": 5, "ff1": 1, "ff2": 2,
+    "ff3": 3, "ff4": 4, "ff5": 5, "ff6": 6,
   ]
 
   mutating func take(_ field: DateTimeTemplate.Field, _ scanner: inout ByteScanner) throws(SQLError) {
@@ -110,8 +118,18 @@ private struct TemplateFields {
       if scanner.peek == 0x2d || scanner.peek == 0x2b { scanner.advance() }
       offsetHour = try number(field, &scanner, width: 2).value
     default:
-      let width = field.isFixedWidth ? TemplateFields.widths[field.name] ?? 9 : 9
-      takeNumber(field, try number(field, &scanner, width: max(width, field.name.hasPrefix("ff") ? 6 : 0)))
+      let width = field.isFixedWidth && !field.isTrimmed && field.ordinal == nil ? Self.widths[field.name] : nil
+      let number = try number(field, &scanner, width: width ?? 9)
+      if let width, number.digits < width, number.value >= 0 {
+        throw SQLError(
+          .invalidDatetimeFormat, "source string too short for \"\(field.written)\" formatting field",
+          detail: "Field requires \(width) digits, but there are only \(number.digits).",
+          hint: "If your source string is not fixed-width, try using the \"FM\" modifier.")
+      }
+      if let earlier = numbers.updateValue(number.value, forKey: field.name), earlier != 0, earlier != number.value {
+        throw SQLError(.invalidDatetimeFormat, "conflicting values for \"\(field.written)\" field in formatting string")
+      }
+      takeNumber(field, number)
       if field.ordinal != nil { scanner.advance(2) }
     }
   }
@@ -168,17 +186,16 @@ private struct TemplateFields {
     case "ssss", "sssss": secondOfDay = value
     case "tzm": offsetMinute = value
     case "ms", "us", "ff1", "ff2", "ff3", "ff4", "ff5", "ff6":
-      var scaled = value
-      var digits = number.digits
-      while digits < 6 {
-        scaled *= 10
-        digits += 1
+      // Digits beyond those of the unit make the value too large.
+      func scaled(_ value: Int, from digits: Int, to wanted: Int) -> Int {
+        (min(digits, wanted)..<wanted).reduce(value) { value, _ in value * 10 }
       }
-      while digits > 6 {
-        scaled /= 10
-        digits -= 1
+      if field.name == "ms" {
+        millisecond = scaled(value, from: number.digits, to: 3) * 1000
+      } else {
+        microsecond = scaled(value, from: number.digits, to: 6)
+        roundingMicroseconds = scaled(1, from: Self.widths[field.name] ?? 6, to: 6)
       }
-      if field.name == "ms" { millisecond = scaled } else { microsecond = scaled }
     default: break
     }
   }
@@ -217,6 +234,11 @@ private struct TemplateFields {
 
   func date(_ text: String) throws(SQLError) -> Int64 {
     if let julian { return Int64(julian) - CivilCalendar.epochJulianDay }
+    if isoYear != nil || isoWeek != nil, [self.year, self.month, self.day, dayOfYear, week].contains(where: { $0 != nil }) {
+      throw SQLError(
+        .invalidDatetimeFormat, "invalid combination of date conventions",
+        hint: "Do not mix Gregorian and ISO week date conventions in a formatting template.")
+    }
     if let isoYear, let isoWeek {
       guard (1...53).contains(isoWeek) else { throw overflow(text) }
       return CivilCalendar.isoWeekStart(year: isoYear) + Int64((isoWeek - 1) * 7 + (isoDay ?? 1) - 1)
@@ -245,9 +267,11 @@ private struct TemplateFields {
   }
 
   func time(_ text: String) throws(SQLError) -> Int64 {
+    guard (0..<1_000_000).contains(millisecond + microsecond) else { throw overflow(text) }
+    let fraction = (millisecond + microsecond + roundingMicroseconds / 2) / roundingMicroseconds * roundingMicroseconds
     if let secondOfDay {
       guard (0..<86_400).contains(secondOfDay) else { throw overflow(text) }
-      return Int64(secondOfDay) * 1_000_000 + Int64(millisecond + microsecond)
+      return Int64(secondOfDay) * 1_000_000 + Int64(fraction)
     }
     var hour = self.hour ?? 0
     if is12Hour, self.hour != nil {
@@ -256,9 +280,9 @@ private struct TemplateFields {
           .invalidDatetimeFormat, "hour \"\(hour)\" is invalid for the 12-hour clock",
           hint: "Use the 24-hour clock, or give an hour between 1 and 12.")
       }
-      if isPM == true, hour < 12 { hour += 12 } else if isPM != true, isPM != nil, hour == 12 { hour = 0 }
+      if isPM == true, hour < 12 { hour += 12 } else if isPM != true, hour == 12 { hour = 0 }
     }
-    guard (0...24).contains(hour), (0..<60).contains(minute), (0...60).contains(second) else { throw overflow(text) }
-    return Int64((hour * 60 + minute) * 60 + second) * 1_000_000 + Int64(millisecond + microsecond)
+    guard (0..<24).contains(hour), (0..<60).contains(minute), (0..<60).contains(second) else { throw overflow(text) }
+    return Int64((hour * 60 + minute) * 60 + second) * 1_000_000 + Int64(fraction)
   }
 }

@@ -131,7 +131,10 @@ extension Analyzer {
       return .column(relation: id, index: 0, .regclass)
     }
     guard let function = try setFunction(call, scope) else { return nil }
-    if let relation = setReturningRelations.first { return try beside(relation, function, call) }
+    // There is one entry for each depth of nesting: a call runs once for each row of the calls in its arguments.
+    let used = function.arguments.reduce(into: Set<Int>()) { $0.formUnion($1.relations) }
+    let depth = setReturningRelations.lastIndex(where: used.contains).map { $0 + 1 } ?? 0
+    if depth < setReturningRelations.count { return try beside(setReturningRelations[depth], function, call) }
     let id = rangeTable.add(
       RangeTable.Entry(
         name: call.name.last ?? "", columns: [RangeTable.Column(name: call.name.last ?? "", type: function.type)],
@@ -140,7 +143,7 @@ extension Analyzer {
     return .column(relation: id, index: 0, function.type)
   }
 
-  /// Further set-returning calls run in lockstep with the first.
+  /// Further set-returning calls of one depth run in lockstep with the first.
   private func beside(
     _ relation: Int, _ function: RangeTable.SetFunction, _ call: FunctionCall
   ) throws(SQLError) -> TypedExpression {

@@ -29,6 +29,7 @@ extension Analyzer {
   /// The row of an entry of FROM.
   func wholeRow(_ item: Scope.Item) throws(SQLError) -> TypedExpression {
     let fields = requireReading(item.columns).map(\.expression)
+    if item.isScalar { return fields[0] }
     let type = SQLType.record(of: item.columns.map { .init(name: $0.name, type: $0.expression.type) })
     let value = call(Self.rowFunction, [try row(fields)], type, .inline("($1)"))
     guard item.mayBeMissing, !fields.isEmpty else { return value }
