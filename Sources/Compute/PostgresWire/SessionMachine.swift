@@ -151,8 +151,8 @@ package struct SessionMachine: Sendable {
   }
 
   var state = State.ready
-  var statements: [String: Statement] = [:]
-  var portals: [String: Portal] = [:]
+  var statements: [ExactText: Statement] = [:]
+  var portals: [ExactText: Portal] = [:]
   var nextID = 1
   let limits: Limits
   /// The status reported by the last input.
@@ -205,7 +205,7 @@ package struct SessionMachine: Sendable {
   /// - Returns: the numbers to drop.
   package mutating func deallocate(_ name: String?) -> [Int] {
     if let name { return statements[name] == nil ? [] : releaseStatement(name) }
-    return statements.keys.sorted().flatMap { releaseStatement($0) }
+    return statements.keys.sorted().flatMap { releaseStatement($0.text) }
   }
 
   /// The number of the prepared statement with this name.
@@ -260,7 +260,7 @@ package struct SessionMachine: Sendable {
     state = .ready
     var dropped: [Int] = []
     if status == .idle, !portals.isEmpty {
-      dropped = portals.keys.sorted().flatMap { releasePortal($0) }
+      dropped = portals.keys.sorted().flatMap { releasePortal($0.text) }
     }
     return Step(replies: [.readyForQuery(status)], effect: .flush, dropped: dropped)
   }

@@ -360,13 +360,13 @@ package enum StartupOptions {
     var words: [String] = []
     var word: String?
     var isQuoted = false
-    for character in options {
+    for character in options.unicodeScalars {
       if isQuoted {
         word = (word ?? "") + String(character)
         isQuoted = false
       } else if character == "\\" {
         isQuoted = true
-      } else if character.isWhitespace {
+      } else if character.properties.isWhitespace {
         if let finished = word { words.append(finished) }
         word = nil
       } else {

@@ -8,7 +8,7 @@ package struct HostRules: Sendable {
   package struct Login: Sendable {
     package var user: String
     /// The user, and the roles of which it is a member.
-    package var roles: Set<String> = []
+    package var roles: Set<ExactText> = []
     package var database: String
     package var host: String
     package var isEncrypted: Bool

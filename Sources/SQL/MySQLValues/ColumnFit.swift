@@ -130,7 +130,7 @@ package struct ColumnFit: Sendable {
     let text = source.text(context)
     func key(_ label: String) -> String { type.collation?.order == .binary ? label : FoldedText.key(label) }
     let isSet = type.name == .set
-    let wanted = Set(isSet ? text.split(separator: ",").map { key(String($0)) } : [key(text)])
+    let wanted = Set(texts: isSet ? text.split(separator: ",").map { key(String($0)) } : [key(text)])
     let found = MySQLValue.Kind(source.type).isNumber ? [] : type.labels.filter { wanted.contains(key($0)) }
     if found.count == wanted.count { return found.joined(separator: ",") }
     if let number = UInt64(text) {

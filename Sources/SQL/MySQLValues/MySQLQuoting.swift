@@ -1,9 +1,7 @@
 /// Names and texts as MySQL's SQL has them.
 package enum MySQLQuoting {
   package static func name(_ name: String, quote: Unicode.Scalar = "`") -> String {
-    var quoted = String.UnicodeScalarView([quote])
-    for scalar in name.unicodeScalars { quoted += scalar == quote ? [quote, quote] : [scalar] }
-    return String(quoted + [quote])
+    name.quoted(with: quote)
   }
 
   /// A partition is a table with this name.

@@ -30,7 +30,9 @@ struct SQLToken {
         let raw = bytes[found.start..<found.end]
         var text = String(
           decoding: found.kind == .word ? raw.map { (65...90).contains($0) ? $0 + 32 : $0 } : Array(raw), as: UTF8.self)
-        if found.kind == .quotedName { text = String(text.dropFirst().dropLast()).replacing("\"\"", with: "\"") }
+        if found.kind == .quotedName {
+          text = String(text.unicodeScalars.dropFirst().dropLast()).replacing("\"\"", with: "\"")
+        }
         if let last = tokens.last,
           isParameter
             || (found.kind == .sign && last.end == found.start

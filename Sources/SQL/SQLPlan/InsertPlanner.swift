@@ -2,6 +2,7 @@ import MySQLValues
 import Metadata
 import SQLTree
 import SQLTypes
+import TabletSQL
 
 /// Plans INSERT and COPY FROM.
 struct InsertPlanner {
@@ -299,11 +300,11 @@ struct InsertPlanner {
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .written(0)],
       firstParameter: table.columns.count + 1)
-    let names = try table.columns.map { column throws(SQLError) in try writer.identifier(column.name) }
-    var places = table.columns.enumerated().map { index, column in
+    let names = table.columns.map { SQLText(name: $0.name) }
+    var places: [SQLText] = table.columns.enumerated().map { index, column in
       guard fittedAtTablet.indexes.contains(index), let function = analyzer.catalog.modifierCoercion(of: column.type)
-      else { return "?\(index + 1)" }
-      return "\(function)(?\(index + 1), \(column.type.modifier), 0)"
+      else { return "\(parameter: index + 1)" }
+      return "\(trusted: function)(\(parameter: index + 1), \(column.type.modifier), 0)"
     }
     // COPY gives values as they are read: those of domains are checked here.
     if case .rows = source {
@@ -318,9 +319,9 @@ struct InsertPlanner {
     for (index, value) in try analyzer.generatedValues(table, of: id) {
       places[index] = try generatedPlace(value, places, id, writer)
     }
-    let verb = statement.replaces && statement.onConflict == nil ? "REPLACE" : "INSERT"
-    var text =
-      "\(verb) INTO \(writer.mark("T", 0)) (\(names.joined(separator: ", "))) VALUES (\(places.joined(separator: ", ")))"
+    let verb: SQLText = statement.replaces && statement.onConflict == nil ? "REPLACE" : "INSERT"
+    var text: SQLText =
+      "\(verb) INTO \(slot: .table(0)) (\(names.joined(separator: ", "))) VALUES (\(places.joined(separator: ", ")))"
     var arbiter: [Int] = []
     if let conflict = statement.onConflict {
       let (clause, keys) = try onConflict(conflict, scope, &writer, id)
@@ -362,8 +363,8 @@ struct InsertPlanner {
 
   /// The value of a generated column, computed in the tablet from those of the new row.
   private func generatedPlace(
-    _ value: TypedExpression, _ places: [String], _ id: Int, _ writer: SQLWriter
-  ) throws(SQLError) -> String {
+    _ value: TypedExpression, _ places: [SQLText], _ id: Int, _ writer: SQLWriter
+  ) throws(SQLError) -> SQLText {
     var writer = writer
     writer.inlinesConstants = true
     for index in table.columns.indices { writer.replacements[analyzer.column(index, of: id)] = places[index] }
@@ -374,22 +375,17 @@ struct InsertPlanner {
 
   private func onConflict(
     _ conflict: OnConflict, _ scope: Scope, _ writer: inout SQLWriter, _ id: Int
-  ) throws(SQLError) -> (String, [Int]) {
+  ) throws(SQLError) -> (SQLText, [Int]) {
     let index = try arbiter(conflict, scope)
     if let index, statement.mysql == nil {
       analyzer.require(.select, on: id, columns: try analyzer.conflictColumns(of: index, table))
     }
-    var text = " ON CONFLICT"
+    var text: SQLText = " ON CONFLICT"
     if let index {
       // SQLite wants a key's expression and the condition as the index has them.
-      let names = try index.parts.map { part throws(SQLError) in
-        if let expression = part.expression { return expression.storageExpression }
-        let column = table.columns[part.column - 1]
-        let name = try writer.identifier(column.name)
-        return column.type.sqliteKeyFunction.map { "\($0)(\(name))" } ?? name
-      }
+      let names = index.parts.map { SQLText(trusted: TabletSchema.keyText($0, table)) }
       text += " (\(names.joined(separator: ", ")))"
-      if let condition = index.options.condition { text += " WHERE \(condition.storageExpression)" }
+      if let condition = index.options.condition { text += " WHERE \(trusted: condition.storageExpression)" }
     }
     let keys = index.map { $0.parts.filter { $0.expression == nil }.map { $0.column - 1 } }
     guard case .update(let items, let condition) = conflict.action else { return (text + " DO NOTHING", []) }
@@ -441,9 +437,9 @@ struct InsertPlanner {
     }
     var updated = SQLWriter(copying: writer, rangeTable: analyzer.rangeTable)
     updated.tables[excluded] = .excluded
-    var sets: [String] = []
+    var sets: [SQLText] = []
     for (column, value) in values {
-      sets.append("\(try updated.identifier(table.columns[column].name)) = \(try updated.expression(value))")
+      sets.append("\(name: table.columns[column].name) = \(try updated.expression(value))")
     }
     text += " DO UPDATE SET " + sets.joined(separator: ", ")
     if let filter { text += " WHERE \(try updated.expression(filter))" }
@@ -466,7 +462,7 @@ struct InsertPlanner {
       }
     case .columns(let expressions, let condition):
       var columns: Set<Int> = []
-      var keys: Set<String> = []
+      var keys: Set<ExactText> = []
       for expression in expressions {
         guard case .column(let name, false, let location) = expression, name.count == 1 else {
           keys.insert(try translated(expression, .key))
@@ -481,7 +477,7 @@ struct InsertPlanner {
       let predicate = try condition.map { (condition) throws(SQLError) in try translated(condition, .condition) }
       found = indexes.first { index in
         Set(index.parts.filter { $0.expression == nil }.map(\.column)) == columns
-          && Set(index.parts.compactMap { $0.expression?.storageExpression }) == keys
+          && Set(texts: index.parts.compactMap { $0.expression?.storageExpression }) == keys
           && (index.options.condition == nil || index.options.condition?.storageExpression == predicate)
       }
       guard found != nil else {

@@ -1,6 +1,7 @@
 import Metadata
 import SQLTree
 import SQLTypes
+import TabletSQL
 
 /// Plans UPDATE and DELETE.
 struct ModifyPlanner {
@@ -124,7 +125,7 @@ struct ModifyPlanner {
     guard !shifted.isEmpty, !givesKey else { return false }
     return analyzer.planner.image.indexes(of: table.id).filter(\.isUnique).flatMap(\.parts).contains { part in
       guard let expression = part.expression else { return shifted.contains(part.column - 1) }
-      return shifted.contains { expression.storageExpression.contains(quoted(table.columns[$0].name)) }
+      return shifted.contains { expression.storageExpression.contains(TabletSchema.quoted(table.columns[$0].name)) }
     }
   }
 
@@ -166,14 +167,14 @@ struct ModifyPlanner {
 
   /// `UPDATE … SET …` or `DELETE FROM …`.
   private func head(
-    _ writer: inout SQLWriter, _ write: (inout SQLWriter, TypedExpression) throws(SQLError) -> String
-  ) throws(SQLError) -> String {
-    guard let values else { return "DELETE FROM \(writer.mark("T", 0))" }
-    var sets: [String] = []
+    _ writer: inout SQLWriter, _ write: (inout SQLWriter, TypedExpression) throws(SQLError) -> SQLText
+  ) throws(SQLError) -> SQLText {
+    guard let values else { return "DELETE FROM \(slot: .table(0))" }
+    var sets: [SQLText] = []
     for (column, value) in values {
-      sets.append("\(try writer.identifier(table.columns[column].name)) = \(try write(&writer, value))")
+      sets.append("\(name: table.columns[column].name) = \(try write(&writer, value))")
     }
-    return "UPDATE \(writer.mark("T", 0)) SET " + sets.joined(separator: ", ")
+    return "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", ")
   }
 
   // MARK: - By key
@@ -239,11 +240,11 @@ struct ModifyPlanner {
       return found.firstIndex(of: column(index)) ?? 0
     }
     var deleter = writer(after: row)
-    let delete = "DELETE FROM \(deleter.mark("T", 0)) WHERE " + (try tests(&deleter, keys, witnesses))
+    let delete: SQLText = "DELETE FROM \(slot: .table(0)) WHERE " + (try tests(&deleter, keys, witnesses))
     var inserter = writer(after: row)
-    let names = try table.columns.map { column throws(SQLError) in try inserter.identifier(column.name) }
-    let list = places.map { "?\($0 + 1)" }.joined(separator: ", ")
-    var insert = "INSERT INTO \(inserter.mark("T", 0)) (\(names.joined(separator: ", "))) VALUES (\(list))"
+    let names = table.columns.map { SQLText(name: $0.name) }
+    let list = places.map { SQLText(parameter: $0 + 1) }.joined(separator: ", ")
+    var insert: SQLText = "INSERT INTO \(slot: .table(0)) (\(names.joined(separator: ", "))) VALUES (\(list))"
     insert += try returningText(&inserter, row, others)
     let root = analyzer.root(of: table)
     if root.id != table.id { analyzer.use(root) }
@@ -263,25 +264,26 @@ struct ModifyPlanner {
   /// Tests that the row still exists and is unchanged.
   private func tests(
     _ writer: inout SQLWriter, _ keys: [TypedExpression], _ witnesses: [TypedExpression]
-  ) throws(SQLError) -> String {
-    var tests: [String] = []
+  ) throws(SQLError) -> SQLText {
+    var tests: [SQLText] = []
     for (index, key) in (keys + witnesses).enumerated() {
-      let operation = index < keys.count ? "=" : "IS"
-      tests.append("\(try writer.expression(key)) \(operation) ?\(index + 1)")
+      let operation: SQLText = index < keys.count ? "=" : "IS"
+      tests.append("\(try writer.expression(key)) \(operation) \(parameter: index + 1)")
     }
     return tests.joined(separator: " AND ")
   }
 
   private func returningText(
     _ writer: inout SQLWriter, _ row: [TypedExpression], _ others: [TypedExpression]
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     for (index, other) in others.enumerated() {
-      writer.replacements[other] = "?\(row.count - others.count + index + 1)"
+      writer.replacements[other] = "\(parameter: row.count - others.count + index + 1)"
     }
     guard analyzer.staysAtTablet(returning) else { throw analyzer.unsupported("a subquery in RETURNING") }
     let formerCount = checks?.former.count ?? 0
     let first = row.count - others.count - formerCount
-    return try writer.returning(returned) + (0..<formerCount).map { ", ?\(first + $0 + 1)" }.joined()
+    let former: [SQLText] = (0..<formerCount).map { ", \(parameter: first + $0 + 1)" }
+    return try writer.returning(returned) + former.joined(separator: "")
   }
 
   private func column(_ index: Int) -> TypedExpression { analyzer.column(index, of: target) }
@@ -293,7 +295,7 @@ struct ModifyPlanner {
     var next = keys.count + witnesses.count
     var text = try head(&writer) { _, _ throws(SQLError) in
       next += 1
-      return "?\(next)"
+      return "\(parameter: next)"
     }
     text += " WHERE " + (try tests(&writer, keys, witnesses))
     text += try returningText(&writer, row, others)

@@ -26,7 +26,7 @@ package struct PlanDependencies: Sendable, Hashable {
   /// Triggers, policies and options, by their relations.
   package var attachments: [ObjectID: [Attachment]] = [:]
   /// All routines of each name that is called, those that were chosen, and the privileges on them.
-  package var functions: [String: [FunctionDefinition]] = [:]
+  package var functions: [ExactText: [FunctionDefinition]] = [:]
   package var called: Set<ObjectID> = []
   /// Whether one of them is not inlined.
   package var runsRoutines = false
@@ -56,7 +56,7 @@ package struct PlanDependencies: Sendable, Hashable {
   /// Whether all of these are unchanged in the image.
   package func hold(in image: Image) -> Bool {
     guard attachments.allSatisfy({ image.attachments[$0.key] ?? [] == $0.value }),
-      functions.allSatisfy({ image.functions(named: $0.key) == $0.value }),
+      functions.allSatisfy({ image.functions(named: $0.key.text) == $0.value }),
       grants.allSatisfy({ image.grants[$0.key] ?? [] == $0.value }),
       roles.allSatisfy({ RoleStanding($0.key, image) == $0.value })
     else { return false }

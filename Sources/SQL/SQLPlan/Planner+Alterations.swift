@@ -63,7 +63,7 @@ extension Planner {
       throw analyzer.unsupported("a function of the session in ALTER COLUMN TYPE")
     }
     let isUnchanged = try storage == writer.column(id, column - 1) && old.type.isStored(as: type)
-    return isUnchanged ? nil : storage
+    return isUnchanged ? nil : storage.plain
   }
 
   /// The text of a view's query after relations that it reads have got other names, schemas or columns.

@@ -45,7 +45,7 @@ extension Planner {
     return CheckTranslation(
       column: read.count == 1 ? read.first.map { columns[$0].name } : nil,
       expression: stored,
-      storageExpression: storage)
+      storageExpression: storage.plain)
   }
 
   /// A column's default as stored in the catalog, checked against the column's type.

@@ -1,6 +1,7 @@
 import Metadata
 import SQLTree
 import SQLTypes
+import TabletSQL
 
 /// Plans a resolved query over the tablets, in three tiers.
 struct QueryPlanner {
@@ -73,7 +74,7 @@ struct QueryPlanner {
     let found = UnindexedLookups(rangeTable: rangeTable, image: image, query: query, isLocal: isLocal)
     for (id, expressions) in found.tables {
       let columns = (usedColumns[id] ?? []).sorted()
-      // Hidden columns are written as marks, which work only on the table itself.
+      // Hidden columns are written as slots, which work only on the table itself.
       if !isLocal, case .table(let table) = rangeTable[id].source,
         columns.contains(where: { $0 >= table.columns.count })
       {
@@ -123,20 +124,20 @@ struct QueryPlanner {
     let offset = query.offset?.planParameter
     guard (limit == nil) == (query.limit == nil), (offset == nil) == (query.offset == nil) else { return nil }
     var writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
-    var targets: [String] = []
+    var targets: [SQLText] = []
     for (index, target) in select.targets.enumerated() {
       targets.append("\(try writer.expression(target)) AS c\(index + 1)")
     }
     if targets.isEmpty { targets = ["1 AS c1"] }
     var order: [MergeKey] = []
-    var items: [String] = []
+    var items: [SQLText] = []
     for key in query.orderBy where !key.expression.isRowIndependent {
       let type = key.expression.type
       var column = select.targets.firstIndex(of: key.expression)
       if column == nil || type.sqliteKeyFunction != nil {
         column = targets.count
         let text = try writer.expression(key.expression)
-        targets.append("\(type.sqliteKeyFunction.map { "\($0)(\(text))" } ?? text) AS c\(targets.count + 1)")
+        targets.append("\(type.sqliteKeyFunction.map { "\(trusted: $0)(\(text))" } ?? text) AS c\(targets.count + 1)")
       }
       let place = column ?? 0
       order.append(
@@ -145,9 +146,9 @@ struct QueryPlanner {
           comparison: type.sqliteCollation == "PG_NUMERIC"
             ? .numeric : type.sqliteCollation == "PG_CITEXT" ? .lowercase : type.isFolded ? .folded : .stored))
       let isKeyed = type.sqliteKeyFunction != nil
-      items.append(isKeyed ? sortText(key, place + 1) : writer.sortItem(key, String(place + 1)))
+      items.append(isKeyed ? sortText(key, place + 1) : writer.sortItem(key, "\(place + 1)"))
     }
-    var text = "SELECT \(targets.joined(separator: ", "))" + (try writer.clauses(select))
+    var text: SQLText = "SELECT \(targets.joined(separator: ", "))" + (try writer.clauses(select))
     if !items.isEmpty { text += " ORDER BY " + items.joined(separator: ", ") }
     if let limit { text += " LIMIT " + rowLimit(limit, offset, &writer) }
     return MergePlan(
@@ -156,12 +157,12 @@ struct QueryPlanner {
   }
 
   /// A sort key, by position, that is already converted to SQLite's order.
-  private func sortText(_ key: SortKey, _ position: Int) -> String {
+  private func sortText(_ key: SortKey, _ position: Int) -> SQLText {
     "\(position)\(key.isDescending ? " DESC" : "")\(key.nullsFirst ? " NULLS FIRST" : " NULLS LAST")"
   }
 
   /// The number of rows to read from each tablet: limit + offset.
-  private func rowLimit(_ limit: PlanParameter, _ offset: PlanParameter?, _ writer: inout SQLWriter) -> String {
+  private func rowLimit(_ limit: PlanParameter, _ offset: PlanParameter?, _ writer: inout SQLWriter) -> SQLText {
     if case .constant(.integer(let count)) = limit {
       if offset == nil { return writer.parameter(limit) }
       if case .constant(.integer(let skipped))? = offset {
@@ -169,12 +170,12 @@ struct QueryPlanner {
           .constant(.integer(count.addingReportingOverflow(skipped).overflow ? .max : count + skipped)))
       }
     }
-    let half = "4611686018427387903"
+    let half: SQLText = "4611686018427387903"
     let count = writer.parameter(limit)
     let skipped = offset.map { writer.parameter($0) }
-    var text = "(CASE WHEN \(count) < 0 THEN pg_raise('2201W', 'LIMIT must not be negative')"
+    var text: SQLText = "(CASE WHEN \(count) < 0 THEN pg_raise('2201W', 'LIMIT must not be negative')"
     if let skipped { text += " WHEN \(skipped) < 0 THEN pg_raise('2201X', 'OFFSET must not be negative')" }
-    let sum = skipped.map { "min(\(count), \(half)) + min(coalesce(\($0), 0), \(half))" } ?? count
+    let sum: SQLText = skipped.map { "min(\(count), \(half)) + min(coalesce(\($0), 0), \(half))" } ?? count
     return text + " ELSE coalesce(\(sum), -1) END)"
   }
 
@@ -196,8 +197,8 @@ struct QueryPlanner {
     guard !atTablets.contains(where: \.mustStayLocal) else { return nil }
 
     var tablet = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
-    var columns: [String] = []
-    var replacements: [TypedExpression: String] = [:]
+    var columns: [SQLText] = []
+    var replacements: [TypedExpression: SQLText] = [:]
     for item in select.groupBy + parts.bareColumns {
       columns.append("\(try tablet.expression(item)) AS c\(columns.count + 1)")
       replacements[item] = "i.c\(columns.count)"
@@ -211,7 +212,7 @@ struct QueryPlanner {
     var inner = Select(targets: [], from: select.from)
     inner.condition = select.condition
     inner.groupBy = select.groupBy
-    let text = "SELECT \(columns.joined(separator: ", "))" + (try tablet.clauses(inner))
+    let text: SQLText = "SELECT \(columns.joined(separator: ", "))" + (try tablet.clauses(inner))
     let input = LocalInput(
       table: "i0", createSQL: "CREATE TEMP TABLE i0 (\((1...columns.count).map { "c\($0)" }.joined(separator: ", ")))",
       columnCount: columns.count, source: .tablets(relation: 0, tablet.template(text, columnCount: columns.count)))
@@ -219,11 +220,11 @@ struct QueryPlanner {
   }
 
   private func combine(
-    _ select: Select, _ input: LocalInput, _ replacements: [TypedExpression: String]
+    _ select: Select, _ input: LocalInput, _ replacements: [TypedExpression: SQLText]
   ) throws(SQLError) -> LocalPlan {
     var writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [:])
     writer.replacements = replacements
-    var targets: [String] = []
+    var targets: [SQLText] = []
     for (index, target) in select.targets.enumerated() {
       let text = try writer.expression(target)
       targets.append("\(select.distinct == .all ? writer.key(text, target.type) : text) AS c\(index + 1)")
@@ -231,11 +232,12 @@ struct QueryPlanner {
     var outer = Select(targets: [])
     outer.groupBy = select.groupBy
     outer.having = select.having
-    var text = "SELECT \(select.distinct == .all ? "DISTINCT " : "")\(targets.joined(separator: ", ")) FROM i0 AS i"
+    var text: SQLText =
+      "SELECT \(select.distinct == .all ? "DISTINCT " : "")\(targets.joined(separator: ", ")) FROM i0 AS i"
     text += try writer.clauses(outer)
     if !query.orderBy.isEmpty { text += " ORDER BY " + (try writer.sortList(query.orderBy)) }
     text += try writer.limits(query)
-    return LocalPlan(inputs: [input], sql: text, parameters: writer.parameters(of: text))
+    return LocalPlan(inputs: [input], sql: text.plain, parameters: writer.parameters(of: text))
   }
 
   // MARK: - Tier 3
@@ -264,13 +266,13 @@ struct QueryPlanner {
       }
       inputs.append(
         LocalInput(
-          table: name, createSQL: try createTable(name, id, shown), columnCount: shown.count,
+          table: name, createSQL: createTable(name, id, shown), columnCount: shown.count,
           source: .virtual(relation, columns: shown, key: key)))
     }
     var writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: tables)
     writer.use(lookups(isLocal: true))
     let text = try writer.query(query)
-    return LocalPlan(inputs: inputs, sql: text, parameters: writer.parameters(of: text))
+    return LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
   }
 
   private func shownColumns(_ id: Int, _ relation: VirtualRelation) -> [Int] {
@@ -278,12 +280,11 @@ struct QueryPlanner {
     return columns.isEmpty && !relation.columns.isEmpty ? [0] : columns
   }
 
-  private func createTable(_ name: String, _ id: Int, _ columns: [Int]) throws(SQLError) -> String {
-    let writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [:])
-    let list = try columns.map { index throws(SQLError) in
+  private func createTable(_ name: String, _ id: Int, _ columns: [Int]) -> String {
+    let list = columns.map { index in
       let column = rangeTable[id].columns[index]
       let collation = column.type.sqliteCollation.map { " COLLATE \($0)" } ?? ""
-      return "\(try writer.identifier(column.name)) \(column.type.sqliteColumnType)\(collation)"
+      return "\(TabletSchema.quoted(column.name)) \(column.type.sqliteColumnType)\(collation)"
     }
     return "CREATE TEMP TABLE \(name) (\(list.joined(separator: ", ")))"
   }
@@ -293,13 +294,13 @@ struct QueryPlanner {
     // If no column of a table is used, its rows still count.
     let columns = used.isEmpty ? [0] : used
     var writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
-    var targets: [String] = []
+    var targets: [SQLText] = []
     for index in columns { targets.append(try writer.column(id, index)) }
-    var text = "SELECT \(targets.joined(separator: ", ")) FROM \(writer.mark("T", 0)) AS r\(id)"
+    var text: SQLText = "SELECT \(targets.joined(separator: ", ")) FROM \(slot: .table(0)) AS r\(id)"
     let conditions = predicates[id] ?? []
     if !conditions.isEmpty { text += " WHERE " + (try writer.filter(all: conditions)) }
     return LocalInput(
-      table: name, createSQL: try createTable(name, id, columns), columnCount: columns.count,
+      table: name, createSQL: createTable(name, id, columns), columnCount: columns.count,
       source: .tablets(relation: slot, writer.template(text, columnCount: columns.count)))
   }
 }

@@ -1,5 +1,6 @@
 import Metadata
 import SQLTypes
+import TabletSQL
 
 /// What a write must check because of foreign keys. Its SQL returns the values that are needed for it, behind the
 /// columns of RETURNING: first columns of the written row (the deleted one for DELETE), then columns as they were
@@ -113,7 +114,7 @@ package struct KeyLookup: Sendable {
     columnCount = table.columns.count
     isNumeric = table.columns.map { $0.type.oid == SQLType.numeric.oid }
     tree = PartitionTree(table.id, image: image)
-    template = Self.template(table, columns.map { quoted(table.columns[$0].name) }, image: image, purpose)
+    template = Self.template(table, columns.map { TabletSchema.quoted(table.columns[$0].name) }, image: image, purpose)
   }
 
   /// The text that locks rows by these columns and returns their values.
@@ -122,7 +123,7 @@ package struct KeyLookup: Sendable {
   ) -> SQLTemplate {
     // Writing a value to its own place locks the row and changes nothing. Indexed columns cost more.
     let indexed = Set(image.indexes(of: table.id).flatMap(\.parts).map { $0.column - 1 })
-    let touched = quoted(table.columns[table.columns.indices.first { !indexed.contains($0) } ?? 0].name)
+    let touched = TabletSchema.quoted(table.columns[table.columns.indices.first { !indexed.contains($0) } ?? 0].name)
     let tests = names.enumerated().map { "\($1) = ?\($0 + 1)" }.joined(separator: " AND ")
     let values = names.indices.map { "?\($0 + 1)" }.joined(separator: ", ")
     let update = " SET \(touched) = \(touched) WHERE \(tests)"

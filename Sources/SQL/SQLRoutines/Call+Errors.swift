@@ -35,7 +35,7 @@ extension Call {
     var (texts, given) = (try arguments.map(text)[...], [String: String]())
     given["errcode"] = state
     given["message"] = format?.split(separator: "%%", omittingEmptySubsequences: false).map { part in
-      part.map { $0 == "%" ? texts.popFirst().flatMap { $0 } ?? "<NULL>" : String($0) }.joined()
+      part.unicodeScalars.map { $0 == "%" ? texts.popFirst().flatMap { $0 } ?? "<NULL>" : String($0) }.joined()
     }.joined(separator: "%")
     for (name, sql) in options {
       guard let value = try text(sql) else {

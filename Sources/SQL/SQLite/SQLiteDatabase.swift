@@ -216,7 +216,7 @@ private final class ProgressHandler {
 /// Prepared statements by text. The least recently used one is removed first.
 private struct StatementCache {
   private let capacity: Int
-  private var statements: [String: (statement: SQLiteStatement, lastUse: UInt64)] = [:]
+  private var statements: [ExactText: (statement: SQLiteStatement, lastUse: UInt64)] = [:]
   private var clock: UInt64 = 0
 
   init(capacity: Int) { self.capacity = capacity }
@@ -224,7 +224,7 @@ private struct StatementCache {
   subscript(sql: String) -> SQLiteStatement? {
     mutating get {
       clock += 1
-      guard let index = statements.index(forKey: sql) else { return nil }
+      guard let index = statements.index(forKey: ExactText(sql)) else { return nil }
       statements.values[index].lastUse = clock
       return statements.values[index].statement
     }

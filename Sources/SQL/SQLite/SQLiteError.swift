@@ -83,17 +83,17 @@ private let kunlogForeignKeyCode = SQLITE_CONSTRAINT | 3 << 8
 /// Encodes a function's error as text, because SQLite passes on only a message. The fields are separated by a control
 /// character that SQLite's own messages never contain.
 enum SQLErrorText {
-  private static let mark: Character = "\u{1}"
+  private static let mark = "\u{1}"
 
   static func encode(_ error: SQLError) -> String {
     // A message may quote values that contain the mark. A zero byte would end the C string.
     let fields = [error.sqlState.rawValue, error.message, error.detail ?? "", error.hint ?? ""]
-    return fields.reduce(into: "") { $0 += "\(mark)\($1.filter { $0 != mark && $0 != "\0" })" }
+    return fields.reduce(into: "") { $0 += mark + $1.replacing(mark, with: "").replacing("\0", with: "") }
   }
 
   static func decode(_ message: String) -> SQLError? {
-    guard message.first == mark else { return nil }
-    let fields = message.dropFirst().split(separator: mark, omittingEmptySubsequences: false).map(String.init)
+    guard message.hasPrefix(mark) else { return nil }
+    let fields = message.split(separator: mark, omittingEmptySubsequences: false).dropFirst().map(String.init)
     guard fields.count == 4 else { return nil }
     return SQLError(
       SQLState(rawValue: fields[0]), fields[1], detail: fields[2].isEmpty ? nil : fields[2],

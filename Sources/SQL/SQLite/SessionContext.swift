@@ -36,7 +36,7 @@ package final class SessionContext {
   /// How elements of arrays are stored.
   var elements: ConversionContext { conversion.forElements }
 
-  private var regularExpressions: [String: RegularExpression] = [:]
+  private var regularExpressions: [ExactText: RegularExpression] = [:]
 
   /// By default in UTC, with the system's time zones and without a catalog.
   package init(conversion: ConversionContext? = nil) {

@@ -15,12 +15,12 @@ package struct KeyTable: Sendable, Hashable {
     /// Of an array of this type.
     case elements(SQLType)
 
-    /// The keys of a value, as SQL that gives a JSON array.
-    package func keys(of value: String) -> String {
+    /// The function that gives the keys of a value as a JSON array.
+    package var keys: FunctionImplementation {
       switch self {
-      case .document: "pg_index_jsonb(\(value))"
-      case .paths: "pg_index_jsonb_paths(\(value))"
-      case .elements(let type): "pg_index_array(\(type.oid), \(value))"
+      case .document: .sqlite("pg_index_jsonb")
+      case .paths: .sqlite("pg_index_jsonb_paths")
+      case .elements(let type): .inline("pg_index_array(\(type.oid), $1)")
       }
     }
   }
@@ -114,7 +114,8 @@ package struct KeyTable: Sendable, Hashable {
   /// The keys `e` of rows `r`. The inner query keeps the table's column names apart from those of `json_each`.
   private func keys(from rows: String, _ key: [String]) -> String {
     let columns = key.enumerated().map { "\(TabletSchema.quoted($1)) AS p\($0 + 1)" }.joined(separator: ", ")
-    return "(SELECT \(kind.keys(of: value)) AS j, \(columns) FROM \(rows)) AS r, json_each(r.j) AS e"
+    return
+      "(SELECT \(kind.keys.sql(arguments: [value], types: [])) AS j, \(columns) FROM \(rows)) AS r, json_each(r.j) AS e"
   }
 
   private static func places(_ key: [String]) -> String {

@@ -1,11 +1,10 @@
 /// Parts of a fragment's SQL that only make it faster: look-ups in the key tables of GIN indexes. A tablet that does not
 /// have such an index yet, or no longer, runs the fragment without them.
 package enum OptionalSQL {
-  private static let start = "/*+*/"
-  private static let end = "/*-*/"
-
-  /// Marks a part. The rest must be valid without it.
-  package static func marked(_ part: String) -> String { start + part + end }
+  /// The comment before such a part. The rest must be valid without the part.
+  package static let start = "/*+*/"
+  /// The comment after it.
+  package static let end = "/*-*/"
 
   /// The SQL without the marked parts; nil if there are none.
   package static func removed(from sql: String) -> String? {

@@ -22,10 +22,7 @@ package enum TabletSchema {
   }
 
   /// Quotes a name for SQLite.
-  package static func quoted(_ name: String) -> String {
-    guard name.utf8.contains(UInt8(ascii: "\"")) else { return "\"\(name)\"" }
-    return "\"" + name.split(separator: "\"", omittingEmptySubsequences: false).joined(separator: "\"\"") + "\""
-  }
+  package static func quoted(_ name: String) -> String { name.quoted(with: "\"") }
 
   /// Whether users do not see the column: the hidden key, or a dropped column.
   package static func isHidden(_ column: String) -> Bool {
@@ -140,8 +137,9 @@ package enum TabletSchema {
     case .null: "NULL"
     case .integer(let number): "\(number)"
     case .real(let number): number.isFinite ? "\(number)" : number > 0 ? "9e999" : "-9e999"
-    case .text(let text):
-      "'" + text.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "''") + "'"
+    // A zero byte would end the statement.
+    case .text(let text) where text.utf8.contains(0): "(CAST(\(literal(.blob(Array(text.utf8)))) AS TEXT))"
+    case .text(let text): text.quoted(with: "'")
     case .blob(let bytes):
       "X'" + bytes.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined() + "'"
     }

@@ -17,7 +17,7 @@ struct HostRulesTests {
       .Method?
     {
       var login = HostRules.Login(user: user, database: database, host: host, isEncrypted: isEncrypted)
-      login.roles = [user, "staff"]
+      login.roles = Set(texts: [user, "staff"])
       return try HostRules(Self.text).method(for: login)
     }
     #expect(try method("eve", "shop", "10.1.1.1") == .reject)

@@ -25,18 +25,18 @@ final class StatementTallies {
   }
 
   private static let maximum = 5000
-  private var statements: [[String]: Tally] = [:]
+  private var statements: [[ExactText]: Tally] = [:]
   var tables: [UInt32: NodeActivity.Table] = [:]
   var databases: [UInt32: NodeActivity.Database] = [:]
 
   var all: [NodeActivity.Statement] { statements.values.map(\.figures) }
 
   func tally(_ query: String, user: String, database: String, table: () -> ObjectID?) -> Tally {
-    if let known = statements[[query, user, database]] { return known }
+    if let known = statements[[query, user, database].map(ExactText.init)] { return known }
     if statements.count >= Self.maximum { forget(Self.maximum / 10) }
     let tally = Tally()
     (tally.figures.query, tally.figures.user, tally.figures.database, tally.table) = (query, user, database, table())
-    statements[[query, user, database]] = tally
+    statements[[query, user, database].map(ExactText.init)] = tally
     return tally
   }
 

@@ -105,7 +105,7 @@ extension DefinitionCommands {
 
   /// A tablet's primary key compares the bytes of intervals, so one month and thirty days would differ.
   private func refuseIntervalKey(_ draft: TableDraft, parent: TableDefinition?) throws(SQLError) {
-    var intervals = Set(draft.columns.filter { $0.type.oid == SQLType.interval.oid }.map(\.name))
+    var intervals = Set(texts: draft.columns.filter { $0.type.oid == SQLType.interval.oid }.map(\.name))
     for column in parent?.columns ?? [] where column.type.oid == SQLType.interval.oid { intervals.insert(column.name) }
     for key in draft.keys where key.kind == .primaryKey {
       guard let name = key.columns.first(where: { intervals.contains($0) }) else { continue }
@@ -131,7 +131,7 @@ extension DefinitionCommands {
   /// SQLite ignores the case of ASCII letters in names (SQLite, "Identifiers"), so such columns would collide in a
   /// tablet.
   private func refuseLetterCaseOnly(_ draft: TableDraft) throws(SQLError) {
-    var seen: [String: String] = [:]
+    var seen: [ExactText: String] = [:]
     for column in draft.columns {
       let folded = String(decoding: column.name.utf8.map { (65...90).contains($0) ? $0 | 0x20 : $0 }, as: UTF8.self)
       if let other = seen[folded], other != column.name {

@@ -20,7 +20,7 @@ extension TableAlteration {
           .invalidTableDefinition, "cannot add NO INHERIT constraint to partitioned table \"\(table.name)\"")
       }
       let check = try planner.check(expression, table: table.name, columns: table.columns, text: text)
-      let known = Set(table.checks.map(\.name))
+      let known = Set(texts: table.checks.map(\.name))
       try add(
         .addCheck(
           CheckDraft(

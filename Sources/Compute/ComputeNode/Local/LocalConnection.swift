@@ -170,7 +170,7 @@ final class LocalConnection {
     return rowCount > 0 ? (rowCount, values) : nil
   }
 
-  private func quoted(_ name: String) -> String { "\"\(name)\"" }
+  private func quoted(_ name: String) -> String { name.quoted(with: "\"") }
 
   // MARK: Functions
 

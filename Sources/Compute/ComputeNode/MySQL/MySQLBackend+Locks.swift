@@ -14,7 +14,7 @@ extension MySQLBackend {
     /// The keys of advisory locks for the tables that are locked for writing.
     var written: [[Int64]] = []
     /// How often GET_LOCK has given each name.
-    var names: [String: Int] = [:]
+    var names: [ExactText: Int] = [:]
   }
 
   /// The key of an advisory lock. Those of PostgreSQL's functions have fewer parts.
@@ -80,7 +80,7 @@ extension MySQLBackend {
       return .integer(1)
     case ("release_all_locks", _):
       let count = tableLocks.names.values.reduce(0, +)
-      while let name = tableLocks.names.keys.first { _ = try await namedLock("release_lock", name, seconds: 0) }
+      while let name = tableLocks.names.keys.first { _ = try await namedLock("release_lock", name.text, seconds: 0) }
       return .integer(Int64(count))
     case ("release_lock", let count?):
       tableLocks.names[name] = count > 1 ? count - 1 : nil

@@ -24,7 +24,7 @@ final class MySQLBackend {
   /// For SHOW WARNINGS.
   var warnings: [(level: String, error: MySQLError)] = []
   /// Texts of PREPARE, with the numbers of their parameters.
-  private var prepared: [String: (text: String, count: Int)] = [:]
+  private var prepared: [ExactText: (text: String, count: Int)] = [:]
   /// What SET TRANSACTION has said.
   var nextOptions: [DefinitionOption] = []
   var tableLocks = TableLocks()

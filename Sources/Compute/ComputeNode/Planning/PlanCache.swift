@@ -41,7 +41,7 @@ final class PlanCache {
   private(set) var hits: UInt64 = 0
   private(set) var misses: UInt64 = 0
   /// Texts that need their literals, with the image index at which that was found.
-  private var unshared: [String: UInt64] = [:]
+  private var unshared: [ExactText: UInt64] = [:]
 
   /// The cached plan if it is still valid.
   func plan(_ key: Key, image: Image) -> Entry? {

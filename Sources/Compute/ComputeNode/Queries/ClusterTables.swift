@@ -56,7 +56,8 @@ struct ClusterTables {
     session.cursors.sorted { $0.key < $1.key }.map { name, cursor in
       let declaration = cursor.declaration
       return [
-        .text(name), .text(cursor.text), .integer(declaration.isHeld ? 1 : 0), .integer(declaration.isBinary ? 1 : 0),
+        .text(name.text), .text(cursor.text), .integer(declaration.isHeld ? 1 : 0),
+        .integer(declaration.isBinary ? 1 : 0),
         .integer(declaration.isScroll == false ? 0 : 1), .integer(cursor.createdMicroseconds),
       ]
     }

@@ -17,10 +17,10 @@ struct Notifications {
     let channels = session.transaction?.pending.channels ?? session.channels
     switch tree {
     case .listen(let channel):
-      session.transaction?.pending.channels = channels.union([channel])
+      session.transaction?.pending.channels = channels.union([ExactText(channel)])
       return "LISTEN"
     case .unlisten(let channel):
-      session.transaction?.pending.channels = channel.map { channels.subtracting([$0]) } ?? []
+      session.transaction?.pending.channels = channel.map { channels.subtracting([ExactText($0)]) } ?? []
       return "UNLISTEN"
     case .notify(let channel, let payload): try notify(channel, payload)
     default: break

@@ -9,7 +9,7 @@ struct PendingWork {
   var triggers: [Firing] = []
   var notifications: [Notification] = []
   /// The channels that the session listens to after the commit; nil if they stay.
-  var channels: Set<String>?
+  var channels: Set<ExactText>?
 
   var isSilent: Bool { notifications.isEmpty && channels == nil }
 }
@@ -21,7 +21,7 @@ struct Triggers {
 
   /// - Parameter columns: those that an UPDATE assigns.
   func armed(
-    _ moment: Trigger.Kind, _ event: Trigger.Kind, on relation: ObjectID, columns: Set<String> = [],
+    _ moment: Trigger.Kind, _ event: Trigger.Kind, on relation: ObjectID, columns: Set<ExactText> = [],
     rowType: SQLType = .record
   )
     -> [ArmedTrigger]
@@ -32,7 +32,7 @@ struct Triggers {
       guard let trigger = $0.trigger, trigger.kind.moment == moment, firing.contains(trigger.firing) else {
         return false
       }
-      return event != .update || trigger.columns.isEmpty || !columns.isDisjoint(with: trigger.columns)
+      return event != .update || trigger.columns.isEmpty || trigger.columns.contains { columns.contains($0) }
     }.compactMap { ArmedTrigger($0, on: relation, event, rowType: rowType, image) }
   }
 

@@ -34,7 +34,7 @@ final class LoginGate {
     var login = HostRules.Login(
       user: user, database: database, host: session.host, isEncrypted: session.connection.isEncrypted)
     if let role = image.role(named: user) {
-      login.roles = Set(image.roles(of: role.id).compactMap { image.role($0)?.name })
+      login.roles = Set(texts: image.roles(of: role.id).compactMap { image.role($0)?.name })
     }
     let method = file?.rules.method(for: login)
     guard method == nil || method == .reject else { return method == .trust }

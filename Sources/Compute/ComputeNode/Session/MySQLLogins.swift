@@ -9,7 +9,7 @@ final class MySQLLogins {
   let factory: SessionFactory
   let startedAt = Loop.now
   /// The cache of `caching_sha2_password`, by role. An entry holds as long as the role has that verifier.
-  var passwords: [String: (verifier: String, entry: [UInt8])] = [:]
+  var passwords: [ExactText: (verifier: String, entry: [UInt8])] = [:]
   /// Made for the first client that needs it, away from the loop.
   lazy var key = Task.detached { PasswordKey() }
 

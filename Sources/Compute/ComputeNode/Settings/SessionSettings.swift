@@ -156,14 +156,14 @@ struct SessionSettings {
     var current = ""
     var isQuoted = false
     var wasQuoted = false
-    var previous: Character?
+    var previous: Unicode.Scalar?
     func finish() {
       let name = wasQuoted ? current : current.filter { $0 != " " && $0 != "\t" && $0 != "\n" }.lowercased()
       if !name.isEmpty { names.append(name) }
       current = ""
       wasQuoted = false
     }
-    for character in list {
+    for character in list.unicodeScalars {
       switch character {
       case "\"":
         // A doubled quote within quotes is one quote.
@@ -173,7 +173,7 @@ struct SessionSettings {
         wasQuoted = true
       case "," where !isQuoted: finish()
       case _ where wasQuoted && !isQuoted: break
-      default: current.append(character)
+      default: current.unicodeScalars.append(character)
       }
       previous = character
     }

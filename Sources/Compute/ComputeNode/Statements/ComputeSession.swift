@@ -78,7 +78,7 @@ final class ComputeSession: SessionBackend {
   var isInBlock: Bool { transaction?.isBlock == true || statementsLeft > 0 || routines.depth > 0 }
   var routines = RoutineState()
   /// LISTEN, and the notifications that wait for the end of the transaction.
-  var channels: Set<String> = []
+  var channels: Set<ExactText> = []
   var unheard: [(pid: Int32, item: Notification)] = []
 
   /// The definition that runs, for errors: `CREATE TABLE`.
@@ -89,9 +89,9 @@ final class ComputeSession: SessionBackend {
   var holder: GlobalTransactionID?
 
   /// Statements made by PREPARE.
-  var prepared: [String: PreparedCommand] = [:]
+  var prepared: [ExactText: PreparedCommand] = [:]
   /// Open cursors of SQL, by name.
-  var cursors: [String: SessionCursor] = [:]
+  var cursors: [ExactText: SessionCursor] = [:]
   var sequences = SessionSequences()
   var activity = SessionActivity()
   /// The scope of the running statement.

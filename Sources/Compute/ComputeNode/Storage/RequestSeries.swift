@@ -13,7 +13,7 @@ final class RequestSeries {
   /// The plans that the node knows, by their numbers: requests without what differs from one use to the next.
   private var plans: [ShardRequest] = []
   /// The numbers by SQL text.
-  private var numbers: [String: [Int]] = [:]
+  private var numbers: [ExactText: [Int]] = [:]
   /// When its last request ended, on the loop's clock.
   var idleSince: UInt64 = 0
 

@@ -58,11 +58,11 @@ struct ConstraintErrors {
     if let id = violation.indexID { return image.indexes[id] }
     let unique = image.indexes(of: table.id).filter(\.isUnique)
     if let name = violation.name, let index = unique.first(where: { $0.name == name }) { return index }
-    let columns = Set(violation.columns)
+    let columns = Set(texts: violation.columns)
     guard !columns.isEmpty else { return nil }
     // The engine names an index with expressions.
     return unique.first { index in
-      index.parts.allSatisfy { $0.expression == nil } && Set(index.parts.map { table.name(of: $0) }) == columns
+      index.parts.allSatisfy { $0.expression == nil } && Set(texts: index.parts.map { table.name(of: $0) }) == columns
     }
   }
 }

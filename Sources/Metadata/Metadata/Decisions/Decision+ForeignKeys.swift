@@ -10,7 +10,7 @@ extension Decision {
     let keys = draft.keys.map { key in
       UniqueColumns(columns: key.columns.compactMap { table.columnNumber($0) }, isPrimary: key.kind == .primaryKey)
     }
-    let taken = Set(draft.keys.compactMap(\.name))
+    let taken = Set(texts: draft.keys.compactMap(\.name))
     for (place, key) in draft.foreignKeys.enumerated() {
       let id = ObjectID(rawValue: firstID.rawValue &+ UInt32(place))
       created.foreignKeys.append(try foreignKey(key, of: created, id: id, ownKeys: keys, taken: taken))
@@ -30,7 +30,7 @@ extension Decision {
   ///   - ownKeys: the table's unique columns, for references to itself.
   ///   - taken: names of constraints that `table` does not contain yet.
   func foreignKey(
-    _ draft: ForeignKeyDraft, of table: TableDefinition, id: ObjectID, ownKeys: [UniqueColumns], taken: Set<String>
+    _ draft: ForeignKeyDraft, of table: TableDefinition, id: ObjectID, ownKeys: [UniqueColumns], taken: Set<ExactText>
   ) throws(Rejection) -> ForeignKeyDefinition {
     try require(FeatureLevel.foreignKeys, "foreign keys")
     guard table.partition == nil else {
@@ -120,7 +120,7 @@ extension Decision {
   }
 
   private func constraintName(
-    _ draft: ForeignKeyDraft, of table: TableDefinition, _ taken: Set<String>
+    _ draft: ForeignKeyDraft, of table: TableDefinition, _ taken: Set<ExactText>
   ) throws(Rejection) -> String {
     let isTaken = { (name: String) in
       taken.contains(name) || table.foreignKeys.contains { $0.name == name }

@@ -72,7 +72,7 @@ extension Decision {
     guard draft.arguments.count <= 100 else {
       throw Rejection(.tooManyArguments, "functions cannot have more than 100 arguments")
     }
-    var names: Set<String> = []
+    var names: Set<ExactText> = []
     for argument in draft.arguments where !argument.name.isEmpty {
       guard !argument.isInput || names.insert("in " + argument.name).inserted,
         !argument.isOutput || names.insert("out " + argument.name).inserted

@@ -58,7 +58,7 @@ extension Decision {
 
   func generatedIndexName(
     _ table: TableDefinition, parts: [IndexDefinition.Part], constraint: IndexDefinition.Constraint?,
-    taken: Set<String>, options: IndexOptions = IndexOptions()
+    taken: Set<ExactText>, options: IndexOptions = IndexOptions()
   ) -> String {
     if constraint == .primaryKey {
       return chosenRelationName(table.name, nil, "pkey", in: table.schemaID, taken: taken)

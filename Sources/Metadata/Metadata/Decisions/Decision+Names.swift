@@ -3,7 +3,7 @@
 extension Decision {
   /// A free relation name. `taken`: further names in use.
   func chosenRelationName(
-    _ first: String, _ second: String?, _ label: String, in schemaID: ObjectID, taken: Set<String> = []
+    _ first: String, _ second: String?, _ label: String, in schemaID: ObjectID, taken: Set<ExactText> = []
   ) -> String {
     chosenName(first, second, label) { name in
       image.relationNames[RelationKey(schemaID: schemaID, name: name)] != nil || taken.contains(name)

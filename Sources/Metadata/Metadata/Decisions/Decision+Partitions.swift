@@ -33,7 +33,7 @@ extension Decision {
     table.columns = parent.columns
     for place in table.columns.indices { table.columns[place].missingValue = nil }
     table.checks = parent.checks
-    var seen: Set<String> = []
+    var seen: Set<ExactText> = []
     for column in draft.columns {
       guard let number = parent.columnNumber(column.name) else {
         throw Rejection(.undefinedColumn, "column \"\(column.name)\" does not exist")
@@ -64,7 +64,7 @@ extension Decision {
     of parentID: ObjectID, by table: TableDefinition, _ draft: TableDraft
   ) throws(Rejection) {
     // These names are reserved for the draft's own keys.
-    let reserved = Set(draft.keys.compactMap(\.name))
+    let reserved = Set(texts: draft.keys.compactMap(\.name))
     for index in image.indexes(of: parentID) {
       let name = generatedIndexName(
         table, parts: index.parts, constraint: index.constraint, taken: reserved, options: index.options)

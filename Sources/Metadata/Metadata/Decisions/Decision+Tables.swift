@@ -102,7 +102,7 @@ extension Decision {
   ) throws(Rejection) -> ([ColumnDefinition], [SequenceDefinition]) {
     var columns: [ColumnDefinition] = []
     var sequences: [SequenceDefinition] = []
-    var taken: Set<String> = [draft.name]
+    var taken = Set(texts: [draft.name])
     for (position, column) in draft.columns.enumerated() {
       var definition = ColumnDefinition(
         name: column.name, type: column.type, isNotNull: column.isNotNull,
@@ -141,7 +141,7 @@ extension Decision {
     guard table.columns.count <= 1600 else {
       throw Rejection(.tooManyColumns, "tables can have at most 1600 columns")
     }
-    var names: Set<String> = []
+    var names: Set<ExactText> = []
     for column in table.columns {
       try checkName(column.name)
       guard names.insert(column.name).inserted else {
@@ -177,7 +177,7 @@ extension Decision {
       guard !key.columns.isEmpty, key.columns.count <= 32 else {
         throw Rejection(.tooManyColumns, "cannot use more than 32 columns in an index")
       }
-      var seen: Set<String> = []
+      var seen: Set<ExactText> = []
       for name in key.columns {
         guard let number = table.columnNumber(name) else {
           throw Rejection(.undefinedColumn, "column \"\(name)\" named in key does not exist")
@@ -212,8 +212,7 @@ extension Decision {
   // Checks.
 
   private func addChecks(_ draft: TableDraft, to table: inout TableDefinition) throws(Rejection) {
-    var taken = Set(table.checks.map(\.name))
-    taken.formUnion(draft.keys.compactMap(\.name))
+    var taken = Set(texts: table.checks.map(\.name) + draft.keys.compactMap(\.name))
     let explicit = draft.checks.compactMap(\.name)
     for name in explicit {
       try checkName(name)

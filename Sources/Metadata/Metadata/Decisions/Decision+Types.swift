@@ -60,7 +60,7 @@ extension Decision {
     }
     switch type.kind {
     case .enumeration(let labels):
-      var names: Set<String> = []
+      var names: Set<ExactText> = []
       for label in labels {
         guard label.name.utf8.count <= Decision.nameLengthLimit else {
           throw Rejection(
@@ -79,7 +79,7 @@ extension Decision {
           hint: "Add the value next to another one.")
       }
     case .composite(let attributes):
-      var names: Set<String> = []
+      var names: Set<ExactText> = []
       for attribute in attributes {
         try checkName(attribute.name)
         guard names.insert(attribute.name).inserted else {
@@ -113,7 +113,7 @@ extension Decision {
   /// Defaults are texts: those that are a value of the type follow its names.
   private mutating func renewDefaults(from old: TypeDefinition, to new: TypeDefinition) throws(Rejection) {
     guard case .enumeration(let before) = old.kind, case .enumeration(let after) = new.kind else { return }
-    var texts: [String: String] = [:]
+    var texts: [ExactText: String] = [:]
     for label in before {
       guard let now = after.first(where: { $0.position == label.position }) else { continue }
       let from = quotedLiteral(label.name) + "::" + displayName(old.name, in: old.schemaID)

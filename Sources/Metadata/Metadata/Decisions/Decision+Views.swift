@@ -56,7 +56,7 @@ extension Decision {
     guard draft.columns.count <= 1600 else {
       throw Rejection(.tooManyColumns, "tables can have at most 1600 columns")
     }
-    var names: Set<String> = []
+    var names: Set<ExactText> = []
     for column in draft.columns {
       guard names.insert(column.name).inserted else {
         throw Rejection(.duplicateColumn, "column \"\(column.name)\" specified more than once")

@@ -280,18 +280,8 @@ func quotedIdentifier(_ name: String) -> String {
       (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte) || byte == UInt8(ascii: "_")
         || (position > 0 && ((UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || byte == UInt8(ascii: "$")))
     }
-  return isPlain ? name : doubled(name, "\"")
+  return isPlain ? name : name.quoted(with: "\"")
 }
 
 /// Text as an SQL literal.
-func quotedLiteral(_ text: String) -> String { doubled(text, "'") }
-
-private func doubled(_ text: String, _ quote: Character) -> String {
-  var result = String(quote)
-  for character in text {
-    if character == quote { result.append(quote) }
-    result.append(character)
-  }
-  result.append(quote)
-  return result
-}
+func quotedLiteral(_ text: String) -> String { text.quoted(with: "'") }

@@ -9,7 +9,7 @@ package struct DateFormat {
   private static let days = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(separator: " ")
 
   package init(_ format: String) {
-    var rest = format[...]
+    var rest = format.unicodeScalars.map(Character.init)[...]
     while let character = rest.popFirst() {
       switch character == "%" ? rest.popFirst() : nil {
       case "T": parts += DateFormat("%H:%i:%s").parts

@@ -84,7 +84,7 @@ extension ProgramParser {
     if token()?.kind == .string {
       let text = try string()
       if accept(",") { arguments = try list(until: [";", "using"]) }
-      let places = text.replacing("%%", with: "").count { $0 == "%" }
+      let places = text.replacing("%%", with: "").unicodeScalars.count { $0 == "%" }
       guard places == arguments.count else {
         throw SQLError(.syntaxError, "too \(places > arguments.count ? "few" : "many") parameters specified for RAISE")
       }

@@ -1,6 +1,7 @@
 import Metadata
 import SQLTree
 import SQLTypes
+import TabletSQL
 
 // A query that locks rows also returns their tablets and keys.
 extension Analyzer {
@@ -74,7 +75,8 @@ extension Analyzer {
     let key = planner.image.primaryKey(of: table.id)?.parts.map { table.columns[$0.column - 1].name }
     return RowLocks.Target(
       relation: id, strength: strength, tabletColumn: tabletColumn, keyColumns: keyColumns,
-      lookup: KeyLookup.template(table, (key ?? [ModifyPlanner.rowColumn]).map(quoted), image: planner.image))
+      lookup: KeyLookup.template(
+        table, (key ?? [ModifyPlanner.rowColumn]).map(TabletSchema.quoted), image: planner.image))
   }
 
   /// Given a tablet and a key: whether no other transaction has locked the row.

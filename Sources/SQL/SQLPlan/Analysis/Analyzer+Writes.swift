@@ -69,7 +69,8 @@ extension Analyzer {
     guard !readsTables else { return nil }
     var writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [:])
     let sql = try writer.expression(value)
-    return .expression(LocalExpression(sql: sql, parameters: writer.parameters(of: sql), isStable: !value.isVolatile))
+    return .expression(
+      LocalExpression(sql: sql.plain, parameters: writer.parameters(of: sql), isStable: !value.isVolatile))
   }
 
   /// The sequence if the value is its next value, and the cast to the column's type cannot fail.

@@ -30,7 +30,7 @@ final class Analyzer {
   /// The first location of each column in the clause, for messages; not in aggregates' arguments.
   var columnLocations: [TypedExpression: SourceLocation] = [:]
   /// The last location of a quoted literal: it is only parsed as a value when its type is known.
-  var literalLocations: [String: SourceLocation] = [:]
+  var literalLocations: [ExactText: SourceLocation] = [:]
   /// The quoted literals that have been read as values; nil unless the caller wants them.
   var readLiterals: [Literal]?
   /// How the session reads literals; nil if its time zone is unknown.

@@ -47,7 +47,7 @@ extension ModifyPlanner {
       return [try ModifyPlanner(statement, analyzer)]
     }
     let tables = statement.from.flatMap(\.tables)
-    var byTable: [String: [Assignment]] = [:]
+    var byTable: [ExactText: [Assignment]] = [:]
     for (target, item) in zip(targets, statement.assignments) {
       let column = item.targets[0].column
       let owners = tables.filter { table in

@@ -12,7 +12,7 @@ package struct RowwisePlan: Sendable {
     package var keyCount: Int
     package var hasNewRows: Bool
     /// With the names of the columns that it assigns.
-    package var actions: [(event: Trigger.Kind, columns: Set<String>)]
+    package var actions: [(event: Trigger.Kind, columns: Set<ExactText>)]
     /// A row that is found twice is an error then.
     package var isMerge = false
   }

@@ -42,7 +42,7 @@ extension RowwisePlanner {
         ? nil
         : RelationAccess(table: table, image: image, relation: target.relation, conditions: condition?.conjuncts ?? []),
       keyCount: identity.count - 1, hasNewRows: !new.isEmpty,
-      actions: actions.map { ($0.event, Set($0.values.keys.map { table.columns[$0].name })) })
+      actions: actions.map { ($0.event, Set(texts: $0.values.keys.map { table.columns[$0].name })) })
   }
 
   /// Inserts whole rows, except those in conflict.
@@ -141,7 +141,8 @@ extension RowwisePlanner {
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [target.relation: .written(0)],
       firstParameter: number + 1)
-    var (text, checks) = ("DELETE FROM \(writer.mark("T", 0))", ReferenceChecks(deletingFrom: table, image: image))
+    var text: SQLText = "DELETE FROM \(slot: .table(0))"
+    var checks = ReferenceChecks(deletingFrom: table, image: image)
     if event == .update {
       // A trigger may change any column.
       let isOpen = ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.contains {
@@ -153,29 +154,28 @@ extension RowwisePlanner {
       }
       var overNew = writer
       overNew.inlinesConstants = true
-      for (index, column) in row.enumerated() { overNew.replacements[column] = "?\(found.count + index + 1)" }
-      let sets = try assigned.map { (index) throws(SQLError) in
-        "\(try writer.identifier(table.columns[index].name)) = \(try overNew.expression(generated[index] ?? row[index]))"
+      for (index, column) in row.enumerated() { overNew.replacements[column] = "\(parameter: found.count + index + 1)" }
+      let sets: [SQLText] = try assigned.map { (index) throws(SQLError) in
+        "\(name: table.columns[index].name) = \(try overNew.expression(generated[index] ?? row[index]))"
       }
       (text, checks) = (
-        "UPDATE \(writer.mark("T", 0)) SET " + sets.joined(separator: ", "),
+        "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", "),
         ReferenceChecks(writing: table, assigned: Set(assigned), image: image)
       )
     }
     // Not AND for each column: SQLite limits the depth of expressions. The plus keeps other indexes out of it.
-    let keys = try identity.dropFirst().enumerated().map { (place, key) throws(SQLError) in
-      "\(try writer.expression(key)) = ?\(place + 1)"
+    let keys: [SQLText] = try identity.dropFirst().enumerated().map { (place, key) throws(SQLError) in
+      "\(try writer.expression(key)) = \(parameter: place + 1)"
     }
-    let (names, places) = (try writer.list(row).map { "+" + $0 }, row.indices.map { "?\(keys.count + $0 + 1)" })
-    text +=
-      " WHERE "
-      + (keys + ["(\(names.joined(separator: ", "))) IS (\(places.joined(separator: ", ")))"]).joined(
-        separator: " AND ")
+    let (names, places) = (
+      try writer.list(row).map { "+" + $0 }, row.indices.map { SQLText(parameter: keys.count + $0 + 1) }
+    )
+    text += " WHERE \(keys.joined(separator: " AND "))"
+    text += " AND (\(names.joined(separator: ", "))) IS (\(places.joined(separator: ", ")))"
     let mark = TypedExpression.constant(.text(RowwisePlan.givenName), .int8)
-    writer.replacements[mark] = "?\(number)"
-    text +=
-      try writer.returning(row + [mark] + (checks?.written ?? []).map { row[$0] })
-      + (checks?.former ?? []).map { ", " + places[$0] }.joined()
+    writer.replacements[mark] = "\(parameter: number)"
+    text += try writer.returning(row + [mark] + (checks?.written ?? []).map { row[$0] })
+    for column in checks?.former ?? [] { text += ", \(places[column])" }
     var plan = KeyedModifyPlan(
       query: search.query, relation: search.relation!,
       template: writer.template(text, columnCount: row.count + 1 + (checks?.columnCount ?? 0)), move: nil)

@@ -279,7 +279,7 @@ package enum RelationNames {
     var current = ""
     var isQuoted = false
     var wasQuoted = false
-    var rest = Array(text)[...]
+    var rest = text.unicodeScalars[...]
     while let character = rest.popFirst() {
       if character == "\"" {
         if isQuoted, rest.first == "\"" {
@@ -293,7 +293,7 @@ package enum RelationNames {
         parts.append(current)
         (current, wasQuoted) = ("", false)
       } else {
-        current += isQuoted ? String(character) : character.lowercased()
+        current += isQuoted || !character.isASCII ? String(character) : String(character).lowercased()
       }
     }
     guard !isQuoted, wasQuoted || !current.isEmpty, parts.allSatisfy({ !$0.isEmpty }), parts.count < 3 else {

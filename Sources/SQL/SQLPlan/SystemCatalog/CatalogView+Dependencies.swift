@@ -126,7 +126,7 @@ enum RegisteredNames {
     var result = ""
     var rest = text[...]
     while let end = rest.firstRange(of: suffix), let start = rest[..<end.lowerBound].lastIndex(of: "'") {
-      let name = String(rest[rest.index(after: start)..<end.lowerBound])
+      let name = String(rest[start..<end.lowerBound].unicodeScalars.dropFirst())
       result += rest[..<start]
       let relation = try? RelationNames.parts(name)
       let oid = relation.flatMap { parts in

@@ -113,16 +113,20 @@ extension CatalogView {
   /// Definitions are stored with the names of types as they were typed. This adds the schema where the search path lacks it.
   func withQualifiedTypes(_ sql: String) -> String {
     guard !image.types.isEmpty || !image.extensions.isEmpty, sql.contains("::") else { return sql }
-    var (result, rest, quote) = ("", sql[...], Character?.none)
+    var (result, rest, quote) = ("", sql.unicodeScalars[...], Unicode.Scalar?.none)
     while let character = rest.popFirst() {
-      result.append(character)
-      if character == quote { quote = nil } else if quote == nil, "'\"".contains(character) { quote = character }
+      result.unicodeScalars.append(character)
+      if character == quote {
+        quote = nil
+      } else if quote == nil, "'\"".unicodeScalars.contains(character) {
+        quote = character
+      }
       guard quote == nil, result.hasSuffix("::") else { continue }
       let name =
         rest.first == "\""
-        ? "\"\(rest.dropFirst().prefix { $0 != "\"" })\""
-        : String(rest.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
-      guard rest.dropFirst(name.count).first != ".", SQLType.named(name)?.isOfExtension != false,
+        ? "\"\(String(rest.dropFirst().prefix { $0 != "\"" }))\""
+        : String(rest.prefix { !$0.isASCII || $0.properties.isIDContinue })
+      guard rest.dropFirst(name.unicodeScalars.count).first != ".", SQLType.named(name)?.isOfExtension != false,
         userType(named: name) == nil
       else { continue }
       result +=

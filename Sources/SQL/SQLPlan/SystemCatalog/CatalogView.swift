@@ -136,11 +136,11 @@ package struct CatalogView: Sendable {
       (97...122).contains(byte) || byte == 95 || (position > 0 && ((48...57).contains(byte) || byte == 36))
     }
     if plain, !name.isEmpty, !SQLKeywords.reserved.contains(name) { return name }
-    return "\"" + name.split(separator: "\"", omittingEmptySubsequences: false).joined(separator: "\"\"") + "\""
+    return name.quoted(with: "\"")
   }
 
   static func literal(_ text: String) -> String {
-    "'" + text.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "''") + "'"
+    text.quoted(with: "'")
   }
 
   /// An array's literal form.

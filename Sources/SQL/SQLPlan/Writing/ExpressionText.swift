@@ -41,7 +41,7 @@ enum ExpressionText {
     case .array(let items, _): return "ARRAY[\(try list(items))]"
     case .row(let items, _): return "ROW(\(try list(items)))"
     case .collate(let value, let name, _):
-      return "(\(try text(value)) COLLATE \(name.map { quoted($0) }.joined(separator: ".")))"
+      return "(\(try text(value)) COLLATE \(name.map { $0.quoted(with: "\"") }.joined(separator: ".")))"
     case .sqlValue(let keyword, let precision, _):
       return keyword.uppercased() + (precision.map { "(\($0))" } ?? "")
     case .indirection(let value, let steps, _): return try indirection(value, steps)
@@ -69,18 +69,7 @@ enum ExpressionText {
 
   /// A string literal; backslashes need the E'…' syntax.
   static func literal(_ text: String) -> String {
-    var body = ""
-    var isEscaped = false
-    for character in text.unicodeScalars {
-      switch character {
-      case "'": body += "''"
-      case "\\":
-        body += "\\\\"
-        isEscaped = true
-      default: body.unicodeScalars.append(character)
-      }
-    }
-    return (isEscaped ? "E'" : "'") + body + "'"
+    TextFunctions.quoteLiteral(text)
   }
 
   private static func cast(_ value: Expression, _ type: TypeName) throws(SQLError) -> String {

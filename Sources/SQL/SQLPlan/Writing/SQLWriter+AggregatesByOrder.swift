@@ -3,7 +3,7 @@ import SQLTypes
 // Aggregates with different ORDER BY over the same rows: each order gets its own subquery, joined by group.
 extension SQLWriter {
   /// The query if its aggregates use more than one order, else nil.
-  mutating func aggregationByOrder(_ select: Select, _ query: Query) throws(SQLError) -> String? {
+  mutating func aggregationByOrder(_ select: Select, _ query: Query) throws(SQLError) -> SQLText? {
     let orders = select.aggregateOrders(query)
     guard orders.count > 1 else { return nil }
     guard !select.hasWindows else {
@@ -29,11 +29,11 @@ extension SQLWriter {
     for output in select.outputs(query) { collect(output) }
     let outer = replacements
     defer { replacements = outer }
-    var source = ""
-    var columns: [TypedExpression: String] = [:]
+    var source: SQLText = ""
+    var columns: [TypedExpression: SQLText] = [:]
     let first = orderedSources
     for (place, part) in parts.enumerated() {
-      let name = "g\(first + place)"
+      let name: SQLText = "g\(first + place)"
       var group = select
       group.targets = select.groupBy + part
       (group.having, group.distinct) = (nil, .no)
@@ -41,12 +41,12 @@ extension SQLWriter {
       let text = try self.select(group, Query(body: .select(group), columns: shown, outputRelation: -1))
       source += place == 0 ? "(\(text)) AS \(name)" : " JOIN (\(text)) AS \(name)"
       for (index, target) in group.targets.enumerated() {
-        let column = "\(name).c\(index + 1)"
+        let column: SQLText = "\(name).c\(index + 1)"
         if columns[target] == nil { columns[target] = column }
       }
       guard place > 0, !select.groupBy.isEmpty else { continue }
-      let tests = select.groupBy.enumerated().map { index, item in
-        let other = "\(name).c\(index + 1)"
+      let tests: [SQLText] = select.groupBy.enumerated().map { index, item in
+        let other: SQLText = "\(name).c\(index + 1)"
         return "\(key("g\(first).c\(index + 1)", item.type)) IS "
           + (item.type.sqliteKeyFunction == nil ? other : key(other, item.type))
       }

@@ -5,7 +5,7 @@ import SQLTypes
 extension SQLWriter {
   /// The array as JSON for `json_tree`; `elementValue` converts its leaves. Arrays of integers only need other
   /// brackets; other types become JSON of their elements' texts.
-  mutating func json(_ array: TypedExpression) throws(SQLError) -> String {
+  mutating func json(_ array: TypedExpression) throws(SQLError) -> SQLText {
     let text = try expression(array)
     guard Self.isInteger(array.type.elementType), array.isLeaf else {
       return "pg_to_json(\(SQLType.textArray.oid), \(text))"
@@ -15,7 +15,7 @@ extension SQLWriter {
   }
 
   /// The same without inner arrays, for `json_each`: it may use neighbours in FROM, where no WHERE selects leaves.
-  mutating func flatJSON(_ array: TypedExpression) throws(SQLError) -> String {
+  mutating func flatJSON(_ array: TypedExpression) throws(SQLError) -> SQLText {
     if array.callsRoutine { return try json(array) }
     let text = try expression(array)
     guard Self.isInteger(array.type.elementType), array.isLeaf else {
@@ -26,7 +26,7 @@ extension SQLWriter {
   }
 
   /// Converts a leaf of the JSON to the element type.
-  func elementValue(_ leaf: String, _ type: SQLType) -> String {
+  func elementValue(_ leaf: SQLText, _ type: SQLType) -> SQLText {
     let type = type.stored
     if Self.isInteger(type) { return "CAST(\(leaf) AS INTEGER)" }
     let texts: [SQLType] = [.text, .varchar, .bpchar, .name, .char, .numeric, .json, .jsonb, .record]
@@ -40,14 +40,14 @@ extension SQLWriter {
   /// `value operator ANY (array)` and `ALL`.
   mutating func quantified(
     _ signature: FunctionSignature, _ isAll: Bool, _ value: TypedExpression, _ array: TypedExpression
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     let left = try expression(value)
     let type = array.type.elementType ?? .text
     if inlinesConstants, value.type.collation?.locale == nil || isNative(signature) {
       // A check must not contain a subquery.
-      let name = isAll ? "pg_all" : "pg_any"
+      let name: SQLText = isAll ? "pg_all" : "pg_any"
       return
-        "\(name)('\(signature.name)', \(value.type.stored.oid), \(left), \(array.type.stored.oid), \(try expression(array)))"
+        "\(name)(\(SQLText(value: .text(signature.name))), \(value.type.stored.oid), \(left), \(array.type.stored.oid), \(try expression(array)))"
     }
     if signature.name == (isAll ? "<>" : "="), isNative(signature) {
       return try membership(key(left, value.type), in: array, isNegated: isAll)
@@ -58,14 +58,14 @@ extension SQLWriter {
   }
 
   /// The array's elements as rows `e`. A null array compares like an array that contains a null.
-  private mutating func leaves(_ array: TypedExpression) throws(SQLError) -> String {
+  private mutating func leaves(_ array: TypedExpression) throws(SQLError) -> SQLText {
     "json_tree(coalesce(\(try json(array)), '[null]')) AS e WHERE e.type <> 'array'"
   }
 
   /// Whether the array contains a value; SQLite sorts the array once.
   mutating func membership(
-    _ left: String, in array: TypedExpression, isNegated: Bool
-  ) throws(SQLError) -> String {
+    _ left: SQLText, in array: TypedExpression, isNegated: Bool
+  ) throws(SQLError) -> SQLText {
     let element = elementValue("e.value", array.type.elementType ?? .text)
     return "(\(left) \(isNegated ? "NOT " : "")IN (SELECT \(element) FROM \(try leaves(array))))"
   }
@@ -79,7 +79,7 @@ extension SQLWriter {
     var texts: [String?] = []
     for item in items {
       guard case .constant(let value, _) = item.unwrapped else { return nil }
-      texts.append(TypeOutput.text(value, as: type.base))
+      texts.append(TypeOutput.text(value, as: type.base, context: .standard))
     }
     return .constant(.text(ArrayText.text(texts)), arrayType)
   }

@@ -2,13 +2,13 @@ import SQLTypes
 
 // EXISTS: conditions that only use the enclosing queries are tested once, first; SQLite would test them for each row.
 extension SQLWriter {
-  mutating func exists(_ query: Query) throws(SQLError) -> String {
+  mutating func exists(_ query: Query) throws(SQLError) -> SQLText {
     guard case .select(var select) = query.body, !select.isGrouped, query.limit == nil, query.offset == nil,
       query.commonTables.isEmpty, let condition = select.condition
     else { return "EXISTS (\(try self.query(query)))" }
     let own = Set(select.from.flatMap(\.relations))
     var inner: [TypedExpression] = []
-    var tests: [String] = []
+    var tests: [SQLText] = []
     for conjunct in condition.conjuncts {
       let relations = QueryWalker.outerRelations(of: conjunct, rangeTable)
       if relations.isEmpty || !relations.isDisjoint(with: own) || conjunct.isVolatile {

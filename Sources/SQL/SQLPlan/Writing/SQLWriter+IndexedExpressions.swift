@@ -3,16 +3,21 @@ import SQLTypes
 /// SQLite uses an index over an expression, or a partial one, only for a statement that has the same text with the same
 /// constants. So these are written into the SQL, not passed as parameters.
 extension SQLWriter {
-  /// The expression as the definition of an index has it: over bare columns, with its constants.
-  func definitionText(_ expression: TypedExpression, of relation: Int, isKey: Bool = true) -> String? {
-    var writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [relation: .bare])
-    writer.inlinesConstants = true
+  /// A writer for stored definitions: over the bare columns of a relation, with constants in the SQL.
+  init(definitionOver rangeTable: RangeTable, _ relation: Int) {
+    self.init(rangeTable: rangeTable, place: .storage, tables: [relation: .bare])
+    inlinesConstants = true
+  }
+
+  /// The expression as the definition of an index has it.
+  func definitionText(_ expression: TypedExpression, of relation: Int, isKey: Bool = true) -> SQLText? {
+    var writer = SQLWriter(definitionOver: rangeTable, relation)
     guard let text = try? writer.expression(expression), writer.parameters.isEmpty else { return nil }
     return isKey ? writer.key(text, expression.type) : text
   }
 
   /// The expression with its constants, if an index's definition contains it; else nil.
-  mutating func indexedExpression(_ whole: TypedExpression) throws(SQLError) -> String? {
+  mutating func indexedExpression(_ whole: TypedExpression) throws(SQLError) -> SQLText? {
     guard hasIndexedExpressions, place == .storage, !inlinesConstants, !isReturning else { return nil }
     switch whole {
     case .constant, .parameter, .column, .and, .or, .subquery, .aggregate, .window: return nil
@@ -27,7 +32,8 @@ extension SQLWriter {
     }
     guard let text = definitionText(whole, of: relation, isKey: false) else { return nil }
     let isDefined =
-      indexes.expressions.contains(key(text, whole.type)) || indexes.conditions.contains { $0.contains(text) }
+      indexes.expressions.contains(key(text, whole.type).plain)
+      || indexes.conditions.contains { $0.contains(text.plain) }
     guard isDefined else { return nil }
     inlinesConstants = true
     defer { inlinesConstants = false }
@@ -37,48 +43,25 @@ extension SQLWriter {
   /// `state = $1`, where a partial index has the condition `state = 'open'`: with that value, the SQL has the literal.
   private mutating func comparisonWithParameter(
     _ whole: TypedExpression, _ relation: Int
-  ) throws(SQLError) -> String? {
+  ) throws(SQLError) -> SQLText? {
     let conditions = rangeTable[relation].indexes.conditions
     guard !conditions.isEmpty, case .call(let call) = whole, call.signature.isNativeComparison,
       let place = call.arguments.firstIndex(where: { $0.relations.isEmpty }),
       case .parameter(let number, _) = call.arguments[place].unwrapped
     else { return nil }
-    // A constant that no definition contains shows where the literal is.
-    let sign = "\u{1}"
-    var example = call
-    example.arguments[place] = .constant(.text(sign), .text)
-    guard let text = definitionText(.call(example), of: relation, isKey: false) else { return nil }
-    let pieces = text.split(separator: "'\(sign)'", omittingEmptySubsequences: false)
-    guard pieces.count == 2 else { return nil }
-    let literals = conditions.flatMap { SQLLiteral.all(in: $0, between: pieces[0], and: pieces[1]) }
-    guard !literals.isEmpty else { return nil }
+    // A slot in place of the parameter shows what stands before and after a literal.
     let argument = call.arguments[place]
-    let written = special(.begin(.literal(number, literals))) + (try expression(argument)) + special(.end)
+    var example = SQLWriter(definitionOver: rangeTable, relation)
+    example.replacements[argument] = SQLText(slot: .end)
+    guard let parts = try? example.expression(whole).parts, parts.count == 3, case .text(let head) = parts[0],
+      case .text(let tail) = parts[2]
+    else { return nil }
+    let literals = conditions.flatMap { SQLLiteral.all(in: $0, between: head, and: tail) }
+    guard !literals.isEmpty else { return nil }
+    let written: SQLText = "\(slot: .begin(.literal(number, literals)))\(try expression(argument))\(slot: .end)"
     let outer = replacements
     defer { replacements = outer }
     replacements[argument] = written
     return try self.call(call)
-  }
-}
-
-extension SQLLiteral {
-  /// The literals that a text has between two others.
-  static func all(in text: String, between head: Substring, and tail: Substring) -> [String] {
-    var found: [String] = []
-    var rest = text[...]
-    while let start = rest.firstRange(of: head) {
-      rest = rest[start.upperBound...]
-      var end = rest.startIndex
-      if rest.first == "'" {
-        // Two quotes in a row are one of the content.
-        repeat {
-          end = rest[rest.index(after: end)...].firstIndex(of: "'").map { rest.index(after: $0) } ?? rest.endIndex
-        } while end < rest.endIndex && rest[end] == "'"
-      } else {
-        end = rest.firstIndex { !$0.isNumber && $0 != "-" && $0 != "." } ?? rest.endIndex
-      }
-      if end > rest.startIndex, rest[end...].hasPrefix(tail) { found.append(String(rest[..<end])) }
-    }
-    return found
   }
 }

@@ -10,22 +10,22 @@ extension SQLWriter {
   private static let countedRows = 1000
 
   /// A condition of WHERE or ON.
-  mutating func filter(_ condition: TypedExpression) throws(SQLError) -> String {
+  mutating func filter(_ condition: TypedExpression) throws(SQLError) -> SQLText {
     try withLookups(condition.conjuncts) { writer throws(SQLError) in try writer.expression(condition) }
   }
 
   /// Several conditions.
-  mutating func filter(all conditions: [TypedExpression]) throws(SQLError) -> String {
+  mutating func filter(all conditions: [TypedExpression]) throws(SQLError) -> SQLText {
     try withLookups(conditions.flatMap(\.conjuncts)) { writer throws(SQLError) in
       try writer.list(conditions).joined(separator: " AND ")
     }
   }
 
   private mutating func withLookups(
-    _ conjuncts: [TypedExpression], _ write: (inout SQLWriter) throws(SQLError) -> String
-  ) throws(SQLError) -> String {
+    _ conjuncts: [TypedExpression], _ write: (inout SQLWriter) throws(SQLError) -> SQLText
+  ) throws(SQLError) -> SQLText {
     guard place == .storage, !inlinesConstants else { return try write(&self) }
-    var lookups: [Int: String] = [:]
+    var lookups: [Int: SQLText] = [:]
     for conjunct in conjuncts {
       guard let (relation, text) = try lookup(conjunct), lookups[relation] == nil,
         lookupRelation == relation || self.lookups[relation] == nil, !isSingle(relation, conjuncts)
@@ -42,7 +42,7 @@ extension SQLWriter {
       }
     }
     let first = lookups.sorted { $0.key < $1.key }.map(\.value).joined(separator: " AND ")
-    return OptionalSQL.marked("\(first) AND ") + (try write(&self))
+    return "\(trusted: OptionalSQL.start)\(first) AND \(trusted: OptionalSQL.end)\(try write(&self))"
   }
 
   /// Whether the condition selects a single row by a unique index, which is faster.
@@ -69,13 +69,13 @@ extension SQLWriter {
   }
 
   /// A condition on the row's key that a condition implies, with its relation; nil if no index serves it.
-  private mutating func lookup(_ condition: TypedExpression) throws(SQLError) -> (relation: Int, text: String)? {
+  private mutating func lookup(_ condition: TypedExpression) throws(SQLError) -> (relation: Int, text: SQLText)? {
     switch condition {
     case .and(let items):
       for item in items { if let found = try lookup(item) { return found } }
       return nil
     case .or(let items):
-      var texts: [String] = []
+      var texts: [SQLText] = []
       var relation: Int?
       for item in items {
         guard let found = try lookup(item), relation ?? found.relation == found.relation else { return nil }
@@ -88,15 +88,15 @@ extension SQLWriter {
       guard let (relation, keys) = indexed(array), case .elements(let type) = keys.kind, Self.isFixed(value) else {
         return nil
       }
-      let list = "pg_array_build(\(type.elementType?.oid ?? 0), \(try expression(value)))"
-      return (relation, try rows(relation, keys, withAny: keys.kind.keys(of: list)))
+      let list: SQLText = "pg_array_build(\(type.elementType?.oid ?? 0), \(try expression(value)))"
+      return (relation, try rows(relation, keys, withAny: keys.kind.keys.sql(arguments: [list], types: [])))
     case .call(let call) where call.signature.kind == .infixOperator && call.arguments.count == 2:
       return try lookup(call)
     default: return nil
     }
   }
 
-  private mutating func lookup(_ call: TypedExpression.Call) throws(SQLError) -> (relation: Int, text: String)? {
+  private mutating func lookup(_ call: TypedExpression.Call) throws(SQLError) -> (relation: Int, text: SQLText)? {
     var (column, value) = (call.arguments[0], call.arguments[1])
     var name = call.signature.name
     if name == "<@" || name == "&&" && indexed(column) == nil { swap(&column, &value) }
@@ -107,8 +107,10 @@ extension SQLWriter {
     }
     let wanted = try expression(value)
     switch (name, keys.kind) {
-    case ("@>", _): return (relation, try rows(relation, keys, withAll: keys.kind.keys(of: wanted)))
-    case ("&&", .elements): return (relation, try rows(relation, keys, withAny: keys.kind.keys(of: wanted)))
+    case ("@>", _):
+      return (relation, try rows(relation, keys, withAll: keys.kind.keys.sql(arguments: [wanted], types: [])))
+    case ("&&", .elements):
+      return (relation, try rows(relation, keys, withAny: keys.kind.keys.sql(arguments: [wanted], types: [])))
     case ("?", .document): return (relation, try rows(relation, keys, withAny: "pg_index_jsonb_name(\(wanted))"))
     case ("?|", .document): return (relation, try rows(relation, keys, withAny: "pg_index_jsonb_names(\(wanted))"))
     case ("?&", .document): return (relation, try rows(relation, keys, withAll: "pg_index_jsonb_names(\(wanted))"))
@@ -128,42 +130,47 @@ extension SQLWriter {
       !all.isEmpty, tables[relation]?.slot != nil,
       let text = definitionText(value.unwrapped, of: relation, isKey: false)
     else { return nil }
-    return all.first { $0.value == text || $0.value == key(text, value.type) }.map { (relation, $0) }
+    return all.first { $0.value == text.plain || $0.value == key(text, value.type).plain }.map { (relation, $0) }
   }
 
   // MARK: The key table
 
   /// Rows that have at least one of the keys.
   private mutating func rows(
-    _ relation: Int, _ keys: TableIndexes.Keys, withAny wanted: String
-  ) throws(SQLError) -> String {
+    _ relation: Int, _ keys: TableIndexes.Keys, withAny wanted: SQLText
+  ) throws(SQLError) -> SQLText {
     "\(try rowKey(relation)) IN (SELECT p1 FROM \(keyTable(relation, keys)) "
       + "WHERE k IN (SELECT value FROM json_each(\(wanted))))"
   }
 
   /// Rows that have the rarest of the keys; all rows if there are none, as in `data @> '{}'`.
   private mutating func rows(
-    _ relation: Int, _ keys: TableIndexes.Keys, withAll wanted: String
-  ) throws(SQLError) -> String {
+    _ relation: Int, _ keys: TableIndexes.Keys, withAll wanted: SQLText
+  ) throws(SQLError) -> SQLText {
     let table = keyTable(relation, keys)
-    let count = "SELECT count(*) FROM (SELECT 1 FROM \(table) AS n WHERE n.k = e.value LIMIT \(Self.countedRows))"
-    let rarest = "SELECT e.value FROM json_each(\(wanted)) AS e ORDER BY (\(count)) LIMIT 1"
-    let own = try identifier(rangeTable[relation].indexes.rowColumn)
+    let count: SQLText =
+      "SELECT count(*) FROM (SELECT 1 FROM \(table) AS n WHERE n.k = e.value LIMIT \(Self.countedRows))"
+    let rarest: SQLText = "SELECT e.value FROM json_each(\(wanted)) AS e ORDER BY (\(count)) LIMIT 1"
+    let own = SQLText(name: rangeTable[relation].indexes.rowColumn)
     let slot = tables[relation]?.slot ?? 0
     return "\(try rowKey(relation)) IN (SELECT p1 FROM (SELECT p1 FROM \(table) WHERE k = (\(rarest)) "
-      + "UNION ALL SELECT \(own) FROM \(mark("T", slot)) WHERE \(wanted) = '[]'))"
+      + "UNION ALL SELECT \(own) FROM \(slot: .table(slot)) WHERE \(wanted) = '[]'))"
   }
 
   /// The column that identifies a row. In key tables, it is `p1`.
-  private func rowKey(_ relation: Int) throws(SQLError) -> String {
-    let owner: String
-    if case .written(let slot)? = tables[relation] { owner = mark("T", slot) } else { owner = "r\(relation)" }
-    return "\(owner).\(try identifier(rangeTable[relation].indexes.rowColumn))"
+  private func rowKey(_ relation: Int) throws(SQLError) -> SQLText {
+    let owner: SQLText
+    if case .written(let slot)? = tables[relation] {
+      owner = SQLText(slot: .table(slot))
+    } else {
+      owner = "r\(relation)"
+    }
+    return "\(owner).\(name: rangeTable[relation].indexes.rowColumn)"
   }
 
-  private mutating func keyTable(_ relation: Int, _ keys: TableIndexes.Keys) -> String {
+  private func keyTable(_ relation: Int, _ keys: TableIndexes.Keys) -> SQLText {
     let slot = tables[relation]?.slot ?? 0
-    return special(.keyTable(slot, part: keys.part, indexes: keys.indexes))
+    return SQLText(slot: .keyTable(slot, part: keys.part, indexes: keys.indexes))
   }
 }
 

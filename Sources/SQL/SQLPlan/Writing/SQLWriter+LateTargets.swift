@@ -4,7 +4,7 @@ import SQLTypes
 // only as often as needed. SQLite computes all columns before it sorts, so the sorted part becomes a subquery.
 extension SQLWriter {
   /// The query with such columns computed last; nil if not needed.
-  mutating func selectWithLateTargets(_ select: Select, _ query: Query) throws(SQLError) -> String? {
+  mutating func selectWithLateTargets(_ select: Select, _ query: Query) throws(SQLError) -> SQLText? {
     guard place == .compute, !query.orderBy.isEmpty || query.offset != nil, select.distinct == .no else { return nil }
     let sorted = query.orderBy.map(\.expression)
     let late = Set(
@@ -17,7 +17,7 @@ extension SQLWriter {
         inner.targets.append(part)
       }
     }
-    let source = "o\(orderedSources)"
+    let source: SQLText = "o\(orderedSources)"
     orderedSources += 1
     var first = query
     (first.limit, first.offset) = (nil, nil)
@@ -26,10 +26,10 @@ extension SQLWriter {
     let text = try self.select(inner, first)
     let outer = replacements
     for (place, target) in inner.targets.enumerated() { replacements[target] = "\(source).c\(place + 1)" }
-    var columns: [String] = []
+    var columns: [SQLText] = []
     for (index, target) in select.targets.enumerated() { columns.append("\(try expression(target)) AS c\(index + 1)") }
     replacements = outer
-    let result = "SELECT \(columns.joined(separator: ", ")) FROM (\(text) LIMIT -1) AS \(source)"
+    let result: SQLText = "SELECT \(columns.joined(separator: ", ")) FROM (\(text) LIMIT -1) AS \(source)"
     // Rows skipped by OFFSET also advance the sequence.
     guard query.offset != nil else { return result + (try limits(query)) }
     return "SELECT \(outputList(query.columns)) FROM (\(result) LIMIT -1)" + (try limits(query))

@@ -12,17 +12,17 @@ extension SQLWriter {
   }
 
   /// A subquery after LATERAL.
-  mutating func packed(_ query: Query, _ id: Int) throws(SQLError) -> String {
+  mutating func packed(_ query: Query, _ id: Int) throws(SQLError) -> SQLText {
     // LIMIT makes SQLite keep the order of the subquery.
-    let limit = query.orderBy.isEmpty || query.limit != nil || query.offset != nil ? "" : " LIMIT -1"
+    let limit: SQLText = query.orderBy.isEmpty || query.limit != nil || query.offset != nil ? "" : " LIMIT -1"
     return "json_each((SELECT json_group_array(pg_row_pack(\(outputList(query.columns)))) "
       + "FROM (\(try self.query(query))\(limit)))) AS r\(id)"
   }
 
   /// A function that returns one row.
-  mutating func packed(_ values: [TypedExpression], _ id: Int) throws(SQLError) -> String {
+  mutating func packed(_ values: [TypedExpression], _ id: Int) throws(SQLError) -> SQLText {
     "json_each(json_array(pg_row_pack(\(try list(values).joined(separator: ", "))))) AS r\(id)"
   }
 
-  func packedColumn(_ relation: Int, _ index: Int) -> String { "pg_row_value(r\(relation).value, \(index))" }
+  func packedColumn(_ relation: Int, _ index: Int) -> SQLText { "pg_row_value(r\(relation).value, \(index))" }
 }

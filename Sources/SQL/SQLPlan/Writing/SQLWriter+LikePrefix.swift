@@ -3,7 +3,7 @@ import SQLTypes
 /// `column LIKE 'x%'` also as a range, which an index on the column can serve: tablets order text by its code points.
 extension SQLWriter {
   /// The call with the range before it; nil if it is another call, or if its pattern begins with a wildcard.
-  mutating func likeWithRange(_ call: TypedExpression.Call) throws(SQLError) -> String? {
+  mutating func likeWithRange(_ call: TypedExpression.Call) throws(SQLError) -> SQLText? {
     guard place == .storage, !inlinesConstants, call.signature.implementation == .sqlite("pg_like"),
       call.arguments.count == 2, case .column(_, _, let type) = call.arguments[0].unwrapped,
       [SQLType.text.oid, SQLType.varchar.oid].contains(type.oid), !type.isFolded
@@ -17,8 +17,8 @@ extension SQLWriter {
       return "(\(column) >= \(bounds.0) AND \(column) < \(bounds.1) AND \(try self.call(call)))"
     case .parameter(let number, _):
       let start = parameter(.patternBound(number, isEnd: false))
-      let range = "\(column) >= \(start) AND \(column) < \(parameter(.patternBound(number, isEnd: true))) AND "
-      return "(" + special(.begin(.prefix(number))) + range + special(.end) + (try self.call(call)) + ")"
+      let range: SQLText = "\(column) >= \(start) AND \(column) < \(parameter(.patternBound(number, isEnd: true))) AND "
+      return "(\(slot: .begin(.prefix(number)))\(range)\(slot: .end)\(try self.call(call)))"
     default: return nil
     }
   }

@@ -7,7 +7,7 @@ extension SQLWriter {
   private static let maximumWeight = 40
 
   /// A whole expression, in pieces if deeply nested.
-  mutating func expression(_ whole: TypedExpression) throws(SQLError) -> String {
+  mutating func expression(_ whole: TypedExpression) throws(SQLError) -> SQLText {
     guard !isNested, !inlinesConstants, !isReturning else { return try plainExpression(whole) }
     isNested = true
     defer { isNested = false }
@@ -16,7 +16,7 @@ extension SQLWriter {
     }
     let outer = replacements
     defer { replacements = outer }
-    var tables: [String] = []
+    var tables: [SQLText] = []
     _ = try cut(whole, &tables, isWhole: true)
     let text = try plainExpression(whole)
     return tables.isEmpty ? text : "(WITH \(tables.joined(separator: ", ")) SELECT \(text))"
@@ -24,14 +24,14 @@ extension SQLWriter {
 
   /// Turns parts that are too heavy into common tables; returns the weight of the rest.
   private mutating func cut(
-    _ part: TypedExpression, _ tables: inout [String], isWhole: Bool = false
+    _ part: TypedExpression, _ tables: inout [SQLText], isWhole: Bool = false
   ) throws(SQLError) -> Int {
     var heaviest = 0
     for child in part.children { heaviest = max(heaviest, try cut(child, &tables)) }
     let weight = part.ownWeight + heaviest
     if case .row = part { return weight }
     guard weight > Self.maximumWeight, !isWhole else { return weight }
-    let name = "x\(nestedTables)"
+    let name: SQLText = "x\(nestedTables)"
     nestedTables += 1
     tables.append("\(name)(v) AS (SELECT \(try plainExpression(part)))")
     replacements[part] = "(SELECT v FROM \(name))"

@@ -3,8 +3,8 @@ import SQLTypes
 // Aggregates with ORDER BY, which SQLite lacks: an aggregate gets its rows in the order of a subquery in FROM, and the
 // sorter for GROUP BY keeps the order of equal keys. LIMIT -1 stops SQLite from flattening the subquery.
 extension SQLWriter {
-  mutating func orderedAggregation(_ select: Select, _ query: Query, _ order: [SortKey]) throws(SQLError) -> String {
-    let source = "o\(orderedSources)"
+  mutating func orderedAggregation(_ select: Select, _ query: Query, _ order: [SortKey]) throws(SQLError) -> SQLText {
+    let source: SQLText = "o\(orderedSources)"
     orderedSources += 1
     let own = Set(select.from.flatMap(\.relations))
     var used: [TypedExpression] = []
@@ -16,12 +16,12 @@ extension SQLWriter {
     }
     for expression in select.targets + [select.having].compactMap({ $0 }) + select.groupBy { walker.walk(expression) }
     for key in query.orderBy { walker.walk(key.expression) }
-    var columns: [String] = []
+    var columns: [SQLText] = []
     for (index, column) in used.enumerated() { columns.append("\(try expression(column)) AS x\(index + 1)") }
     if columns.isEmpty { columns = ["1 AS x1"] }
     var inner = Select(targets: [], from: select.from)
     inner.condition = select.condition
-    let text =
+    let text: SQLText =
       "(SELECT \(columns.joined(separator: ", "))\(try clauses(inner)) ORDER BY \(try sortList(order)) LIMIT -1) AS \(source)"
     let outer = (replacements, aggregateOrder)
     defer { (replacements, aggregateOrder) = outer }
@@ -35,8 +35,8 @@ extension SQLWriter {
   /// An aggregate with DISTINCT and several arguments, which SQLite does not support: calls a function that removes
   /// duplicates itself. nil if SQLite's DISTINCT works.
   func distinctAggregate(
-    _ call: TypedExpression.AggregateCall, _ arguments: [String]
-  ) throws(SQLError) -> String? {
+    _ call: TypedExpression.AggregateCall, _ arguments: [SQLText]
+  ) throws(SQLError) -> SQLText? {
     if arguments.count == 1 {
       guard case .sqliteTyped = call.signature.implementation else { return nil }
     }
@@ -48,7 +48,7 @@ extension SQLWriter {
       key.map({ $0.expression.unwrapped == first.unwrapped && $0.nullsFirst == $0.isDescending }) ?? true
     else { throw SQLError(.featureNotSupported, "DISTINCT in \(call.signature.name) is not supported here") }
     let isDescending = key?.isDescending == true ? 1 : 0
-    return "\(name)(\(first.type.stored.oid), \(arguments.joined(separator: ", ")), \(isDescending))"
+    return "\(trusted: name)(\(first.type.stored.oid), \(arguments.joined(separator: ", ")), \(isDescending))"
   }
 }
 

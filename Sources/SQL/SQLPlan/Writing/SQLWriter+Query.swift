@@ -4,7 +4,7 @@ import SQLTypes
 // Writes whole queries as SQLite's SQL.
 extension SQLWriter {
   /// The query with columns `c1`, `c2` ….
-  mutating func query(_ query: Query) throws(SQLError) -> String {
+  mutating func query(_ query: Query) throws(SQLError) -> SQLText {
     let wasNested = isNested
     isNested = false
     defer { isNested = wasNested }
@@ -23,24 +23,24 @@ extension SQLWriter {
     return text
   }
 
-  private mutating func with(_ tables: [CommonTableQuery]) throws(SQLError) -> String {
+  private mutating func with(_ tables: [CommonTableQuery]) throws(SQLError) -> SQLText {
     guard !tables.isEmpty else { return "" }
-    var items: [String] = []
+    var items: [SQLText] = []
     for table in tables {
-      let columns = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
+      let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
       items.append("q\(table.id)(\(columns)) AS (\(try query(table.query)))")
     }
-    let keyword = tables.contains(where: \.isRecursive) ? "WITH RECURSIVE " : "WITH "
+    let keyword: SQLText = tables.contains(where: \.isRecursive) ? "WITH RECURSIVE " : "WITH "
     return keyword + items.joined(separator: ", ") + " "
   }
 
-  func outputList(_ columns: [Query.Column]) -> String {
+  func outputList(_ columns: [Query.Column]) -> SQLText {
     columns.indices.map { "c\($0 + 1)" }.joined(separator: ", ")
   }
 
   // MARK: - SELECT
 
-  mutating func select(_ select: Select, _ query: Query) throws(SQLError) -> String {
+  mutating func select(_ select: Select, _ query: Query) throws(SQLError) -> SQLText {
     for node in select.from { nullable.formUnion(node.nullableRelations) }
     for id in nullable { replace(lookups[id], id, isKnown: false) }
     if let text = try selectWithLateTargets(select, query) { return text }
@@ -51,15 +51,15 @@ extension SQLWriter {
   }
 
   /// A query whose FROM and WHERE are already written.
-  mutating func orderedSelect(_ select: Select, _ query: Query, from: String) throws(SQLError) -> String {
+  mutating func orderedSelect(_ select: Select, _ query: Query, from: SQLText) throws(SQLError) -> SQLText {
     if case .on = select.distinct {
       throw SQLError(.featureNotSupported, "DISTINCT ON with an ordered aggregate is not supported")
     }
     return try plainSelect(select, query, from: from)
   }
 
-  private mutating func plainSelect(_ select: Select, _ query: Query, from: String?) throws(SQLError) -> String {
-    var targets: [String] = []
+  private mutating func plainSelect(_ select: Select, _ query: Query, from: SQLText?) throws(SQLError) -> SQLText {
+    var targets: [SQLText] = []
     for (index, target) in select.targets.enumerated() {
       var text = try expression(target)
       if select.distinct == .all { text = key(text, target.type) }
@@ -71,19 +71,19 @@ extension SQLWriter {
       targets[0] =
         "CASE WHEN count(*) >= 0 THEN \(try select.targets.first.map { target throws(SQLError) in try expression(target) } ?? "1") END AS c1"
     }
-    var text = "SELECT " + (select.distinct == .all ? "DISTINCT " : "") + targets.joined(separator: ", ")
+    var text: SQLText = "SELECT \(select.distinct == .all ? "DISTINCT " : "")\(targets.joined(separator: ", "))"
     text += try clauses(select, from: from)
     if !query.orderBy.isEmpty { text += " ORDER BY " + (try selectOrder(query.orderBy, select)) }
     return text + (try limits(query))
   }
 
   /// FROM to HAVING; FROM and WHERE may already be written.
-  mutating func clauses(_ select: Select, from source: String? = nil) throws(SQLError) -> String {
-    var text = ""
+  mutating func clauses(_ select: Select, from source: SQLText? = nil) throws(SQLError) -> SQLText {
+    var text: SQLText = ""
     if let source {
       text += " FROM " + source
     } else if !select.from.isEmpty {
-      var items: [String] = []
+      var items: [SQLText] = []
       for (index, node) in select.from.enumerated() {
         // In parentheses, an entry could not refer to those before it.
         let isOpen = !node.hasRightOrFullJoin && node.relations.contains(where: isPacked)
@@ -93,7 +93,7 @@ extension SQLWriter {
     }
     if source == nil, let condition = select.condition { text += " WHERE \(try filter(condition))" }
     if !select.groupBy.isEmpty {
-      var keys: [String] = []
+      var keys: [SQLText] = []
       for item in select.groupBy { keys.append(key(try expression(item), item.type)) }
       text += " GROUP BY " + keys.joined(separator: ", ")
     }
@@ -104,11 +104,11 @@ extension SQLWriter {
   }
 
   /// A key that is an output column is written as its position, so that it is computed once.
-  private mutating func selectOrder(_ keys: [SortKey], _ select: Select) throws(SQLError) -> String {
-    var items: [String] = []
+  private mutating func selectOrder(_ keys: [SortKey], _ select: Select) throws(SQLError) -> SQLText {
+    var items: [SQLText] = []
     for key in keys {
       if let position = select.targets.firstIndex(of: key.expression), key.expression.type.sqliteKeyFunction == nil {
-        items.append(sortItem(key, String(position + 1)))
+        items.append(sortItem(key, "\(position + 1)"))
       } else if key.expression.isRowIndependent {
         continue
       } else {
@@ -122,20 +122,20 @@ extension SQLWriter {
   /// as in PostgreSQL.
   private mutating func distinctOn(
     _ keys: [TypedExpression], _ select: Select, _ query: Query
-  ) throws(SQLError) -> String {
-    var targets: [String] = []
+  ) throws(SQLError) -> SQLText {
+    var targets: [SQLText] = []
     for (index, target) in select.targets.enumerated() { targets.append("\(try expression(target)) AS c\(index + 1)") }
-    var order: [String] = []
+    var order: [SQLText] = []
     let byKey = keys.map { SortKey(expression: $0, isDescending: false, nullsFirst: false) }
     for (index, sortKey) in (query.orderBy.isEmpty ? byKey : query.orderBy).enumerated() {
       targets.append("\(try expression(sortKey.expression)) AS k\(index + 1)")
       order.append(sortItem(sortKey, "k\(index + 1)"))
     }
-    var partition: [String] = []
+    var partition: [SQLText] = []
     for item in keys { partition.append(key(try expression(item), item.type)) }
-    let inner = query.orderBy.isEmpty ? "" : " ORDER BY \(try sortList(query.orderBy))"
+    let inner: SQLText = query.orderBy.isEmpty ? "" : " ORDER BY \(try sortList(query.orderBy))"
     targets.append("row_number() OVER (PARTITION BY \(partition.joined(separator: ", "))\(inner)) AS n")
-    var text = "SELECT \(outputList(query.columns)) FROM (SELECT \(targets.joined(separator: ", "))"
+    var text: SQLText = "SELECT \(outputList(query.columns)) FROM (SELECT \(targets.joined(separator: ", "))"
     text += try clauses(select) + ") WHERE n = 1"
     if !order.isEmpty { text += " ORDER BY " + order.joined(separator: ", ") }
     return text + (try limits(query))
@@ -143,18 +143,18 @@ extension SQLWriter {
 
   // MARK: - FROM
 
-  private mutating func from(_ node: FromNode, isNested: Bool) throws(SQLError) -> String {
+  private mutating func from(_ node: FromNode, isNested: Bool) throws(SQLError) -> SQLText {
     switch node {
     case .relation(let id): return try relation(id)
     case .join(let kind, let left, let right, let condition):
-      let keyword: String
+      let keyword: SQLText
       switch kind {
       case .inner: keyword = "JOIN"
       case .left: keyword = "LEFT JOIN"
       case .right: keyword = "RIGHT JOIN"
       case .full: keyword = "FULL JOIN"
       }
-      var text = "\(try from(left, isNested: false)) \(keyword) \(try from(right, isNested: true))"
+      var text: SQLText = "\(try from(left, isNested: false)) \(keyword) \(try from(right, isNested: true))"
       if let condition {
         // In the join condition, the inner table's rows are not yet filled with nulls.
         let inner: Int? = if kind == .left, case .relation(let id) = right { id } else { nil }
@@ -191,29 +191,29 @@ extension SQLWriter {
   }
 
   /// LIMIT stops SQLite from flattening the subquery.
-  private mutating func lookup(_ lookup: Lookup, _ id: Int, _ table: String) throws(SQLError) -> String {
+  private mutating func lookup(_ lookup: Lookup, _ id: Int, _ table: SQLText) throws(SQLError) -> SQLText {
     let outer = replacements
     defer { replacements = outer }
     for expression in lookup.expressions { replacements[expression] = nil }
-    var columns: [String] = []
+    var columns: [SQLText] = []
     for index in lookup.columns {
-      columns.append("\(try column(id, index)) AS \(try identifier(rangeTable[id].columns[index].name))")
+      columns.append("\(try column(id, index)) AS \(name: rangeTable[id].columns[index].name)")
     }
     for (place, item) in lookup.expressions.enumerated() { columns.append("\(try expression(item)) AS e\(place + 1)") }
-    var text = "SELECT \(columns.joined(separator: ", ")) FROM \(table) AS r\(id)"
+    var text: SQLText = "SELECT \(columns.joined(separator: ", ")) FROM \(table) AS r\(id)"
     lookupRelation = id
     defer { lookupRelation = nil }
     if !lookup.conditions.isEmpty { text += " WHERE " + (try filter(all: lookup.conditions)) }
     return text + " LIMIT -1"
   }
 
-  private mutating func relation(_ id: Int) throws(SQLError) -> String {
+  private mutating func relation(_ id: Int) throws(SQLError) -> SQLText {
     switch rangeTable[id].source {
     case .table, .virtual:
-      let table: String
+      let table: SQLText
       switch tables[id] {
-      case .slot(let slot)?: table = mark("T", slot)
-      case .local(let name)?: table = name
+      case .slot(let slot)?: table = SQLText(slot: .table(slot))
+      case .local(let name)?: table = SQLText(trusted: name)
       default: throw SQLError(.internalError, "relation \(rangeTable[id].name) has no place in the plan")
       }
       guard let lookup = lookups[id] else { return "\(table) AS r\(id)" }
@@ -228,7 +228,7 @@ extension SQLWriter {
     case .lockstep(let functions): return try lockstep(functions, id)
     case .single(let values) where isPacked(id): return try packed(values, id)
     case .single(let values):
-      let columns = try list(values).enumerated().map { "\($1) AS c\($0 + 1)" }
+      let columns: [SQLText] = try list(values).enumerated().map { "\($1) AS c\($0 + 1)" }
       return "(SELECT \(columns.joined(separator: ", "))) AS r\(id)"
     case .excluded: throw SQLError(.internalError, "excluded in FROM")
     }
@@ -236,12 +236,12 @@ extension SQLWriter {
 
   // MARK: - VALUES and set operations
 
-  private mutating func values(_ rows: [[TypedExpression]], _ query: Query) throws(SQLError) -> String {
+  private mutating func values(_ rows: [[TypedExpression]], _ query: Query) throws(SQLError) -> SQLText {
     // SQLite's column names for VALUES are undefined, so the first row sets them.
-    let first = try list(rows.first ?? []).enumerated().map { "\($1) AS c\($0 + 1)" }.joined(separator: ", ")
-    var text = "SELECT \(first)"
+    let first: SQLText = try list(rows.first ?? []).enumerated().map { "\($1) AS c\($0 + 1)" }.joined(separator: ", ")
+    var text: SQLText = "SELECT \(first)"
     if rows.count > 1 {
-      var others: [String] = []
+      var others: [SQLText] = []
       for row in rows.dropFirst() { others.append("(\(try list(row).joined(separator: ", ")))") }
       text += " UNION ALL VALUES " + others.joined(separator: ", ")
     }
@@ -250,36 +250,36 @@ extension SQLWriter {
   }
 
   /// ORDER BY and LIMIT over output columns.
-  private mutating func tail(_ query: Query) throws(SQLError) -> String {
-    var keys: [String] = []
+  private mutating func tail(_ query: Query) throws(SQLError) -> SQLText {
+    var keys: [SQLText] = []
     for key in query.orderBy {
       guard case .column(_, let index, _) = key.expression else { continue }
-      keys.append(sortItem(key, key.expression.type.sqliteKeyFunction == nil ? String(index + 1) : "c\(index + 1)"))
+      keys.append(sortItem(key, key.expression.type.sqliteKeyFunction == nil ? "\(index + 1)" : "c\(index + 1)"))
     }
     return (keys.isEmpty ? "" : " ORDER BY " + keys.joined(separator: ", ")) + (try limits(query))
   }
 
   private mutating func setOperation(
     _ operation: SelectStatement.SetOperation, _ isAll: Bool, _ left: Query, _ right: Query, columns: [Query.Column]
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     if operation == .union {
-      let keyword = isAll ? "UNION ALL" : "UNION"
+      let keyword: SQLText = isAll ? "UNION ALL" : "UNION"
       return "\(try operand(left, isLeft: true)) \(keyword) \(try operand(right, isLeft: false))"
     }
     guard isAll else {
-      return "\(try operand(left, isLeft: true)) \(operation.name) \(try operand(right, isLeft: false))"
+      return "\(try operand(left, isLeft: true)) \(trusted: operation.name) \(try operand(right, isLeft: false))"
     }
     // Equal rows are numbered, so that SQLite's set operators count them.
     let list = columns.enumerated().map { key("c\($0 + 1)", $1.type) + " AS c\($0 + 1)" }.joined(separator: ", ")
     let keys = columns.enumerated().map { key("c\($0 + 1)", $1.type) }.joined(separator: ", ")
-    let numbered = "SELECT \(list), row_number() OVER (PARTITION BY \(keys)) AS n FROM"
-    return "SELECT \(outputList(columns)) FROM (\(numbered) (\(try query(left))) \(operation.name) "
+    let numbered: SQLText = "SELECT \(list), row_number() OVER (PARTITION BY \(keys)) AS n FROM"
+    return "SELECT \(outputList(columns)) FROM (\(numbered) (\(try query(left))) \(trusted: operation.name) "
       + "\(numbered) (\(try query(right))))"
   }
 
   /// An operand of a set operation. In a UNION ALL with ORDER BY, SQLite 3.40 drops the WHERE of the other operands if
   /// one has a RIGHT or FULL JOIN, unless that one is a subquery.
-  private mutating func operand(_ query: Query, isLeft: Bool) throws(SQLError) -> String {
+  private mutating func operand(_ query: Query, isLeft: Bool) throws(SQLError) -> SQLText {
     let hasTail = !query.orderBy.isEmpty || query.limit != nil || query.offset != nil || !query.commonTables.isEmpty
     // The left operand decides the collation. A recursive one on the right must not be a subquery.
     let isCollated = isLeft && query.columns.contains { $0.type.sqliteCollation != nil }
@@ -289,7 +289,7 @@ extension SQLWriter {
       }
       if case .setOperation = query.body, isLeft { return try self.query(query) }
     }
-    let list = query.columns.enumerated().map { index, column in
+    let list: [SQLText] = query.columns.enumerated().map { index, column in
       column.type.sqliteCollation == nil ? "c\(index + 1)" : "\(key("c\(index + 1)", column.type)) AS c\(index + 1)"
     }
     return "SELECT \(list.joined(separator: ", ")) FROM (\(try self.query(query)))"
@@ -297,16 +297,16 @@ extension SQLWriter {
 
   // MARK: - LIMIT
 
-  mutating func limits(_ query: Query) throws(SQLError) -> String {
+  mutating func limits(_ query: Query) throws(SQLError) -> SQLText {
     guard query.limit != nil || query.offset != nil else { return "" }
-    var text = " LIMIT \(try rowCount(query.limit, "LIMIT", "2201W", missing: "-1"))"
+    var text: SQLText = " LIMIT \(try rowCount(query.limit, "LIMIT", "2201W", missing: "-1"))"
     if let offset = query.offset { text += " OFFSET \(try rowCount(offset, "OFFSET", "2201X", missing: "0"))" }
     return text
   }
 
   private mutating func rowCount(
-    _ expression: TypedExpression?, _ clause: String, _ state: String, missing: String
-  ) throws(SQLError) -> String {
+    _ expression: TypedExpression?, _ clause: SQLText, _ state: SQLText, missing: SQLText
+  ) throws(SQLError) -> SQLText {
     guard let expression else { return missing }
     let text = try self.expression(expression)
     if case .constant = expression { return text }

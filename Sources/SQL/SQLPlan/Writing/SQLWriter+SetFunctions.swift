@@ -6,7 +6,7 @@ import SQLTypes
 // (the row number, from 1). Else it is a table-valued call of SQLite, which may refer to its neighbours, and its value
 // is computed from the row's `key`, which starts at 0.
 extension SQLWriter {
-  mutating func setFunction(_ function: RangeTable.SetFunction, _ id: Int) throws(SQLError) -> String {
+  mutating func setFunction(_ function: RangeTable.SetFunction, _ id: Int) throws(SQLError) -> SQLText {
     guard function.isLateral else {
       let isNumbered = rangeTable[id].columns.count > 1
       return "(\(try rows(function, isNumbered: isNumbered))) AS r\(id)"
@@ -17,7 +17,7 @@ extension SQLWriter {
 
   mutating func setFunctionColumn(
     _ function: RangeTable.SetFunction, _ relation: Int, _ index: Int
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     guard function.isLateral else { return "r\(relation).c\(index + 1)" }
     if index == 1 { return "(r\(relation).key + 1)" }
     if case .elements = function.kind { return elementValue("r\(relation).value", function.type) }
@@ -25,10 +25,10 @@ extension SQLWriter {
   }
 
   /// Several functions side by side, row by row, with the shorter ones padded with nulls.
-  mutating func lockstep(_ functions: [RangeTable.SetFunction], _ id: Int) throws(SQLError) -> String {
+  mutating func lockstep(_ functions: [RangeTable.SetFunction], _ id: Int) throws(SQLError) -> SQLText {
     guard functions.contains(where: \.isLateral) else {
-      var columns: [String] = []
-      var sources: [String] = []
+      var columns: [SQLText] = []
+      var sources: [SQLText] = []
       for (place, function) in functions.enumerated() {
         columns.append("max(CASE s WHEN \(place) THEN v END) AS c\(place + 1)")
         sources.append("SELECT \(place) AS s, c1 AS v, c2 AS n FROM (\(try rows(function, isNumbered: true)))")
@@ -39,14 +39,14 @@ extension SQLWriter {
     if let arrays = Self.arrays(functions) {
       return "json_each(pg_array_rows(\(try list(arrays).joined(separator: ", ")))) AS r\(id)"
     }
-    var counts: [String] = []
+    var counts: [SQLText] = []
     for function in functions { counts.append("coalesce(\(try count(function)), 0)") }
     return "\(elements(count: "max(\(counts.joined(separator: ", ")))")) AS r\(id)"
   }
 
   mutating func lockstepColumn(
     _ functions: [RangeTable.SetFunction], _ relation: Int, _ index: Int
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     guard functions.contains(where: \.isLateral) else { return "r\(relation).c\(index + 1)" }
     guard index < functions.count else { return "(r\(relation).key + 1)" }
     if Self.arrays(functions) != nil {
@@ -69,13 +69,13 @@ extension SQLWriter {
   /// A query that returns the function's rows.
   private mutating func rows(
     _ function: RangeTable.SetFunction, isNumbered: Bool
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     switch function.kind {
     case .series(let start, let stop, let step, let next):
       let series = try series(start, stop, step, next)
       return isNumbered ? "SELECT c1, row_number() OVER () AS c2 FROM (\(series))" : series
     case .elements(let array):
-      let number = isNumbered ? ", row_number() OVER () AS c2" : ""
+      let number: SQLText = isNumbered ? ", row_number() OVER () AS c2" : ""
       return "SELECT \(elementValue("e.value", function.type)) AS c1\(number) "
         + "FROM json_tree(\(try json(array))) AS e WHERE e.type <> 'array'"
         + (array.callsRoutine ? " LIMIT -1 OFFSET 0" : "")
@@ -88,7 +88,7 @@ extension SQLWriter {
   }
 
   /// The number of rows that a function returns.
-  private mutating func count(_ function: RangeTable.SetFunction) throws(SQLError) -> String {
+  private mutating func count(_ function: RangeTable.SetFunction) throws(SQLError) -> SQLText {
     switch function.kind {
     case .series(let start, let stop, let step, _):
       guard function.isIndexed else {
@@ -102,7 +102,7 @@ extension SQLWriter {
   }
 
   /// The value of the row with this key.
-  private mutating func indexedValue(_ function: RangeTable.SetFunction, _ relation: Int) throws(SQLError) -> String {
+  private mutating func indexedValue(_ function: RangeTable.SetFunction, _ relation: Int) throws(SQLError) -> SQLText {
     switch function.kind {
     case .series(let start, _, let step, _):
       return "(\(try expression(start)) + r\(relation).key * \(try expression(step)))"
@@ -116,26 +116,26 @@ extension SQLWriter {
   }
 
   /// A table-valued call that returns `count` rows, with `key` from 0. It may refer to its neighbours in FROM.
-  private func elements(count: String) -> String {
+  private func elements(count: SQLText) -> SQLText {
     "json_each(CASE WHEN \(count) > 0 THEN '[' || substr(replace(hex(zeroblob(\(count))), '00', ',0'), 2) || ']' ELSE '[]' END)"
   }
 
   /// `generate_series` as a recursive query, which returns rows one by one.
   private mutating func series(
     _ start: TypedExpression, _ stop: TypedExpression, _ step: TypedExpression, _ next: FunctionSignature
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     let type = start.type
     let (first, last, by) = (try expression(start), try expression(stop), try expression(step))
     let zero = zero(of: step.type)
-    func within(_ value: String, _ ascending: Bool) -> String {
+    func within(_ value: SQLText, _ ascending: Bool) -> SQLText {
       "\(key(value, type)) \(ascending ? "<=" : ">=") \(last)"
     }
-    let isUp = "\(key(by, step.type)) > \(zero)"
-    let isFlat = "\(key(by, step.type)) = \(zero)"
-    func test(_ value: String) -> String {
+    let isUp: SQLText = "\(key(by, step.type)) > \(zero)"
+    let isFlat: SQLText = "\(key(by, step.type)) = \(zero)"
+    func test(_ value: SQLText) -> SQLText {
       "CASE WHEN \(isFlat) THEN pg_raise('22023', 'step size cannot equal zero') WHEN \(isUp) THEN \(within(value, true)) ELSE \(within(value, false)) END"
     }
-    let following: String
+    let following: SQLText
     if [SQLType.int4.oid, SQLType.int8.oid].contains(type.oid) {
       // The last step may overflow the type: it ends the series without an error.
       following = "c1 + \(by)"
@@ -147,12 +147,12 @@ extension SQLWriter {
   }
 
   /// Zero as SQL, in the form in which steps are compared.
-  private func zero(of type: SQLType) -> String {
+  private func zero(of type: SQLType) -> SQLText {
     switch type.oid {
     case SQLType.numeric.oid: return "'0'"
     case SQLType.interval.oid:
       let bytes: [UInt8] = [0x80, 0, 0, 0, 0x80, 0, 0, 0, 0x80, 0, 0, 0, 0, 0, 0, 0]
-      return key(SQLLiteral.text(.blob(bytes)), type)
+      return key(SQLText(value: .blob(bytes)), type)
     default: return "0"
     }
   }

@@ -6,7 +6,7 @@ import SQLTypes
 /// node reuses one prepared statement for all values. Every expression is written as one operand.
 ///
 /// Relations are named `r<id>`, with the catalog's column names; columns of subqueries are `c1`, `c2` …, common tables
-/// `q<id>`. Tables of tablets are written as marks, which `template` turns into slots.
+/// `q<id>`. Tables of tablets are slots of the template.
 struct SQLWriter {
   /// How a table of the range table is written.
   enum TableName: Hashable {
@@ -28,7 +28,7 @@ struct SQLWriter {
   let place: Place
   var tables: [Int: TableName]
   /// SQL that replaces an expression, such as a column of an inner query: for plans in two steps.
-  var replacements: [TypedExpression: String] = [:]
+  var replacements: [TypedExpression: SQLText] = [:]
   private(set) var parameters: [PlanParameter] = []
   private var places: [PlanParameter: Int] = [:]
   /// Writes constants into the SQL: for CHECK, whose SQL is stored.
@@ -43,8 +43,6 @@ struct SQLWriter {
   var isNested = false
   /// The number of expression parts that became common tables.
   var nestedTables = 0
-  /// Parts of the template that `special` has written.
-  private var specialParts: [SQLTemplate.Part] = []
   /// The relation whose `Lookup` is being written.
   var lookupRelation: Int?
   /// Whether an index of one of the tables has an expression or a condition.
@@ -72,89 +70,43 @@ struct SQLWriter {
   // MARK: - Parts
 
   /// `?n` for a value.
-  mutating func parameter(_ parameter: PlanParameter) -> String {
-    if let place = places[parameter] { return "?\(place)" }
+  mutating func parameter(_ parameter: PlanParameter) -> SQLText {
+    if let place = places[parameter] { return "\(parameter: place)" }
     parameters.append(parameter)
     let place = firstParameter + parameters.count - 1
-    if case .expression(let expression) = parameter, !expression.isStable { return "?\(place)" }
+    if case .expression(let expression) = parameter, !expression.isStable { return "\(parameter: place)" }
     places[parameter] = place
-    return "?\(place)"
-  }
-
-  /// Delimits slots in the SQL.
-  private static let mark: Character = "\u{1}"
-
-  func mark(_ kind: String, _ slot: Int) -> String { "\(Self.mark)\(kind)\(slot)\(Self.mark)" }
-
-  /// A mark that becomes this part of the template.
-  mutating func special(_ part: SQLTemplate.Part) -> String {
-    specialParts.append(part)
-    return mark("S", specialParts.count - 1)
-  }
-
-  /// A quoted catalog name; 0A000 if it contains the mark.
-  func identifier(_ name: String) throws(SQLError) -> String {
-    guard !name.unicodeScalars.contains("\u{1}") else {
-      throw SQLError(.featureNotSupported, "a control character in a name is not supported")
-    }
-    return quoted(name)
+    return "\(parameter: place)"
   }
 
   /// The SQL with its slots and the parameters used so far.
-  func template(_ text: String, columnCount: Int) -> SQLTemplate {
-    var parts: [SQLTemplate.Part] = []
-    for (index, piece) in text.split(separator: Self.mark, omittingEmptySubsequences: false).enumerated() {
-      if index % 2 == 0 {
-        if !piece.isEmpty { parts.append(.text(String(piece))) }
-      } else if let slot = Int(piece.dropFirst()) {
-        parts.append(
-          piece.hasPrefix("S")
-            ? specialParts[slot]
-            : piece.hasPrefix("T") ? .table(slot) : piece.hasPrefix("I") ? .tabletID(slot) : .tableOID(slot))
-      }
-    }
-    return SQLTemplate(parts: parts, parameters: parameters(of: text), columnCount: columnCount)
+  func template(_ text: SQLText, columnCount: Int) -> SQLTemplate {
+    SQLTemplate(parts: text.parts, parameters: parameters(of: text), columnCount: columnCount)
   }
 
   /// The parameters that the SQL uses: SQLite accepts no value beyond the last placeholder, and some functions are
   /// written without their arguments.
-  func parameters(of text: String) -> [PlanParameter] {
-    var highest = firstParameter - 1
-    var quote: UInt8?
-    var number: Int?
-    for byte in text.utf8 {
-      if let open = quote {
-        if byte == open { quote = nil }
-        continue
-      }
-      if let current = number, byte >= 0x30, byte <= 0x39 {
-        number = current * 10 + Int(byte - 0x30)
-        highest = max(highest, number ?? 0)
-        continue
-      }
-      number = byte == UInt8(ascii: "?") ? 0 : nil
-      if byte == UInt8(ascii: "'") || byte == UInt8(ascii: "\"") { quote = byte }
-    }
-    return Array(parameters.prefix(highest - firstParameter + 1))
+  func parameters(of text: SQLText) -> [PlanParameter] {
+    Array(parameters.prefix(max(0, text.lastParameter - firstParameter + 1)))
   }
 
-  func column(_ relation: Int, _ index: Int) throws(SQLError) -> String {
+  func column(_ relation: Int, _ index: Int) throws(SQLError) -> SQLText {
     let entry = rangeTable[relation]
     switch entry.source {
     case .table, .virtual:
       if let slot = slot(of: relation), case .table(let table) = entry.source, index >= table.columns.count {
-        if entry.columns[index].name == ModifyPlanner.tabletColumn { return mark("I", slot) }
-        if entry.columns[index].name == Analyzer.tableOIDColumn { return mark("O", slot) }
+        if entry.columns[index].name == ModifyPlanner.tabletColumn { return SQLText(slot: .tabletID(slot)) }
+        if entry.columns[index].name == Analyzer.tableOIDColumn { return SQLText(slot: .tableOID(slot)) }
       }
-      let name = try identifier(entry.columns[index].name)
+      let name = SQLText(name: entry.columns[index].name)
       switch tables[relation] {
-      case .written(let slot)?: return mark("T", slot) + "." + name
+      case .written(let slot)?: return "\(slot: .table(slot)).\(name)"
       case .bare?: return name
       default: return "r\(relation).\(name)"
       }
     case .excluded:
       guard tables[relation] == .excluded else { return "c\(index + 1)" }
-      return "excluded.\(try identifier(entry.columns[index].name))"
+      return "excluded.\(name: entry.columns[index].name)"
     default: return isPacked(relation) ? packedColumn(relation, index) : "r\(relation).c\(index + 1)"
     }
   }
@@ -169,7 +121,7 @@ struct SQLWriter {
   // MARK: - Expressions
 
   /// An expression in one piece; call `expression` instead.
-  mutating func plainExpression(_ expression: TypedExpression) throws(SQLError) -> String {
+  mutating func plainExpression(_ expression: TypedExpression) throws(SQLError) -> SQLText {
     if let replacement = replacements[expression] { return replacement }
     if let indexed = try indexedExpression(expression) { return indexed }
     switch expression {
@@ -218,16 +170,16 @@ struct SQLWriter {
   }
 
   /// A record is made in parts, because a function of SQLite takes at most 127 arguments.
-  private mutating func record(_ items: [TypedExpression]) throws(SQLError) -> String {
-    let fields = zip(items, try list(items)).map { "\($0.type.argument), \($1)" }
-    let parts = stride(from: 0, to: fields.count, by: 60).map {
+  private mutating func record(_ items: [TypedExpression]) throws(SQLError) -> SQLText {
+    let fields: [SQLText] = zip(items, try list(items)).map { "\(trusted: $0.type.argument), \($1)" }
+    let parts: [SQLText] = stride(from: 0, to: fields.count, by: 60).map {
       "pg_record_make(\(fields[$0...].prefix(60).joined(separator: ", ")))"
     }
     return parts.count == 1 ? parts[0] : "pg_record_join(\(parts.joined(separator: ", ")))"
   }
 
-  mutating func list(_ items: [TypedExpression]) throws(SQLError) -> [String] {
-    var texts: [String] = []
+  mutating func list(_ items: [TypedExpression]) throws(SQLError) -> [SQLText] {
+    var texts: [SQLText] = []
     for item in items { texts.append(try expression(item)) }
     return texts
   }
@@ -236,9 +188,9 @@ struct SQLWriter {
   ///
   /// In expressions of RETURNING, SQLite (3.40) gives each column the type and NOT NULL of the table's first column:
   /// `done IS NULL` is false, and text compares as a number. Wrapping the column in a call avoids this.
-  mutating func returning(_ items: [TypedExpression]) throws(SQLError) -> String {
+  mutating func returning(_ items: [TypedExpression]) throws(SQLError) -> SQLText {
     guard !items.isEmpty else { return "" }
-    var texts: [String] = []
+    var texts: [SQLText] = []
     for item in items {
       if case .column = item.unwrapped { isReturning = false } else { isReturning = true }
       texts.append(try expression(item))
@@ -247,15 +199,15 @@ struct SQLWriter {
     return " RETURNING " + texts.joined(separator: ", ")
   }
 
-  mutating func constant(_ value: StoredValue, _ type: SQLType) -> String {
+  mutating func constant(_ value: StoredValue, _ type: SQLType) -> SQLText {
     if value.isNull { return "NULL" }
     // By default, SQLite allows 32766 parameters.
     let isInline = inlinesConstants || parameters.count >= Self.maximumParameters
-    return isInline ? SQLLiteral.text(value) : parameter(.constant(value))
+    return isInline ? SQLText(value: value) : parameter(.constant(value))
   }
 
   /// Long chains are written as balanced trees: the maximum depth of SQLite's expressions is 1000.
-  private mutating func chain(_ items: ArraySlice<TypedExpression>, _ separator: String) throws(SQLError) -> String {
+  private mutating func chain(_ items: ArraySlice<TypedExpression>, _ separator: SQLText) throws(SQLError) -> SQLText {
     guard items.count > 100 else {
       return "(\(try list(Array(items)).joined(separator: separator)))"
     }
@@ -264,7 +216,7 @@ struct SQLWriter {
     return "(\(left)\(separator)\(try chain(items[middle...], separator)))"
   }
 
-  private mutating func columnValue(_ relation: Int, _ index: Int) throws(SQLError) -> String {
+  private mutating func columnValue(_ relation: Int, _ index: Int) throws(SQLError) -> SQLText {
     switch rangeTable[relation].source {
     case .setFunction(let function): return try setFunctionColumn(function, relation, index)
     case .lockstep(let functions): return try lockstepColumn(functions, relation, index)
@@ -273,7 +225,7 @@ struct SQLWriter {
     }
   }
 
-  mutating func call(_ call: TypedExpression.Call) throws(SQLError) -> String {
+  mutating func call(_ call: TypedExpression.Call) throws(SQLError) -> SQLText {
     if place == .storage, PlannerFunctions.isComputeNodeOnly(call) {
       return parameter(.expression(try localExpression(.call(call), isStable: call.signature.volatility != .volatile)))
     }
@@ -288,13 +240,13 @@ struct SQLWriter {
     }
     var writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [:])
     let text = try writer.expression(expression)
-    return LocalExpression(sql: text, parameters: writer.parameters(of: text), isStable: isStable)
+    return LocalExpression(sql: text.plain, parameters: writer.parameters(of: text), isStable: isStable)
   }
 
   private mutating func caseWhen(
     _ branches: [TypedExpression.TypedBranch], _ otherwise: TypedExpression?
-  ) throws(SQLError) -> String {
-    var text = "(CASE"
+  ) throws(SQLError) -> SQLText {
+    var text: SQLText = "(CASE"
     for branch in branches {
       let condition = try expression(branch.condition)
       text += " WHEN \(condition) THEN \(try expression(branch.result))"
@@ -306,15 +258,15 @@ struct SQLWriter {
   // MARK: - Comparisons
 
   /// The SQL with the collation or key function that makes SQLite compare values of this type as PostgreSQL does.
-  func key(_ text: String, _ type: SQLType) -> String {
-    if let function = type.sqliteKeyFunction { return "\(function)(\(text))" }
-    if let collation = type.sqliteCollation { return "\(text) COLLATE \(collation)" }
+  func key(_ text: SQLText, _ type: SQLType) -> SQLText {
+    if let function = type.sqliteKeyFunction { return "\(trusted: function)(\(text))" }
+    if let collation = type.sqliteCollation { return "\(text) COLLATE \(trusted: collation)" }
     return text
   }
 
   /// The same for sorting, where some types use another collation.
-  func sortKey(_ text: String, _ type: SQLType) -> String {
-    type.sqliteOrderCollation.map { "\(text) COLLATE \($0)" } ?? key(text, type)
+  func sortKey(_ text: SQLText, _ type: SQLType) -> SQLText {
+    type.sqliteOrderCollation.map { "\(text) COLLATE \(trusted: $0)" } ?? key(text, type)
   }
 
   /// Whether `=` for these operands is SQLite's own, on their keys.
@@ -322,17 +274,17 @@ struct SQLWriter {
 
   private mutating func distinct(
     _ left: TypedExpression, _ right: TypedExpression, _ isNegated: Bool, _ equality: FunctionSignature
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     let (a, b) = (try expression(left), try expression(right))
     if isNative(equality) { return "(\(key(a, left.type)) IS \(isNegated ? "" : "NOT ")\(b))" }
     let equal = equality.implementation.sql(arguments: [a, b], types: [left.type, right.type])
-    let same = "(CASE WHEN \(a) IS NULL THEN \(b) IS NULL WHEN \(b) IS NULL THEN 0 ELSE \(equal) END)"
+    let same: SQLText = "(CASE WHEN \(a) IS NULL THEN \(b) IS NULL WHEN \(b) IS NULL THEN 0 ELSE \(equal) END)"
     return isNegated ? same : "(NOT \(same))"
   }
 
   private mutating func nullIf(
     _ left: TypedExpression, _ right: TypedExpression, _ equality: FunctionSignature
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     try once([left, right]) {
       "(CASE WHEN \(equality.implementation.sql(arguments: $0, types: [left.type, right.type])) THEN NULL ELSE \($0[0]) END)"
     }
@@ -340,7 +292,7 @@ struct SQLWriter {
 
   private mutating func inList(
     _ value: TypedExpression, _ items: [TypedExpression], _ isNegated: Bool
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     let left = key(try expression(value), value.type)
     if let array = constantArray(items, value.type) { return try membership(left, in: array, isNegated: isNegated) }
     let keyed = value.type.sqliteKeyFunction != nil
@@ -350,21 +302,21 @@ struct SQLWriter {
 
   private mutating func extreme(
     _ isGreatest: Bool, _ items: [TypedExpression], _ type: SQLType
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     let values = try list(items)
     guard values.count > 1 else { return values[0] }
-    let name = isGreatest ? "max" : "min"
+    let name: SQLText = isGreatest ? "max" : "min"
     // Aggregates must not be in a subquery, volatile expressions must not be repeated.
     let limit = type.oid == SQLType.interval.oid ? 4 : 8
     guard items.contains(where: \.hasAggregate) || (values.count <= limit && !items.contains(where: \.isVolatile))
     else {
-      let rows = values.map { "SELECT \($0) AS v" }.joined(separator: " UNION ALL ")
+      let rows: SQLText = values.map { "SELECT \($0) AS v" }.joined(separator: " UNION ALL ")
       if type.oid == SQLType.interval.oid { return "(SELECT pg_\(name)_interval(v) FROM (\(rows)))" }
       return "(SELECT \(name)(\(sortKey("v", type))) FROM (\(rows)))"
     }
     if type.oid == SQLType.interval.oid {
       return values.dropFirst().reduce(values[0]) { best, next in
-        let isBetter = "pg_interval_key(\(next)) \(isGreatest ? ">" : "<") pg_interval_key(\(best))"
+        let isBetter: SQLText = "pg_interval_key(\(next)) \(isGreatest ? ">" : "<") pg_interval_key(\(best))"
         return "(CASE WHEN \(best) IS NULL OR \(isBetter) THEN \(next) ELSE \(best) END)"
       }
     }
@@ -379,13 +331,13 @@ struct SQLWriter {
   }
 
   /// ANY or ALL in three-valued logic over the rows of `source`, whose column `t` is the comparison.
-  func threeValued(_ source: String, isAll: Bool) -> String {
+  func threeValued(_ source: SQLText, isAll: Bool) -> SQLText {
     isAll
       ? "(SELECT CASE WHEN count(*) = 0 THEN 1 WHEN min(t) = 0 THEN 0 WHEN count(t) < count(*) THEN NULL ELSE 1 END FROM (\(source)))"
       : "(SELECT CASE WHEN count(*) = 0 THEN 0 WHEN max(t) = 1 THEN 1 WHEN count(t) < count(*) THEN NULL ELSE 0 END FROM (\(source)))"
   }
 
-  private mutating func subquery(_ subquery: TypedSubquery) throws(SQLError) -> String {
+  private mutating func subquery(_ subquery: TypedSubquery) throws(SQLError) -> SQLText {
     switch subquery.kind {
     case .exists: return try exists(subquery.query)
     case .scalar:
@@ -395,8 +347,9 @@ struct SQLWriter {
         + "FROM (SELECT c1 FROM (\(try query(subquery.query))) LIMIT 2))"
     case .array:
       let element = subquery.query.columns[0].type
-      let aggregate = element.isArray ? "pg_array_agg_array" : "pg_array_agg"
-      return "(SELECT coalesce(\(aggregate)(\(element.argument), c1), '{}') FROM (\(try query(subquery.query))))"
+      let aggregate: SQLText = element.isArray ? "pg_array_agg_array" : "pg_array_agg"
+      return
+        "(SELECT coalesce(\(aggregate)(\(trusted: element.argument), c1), '{}') FROM (\(try query(subquery.query))))"
     case .compare(let tests, let operators, let isAll):
       return try compare(tests, operators, isAll, subquery.query)
     }
@@ -404,41 +357,41 @@ struct SQLWriter {
 
   private mutating func compare(
     _ tests: [TypedExpression], _ operators: [FunctionSignature], _ isAll: Bool, _ query: Query
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     let isEquality = operators.allSatisfy { isNative($0) && $0.name == (isAll ? "<>" : "=") }
     if isEquality, tests.allSatisfy({ $0.type.sqliteKeyFunction == nil }) {
-      var values: [String] = []
+      var values: [SQLText] = []
       for test in tests { values.append(key(try expression(test), test.type)) }
       let left = values.count == 1 ? values[0] : "(\(values.joined(separator: ", ")))"
       return "(\(left) \(isAll ? "NOT " : "")IN (\(try self.query(query))))"
     }
-    var pairs: [String] = []
+    var pairs: [SQLText] = []
     for (index, (test, signature)) in zip(tests, operators).enumerated() {
       let arguments = [try expression(test), "s.c\(index + 1)"]
       pairs.append(
         signature.implementation.sql(arguments: arguments, types: [test.type, query.columns[index].type]))
     }
-    let joined = "(\(pairs.joined(separator: isAll ? " OR " : " AND ")))"
+    let joined: SQLText = "(\(pairs.joined(separator: isAll ? " OR " : " AND ")))"
     return threeValued("SELECT \(joined) AS t FROM (\(try self.query(query))) AS s", isAll: isAll)
   }
 
   // MARK: - Aggregates and windows
 
-  private mutating func aggregate(_ call: TypedExpression.AggregateCall) throws(SQLError) -> String {
+  private mutating func aggregate(_ call: TypedExpression.AggregateCall) throws(SQLError) -> SQLText {
     try aggregate(call, call.signature.implementation)
   }
 
   /// The aggregate with one of its implementations: the complete one, or the shard's part.
   mutating func aggregate(
     _ call: TypedExpression.AggregateCall, _ implementation: FunctionImplementation
-  ) throws(SQLError) -> String {
+  ) throws(SQLError) -> SQLText {
     if call.dependsOnOrder, call.orderBy != aggregateOrder {
       throw SQLError(
         .featureNotSupported, "aggregates with different ORDER BY in one query are not supported",
         hint: "Aggregate over a subquery with that ORDER BY.")
     }
     var arguments = try list(call.arguments)
-    var text: String
+    var text: SQLText
     if call.isDistinct, let first = call.arguments.first {
       guard first.type.sqliteKeyFunction == nil || call.signature.name == "count" else {
         throw SQLError(.featureNotSupported, "DISTINCT over type \(first.type.displayName) is not supported")
@@ -456,14 +409,13 @@ struct SQLWriter {
     return text
   }
 
-  private mutating func window(_ call: TypedExpression.WindowCall) throws(SQLError) -> String {
+  private mutating func window(_ call: TypedExpression.WindowCall) throws(SQLError) -> SQLText {
     var text = call.signature.implementation.sql(
       arguments: try list(call.arguments), types: call.arguments.map(\.type))
-    if !text.hasSuffix(")") { text += "()" }
     if let filter = call.filter { text += " FILTER (WHERE \(try expression(filter)))" }
-    var pieces: [String] = []
+    var pieces: [SQLText] = []
     if !call.partitionBy.isEmpty {
-      var keys: [String] = []
+      var keys: [SQLText] = []
       for item in call.partitionBy { keys.append(key(try expression(item), item.type)) }
       pieces.append("PARTITION BY " + keys.joined(separator: ", "))
     }
@@ -472,14 +424,14 @@ struct SQLWriter {
     return "\(text) OVER (\(pieces.joined(separator: " ")))"
   }
 
-  private mutating func frameText(_ frame: TypedFrame) throws(SQLError) -> String {
-    let unit: String
+  private mutating func frameText(_ frame: TypedFrame) throws(SQLError) -> SQLText {
+    let unit: SQLText
     switch frame.unit {
     case .rows: unit = "ROWS"
     case .range: unit = "RANGE"
     case .groups: unit = "GROUPS"
     }
-    var text = "\(unit) BETWEEN \(try bound(frame.start)) AND \(try bound(frame.end))"
+    var text: SQLText = "\(unit) BETWEEN \(try bound(frame.start)) AND \(try bound(frame.end))"
     switch frame.exclusion {
     case .none: break
     case .currentRow: text += " EXCLUDE CURRENT ROW"
@@ -489,7 +441,7 @@ struct SQLWriter {
     return text
   }
 
-  private mutating func bound(_ bound: TypedFrame.Bound) throws(SQLError) -> String {
+  private mutating func bound(_ bound: TypedFrame.Bound) throws(SQLError) -> SQLText {
     switch bound {
     case .unboundedPreceding: return "UNBOUNDED PRECEDING"
     case .currentRow: return "CURRENT ROW"
@@ -501,14 +453,14 @@ struct SQLWriter {
 
   // MARK: - ORDER BY
 
-  mutating func sortList(_ keys: [SortKey]) throws(SQLError) -> String {
-    var items: [String] = []
+  mutating func sortList(_ keys: [SortKey]) throws(SQLError) -> SQLText {
+    var items: [SQLText] = []
     for key in keys { items.append(sortItem(key, try expression(key.expression))) }
     return items.joined(separator: ", ")
   }
 
   /// One key of ORDER BY whose value is already written. Nulls sort first in SQLite and last in PostgreSQL.
-  func sortItem(_ sortKey: SortKey, _ text: String) -> String {
+  func sortItem(_ sortKey: SortKey, _ text: SQLText) -> SQLText {
     var item = self.sortKey(text, sortKey.expression.type) + (sortKey.isDescending ? " DESC" : "")
     let isNotNull: Bool
     if case .column(let relation, let index, _) = sortKey.expression {
@@ -537,7 +489,7 @@ struct SQLWriter {
 
 extension BooleanTest {
   /// The test in SQLite's SQL, where booleans are 0 and 1.
-  var sqlite: String {
+  var sqlite: SQLText {
     switch self {
     case .isTrue: "IS 1"
     case .isNotTrue: "IS NOT 1"
@@ -545,26 +497,6 @@ extension BooleanTest {
     case .isNotFalse: "IS NOT 0"
     case .isUnknown: "IS NULL"
     case .isNotUnknown: "IS NOT NULL"
-    }
-  }
-}
-
-/// Formats values as literals of SQLite's SQL.
-enum SQLLiteral {
-  static func text(_ value: StoredValue) -> String {
-    switch value {
-    case .null: return "NULL"
-    case .integer(let integer):
-      // The smallest integer has no literal.
-      return integer == .min ? "(-9223372036854775807 - 1)" : String(integer)
-    case .real(let real):
-      if real.isInfinite { return real < 0 ? "(-9e999)" : "9e999" }
-      return "\(real)"
-    case .text(let text):
-      return "'" + text.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "''") + "'"
-    case .blob(let bytes):
-      let digits = Array("0123456789abcdef")
-      return "x'" + String(bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }) + "'"
     }
   }
 }

@@ -21,7 +21,7 @@ struct TableIndexes {
   /// Column indexes of unique indexes.
   var uniqueColumns: [Set<Int>] = []
   /// Keys of B-trees that are expressions, as SQLite has them.
-  var expressions: Set<String> = []
+  var expressions: [String] = []
   /// Conditions of partial indexes, as SQLite has them.
   var conditions: [String] = []
 
@@ -30,7 +30,7 @@ struct TableIndexes {
   init(_ table: TableDefinition, _ image: Image) {
     let indexes = image.indexes(of: table.id)
     for index in indexes where index.options.isOrdered {
-      expressions.formUnion(index.parts.compactMap { $0.expression?.storageExpression })
+      expressions += index.parts.compactMap { $0.expression?.storageExpression }
       if let condition = index.options.condition, !conditions.contains(condition.storageExpression) {
         conditions.append(condition.storageExpression)
       }

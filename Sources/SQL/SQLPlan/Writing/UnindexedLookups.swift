@@ -127,7 +127,7 @@ struct UnindexedLookups {
     let fixed = fixedColumns(relation, keys)
     let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [:])
     let expressions = known.filter { $0.column == nil }.compactMap {
-      writer.definitionText($0.expression, of: relation)
+      writer.definitionText($0.expression, of: relation)?.plain
     }
     return indexes(of: relation).contains { index in
       if let first = index.parts.first?.expression, expressions.contains(first.storageExpression) { return true }

@@ -9,12 +9,3 @@ enum ValueText {
 
 /// An identifier for SQL: quoted if it is a keyword, or not plain lower case.
 func quoteIdentifier(_ name: String) -> String { TextFunctions.quoteIdentifier(name) }
-
-/// An identifier in double quotes.
-func quoted(_ name: String) -> String {
-  var text = "\""
-  for character in name.unicodeScalars {
-    if character == "\"" { text += "\"\"" } else { text.unicodeScalars.append(character) }
-  }
-  return text + "\""
-}

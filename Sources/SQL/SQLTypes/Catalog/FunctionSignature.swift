@@ -35,28 +35,29 @@ package enum FunctionImplementation: Sendable, Hashable {
   /// The call in SQLite's SQL.
   /// - Parameter arguments: each argument's SQL, as a single operand.
   /// - Parameter types: each argument's type; only used by ``sqliteTyped(_:)``.
-  package func sql(arguments: [String], types: [SQLType]) -> String {
+  /// - Parameter text: makes a piece of the SQL around the arguments.
+  package func pieces<Piece>(arguments: [Piece], types: [SQLType], text: (String) -> Piece) -> [Piece] {
     switch self {
     case .sqlite(let name):
-      return "\(name)(\(arguments.joined(separator: ", ")))"
+      return [text(name + "(")] + arguments.flatMap { [text(", "), $0] }.dropFirst() + [text(")")]
     case .sqliteTyped(let name):
-      let pairs = zip(types, arguments).map { "\($0.argument), \($1)" }
-      return "\(name)(\(pairs.joined(separator: ", ")))"
+      let pairs = zip(types, arguments).flatMap { [text($0.argument), $1] }
+      return FunctionImplementation.sqlite(name).pieces(arguments: pairs, types: [], text: text)
     case .inline(let template):
-      return FunctionImplementation.expand(template, arguments)
+      let parts = template.split(separator: "$", omittingEmptySubsequences: false)
+      var pieces = [text(String(parts[0]))]
+      for part in parts.dropFirst() {
+        let digits = part.prefix { $0.isWholeNumber }
+        if let number = Int(digits), number >= 1, number <= arguments.count { pieces.append(arguments[number - 1]) }
+        pieces.append(text(String(part[digits.endIndex...])))
+      }
+      return pieces
     }
   }
 
-  private static func expand(_ template: String, _ arguments: [String]) -> String {
-    var result = ""
-    var rest = template[...]
-    while let dollar = rest.firstIndex(of: "$") {
-      result += rest[..<dollar]
-      let digits = rest[rest.index(after: dollar)...].prefix { $0.isWholeNumber }
-      if let number = Int(digits), number >= 1, number <= arguments.count { result += arguments[number - 1] }
-      rest = rest[digits.endIndex...]
-    }
-    return result + rest
+  /// The call as one text, for SQL without slots.
+  package func sql(arguments: [String], types: [SQLType]) -> String {
+    pieces(arguments: arguments, types: types) { $0 }.joined()
   }
 }
 

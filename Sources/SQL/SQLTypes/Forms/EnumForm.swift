@@ -18,12 +18,12 @@ package struct EnumForm: TypeForm {
   package let name: String
   /// In the enum's order.
   package let labels: [Label]
-  private let positions: [String: Int64]
+  private let positions: [ExactText: Int64]
 
   package init(name: String, labels: [Label]) {
     self.name = name
     self.labels = labels
-    positions = Dictionary(labels.map { ($0.name, $0.position) }, uniquingKeysWith: { first, _ in first })
+    positions = Dictionary(labels.map { (ExactText($0.name), $0.position) }, uniquingKeysWith: { first, _ in first })
   }
 
   package var typtype: String { "e" }

@@ -14,7 +14,7 @@ package struct HstoreValue: Sendable, Hashable {
 
   /// Of pairs with the same key, the first one stays.
   package init(_ pairs: [Pair]) {
-    var seen: Set<String> = []
+    var seen: Set<ExactText> = []
     self.pairs = pairs.filter { seen.insert($0.key).inserted }.sorted {
       let (one, other) = ($0.key.utf8.count, $1.key.utf8.count)
       return one != other ? one < other : JSONValue.compareBytes($0.key, $1.key) < 0

@@ -65,7 +65,7 @@ extension JSONValue {
 
   /// `-` with a key: without that member, or without the elements equal to that string.
   /// - Throws: 22023 for a scalar.
-  package func deleting(_ keys: Set<String>) throws(SQLError) -> JSONValue {
+  package func deleting(_ keys: [String]) throws(SQLError) -> JSONValue {
     switch self {
     case .object(let members): return .object(members.filter { !keys.contains($0.key) })
     case .array(let elements):

@@ -228,14 +228,12 @@ package enum TextFunctions {
       bytes.first.map { ($0 >= 0x61 && $0 <= 0x7a) || $0 == 0x5f } == true
       && bytes.allSatisfy { ($0 >= 0x61 && $0 <= 0x7a) || isDigit($0) || $0 == 0x5f }
       && !SQLKeywords.reserved.contains(name)
-    return isPlain ? name : "\"" + replace(name, "\"", with: "\"\"") + "\""
+    return isPlain ? name : name.quoted(with: "\"")
   }
 
   /// A text as an SQL literal.
   package static func quoteLiteral(_ text: String) -> String {
-    let quoted = replace(text, "'", with: "''")
-    guard quoted.utf8.contains(0x5c) else { return "'\(quoted)'" }
-    return "E'" + replace(quoted, "\\", with: "\\\\") + "'"
+    text.contains("\\") ? "E" + text.replacing("\\", with: "\\\\").quoted(with: "'") : text.quoted(with: "'")
   }
 
   /// `format(pattern, arguments…)`: `%s`, `%I`, `%L`, `%%`, positions `n$`, width and `-`.

@@ -118,7 +118,7 @@ enum JSONFunctions {
       stored(try a.json(0).deleting(index: Int(clamping: a.integer(1))))
     },
     ScalarFunction("pg_jsonb_delete_keys", 2) { a, _ throws(SQLError) in
-      stored(try a.json(0).deleting(Set(list(a, 1).compactMap { $0 })))
+      stored(try a.json(0).deleting(list(a, 1).compactMap { $0 }))
     },
     ScalarFunction("pg_jsonb_delete_path", 2) { a, _ throws(SQLError) in try change(a, .delete) },
     ScalarFunction("pg_jsonb_set", -1) { a, _ throws(SQLError) in

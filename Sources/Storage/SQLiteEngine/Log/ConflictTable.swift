@@ -104,8 +104,10 @@ struct ConflictTable {
     try connection.run("SAVEPOINT conflict")
     _ = try rows("DELETE FROM \(table) WHERE \(condition)", key)
     let first = TabletSchema.quoted(columns.names[0])
+    // A bare column in RETURNING would get the affinity of the table's first column.
+    let all = columns.names.map { "ifnull(\(TabletSchema.quoted($0)), NULL)" }.joined(separator: ", ")
     let other = try rows(
-      "\(columns.insertText) ON CONFLICT DO UPDATE SET \(first) = \(first) RETURNING *", row.map { $0 ?? .null })
+      "\(columns.insertText) ON CONFLICT DO UPDATE SET \(first) = \(first) RETURNING \(all)", row.map { $0 ?? .null })
     try connection.run("ROLLBACK TO conflict")
     try connection.run("RELEASE conflict")
     return (Self.encoded(row, names: columns.names), Self.encoded(other.first ?? [], names: columns.names))

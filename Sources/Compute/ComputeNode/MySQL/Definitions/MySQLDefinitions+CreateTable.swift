@@ -68,7 +68,7 @@ extension MySQLDefinitions {
   }
 
   private func check(_ columns: [MySQLDefinition.Column], _ changes: [MySQLDefinition.Change]) throws(SQLError) {
-    var seen: Set<String> = []
+    var seen: Set<ExactText> = []
     if let twice = columns.first(where: { !seen.insert($0.name.lowercased()).inserted }) {
       throw SQLError(mysql: 1060, "Duplicate column name '\(twice.name)'")
     }

@@ -1,0 +1,136 @@
+import SQLTypes
+import TabletSQL
+
+/// SQLite's SQL while it is being written. Only typed pieces get in: literals of the source code, numbers, quoted names
+/// and values, parameters and slots. Slots stand beside the text, so no byte of a name or a value has a meaning.
+struct SQLText: Hashable {
+  /// A part of the template that follows this many bytes of the text.
+  private struct Slot: Hashable {
+    var offsetBytes: Int
+    var part: SQLTemplate.Part
+  }
+
+  private var text = ""
+  private var slots: [Slot] = []
+  /// The highest n of a `?n` in it; 0 if there is none.
+  private(set) var lastParameter = 0
+
+  /// SQL that no client wrote: from the tables of functions and types, or a stored definition that a writer made.
+  init(trusted sql: String) { text = sql }
+  init(name: String) { text = TabletSchema.quoted(name) }
+  init(value: StoredValue) { text = SQLLiteral.text(value) }
+  init(parameter number: Int) { (text, lastParameter) = ("?\(number)", number) }
+  init(slot part: SQLTemplate.Part) { slots = [Slot(offsetBytes: 0, part: part)] }
+
+  var isEmpty: Bool { text.isEmpty && slots.isEmpty }
+
+  /// The SQL of what names no tablet: a definition, or what the compute node runs.
+  var plain: String {
+    assert(slots.isEmpty, "SQL with slots needs a template")
+    return text
+  }
+
+  /// The texts and the slots between them.
+  var parts: [SQLTemplate.Part] {
+    var parts: [SQLTemplate.Part] = []
+    var start = text.startIndex
+    for slot in slots {
+      let end = text.utf8.index(text.startIndex, offsetBy: slot.offsetBytes)
+      if start < end { parts.append(.text(String(text[start..<end]))) }
+      parts.append(slot.part)
+      start = end
+    }
+    return start < text.endIndex ? parts + [.text(String(text[start...]))] : parts
+  }
+
+  /// SQL without slots, with another piece wherever it has this one.
+  func replacing(_ piece: SQLText, with other: SQLText) -> SQLText {
+    var result = SQLText(trusted: plain.replacing(piece.plain, with: other.plain))
+    result.lastParameter = max(lastParameter, other.lastParameter)
+    return result
+  }
+
+  static func += (left: inout SQLText, right: SQLText) {
+    for slot in right.slots {
+      left.slots.append(Slot(offsetBytes: left.text.utf8.count + slot.offsetBytes, part: slot.part))
+    }
+    left.text += right.text
+    left.lastParameter = max(left.lastParameter, right.lastParameter)
+  }
+
+  static func + (left: consuming SQLText, right: SQLText) -> SQLText {
+    left += right
+    return left
+  }
+}
+
+extension SQLText: ExpressibleByStringInterpolation {
+  /// Takes other SQL and numbers, but no `String` without a label.
+  struct StringInterpolation: StringInterpolationProtocol {
+    fileprivate var sql = SQLText(trusted: "")
+
+    init(literalCapacity: Int, interpolationCount: Int) {}
+    mutating func appendLiteral(_ literal: String) { sql.text += literal }
+    mutating func appendInterpolation(_ piece: SQLText) { sql += piece }
+    mutating func appendInterpolation(_ number: some BinaryInteger) { sql.text += String(number) }
+    mutating func appendInterpolation(trusted piece: String) { sql.text += piece }
+    mutating func appendInterpolation(name: String) { sql += SQLText(name: name) }
+    mutating func appendInterpolation(parameter number: Int) { sql += SQLText(parameter: number) }
+    mutating func appendInterpolation(slot part: SQLTemplate.Part) { sql += SQLText(slot: part) }
+  }
+
+  init(stringLiteral: String) { self.init(trusted: stringLiteral) }
+  init(stringInterpolation: StringInterpolation) { self = stringInterpolation.sql }
+}
+
+extension DefaultStringInterpolation {
+  @available(*, deprecated, message: "a String loses the slots and parameters; give the literal the type SQLText")
+  mutating func appendInterpolation(_ piece: SQLText) { appendLiteral(piece.plain) }
+}
+
+extension Sequence<SQLText> {
+  func joined(separator: SQLText) -> SQLText {
+    var result: SQLText = ""
+    for (place, piece) in enumerated() {
+      if place > 0 { result += separator }
+      result += piece
+    }
+    return result
+  }
+}
+
+extension FunctionImplementation {
+  /// The call; see `pieces`.
+  func sql(arguments: [SQLText], types: [SQLType]) -> SQLText {
+    pieces(arguments: arguments, types: types, text: SQLText.init(trusted:)).joined(separator: "")
+  }
+}
+
+/// Formats values as literals of SQLite's SQL. Stored definitions of indexes have this spelling, and are matched by it.
+enum SQLLiteral {
+  static func text(_ value: StoredValue) -> String {
+    switch value {
+    // The smallest integer has no literal.
+    case .integer(.min): "(-9223372036854775807 - 1)"
+    case .real(-.infinity): "(-9e999)"
+    case .blob: "x" + TabletSchema.literal(value).dropFirst()
+    default: TabletSchema.literal(value)
+    }
+  }
+
+  /// The literals that a text has between two others.
+  static func all(in text: String, between head: String, and tail: String) -> [String] {
+    let quote = UInt8(ascii: "'")
+    return text.ranges(of: head).compactMap { start in
+      let rest = text.utf8[start.upperBound...]
+      // Two quotes in a row end the literal and open it again.
+      var isOpen = false
+      let literal = rest.prefix { byte in
+        if byte == quote { isOpen.toggle() }
+        return isOpen || byte == quote || rest.first != quote && "0123456789-.".utf8.contains(byte)
+      }
+      guard !literal.isEmpty, rest[literal.endIndex...].starts(with: tail.utf8) else { return nil }
+      return String(decoding: literal, as: UTF8.self)
+    }
+  }
+}
