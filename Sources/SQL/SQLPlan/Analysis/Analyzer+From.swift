@@ -102,7 +102,8 @@ extension Analyzer {
     }
     for (place, name) in names.enumerated() { columns[place].name = name }
     if let alias { aliases[id] = alias.name }
-    return Scope.Item(name: alias?.name ?? name, schema: schema, columns: columns, visibleColumns: columns, isScalar: isScalar)
+    return Scope.Item(
+      name: alias?.name ?? name, schema: schema, columns: columns, visibleColumns: columns, isScalar: isScalar)
   }
 
   private func table(

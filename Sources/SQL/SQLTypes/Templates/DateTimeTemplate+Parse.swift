@@ -234,7 +234,9 @@ private struct TemplateFields {
 
   func date(_ text: String) throws(SQLError) -> Int64 {
     if let julian { return Int64(julian) - CivilCalendar.epochJulianDay }
-    if isoYear != nil || isoWeek != nil, [self.year, self.month, self.day, dayOfYear, week].contains(where: { $0 != nil }) {
+    if isoYear != nil || isoWeek != nil,
+      [self.year, self.month, self.day, dayOfYear, week].contains(where: { $0 != nil })
+    {
       throw SQLError(
         .invalidDatetimeFormat, "invalid combination of date conventions",
         hint: "Do not mix Gregorian and ISO week date conventions in a formatting template.")
