@@ -27,7 +27,10 @@ class Exclusion:
 FIRST_EXTENSION_TYPE = 14000
 SUCCESS = r"^(?!\w+: )"
 POSTGRESQL_BAD_ROW = r"^(2[123]...): "
-MYSQL_BAD_ROW = r"^(1048|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|3140|4025): "
+MYSQL_BAD_ROW = r"^(1048|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|1916|3140|4025): "
+POSTGRESQL_BAD_DEFINITION = r"^(2[23B]...|42...|0A000): "
+# Not a syntax error, an unknown error, a lock's timeout or a deadlock.
+MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
 
 # Kunlog refuses these, so the reference server does not get them, and the life goes on.
 REFUSALS = [
@@ -41,15 +44,21 @@ DIFFERENCES = [
     Exclusion(
         "sql.md: rows come in any order, so a statement with several bad rows or values may report another one",
         reference=POSTGRESQL_BAD_ROW, kunlog=POSTGRESQL_BAD_ROW),
+    Exclusion("the same in MySQL's dialect", reference=MYSQL_BAD_ROW, kunlog=MYSQL_BAD_ROW),
     Exclusion(
         "sql.md: a definition with several faults may report another one",
-        "^(CREATE|ALTER) ", r"^(2[23B]...|42...|0A000): ", r"^(2[23B]...|42...|0A000): "),
-    Exclusion("the same in MySQL's dialect", reference=MYSQL_BAD_ROW, kunlog=MYSQL_BAD_ROW),
+        "^(CREATE|ALTER) ", POSTGRESQL_BAD_DEFINITION, POSTGRESQL_BAD_DEFINITION),
+    Exclusion("the same in MySQL's dialect", "^(CREATE|ALTER) ", MYSQL_BAD_DEFINITION, MYSQL_BAD_DEFINITION),
     Exclusion(
         "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
         r"^(UPDATE|MERGE) .*SET (.*, )?(\S+) = [^,]*\3", "^(23505|1062): ", SUCCESS),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
+
+
+def replaces_differently(table: str, parents: set[str | None]) -> bool:
+    """mysql.md, REPLACE: it updates a row to which foreign keys refer, so nothing cascades. Lives leave that out."""
+    return table in parents
 
 
 def for_reference(sql: str) -> str:

@@ -107,8 +107,9 @@ class Life(ABC):
         """The caller runs each step before it asks for the next."""
         for statement in self.statements():
             step = Step(statement, self.session) if isinstance(statement, str) else statement
-            if (step.is_write or step.verb == "SELECT") and step.sending is Sending.LITERALS and self.happens(0.3):
-                step = replace(step, sending=Sending.PARAMETERS)
+            if step.sending is not Sending.COPY:
+                has_parameters = self.can_have_parameters(step) and self.happens(0.3)
+                step = replace(step, sending=Sending.PARAMETERS if has_parameters else Sending.LITERALS)
             self.history.append(step)
             yield step
             if step.verb != "SELECT":
@@ -153,6 +154,9 @@ class Life(ABC):
             if self.has_failed_block():
                 break
         yield "COMMIT" if self.happens(0.8) else "ROLLBACK"
+
+    def can_have_parameters(self, step: Step) -> bool:
+        return step.is_write or step.verb == "SELECT"
 
     def has_failed_block(self) -> bool:
         return self.reference.has_failed_block(self.session)

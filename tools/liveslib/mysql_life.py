@@ -5,9 +5,10 @@ from collections.abc import Iterator
 
 from compatlib.mysql import SQL_MODE
 
-from . import mysql_types
+from . import exclusions, mysql_types
 from .life import Action, Column, Life, Table
 from .servers import COUNTER
+from .steps import Step
 from .values import Type
 
 # A scratch MariaDB has no tables of named zones.
@@ -75,6 +76,12 @@ class MySQLLife(Life):
             tables[name].is_partitioned = True
         return list(tables.values())
 
+    def can_have_parameters(self, step: Step) -> bool:
+        """In the binary protocol, the driver can read neither MariaDB's RETURNING nor its years."""
+        if step.verb == "SELECT":
+            return all(column.type.family != "year" for table in self.tables.values() for column in table.columns)
+        return step.is_write and " RETURNING " not in step.sql
+
     def settings(self) -> Iterator[str]:
         yield f"SET time_zone = '{self.chance.choice(ZONES)}'"
         if self.happens(0.1):
@@ -102,7 +109,8 @@ class MySQLLife(Life):
         yield f"INSERT INTO {table.name} {self.new_rows(table, stored=0.5)[1]} ON DUPLICATE KEY UPDATE {changes}"
 
     def replace(self, table: Table) -> Iterator[str]:
-        yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}"
+        if not exclusions.replaces_differently(table.name, {row[3] for row in self.ask(KEYS)}):
+            yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}"
 
     def insert_ignore(self, table: Table) -> Iterator[str]:
         yield f"INSERT IGNORE INTO {table.name} {self.new_rows(table, stored=0.4)[1]}"

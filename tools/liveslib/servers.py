@@ -187,8 +187,7 @@ class MySQLServer(Server):
         self.connections: dict[int, Any] = {}
 
     def run(self, step: Step) -> Answer:
-        # The driver cannot read the rows of a prepared RETURNING from MariaDB.
-        is_prepared = step.sending is Sending.PARAMETERS and " RETURNING " not in step.sql
+        is_prepared = step.sending is Sending.PARAMETERS
         try:
             if step.session not in self.connections:
                 self.connections[step.session] = connect(self.port(step.session), TIMEOUT_SECONDS)
