@@ -297,9 +297,13 @@ struct InsertPlanner {
     var (returning, columns) = try analyzer.returningTargets(statement.returning, scope)
     let autoIncrement = autoIncrement
     if let autoIncrement, autoIncrement.isReturned { returning = [analyzer.column(autoIncrement.column, of: id)] }
+    let hasSeveralRows = if case .values(let rows) = source { rows.count > 1 } else { true }
+    // Numbers restore the order of rows that partitions return, and tell which rows a conditional upsert has written.
+    var numbersRows = hasSeveralRows && table.partitioning != nil && !returning.isEmpty
+    if hasSeveralRows, case .update(_, _?)? = statement.onConflict?.action { numbersRows = true }
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .written(0)],
-      firstParameter: table.columns.count + 1)
+      firstParameter: table.columns.count + (numbersRows ? 2 : 1))
     let names = table.columns.map { SQLText(name: $0.name) }
     var places: [SQLText] = table.columns.enumerated().map { index, column in
       guard fittedAtTablet.indexes.contains(index), let function = analyzer.catalog.modifierCoercion(of: column.type)
@@ -322,15 +326,17 @@ struct InsertPlanner {
     let verb: SQLText = statement.replaces && statement.onConflict == nil ? "REPLACE" : "INSERT"
     var text: SQLText =
       "\(verb) INTO \(slot: .table(0)) (\(names.joined(separator: ", "))) VALUES (\(places.joined(separator: ", ")))"
-    var arbiter: [Int] = []
+    var arbiter: InsertArbiter.Key?
     if let conflict = statement.onConflict {
-      let (clause, keys) = try onConflict(conflict, scope, &writer, id)
+      let (clause, key) = try onConflict(conflict, scope, &writer, id, hasSeveralRows: hasSeveralRows)
       text += clause
-      if case .update(_, let condition) = conflict.action, condition == nil, statement.mysql == nil { arbiter = keys }
+      arbiter = key
     }
     guard analyzer.staysAtTablet(returning) else { throw analyzer.unsupported("a subquery in RETURNING") }
     let checks = ReferenceChecks(writing: table, assigned: nil, image: analyzer.planner.image)
-    text += try writer.returning(returning + (checks?.written ?? []).map { analyzer.column($0, of: id) })
+    let returned = returning + (checks?.written ?? []).map { analyzer.column($0, of: id) }
+    text += try writer.returning(returned)
+    if numbersRows { text += "\(trusted: returned.isEmpty ? " RETURNING" : ",") \(parameter: table.columns.count + 1)" }
     let root = analyzer.root(of: table)
     if root.id != table.id { analyzer.use(root) }
     let router = PartitionRouter(
@@ -338,9 +344,9 @@ struct InsertPlanner {
       onlyBelow: root.id == table.id ? nil : table)
     var plan = InsertPlan(
       tableID: table.id, source: source, router: router,
-      template: writer.template(text, columnCount: returning.count + (checks?.columnCount ?? 0)),
+      template: writer.template(text, columnCount: returning.count + (checks?.columnCount ?? 0) + (numbersRows ? 1 : 0)),
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
-    plan.checks = checks
+    (plan.checks, plan.numbersRows) = (checks, numbersRows)
     plan.isPlain = statement.onConflict == nil && !statement.replaces
     plan.autoIncrement = autoIncrement
     plan.template.counting = statement.mysql.map {
@@ -374,8 +380,8 @@ struct InsertPlanner {
   // MARK: - ON CONFLICT
 
   private func onConflict(
-    _ conflict: OnConflict, _ scope: Scope, _ writer: inout SQLWriter, _ id: Int
-  ) throws(SQLError) -> (SQLText, [Int]) {
+    _ conflict: OnConflict, _ scope: Scope, _ writer: inout SQLWriter, _ id: Int, hasSeveralRows: Bool
+  ) throws(SQLError) -> (SQLText, InsertArbiter.Key?) {
     let index = try arbiter(conflict, scope)
     if let index, statement.mysql == nil {
       analyzer.require(.select, on: id, columns: try analyzer.conflictColumns(of: index, table))
@@ -388,7 +394,7 @@ struct InsertPlanner {
       if let condition = index.options.condition { text += " WHERE \(trusted: condition.storageExpression)" }
     }
     let keys = index.map { $0.parts.filter { $0.expression == nil }.map { $0.column - 1 } }
-    guard case .update(let items, let condition) = conflict.action else { return (text + " DO NOTHING", []) }
+    guard case .update(let items, let condition) = conflict.action else { return (text + " DO NOTHING", nil) }
     guard let keys = keys ?? (statement.mysql == nil ? nil : []) else {
       throw analyzer.failure(
         .syntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name",
@@ -444,8 +450,10 @@ struct InsertPlanner {
     text += " DO UPDATE SET " + sets.joined(separator: ", ")
     if let filter { text += " WHERE \(try updated.expression(filter))" }
     writer = updated
-    // Whether two new rows have the same key is only known for keys of columns.
-    return (text, keys.count == index?.parts.count && index?.options.condition == nil ? keys : [])
+    guard let index, hasSeveralRows, statement.mysql == nil else { return (text, nil) }
+    let key = try analyzer.arbiterKey(
+      index, table, id: id, excluded: excluded, values: values, isConditional: filter != nil)
+    return (text, key)
   }
 
   /// The unique index that the clause refers to; nil if it names none.

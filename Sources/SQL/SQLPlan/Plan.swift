@@ -413,8 +413,10 @@ package struct InsertPlan: Sendable {
   package var template: SQLTemplate
   /// Types of the table's columns.
   package var columnTypes: [SQLType]
-  /// Indexes of the columns that ON CONFLICT DO UPDATE finds rows by: rows of one statement must differ in them.
-  package var arbiter: [Int]
+  /// nil unless the statement may propose several rows to ON CONFLICT DO UPDATE.
+  package var arbiter: InsertArbiter.Key?
+  /// Whether a number follows each row's values. The tablet returns it as the last column if it writes the row.
+  package var numbersRows = false
   package var checks: ReferenceChecks?
   /// Whether all rows are inserted, or none: there is no ON CONFLICT.
   package var isPlain = true
@@ -432,7 +434,7 @@ package struct InsertPlan: Sendable {
   }
   package init(
     tableID: ObjectID, source: Source, router: PartitionRouter, template: SQLTemplate, columnTypes: [SQLType],
-    arbiter: [Int] = []
+    arbiter: InsertArbiter.Key? = nil
   ) {
     self.tableID = tableID
     self.source = source

@@ -135,9 +135,15 @@ final class SampleCluster {
     case .rows: break
     }
     var arbiter = InsertArbiter(plan)
-    try arbiter.check(rows)
+    if let key = plan.arbiter, !key.isConditional {
+      try arbiter.check(rows.map { row in try key.parts.map { try value($0.bound(row)) } })
+    }
     return try plan.route(rows, parameters: parameters).flatMap { routed in
-      try routed.rows.flatMap { try fragment(routed.fragment, rows[$0]) }
+      try routed.rows.flatMap { index -> [[StoredValue]] in
+        guard plan.numbersRows else { return try fragment(routed.fragment, rows[index]) }
+        let returned = try fragment(routed.fragment, rows[index] + [.integer(Int64(index))])
+        return returned.map { Array($0.dropLast()) }.filter { !$0.isEmpty }
+      }
     }
   }
 

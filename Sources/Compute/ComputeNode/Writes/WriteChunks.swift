@@ -11,6 +11,8 @@ struct WriteOutcome {
   var rows: RowBatch?
   /// What the rows mean for foreign keys; nil if there is nothing to check.
   var keys: CheckedKeys?
+  /// The numbers of the rows that the last numbered fragments have written, in the order of their answers.
+  var rowNumbers: [Int] = []
   /// For a mirror table, the changed rows of each copy.
   private var affectedByShard: [ShardID: Int] = [:]
 
@@ -26,6 +28,16 @@ struct WriteOutcome {
   mutating func add(_ count: Int, by fragment: Fragment) {
     if !fragment.isCopy { affected += count }
     if fragment.tablets.first?.copies.isEmpty == false { affectedByShard[fragment.shardID, default: 0] += count }
+  }
+
+  /// Sorts the rows that numbered fragments have just returned by their numbers.
+  mutating func restoreOrder() {
+    guard let all = rows, zip(rowNumbers, rowNumbers.dropFirst()).contains(where: { $0 > $1 }) else { return }
+    let start = all.rowCount - rowNumbers.count
+    var sorted = RowBatch(
+      columnCount: all.columnCount, rowCount: start, values: Array(all.values.prefix(start * all.columnCount)))
+    for place in rowNumbers.indices.sorted(by: { rowNumbers[$0] < rowNumbers[$1] }) { sorted.append(all[start + place]) }
+    rows = sorted
   }
 
   /// Throws if the copies of a mirror table changed different numbers of rows. The statement must then be rolled back.
@@ -45,6 +57,8 @@ struct WriteFragment {
   var rows: [[StoredValue]]
   /// Whether the fragment inserts `rows`, one per run.
   var isInsert = false
+  /// See `InsertPlan.numbersRows`.
+  var isNumbered = false
   /// Locks the tablet and runs nothing.
   var isLockOnly = false
   /// Locks rows and changes nothing.

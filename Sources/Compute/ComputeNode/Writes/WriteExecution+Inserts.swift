@@ -39,30 +39,29 @@ extension WriteExecution {
     _ rows: [[PlanParameter]], _ plan: InsertPlan, _ parameters: [StoredValue], columnCount: Int,
     _ scope: StatementScope, mayCommit: Bool
   ) async throws(AttemptFailure) -> WriteOutcome {
+    var arbiter = InsertArbiter(plan)
     let (slices, lastRows) = try await failingAsync { () throws(SQLError) in
-      var slices: [[WriteFragment]] = []
+      var slices: [Slice] = []
       var values: [[StoredValue]] = []
-      var arbiter = InsertArbiter(plan)
       for start in stride(from: 0, to: rows.count, by: Self.sliceRows) {
         if start > 0 { await self.nextTurn() }
         try scope.check()
         let slice = rows[start..<min(start + Self.sliceRows, rows.count)]
         values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } })
         if let automatic = plan.autoIncrement { try await number(&values, automatic) }
-        try arbiter.check(values)
-        slices.append(try await self.routed(plan, values, parameters))
+        slices.append(try await self.slice(plan, values, parameters, &arbiter))
       }
       return (slices, values)
     }
     if mayCommit, slices.count == 1,
-      let outcome = try await insertWithReferences(slices[0], lastRows, plan, columnCount: columnCount, scope)
+      let outcome = try await insertWithReferences(slices[0].fragments, lastRows, plan, columnCount: columnCount, scope)
     {
       return outcome
     }
     var outcome = WriteOutcome(columnCount: columnCount, checks: plan.checks)
-    for (place, fragments) in slices.enumerated() {
+    for (place, slice) in slices.enumerated() {
       try await send(
-        fragments, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && slices.count == 1,
+        slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && slices.count == 1,
         isFirst: place == 0)
     }
     return outcome
@@ -83,18 +82,51 @@ extension WriteExecution {
     var present = try await failingAsync { () throws(SQLError) in try await slices.next() }
     while let batch = present {
       present = try await failingAsync { () throws(SQLError) in try await slices.next() }
-      let fragments = try await failingAsync { () throws(SQLError) in
+      let slice = try await failingAsync { () throws(SQLError) in
         var values = try await self.completed(batch.map { row in slots.map { $0.parameter(row, parameters) } })
         if let automatic = plan.autoIncrement { try await number(&values, automatic) }
-        try arbiter.check(values)
-        return try await self.routed(plan, values, parameters)
+        return try await self.slice(plan, values, parameters, &arbiter)
       }
       try await send(
-        fragments, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst)
+        slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst)
       isFirst = false
       try await checkLarge(&outcome, scope)
     }
     return outcome
+  }
+
+  /// Rows that are ready to be sent.
+  private struct Slice {
+    var fragments: [WriteFragment]
+    /// Their keys, if the arbiter can check them only when it knows which rows were written.
+    var openKeys: [[StoredValue]] = []
+    /// Whether that check may fail even if no other rows come before.
+    var repeatsKeys = false
+  }
+
+  private func slice(
+    _ plan: InsertPlan, _ rows: [[StoredValue]], _ parameters: [StoredValue], _ arbiter: inout InsertArbiter
+  ) async throws(SQLError) -> Slice {
+    var slice = Slice(fragments: try await routed(plan, rows, parameters))
+    guard let key = plan.arbiter else { return slice }
+    let keys = try await completed(rows.map { row in key.parts.map { $0.bound(row) } })
+    if key.isConditional {
+      var trial = InsertArbiter(plan)
+      (slice.openKeys, slice.repeatsKeys) = (keys, (try? trial.check(keys)) == nil)
+    } else {
+      try arbiter.check(keys)
+    }
+    return slice
+  }
+
+  private func send(
+    _ slice: Slice, _ arbiter: inout InsertArbiter, _ outcome: inout WriteOutcome, _ scope: StatementScope,
+    mayCommit: Bool, isFirst: Bool
+  ) async throws(AttemptFailure) {
+    try await send(slice.fragments, &outcome, scope, mayCommit: mayCommit && !slice.repeatsKeys, isFirst: isFirst)
+    guard !slice.openKeys.isEmpty else { return }
+    let written = Set(outcome.rowNumbers)
+    do { try arbiter.check(slice.openKeys) { written.contains($0) } } catch { throw .failed(error) }
   }
 
   /// Checks the keys of a large statement before its end, so that they do not fill the memory.
@@ -129,10 +161,12 @@ extension WriteExecution {
     for group in try plan.route(rows, parameters: parameters) {
       // Copies use the values of the first one, which comes before them.
       if !group.fragment.isCopy { common = try await session.expressions.evaluate(group.fragment.parameters) }
+      let values: [[StoredValue]] = group.rows.map { index in
+        let rest = plan.numbersRows ? [.integer(Int64(index))] + common : common
+        return rest.isEmpty ? rows[index] : rows[index] + rest
+      }
       fragments.append(
-        WriteFragment(
-          fragment: group.fragment,
-          rows: common.isEmpty ? group.rows.map { rows[$0] } : group.rows.map { rows[$0] + common }, isInsert: true))
+        WriteFragment(fragment: group.fragment, rows: values, isInsert: true, isNumbered: plan.numbersRows))
     }
     return fragments
   }

@@ -266,12 +266,14 @@ struct WriteExecution {
   ) async throws(AttemptFailure) {
     let byShard = Dictionary(grouping: fragments, by: \.fragment.shardID)
     var isFirst = isFirst
+    outcome.rowNumbers = []
     for shard in byShard.keys.sorted() {
       try await send(
         byShard[shard]!, to: shard, &outcome, scope, mayCommit: mayCommit && byShard.count == 1, isFirst: isFirst,
         lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
       isFirst = false
     }
+    outcome.restoreOrder()
     try failing { () throws(SQLError) in try outcome.checkCopies() }
   }
 
@@ -327,8 +329,9 @@ struct WriteExecution {
       while let answer = try await reader.nextAnswer() {
         switch answer {
         case .rows(let fragment, let rowCount, let values):
-          guard !chunk.sources[fragment].fragment.fragment.isCopy else { continue }
-          try collect(ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values), &outcome, reader)
+          let source = chunk.sources[fragment].fragment
+          guard !source.fragment.isCopy else { continue }
+          try collect(ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values), &outcome, isNumbered: source.isNumbered)
         case .done(let fragment, let affected):
           let source = chunk.sources[fragment].fragment
           if !source.isLookup { outcome.add(affected, by: source.fragment) }
@@ -347,23 +350,18 @@ struct WriteExecution {
     }
   }
 
-  private func collect(
-    _ rows: ShardReader.Rows, _ outcome: inout WriteOutcome, _ reader: ShardReader
-  ) throws(SQLError) {
-    let checked = outcome.keys?.checks.columnCount ?? 0
-    if checked > 0 {
-      let batch = try rows.batch(columnCount: (outcome.rows?.columnCount ?? 0) + checked)
-      for row in 0..<batch.rowCount {
-        outcome.keys?.add(batch[row].suffix(checked))
-        outcome.rows?.append(batch[row].dropLast(checked))
-      }
-      return try checkMemory(outcome)
+  /// Each row has the columns of RETURNING, those that foreign keys check, and its number.
+  private func collect(_ rows: ShardReader.Rows, _ outcome: inout WriteOutcome, isNumbered: Bool) throws(SQLError) {
+    let (returned, checked) = (outcome.rows?.columnCount ?? 0, outcome.keys?.checks.columnCount ?? 0)
+    let width = returned + checked + (isNumbered ? 1 : 0)
+    guard width > 0 else { return }
+    let batch = try rows.batch(columnCount: width)
+    for index in 0..<batch.rowCount {
+      let row = batch[index]
+      outcome.rows?.append(row.prefix(returned))
+      if checked > 0 { outcome.keys?.add(row.dropFirst(returned).prefix(checked)) }
+      if isNumbered { outcome.rowNumbers.append(Int(row.last?.integerValue ?? 0)) }
     }
-    guard var all = outcome.rows else { return }
-    outcome.rows = nil
-    let batch = try rows.batch(columnCount: all.columnCount)
-    for row in 0..<batch.rowCount { all.append(batch[row]) }
-    outcome.rows = all
     try checkMemory(outcome)
   }
 

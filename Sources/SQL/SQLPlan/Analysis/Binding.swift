@@ -156,28 +156,6 @@ extension InsertPlan {
   }
 }
 
-/// Finds rows of one INSERT that ON CONFLICT DO UPDATE would update twice.
-package struct InsertArbiter {
-  private let plan: InsertPlan
-  private var seen: Set<[StoredValue]> = []
-
-  package init(_ plan: InsertPlan) { self.plan = plan }
-
-  /// Throws 21000 if one of the rows conflicts with an earlier one.
-  package mutating func check(_ rows: [[StoredValue]]) throws(SQLError) {
-    guard !plan.arbiter.isEmpty else { return }
-    for row in rows {
-      let key = plan.arbiter.map { KeyOrder.normalized(row[$0], plan.columnTypes[$0]) }
-      if key.contains(.null) { continue }
-      guard seen.insert(key).inserted else {
-        throw SQLError(
-          .cardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time",
-          hint: "Ensure that no rows proposed for insertion within the same command have duplicate constrained values.")
-      }
-    }
-  }
-}
-
 extension KeyedModifyPlan {
   /// The fragment that updates this tablet (of a mirror table: its first copy); nil if the tablet is not in the plan. A
   /// parameter row is a row of the query without its first column, then the fragment's parameters.

@@ -172,8 +172,12 @@ final class RowwisePlanner {
     throws(SQLError) -> (RowwisePlan.Search, Int)
   {
     let count = analyzer.variables?.places.count ?? analyzer.parameterTypes.count
-    let proposed = Dictionary(
+    var proposed = Dictionary(
       uniqueKeysWithValues: row.enumerated().map { ($0, TypedExpression.parameter(count + $0 + 1, $1.type)) })
+    // The proposed row has no values for generated columns yet.
+    for (column, value) in try analyzer.generatedValues(table, of: target.relation) {
+      proposed[column] = value.replacingColumns(of: target.relation, proposed)
+    }
     let (seen, own) = (Scope(parent: outer), Scope(parent: nil))
     let excluded = target.columns.map {
       Scope.Column(
