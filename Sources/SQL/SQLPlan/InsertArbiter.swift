@@ -50,18 +50,25 @@ extension Analyzer {
     }
     var parts: [TypedExpression] = []
     for part in index.parts {
-      let value = if let text = part.expression?.expression { try analyzed(text) } else { column(part.column - 1, of: id) }
+      let value =
+        if let text = part.expression?.expression { try analyzed(text) } else { column(part.column - 1, of: id) }
       parts.append(value.replacingColumns(of: id, generated))
     }
     var condition: TypedExpression?
-    if let text = index.options.condition?.expression { condition = try analyzed(text).replacingColumns(of: id, generated) }
+    if let text = index.options.condition?.expression {
+      condition = try analyzed(text).replacingColumns(of: id, generated)
+    }
     let assigned = Dictionary(uniqueKeysWithValues: values.map { ($0.column, $0.value.unwrapped) })
     for part in parts + [condition].compactMap({ $0 }) {
       // The part keeps its value if all that it reads is the existing row's, or all is the proposed row's.
       var sources: Set<Int?> = []
       part.visit { read in
         guard case .column(id, let index, _) = read else { return }
-        if case .column(let relation, index, _) = assigned[index] ?? read { sources.insert(relation) } else { sources.insert(nil) }
+        if case .column(let relation, index, _) = assigned[index] ?? read {
+          sources.insert(relation)
+        } else {
+          sources.insert(nil)
+        }
       }
       guard sources.isSubset(of: [id]) || sources == [excluded] else {
         throw unsupported("ON CONFLICT of several rows that changes the key of index \"\(index.name)\"")

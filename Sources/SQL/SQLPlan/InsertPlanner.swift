@@ -344,7 +344,8 @@ struct InsertPlanner {
       onlyBelow: root.id == table.id ? nil : table)
     var plan = InsertPlan(
       tableID: table.id, source: source, router: router,
-      template: writer.template(text, columnCount: returning.count + (checks?.columnCount ?? 0) + (numbersRows ? 1 : 0)),
+      template: writer.template(
+        text, columnCount: returning.count + (checks?.columnCount ?? 0) + (numbersRows ? 1 : 0)),
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
     (plan.checks, plan.numbersRows) = (checks, numbersRows)
     plan.isPlain = statement.onConflict == nil && !statement.replaces
@@ -440,6 +441,9 @@ struct InsertPlanner {
     if table.isMirror, (values.map(\.value) + [filter].compactMap { $0 }).contains(where: \.isVolatile) {
       throw analyzer.unsupported(
         "a volatile function in ON CONFLICT DO UPDATE of a mirror table", at: conflict.location)
+    }
+    guard TypedExpression.sharedSites(values.map(\.value)).isEmpty else {
+      throw analyzer.unsupported("a volatile value for several columns in ON CONFLICT DO UPDATE")
     }
     var updated = SQLWriter(copying: writer, rangeTable: analyzer.rangeTable)
     updated.tables[excluded] = .excluded

@@ -100,7 +100,7 @@ struct ModifyPlanner {
     // Tablets return changed rows only, and a changed key must be known as it was.
     let needsFormer = checks?.former.isEmpty == false
     if !table.isMirror, limit == nil, from.isEmpty, commonTables.isEmpty, !movesRows, !needsFormer,
-      analyzer.staysAtTablet(atTablet)
+      analyzer.staysAtTablet(atTablet), TypedExpression.sharedSites(atTablet).isEmpty
     {
       guard analyzer.staysAtTablet(returning) else { throw analyzer.unsupported("a subquery in RETURNING") }
       var plan = try direct()

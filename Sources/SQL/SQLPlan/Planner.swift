@@ -89,7 +89,7 @@ package struct Planner: Sendable {
       planned.locks = locks
       planned.rowLocks = rowLocks.flatMap { $0.placed(by: queryPlanner) }
       plan = .query(planned)
-      isVolatile = query.ownExpressions.contains(where: \.isVolatile)
+      isVolatile = query.isVolatile(analyzer.rangeTable)
       columns = query.columns
     case .insert(let insert):
       let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()

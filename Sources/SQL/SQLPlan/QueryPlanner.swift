@@ -109,7 +109,8 @@ struct QueryPlanner {
   /// The only table, if FROM contains nothing else and there are no subqueries.
   private var onlyTable: (Int, Select)? {
     guard tableIDs.count == 1, virtualIDs.isEmpty, query.commonTables.isEmpty, case .select(let select) = query.body,
-      select.from == [.relation(tableIDs[0])], !query.ownExpressions.contains(where: \.hasSubquery)
+      select.from == [.relation(tableIDs[0])], !query.ownExpressions.contains(where: \.hasSubquery),
+      SharedValues(select, query) == nil
     else { return nil }
     return (tableIDs[0], select)
   }
@@ -186,6 +187,7 @@ struct QueryPlanner {
     guard let (id, written) = onlyTable else { return nil }
     var select = written
     if select.distinct == .all, !select.isGrouped, !select.hasWindows {
+      guard !select.targets.contains(where: \.isVolatile) else { return nil }
       select.groupBy = select.targets.filter { !$0.isRowIndependent }
       select.distinct = .no
     }

@@ -14,7 +14,7 @@ package enum PostgresFunctions {
     NumberFunctions.all + FloatFunctions.all + DegreeFunctions.all + TextScalarFunctions.all
     + DateTimeScalarFunctions.all
     + TimeWithZoneFunctions.all + SessionFunctions.all + JSONFunctions.all + ArrayFunctions.all + RegexFunctions.all
-    + TemplateFunctions.all + RowFunctions.all + JSONMemberFunctions.all
+    + TemplateFunctions.all + RowFunctions.all + KeptValueFunctions.all + JSONMemberFunctions.all
     + EnumFunctions.all + NetworkFunctions.all + JSONPathFunctions.all + RangeFunctions.all
     + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all + MySQLCalls.all
   static let aggregates: [AggregateFunction] = AggregateFunctions.all

@@ -27,6 +27,8 @@ package final class SessionContext {
   package var onSetConfig: ((String, String, Bool) throws -> Void)?
   /// Keys of rows that a query leaves out because others have locked them, by tablet.
   package var heldRows: [Int64: Set<[UInt8]>] = [:]
+  /// The values of volatile calls in the expressions that are being computed, by their places.
+  package var keptValues: [Int64: StoredValue] = [:]
   /// The state after `setseed`; nil: `random()` uses the system's generator.
   package var randomState: UInt64?
 

@@ -182,8 +182,6 @@ final class LocalConnection {
   private final class CurrentContext: @unchecked Sendable {
     var context: LocalContext? { didSet { sizes = nil } }
     weak var connection: LocalConnection?
-    /// The arguments of the last `pg_keep`.
-    var kept: [StoredValue] = []
     /// The sizes of tablets, once the statement has asked for one.
     private var sizes: [TabletID: UInt64]?
 
@@ -237,18 +235,15 @@ final class LocalConnection {
         guard name == context.session.database else { return .null }
         return try current.size(of: image.tables.values.filter { image.schemas[$0.schemaID] != nil }.map(\.id))
       },
-      ScalarFunction("pg_routine", -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
+      ScalarFunction("pg_routine", -1, isStrict: false, isDeterministic: false) {
+        (arguments, session) throws(SQLError) in
         guard let connection = current.connection else { throw noSession }
+        // The routine's expressions use the same places.
+        let kept = session.keptValues
+        defer { session.keptValues = kept }
         return try connection.interpreter().call(
           ObjectID(rawValue: oid(arguments[0])), asSet: arguments[1] == .integer(1), types: arguments.type(2),
           arguments.all.dropFirst(3))
-      },
-      ScalarFunction("pg_keep", -1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
-        current.kept = arguments.all
-        return .boolean(true)
-      },
-      ScalarFunction("pg_kept", 1, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
-        current.kept.dropFirst(Int(oid(arguments[0]))).first ?? .null
       },
       ScalarFunction("pg_notify", 2, isStrict: false, isDeterministic: false) { (arguments, _) throws(SQLError) in
         guard let functions = current.context?.functions else { throw noSession }

@@ -36,7 +36,9 @@ struct WriteOutcome {
     let start = all.rowCount - rowNumbers.count
     var sorted = RowBatch(
       columnCount: all.columnCount, rowCount: start, values: Array(all.values.prefix(start * all.columnCount)))
-    for place in rowNumbers.indices.sorted(by: { rowNumbers[$0] < rowNumbers[$1] }) { sorted.append(all[start + place]) }
+    for place in rowNumbers.indices.sorted(by: { rowNumbers[$0] < rowNumbers[$1] }) {
+      sorted.append(all[start + place])
+    }
     rows = sorted
   }
 

@@ -88,7 +88,8 @@ extension WriteExecution {
         return try await self.slice(plan, values, parameters, &arbiter)
       }
       try await send(
-        slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst)
+        slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst
+      )
       isFirst = false
       try await checkLarge(&outcome, scope)
     }

@@ -331,7 +331,9 @@ struct WriteExecution {
         case .rows(let fragment, let rowCount, let values):
           let source = chunk.sources[fragment].fragment
           guard !source.fragment.isCopy else { continue }
-          try collect(ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values), &outcome, isNumbered: source.isNumbered)
+          try collect(
+            ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values), &outcome,
+            isNumbered: source.isNumbered)
         case .done(let fragment, let affected):
           let source = chunk.sources[fragment].fragment
           if !source.isLookup { outcome.add(affected, by: source.fragment) }

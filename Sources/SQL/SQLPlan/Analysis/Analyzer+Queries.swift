@@ -292,7 +292,7 @@ extension Analyzer {
       guard query.columns.count == 1 else {
         throw failure(.syntaxError, "subquery must return only one column", at: subquery.location)
       }
-      return .subquery(TypedSubquery(kind: .scalar, query: query))
+      return .subquery(TypedSubquery(kind: .scalar, query: query, isVolatile: query.isVolatile(rangeTable)))
     case .array:
       let query = try analyzeQuery(subquery.query, parent: scope)
       guard query.columns.count == 1 else {

@@ -76,9 +76,9 @@ extension Analyzer {
   /// The sequence if the value is its next value, and the cast to the column's type cannot fail.
   private func plainSequence(_ value: TypedExpression) -> ObjectID? {
     switch value {
-    case .nextValue(let id): return ObjectID(rawValue: id)
+    case .nextValue(let id, _): return ObjectID(rawValue: id)
     case .call(let call):
-      guard call.arguments.count == 1, case .nextValue(let id) = call.arguments[0],
+      guard call.arguments.count == 1, case .nextValue(let id, _) = call.arguments[0],
         let sequence = planner.image.sequences[ObjectID(rawValue: id)]
       else { return nil }
       let limits: [UInt32: ClosedRange<Int64>] = [
@@ -157,12 +157,14 @@ extension Analyzer {
     var inParts: Set<Int> = []
     for item in items {
       var sources = [item.value]
+      var fields: [TypedExpression]?
       if item.targets.count > 1 {
         switch item.value {
         case .row(let parts, _): sources = parts
         case .subquery(let subquery) where subquery.kind == .scalar:
-          let count = try analyzeQuery(subquery.query, parent: scope).columns.count
-          sources = (0..<count).map { Self.column($0, of: subquery, count: count) }
+          let query = try analyzeQuery(subquery.query, parent: scope)
+          sources = query.columns.indices.map { Self.column($0, of: subquery, count: query.columns.count) }
+          if query.isVolatile(rangeTable) { fields = self.fields(of: onlyRow(of: query)) }
         default:
           throw failure(
             .featureNotSupported,
@@ -176,12 +178,13 @@ extension Analyzer {
       } else if case .row(let parts, _) = item.value, parts.count == 1, !item.targets.isEmpty {
         sources = parts
       }
-      for (target, source) in zip(item.targets, sources) {
+      for (place, (target, source)) in zip(item.targets, sources).enumerated() {
         let index = try targetColumn(target, table)
         let column = table.columns[index]
         if !target.indirection.isEmpty, !column.isGenerated, let own = scope.items.first?.columns[index].expression {
+          let value = if let fields { fields[place] } else { try analyze(source, scope) }
           values[index] = try assignment(
-            of: analyze(source, scope), to: target.indirection[...], of: values[index] ?? own, column.type,
+            of: value, to: target.indirection[...], of: values[index] ?? own, column.type,
             column: column.name, scope, at: target.location)
           inParts.insert(index)
           continue
@@ -190,7 +193,7 @@ extension Analyzer {
           throw failure(
             .syntaxError, "multiple assignments to same column \"\(target.column)\"", at: target.location)
         }
-        values[index] = try assignedValue(source, index, table, scope, at: target.location)
+        values[index] = try assignedValue(source, index, table, scope, at: target.location, analyzed: fields?[place])
       }
     }
     // Domains are checked when all parts are assigned.
@@ -198,6 +201,14 @@ extension Analyzer {
       values[index] = try coerce(value, to: table.columns[index].type, .assignment)
     }
     return values
+  }
+
+  /// The row of a volatile subquery as one value, so that all its columns come from one run.
+  private func onlyRow(of query: Query) -> TypedExpression {
+    let id = rangeTable.add(query, name: "source")
+    let row = TypedExpression.row(query.columns.indices.map { column($0, of: id) })
+    return .subquery(
+      TypedSubquery(kind: .scalar, query: Query(Select(targets: [row], from: [.relation(id)])), isVolatile: true))
   }
 
   /// One column of a subquery with several columns.
@@ -215,7 +226,8 @@ extension Analyzer {
   }
 
   func assignedValue(
-    _ source: Expression, _ index: Int, _ table: TableDefinition, _ scope: Scope, at location: SourceLocation
+    _ source: Expression, _ index: Int, _ table: TableDefinition, _ scope: Scope, at location: SourceLocation,
+    analyzed: TypedExpression? = nil
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
     if case .defaultValue = source { return try defaultValue(index, of: table) }
@@ -229,7 +241,7 @@ extension Analyzer {
         .generatedAlways, "column \"\(column.name)\" can only be updated to DEFAULT", at: location,
         detail: "Column \"\(column.name)\" is an identity column defined as GENERATED ALWAYS.")
     }
-    let typed = try analyze(source, scope)
+    let typed = if let analyzed { analyzed } else { try analyze(source, scope) }
     return try assigned(typed, to: index, of: table, at: self.location(source, location))
   }
 

@@ -140,6 +140,7 @@ extension TypedExpression {
       switch part {
       case .nextValue: true
       case .call(let call): call.signature.volatility == .volatile
+      case .subquery(let subquery): subquery.isVolatile
       default: false
       }
     }

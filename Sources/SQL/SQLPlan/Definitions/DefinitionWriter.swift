@@ -105,7 +105,7 @@ struct DefinitionWriter {
       try operand(value, .other)
       text += " COLLATE \"\(collation.name)\""
       close()
-    case .nextValue(let sequence):
+    case .nextValue(let sequence, _):
       text += "nextval(\(CatalogView.literal(catalog.displayName(sequence) ?? String(sequence)))::regclass)"
     }
   }

@@ -43,13 +43,6 @@ struct SQLText: Hashable {
     return start < text.endIndex ? parts + [.text(String(text[start...]))] : parts
   }
 
-  /// SQL without slots, with another piece wherever it has this one.
-  func replacing(_ piece: SQLText, with other: SQLText) -> SQLText {
-    var result = SQLText(trusted: plain.replacing(piece.plain, with: other.plain))
-    result.lastParameter = max(lastParameter, other.lastParameter)
-    return result
-  }
-
   static func += (left: inout SQLText, right: SQLText) {
     for slot in right.slots {
       left.slots.append(Slot(offsetBytes: left.text.utf8.count + slot.offsetBytes, part: slot.part))

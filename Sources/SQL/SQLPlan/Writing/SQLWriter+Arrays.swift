@@ -43,8 +43,9 @@ extension SQLWriter {
   ) throws(SQLError) -> SQLText {
     let left = try expression(value)
     let type = array.type.elementType ?? .text
-    if inlinesConstants, value.type.collation?.locale == nil || isNative(signature) {
-      // A check must not contain a subquery.
+    let isVolatile = (value.isVolatile || array.isVolatile) && comparesByFunction(signature, value)
+    if isVolatile || inlinesConstants && (value.type.collation?.locale == nil || isNative(signature)) {
+      // A check must not contain a subquery, and SQLite would compute one with volatile values once for all rows.
       let name: SQLText = isAll ? "pg_all" : "pg_any"
       return
         "\(name)(\(SQLText(value: .text(signature.name))), \(value.type.stored.oid), \(left), \(array.type.stored.oid), \(try expression(array)))"
@@ -55,6 +56,13 @@ extension SQLWriter {
     let element = elementValue("e.value", type)
     let test = signature.implementation.sql(arguments: [left, element], types: [value.type, type])
     return threeValued("SELECT \(test) AS t FROM \(try leaves(array))", isAll: isAll)
+  }
+
+  /// Whether `pg_any` and `pg_all` know this comparison.
+  func comparesByFunction(_ signature: FunctionSignature, _ value: TypedExpression) -> Bool {
+    ["=", "<>", "<", "<=", ">", ">="].contains(signature.name) && Set(signature.argumentTypes).count == 1
+      && value.type.collation?.locale == nil && !value.type.isFolded && !value.type.isArray
+      && value.type.definition == nil
   }
 
   /// The array's elements as rows `e`. A null array compares like an array that contains a null.

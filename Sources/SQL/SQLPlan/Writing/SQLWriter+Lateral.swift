@@ -6,7 +6,8 @@ extension SQLWriter {
   func isPacked(_ relation: Int) -> Bool {
     switch rangeTable[relation].source {
     case .subquery: rangeTable[relation].isLateral
-    case .single(let values): values.contains { !$0.relations.isEmpty }
+    case .single(let values): rangeTable[relation].isLateral || values.contains { !$0.relations.isEmpty }
+    case .setFunction(let function): function.isLateral && function.repeatsVolatileArguments
     default: false
     }
   }

@@ -31,6 +31,8 @@ extension SQLWriter {
     let weight = part.ownWeight + heaviest
     if case .row = part { return weight }
     guard weight > Self.maximumWeight, !isWhole else { return weight }
+    // SQLite computes a subquery that names no outer column once for all rows.
+    if part.isVolatile, part.relations.isEmpty, !rangeTable.entries.isEmpty { return weight }
     let name: SQLText = "x\(nestedTables)"
     nestedTables += 1
     tables.append("\(name)(v) AS (SELECT \(try plainExpression(part)))")

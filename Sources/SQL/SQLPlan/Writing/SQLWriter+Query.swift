@@ -5,10 +5,10 @@ import SQLTypes
 extension SQLWriter {
   /// The query with columns `c1`, `c2` ….
   mutating func query(_ query: Query) throws(SQLError) -> SQLText {
-    let wasNested = isNested
-    isNested = false
-    defer { isNested = wasNested }
-    var text = try with(query.commonTables)
+    let outer = (isNested, keptPlaces)
+    (isNested, keptPlaces) = (false, nil)
+    defer { (isNested, keptPlaces) = outer }
+    var text = try with(query)
     switch query.body {
     case .select(let select): text += try self.select(select, query)
     case .values(let rows): text += try values(rows, query)
@@ -23,12 +23,13 @@ extension SQLWriter {
     return text
   }
 
-  private mutating func with(_ tables: [CommonTableQuery]) throws(SQLError) -> SQLText {
+  private mutating func with(_ query: Query) throws(SQLError) -> SQLText {
+    let tables = query.commonTables
     guard !tables.isEmpty else { return "" }
     var items: [SQLText] = []
     for table in tables {
       let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
-      items.append("q\(table.id)(\(columns)) AS (\(try query(table.query)))")
+      items.append("q\(table.id)(\(columns)) AS \(try definition(of: table, in: query))")
     }
     let keyword: SQLText = tables.contains(where: \.isRecursive) ? "WITH RECURSIVE " : "WITH "
     return keyword + items.joined(separator: ", ") + " "
@@ -41,6 +42,12 @@ extension SQLWriter {
   // MARK: - SELECT
 
   mutating func select(_ select: Select, _ query: Query) throws(SQLError) -> SQLText {
+    if let shared = SharedValues(select, query) {
+      let columns = shared.values.map { RangeTable.Column(name: "", type: $0.type) }
+      let id = rangeTable.add(.init(name: "", columns: columns, source: .single(shared.values), isLateral: true))
+      let (select, query) = shared.rewrite(select, query, relation: id)
+      return try self.select(select, query)
+    }
     for node in select.from { nullable.formUnion(node.nullableRelations) }
     for id in nullable { replace(lookups[id], id, isKnown: false) }
     if let text = try selectWithLateTargets(select, query) { return text }
@@ -219,17 +226,12 @@ extension SQLWriter {
       guard let lookup = lookups[id] else { return "\(table) AS r\(id)" }
       return "(\(try self.lookup(lookup, id, table))) AS r\(id)"
     case .subquery(let query) where isPacked(id): return try packed(query, id)
-    case .subquery(let query):
-      // LIMIT stops SQLite from flattening the subquery, which would compute a volatile column at each reference.
-      let isVolatile = query.limit == nil && query.offset == nil && query.ownExpressions.contains(where: \.isVolatile)
-      return "(\(try self.query(query))\(isVolatile ? " LIMIT -1" : "")) AS r\(id)"
+    case .subquery(let query): return "(\(try source(query))) AS r\(id)"
     case .commonTable(let common): return "q\(common) AS r\(id)"
     case .setFunction(let function): return try setFunction(function, id)
     case .lockstep(let functions): return try lockstep(functions, id)
     case .single(let values) where isPacked(id): return try packed(values, id)
-    case .single(let values):
-      let columns: [SQLText] = try list(values).enumerated().map { "\($1) AS c\($0 + 1)" }
-      return "(SELECT \(columns.joined(separator: ", "))) AS r\(id)"
+    case .single(let values): return "(\(try source(Query(Select(targets: values))))) AS r\(id)"
     case .excluded: throw SQLError(.internalError, "excluded in FROM")
     }
   }

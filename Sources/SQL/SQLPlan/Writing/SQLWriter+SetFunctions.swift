@@ -7,6 +7,10 @@ import SQLTypes
 // is computed from the row's `key`, which starts at 0.
 extension SQLWriter {
   mutating func setFunction(_ function: RangeTable.SetFunction, _ id: Int) throws(SQLError) -> SQLText {
+    if isPacked(id) {
+      let rows = try rows(function, isNumbered: true)
+      return "json_each((SELECT json_group_array(pg_row_pack(c1, c2)) FROM (\(rows)))) AS r\(id)"
+    }
     guard function.isLateral else {
       let isNumbered = rangeTable[id].columns.count > 1
       return "(\(try rows(function, isNumbered: isNumbered))) AS r\(id)"
@@ -19,6 +23,7 @@ extension SQLWriter {
     _ function: RangeTable.SetFunction, _ relation: Int, _ index: Int
   ) throws(SQLError) -> SQLText {
     guard function.isLateral else { return "r\(relation).c\(index + 1)" }
+    if isPacked(relation) { return packedColumn(relation, index) }
     if index == 1 { return "(r\(relation).key + 1)" }
     if case .elements = function.kind { return elementValue("r\(relation).value", function.type) }
     return try indexedValue(function, relation)
@@ -78,9 +83,13 @@ extension SQLWriter {
       let number: SQLText = isNumbered ? ", row_number() OVER () AS c2" : ""
       return "SELECT \(elementValue("e.value", function.type)) AS c1\(number) "
         + "FROM json_tree(\(try json(array))) AS e WHERE e.type <> 'array'"
-        + (array.callsRoutine ? " LIMIT -1 OFFSET 0" : "")
+        + (array.callsRoutine || array.isVolatile ? " LIMIT -1 OFFSET 0" : "")
     case .subscripts(_, let first):
       return "SELECT e.key + \(first) AS c1, e.key + 1 AS c2 FROM \(elements(count: try count(function))) AS e"
+    case .jsonElements(let document, let element) where document.isVolatile:
+      let value: SQLText = element.implementation.sql(arguments: ["a.c1", "e.key"], types: [.jsonb, .int4])
+      return "SELECT \(value) AS c1, e.key + 1 AS c2 FROM (\(try source(Query(Select(targets: [document]))))) AS a, "
+        + "\(elements(count: "pg_jsonb_array_length(a.c1)")) AS e"
     case .jsonElements(let document, let element):
       let value = element.implementation.sql(arguments: [try expression(document), "e.key"], types: [.jsonb, .int4])
       return "SELECT \(value) AS c1, e.key + 1 AS c2 FROM \(elements(count: try count(function))) AS e"
@@ -125,7 +134,12 @@ extension SQLWriter {
     _ start: TypedExpression, _ stop: TypedExpression, _ step: TypedExpression, _ next: FunctionSignature
   ) throws(SQLError) -> SQLText {
     let type = start.type
-    let (first, last, by) = (try expression(start), try expression(stop), try expression(step))
+    // Volatile arguments are computed once; each row passes them on.
+    let isVolatile = [start, stop, step].contains(where: \.isVolatile)
+    let arguments: [SQLText] = isVolatile ? ["c1", "c2", "c3"] : try list([start, stop, step])
+    let (first, last, by) = (arguments[0], arguments[1], arguments[2])
+    let others: SQLText = isVolatile ? ", c2, c3" : ""
+    let from: SQLText = isVolatile ? " FROM (\(try source(Query(Select(targets: [start, stop, step])))))" : ""
     let zero = zero(of: step.type)
     func within(_ value: SQLText, _ ascending: Bool) -> SQLText {
       "\(key(value, type)) \(ascending ? "<=" : ">=") \(last)"
@@ -142,8 +156,18 @@ extension SQLWriter {
     } else {
       following = next.implementation.sql(arguments: ["c1", by], types: [type, step.type])
     }
-    return "WITH RECURSIVE s(c1) AS (SELECT \(first) WHERE \(test(first)) UNION ALL SELECT \(following) FROM s "
-      + "WHERE \(test(following))) SELECT c1 FROM s"
+    var begins = test(first)
+    if type.oid == SQLType.numeric.oid {
+      var refusals: SQLText = ""
+      for (value, name) in zip(arguments, ["start value", "stop value", "step size"] as [SQLText]) {
+        refusals += " WHEN \(value) COLLATE BINARY = 'NaN' THEN pg_raise('22023', '\(name) cannot be NaN')"
+        refusals +=
+          " WHEN \(value) COLLATE BINARY IN ('Infinity', '-Infinity') THEN pg_raise('22023', '\(name) cannot be infinity')"
+      }
+      begins = "CASE WHEN \(first) IS NULL OR \(last) IS NULL OR \(by) IS NULL THEN 0\(refusals) ELSE \(begins) END"
+    }
+    return "WITH RECURSIVE s(c1\(others)) AS (SELECT \(first)\(others)\(from) WHERE \(begins) UNION ALL "
+      + "SELECT \(following)\(others) FROM s WHERE \(test(following))) SELECT c1 FROM s"
   }
 
   /// Zero as SQL, in the form in which steps are compared.
@@ -154,6 +178,16 @@ extension SQLWriter {
       let bytes: [UInt8] = [0x80, 0, 0, 0, 0x80, 0, 0, 0, 0x80, 0, 0, 0, 0, 0, 0, 0]
       return key(SQLText(value: .blob(bytes)), type)
     default: return "0"
+    }
+  }
+}
+
+extension RangeTable.SetFunction {
+  /// Whether computing a row from its number would compute a volatile argument again.
+  var repeatsVolatileArguments: Bool {
+    switch kind {
+    case .series, .jsonElements: arguments.contains(where: \.isVolatile)
+    case .elements, .subscripts: false
     }
   }
 }

@@ -24,7 +24,7 @@ struct SQLWriter {
   /// Where the SQL runs: a storage node cannot evaluate the compute node's functions.
   enum Place { case storage, compute }
 
-  private(set) var rangeTable: RangeTable
+  var rangeTable: RangeTable
   let place: Place
   var tables: [Int: TableName]
   /// SQL that replaces an expression, such as a column of an inner query: for plans in two steps.
@@ -41,6 +41,9 @@ struct SQLWriter {
   private(set) var isReturning = false
   /// Inside an expression whose weight is known; see `expression`.
   var isNested = false
+  /// The places of the volatile values that the current expression repeats; nil outside of expressions.
+  var keptPlaces: [ObjectIdentifier: Int]?
+  var keptCount = 0
   /// The number of expression parts that became common tables.
   var nestedTables = 0
   /// The relation whose `Lookup` is being written.
@@ -120,9 +123,8 @@ struct SQLWriter {
 
   // MARK: - Expressions
 
-  /// An expression in one piece; call `expression` instead.
-  mutating func plainExpression(_ expression: TypedExpression) throws(SQLError) -> SQLText {
-    if let replacement = replacements[expression] { return replacement }
+  /// The outermost operation of an expression; only `plainExpression` calls it.
+  mutating func operation(_ expression: TypedExpression) throws(SQLError) -> SQLText {
     if let indexed = try indexedExpression(expression) { return indexed }
     switch expression {
     case .constant(let value, let type): return constant(value, type)
@@ -165,7 +167,7 @@ struct SQLWriter {
       // A folded column brings its collation along.
       return value.type.isFolded && collation != .folded
         ? "(\(try self.expression(value)) COLLATE BINARY)" : try self.expression(value)
-    case .nextValue(let id): return "pg_nextval(\(id))"
+    case .nextValue(let id, _): return "pg_nextval(\(id))"
     }
   }
 
@@ -229,8 +231,7 @@ struct SQLWriter {
     if place == .storage, PlannerFunctions.isComputeNodeOnly(call) {
       return parameter(.expression(try localExpression(.call(call), isStable: call.signature.volatility != .volatile)))
     }
-    let text = try once(call.arguments) { call.signature.implementation.sql(arguments: $0, types: call.argumentTypes) }
-    return call.signature.implementation == .sqlite("pg_domain") ? try once(copiedInto: call.arguments, text) : text
+    return call.signature.implementation.sql(arguments: try list(call.arguments), types: call.argumentTypes)
   }
 
   /// The expression for the compute node to evaluate; it must not depend on rows.
@@ -252,7 +253,7 @@ struct SQLWriter {
       text += " WHEN \(condition) THEN \(try expression(branch.result))"
     }
     if let otherwise { text += " ELSE \(try expression(otherwise))" }
-    return try once(copiedInto: branches.map(\.condition), text + " END)")
+    return text + " END)"
   }
 
   // MARK: - Comparisons
@@ -285,9 +286,9 @@ struct SQLWriter {
   private mutating func nullIf(
     _ left: TypedExpression, _ right: TypedExpression, _ equality: FunctionSignature
   ) throws(SQLError) -> SQLText {
-    try once([left, right]) {
-      "(CASE WHEN \(equality.implementation.sql(arguments: $0, types: [left.type, right.type])) THEN NULL ELSE \($0[0]) END)"
-    }
+    let values = try list([left, right])
+    let equal = equality.implementation.sql(arguments: values, types: [left.type, right.type])
+    return "(CASE WHEN \(equal) THEN NULL ELSE \(values[0]) END)"
   }
 
   private mutating func inList(
@@ -306,9 +307,11 @@ struct SQLWriter {
     let values = try list(items)
     guard values.count > 1 else { return values[0] }
     let name: SQLText = isGreatest ? "max" : "min"
-    // Aggregates must not be in a subquery, volatile expressions must not be repeated.
+    // Aggregates must not be in a subquery, and SQLite would compute one with volatile values once for all rows.
     let limit = type.oid == SQLType.interval.oid ? 4 : 8
-    guard items.contains(where: \.hasAggregate) || (values.count <= limit && !items.contains(where: \.isVolatile))
+    guard
+      items.contains(where: \.hasAggregate) || values.count <= limit
+        || items.contains(where: \.isVolatile) && values.count <= 2 * limit
     else {
       let rows: SQLText = values.map { "SELECT \($0) AS v" }.joined(separator: " UNION ALL ")
       if type.oid == SQLType.interval.oid { return "(SELECT pg_\(name)_interval(v) FROM (\(rows)))" }
@@ -364,6 +367,12 @@ struct SQLWriter {
       for test in tests { values.append(key(try expression(test), test.type)) }
       let left = values.count == 1 ? values[0] : "(\(values.joined(separator: ", ")))"
       return "(\(left) \(isAll ? "NOT " : "")IN (\(try self.query(query))))"
+    }
+    // SQLite would compute a subquery around the comparison once for all rows.
+    if tests.count == 1, tests[0].isVolatile, let type = query.columns[0].type.base.arrayType,
+      comparesByFunction(operators[0], tests[0])
+    {
+      return try quantified(operators[0], isAll, tests[0], .subquery(TypedSubquery(kind: .array(type), query: query)))
     }
     var pairs: [SQLText] = []
     for (index, (test, signature)) in zip(tests, operators).enumerated() {

@@ -34,13 +34,14 @@ indirect enum TypedExpression: Hashable {
   /// The same value in another order.
   case collate(TypedExpression, TextCollation)
   /// `nextval('…')` of a known sequence.
-  case nextValue(sequenceID: UInt32)
+  case nextValue(sequenceID: UInt32, site: CallSite = CallSite())
 
   /// A function or operator, with the arguments converted to its types.
   struct Call: Hashable {
     var signature: FunctionSignature
     var arguments: [TypedExpression]
     var type: SQLType
+    let site = CallSite()
     /// Resolved types of the arguments, for implementations that need them.
     var argumentTypes: [SQLType] { arguments.map(\.type) }
   }
@@ -116,6 +117,9 @@ struct TypedSubquery: Hashable {
   }
   var kind: Kind
   var query: Query
+  /// Whether a scalar subquery calls a volatile function, possibly in an entry of its FROM.
+  var isVolatile = false
+  let site = CallSite()
 
   var type: SQLType {
     switch kind {
