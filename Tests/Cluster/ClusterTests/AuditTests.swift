@@ -63,6 +63,16 @@ extension RealProcesses {
       let consistency = try save(
         "continued.json", try cluster.kunlog(["log", "prove", "--from", early, "--head", head] + data))
       #expect(try check(consistency, "--head", head).status == 0)
+      let unchanged = try cluster.kunlog(["log", "prove", "--from", head, "--head", head] + data)
+      #expect(try check(try save("unchanged.json", unchanged), "--head", head).status == 0)
+
+      _ = try cluster.query("CREATE ROLE team PASSWORD 'sesame' NOINHERIT; ALTER TABLE audited OWNER TO team")
+      _ = try cluster.query("BEGIN; SET LOCAL ROLE team; DROP TABLE audited; COMMIT")
+      #expect(try !cluster.kunlog(["log", "export", "--jsonl"] + data).contains("sesame"))
+      for principal in ["abc@*", "team*"] {
+        let drops = try cluster.kunlog(["log", "show", "--kind", "TableDropped", "--principal", principal] + data)
+        #expect(drops.contains("by abc as team@compute-"))
+      }
 
       let verified = try cluster.kunlog(["log", "verify", "--head", early] + data)
       #expect(verified.contains("All is as it must be"))

@@ -42,13 +42,13 @@ private let statements = """
   statement | colour | a statement
   explain | EXPLAIN DROP TABLE t | EXPLAIN of this statement
   lockTables | LOCK t | TABLES
-  lockTables | LOCK TABLES t | READ or WRITE
+  lockTables | LOCK TABLES t u | READ or WRITE
   transactionOption | SET TRANSACTION ISOLATION LEVEL colour | an isolation level
   settings | SET GLOBAL a = 1 | SET GLOBAL
   load | LOAD DATA INFILE 'f' INTO TABLE t | reading a file on the server, without LOCAL,
   load | LOAD DATA LOCAL INFILE 'f' INTO TABLE t FIELDS TERMINATED BY '' | a file with fields of fixed width
   parse | SELECT 1 a b | near 'b
-  expect | DELETE FROM t ORDER a | BY is expected
+  expect | SELECT a BETWEEN 1 | AND is expected
   take | LOAD DATA LOCAL INFILE 1 | a string is expected
   descend | SELECT \(String(repeating: "- ", count: 401))a | the statement is nested deeper than 400 levels
   word | CREATE TABLE t (a text COLLATE 1) | a name

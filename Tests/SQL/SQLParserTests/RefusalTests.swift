@@ -60,7 +60,6 @@ private let programs = """
   name | <<1>> BEGIN END | syntax error at or near "1"
   string | BEGIN RAISE SQLSTATE 1; END | syntax error
   run | BEGIN IF true | syntax error at end of input
-  sql | DECLARE a int; BEGIN INTO a; END | syntax error
   variable | BEGIN GET DIAGNOSTICS a = row_count; END | "a" is not a known variable
   variable | DECLARE a CONSTANT int := 1; BEGIN a := 2; END | variable "a" is declared CONSTANT
   """

@@ -144,6 +144,7 @@ package struct ProgramParser {
 
   mutating func sql(_ text: String, with more: [Program.Name] = []) throws(SQLError) -> Program.SQL {
     let parsed = try SQLParser.parse(text)
+    // Unreachable: callers pass tokens up to a semicolon, which are one statement or a syntax error.
     guard parsed.count == 1 else { throw unexpected }
     defer { program.sqlCount += 1 }
     return Program.SQL(text, parsed[0].statement, names: more.isEmpty ? names : names + more, number: program.sqlCount)

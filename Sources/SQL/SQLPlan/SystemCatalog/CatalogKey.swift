@@ -3,7 +3,7 @@ import SQLTypes
 
 /// How rows of the system catalog can be found without listing all.
 package enum CatalogKey: Sendable {
-  /// By the oid of the relation that they describe.
+  /// By the oid of the relation or function that they describe.
   case relation
   /// By the oid of the table to which they belong, or its index.
   case table
@@ -18,6 +18,7 @@ package enum CatalogKey: Sendable {
     "pg_partitioned_table": ["partrelid": .relation], "pg_rewrite": ["ev_class": .relation],
     "pg_inherits": ["inhrelid": .relation], "tables": ["table_name": .name], "columns": ["table_name": .name],
     "key_column_usage": ["table_name": .name], "table_constraints": ["table_name": .name],
+    "pg_proc": ["oid": .relation],
   ]
 }
 

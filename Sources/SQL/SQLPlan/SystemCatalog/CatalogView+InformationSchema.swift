@@ -44,7 +44,9 @@ extension CatalogView {
           isNullable: !column.isNotNull)
         if column.identity == nil {
           let place = column.isGenerated ? "generation_expression" : "column_default"
-          row[place] = column.defaultExpression.map { .text($0) } ?? .null
+          row[place] =
+            column.defaultExpression.map { .text(expression($0, of: column.isGenerated ? nil : table.id.rawValue)) }
+            ?? .null
         }
         if column.isGenerated { row["is_generated"] = .text("ALWAYS") }
         row["is_identity"] = Self.yes(column.identity != nil)

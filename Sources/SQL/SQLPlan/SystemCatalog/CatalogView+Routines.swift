@@ -79,7 +79,7 @@ extension CatalogView {
     ]
     return function.arguments.compactMap { argument in
       modes[argument.mode].map {
-        "\($0)\(declaration(argument))\(argument.defaultExpression.flatMap { withDefaults ? " DEFAULT " + $0 : nil } ?? "")"
+        "\($0)\(declaration(argument))\(argument.defaultExpression.flatMap { withDefaults ? " DEFAULT " + RegisteredNames.text($0, self) : nil } ?? "")"
       }
     }.joined(separator: ", ")
   }

@@ -72,7 +72,8 @@ extension CatalogView {
   }
 
   func procedures() -> [CatalogRow] {
-    SystemFunctions.all.filter { lists(types: $0.arguments + [$0.result]) }.map { function in
+    let functions = only?.sorted().compactMap { SystemFunctions.function(oid: $0.rawValue) } ?? SystemFunctions.all
+    return functions.filter { lists(types: $0.arguments + [$0.result]) }.map { function in
       let kind = function.kind == .aggregate ? "a" : function.kind == .window ? "w" : "f"
       var row: CatalogRow = ["oid": .oid(function.oid), "proname": .name(function.name)]
       row["prosrc"] = .text(function.name)
