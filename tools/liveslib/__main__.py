@@ -141,7 +141,7 @@ class Check:
         except (Failure, Lost):
             if self.given.port or not self.cluster:
                 raise
-            progress("the cluster does not serve any more; starting a new one …")
+            progress("the cluster has stopped serving; starting a new one …")
             self.pair.kunlog.close()
             port = self.cluster.renew()
             self.pair.kunlog.ports = [port + 3] if self.given.mysql else [port, port + 1]

@@ -36,6 +36,7 @@ MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
 REFUSALS = [
     Exclusion("sql.md, ALTER TABLE: another type for a column that a generated column uses", kunlog="^0A000: .*generated column"),
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
+    Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion("sql.md, Keys: of types with several texts for one value; arrays for partitions", kunlog="^0A000: .*keys of type"),
 ]
 
@@ -59,6 +60,11 @@ DIFFERENCES = [
 def replaces_differently(table: str, parents: set[str | None]) -> bool:
     """mysql.md, REPLACE: it updates a row to which foreign keys refer, so nothing cascades. Lives leave that out."""
     return table in parents
+
+
+def loadable(dump: bytes) -> bytes:
+    """backup.md: pg_dump adds primary keys last, and a mirror table needs its key first. So it is loaded as a plain table."""
+    return dump.replace(b"\nWITH (shard='all');", b";")
 
 
 def for_reference(sql: str) -> str:

@@ -11,6 +11,7 @@ from benchlib.sharded import consecutive_ports
 from compatlib.comparison import Difference
 from compatlib.connection import Answer
 
+from .exclusions import loadable
 from .pair import Finding, Pair, Run
 from .servers import MySQLServer
 from .steps import Step
@@ -136,7 +137,7 @@ class Stages:
         dump = self.pair.kunlog.dump(schemas)
         for schema in schemas:
             self.pair.kunlog.drop(schema)
-        self.pair.kunlog.load(dump)
+        self.pair.kunlog.load(loadable(dump))
         yield "after loading a dump"
 
 
