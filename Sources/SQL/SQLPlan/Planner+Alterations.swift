@@ -4,66 +4,12 @@ import SQLTypes
 
 // What ALTER needs of the analysis.
 extension Planner {
-  /// An expression as text that reads back to the same.
-  package func text(of expression: Expression) throws(SQLError) -> String { try ExpressionText.text(expression) }
-
   /// Whether a default may give each row another value.
   package func isVolatile(_ expression: Expression, text: String) throws(SQLError) -> Bool {
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = .defaultValue
     let typed = try analyzer.analyze(expression, Scope(parent: nil))
     return typed.isVolatile
-  }
-
-  /// How a change of type brings a column's values to their new form.
-  ///
-  /// - Parameters:
-  ///   - using: USING; nil: the value is cast as in an assignment.
-  ///   - column: its position from 1.
-  /// - Returns: see `ColumnConversion`; nil where what is stored stays as it is.
-  package func conversion(
-    _ using: Expression?, of column: Int, in table: TableDefinition, to type: SQLType, text: String
-  ) throws(SQLError) -> String? {
-    let old = table.columns[column - 1]
-    let analyzer = Analyzer(planner: self, text: using == nil ? nil : text)
-    analyzer.clause = .check
-    let scope = Scope(parent: nil)
-    let id = analyzer.addWritten(table, alias: nil, scope)
-    let expression = using ?? .column([old.name], isStar: false, location: -1)
-    let typed = try analyzer.analyze(expression, scope)
-    guard analyzer.parameterTypes.isEmpty else {
-      throw analyzer.failure(.undefinedParameter, "there is no parameter $1")
-    }
-    guard analyzer.canCoerce(typed.type, type, .assignment) else {
-      let subject = using == nil ? "column \"\(old.name)\"" : "result of USING clause for column \"\(old.name)\""
-      throw analyzer.failure(
-        .datatypeMismatch, "\(subject) cannot be cast automatically to type \(type.displayName)",
-        hint: using == nil
-          ? "You might need to specify \"USING \(quoteIdentifier(old.name))::\(type.displayName)\"."
-          : "You might need to add an explicit cast.")
-    }
-    if using == nil, old.type.isKept(as: type) { return nil }
-    let value = try analyzer.coerce(typed, to: type, .assignment, at: -1)
-    guard !value.mustStayLocal, !value.isVolatile else {
-      throw analyzer.unsupported("a volatile function, or one of the catalog, in ALTER COLUMN TYPE")
-    }
-    // Columns under names that no later change of the table takes from them.
-    var definition = table
-    for place in definition.columns.indices {
-      definition.columns[place].name = ColumnConversion.columnName(table.attributeNumber(ofColumn: place + 1))
-    }
-    var columns = RangeTable()
-    guard columns.add(Analyzer(planner: self, text: nil).entry(of: definition)) == id,
-      value.relations.isSubset(of: [id])
-    else { throw analyzer.unsupported("a subquery in ALTER COLUMN TYPE") }
-    var writer = SQLWriter(rangeTable: columns, place: .storage, tables: [id: .bare])
-    writer.inlinesConstants = true
-    let storage = try writer.expression(value)
-    guard writer.parameters.isEmpty else {
-      throw analyzer.unsupported("a function of the session in ALTER COLUMN TYPE")
-    }
-    let isUnchanged = try storage == writer.column(id, column - 1) && old.type.isStored(as: type)
-    return isUnchanged ? nil : storage.plain
   }
 
   /// The text of a view's query after relations that it reads have got other names, schemas or columns.
@@ -183,32 +129,5 @@ extension Analyzer {
     var id: ObjectID
     var location: SourceLocation
     var hasAlias: Bool
-  }
-
-  fileprivate func entry(of table: TableDefinition) -> RangeTable.Entry {
-    let id = addTable(table, name: table.name)
-    return rangeTable[id]
-  }
-}
-
-extension SQLType {
-  /// Whether each value of the type is one of the other, in the same bytes.
-  fileprivate func isKept(as other: SQLType) -> Bool {
-    guard isFolded == other.isFolded else { return false }
-    if self == other { return true }
-    let integers = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
-    if let old = integers.firstIndex(of: oid), let new = integers.firstIndex(of: other.oid) { return old <= new }
-    let texts = [SQLType.text.oid, SQLType.varchar.oid]
-    guard texts.contains(oid) && texts.contains(other.oid) || oid == SQLType.numeric.oid && other.oid == oid else {
-      return false
-    }
-    // A limit that grows, or goes.
-    return other.modifier < 0 || oid == SQLType.varchar.oid && modifier >= 0 && modifier <= other.modifier
-  }
-
-  /// Whether tablets keep the same bytes, in the same order, for values of both types.
-  fileprivate func isStored(as other: SQLType) -> Bool {
-    sqliteColumnType == other.sqliteColumnType && sqliteCollation == other.sqliteCollation
-      && sqliteKeyFunction == other.sqliteKeyFunction
   }
 }

@@ -35,6 +35,10 @@ package final class SessionContext {
   /// Whether functions that may take long fail, see `SQLiteDatabase.briefly`.
   var isBrief = false
 
+  /// The sessions to return to, and the last recorded one that was read: see `RecordedSessionFunctions`.
+  var outerSessions: [State] = []
+  var lastRecorded: (text: String, state: State)?
+
   /// How elements of arrays are stored.
   var elements: ConversionContext { conversion.forElements }
 

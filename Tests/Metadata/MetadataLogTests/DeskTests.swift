@@ -197,18 +197,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(7), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(8), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(8)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(9)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 7, not 8",
+            .featureNotSupported, "the leader understands feature level 8, not 9",
             hint: "Run a newer version of kunlog.")))
   }
 

@@ -69,21 +69,34 @@ extension DefinitionCommands {
   ) async throws(SQLError) {
     var actions = all[...]
     var attemptsLeft = 10
+    // What takes back the parts of the statement that are recorded already.
+    var undo: [TableAction] = []
     while !actions.isEmpty {
-      try await session.awaitSchemaChange(of: id, scope)
       let alteration = TableAlteration(self, id, text: text, scope)
       do {
         let rest = try await alteration.take(actions)
+        if actions.count == all.count, undo.isEmpty, try await alteration.needsLock(for: all) {
+          return try await session.atomically { () throws(SQLError) in
+            try await self.session.lockForDefinition([id])
+            try await self.alter(id, all, text: text, scope)
+          }
+        }
         try await alteration.record()
+        if !session.definesInBlock { undo = alteration.undoing + undo }
         actions = rest
+        if !rest.isEmpty { try await session.awaitSchemaChange(of: id, scope) }
       } catch {
         // Somebody else has altered the table meanwhile, or it is about to move.
         let isOutdated = !alteration.isRecorded && (alteration.isOutdated || error.sqlState == .objectInUse)
-        guard error.sqlState == .serializationFailure || isOutdated, attemptsLeft > 0 else { throw error }
+        guard error.sqlState == .serializationFailure || isOutdated, attemptsLeft > 0 else {
+          alteration.sendNotices()
+          if !undo.isEmpty { _ = try? await session.append([.alterTable(id, undo)]) }
+          throw error
+        }
         attemptsLeft -= 1
         // Until this node has heard of that.
         try? await loopSleep(milliseconds: 10)
-        try scope.check()
+        try await session.awaitSchemaChange(of: id, scope)
       }
     }
   }
@@ -92,7 +105,8 @@ extension DefinitionCommands {
 /// An ALTER TABLE in the making: the commands so far, and what they lead to.
 ///
 /// What must hold for all rows is looked at before it is recorded, and again afterwards, because others write meanwhile.
-/// In a transaction block the table is locked instead, and all is part of the block. A column that gets another value in
+/// In a transaction block the table is locked instead, and all is part of the block; a statement that could not be taken
+/// back otherwise gets a block of its own (`needsLock`). A column that gets another value in
 /// each row is recorded first, then filled, then what depends on its values follows.
 @LoopActor
 final class TableAlteration {
@@ -108,27 +122,31 @@ final class TableAlteration {
   private(set) var isRecorded = false
   /// Whether the table has changed since it was looked at.
   var isOutdated: Bool { session.image.versions[id] != before.versions[id] }
-  /// The rows as they will be: what stands in FROM.
-  var rows: String
+  /// SQL for the values that existing rows get in new columns, by attribute number.
+  var addedValues: [Int: String] = [:]
+  /// The changes of types, by attribute number.
+  var conversions: [Int: ValueConversion] = [:]
+  /// Keeps rows that cannot be converted out of the table while it is copied; nil: the table is locked instead.
+  var conversionCheck: CheckDraft?
+  /// They wait until it is certain that the statement does not begin again.
+  var notices: [SQLNotice] = []
   /// A column that is filled row by row once it is there.
   var filled: String?
   /// Keys and checks that stand at a new column.
   var dependent: [ConstraintDeclaration] = []
-  /// What rows must agree with from now on, and what takes that back.
-  var rules: [(rule: RowRule, undo: TableAction)] = []
+  /// What rows must agree with, and whether that is new, so that rows which others write meanwhile may contradict it.
+  var rules: [(rule: RowRule, isNew: Bool)] = []
   /// The tablets write their rows anew.
   var isRewritten = false
   /// Primary keys that came.
   var addedKeys: [String] = []
   /// New foreign keys that are valid once the rows have been looked at again.
   var validated: [String] = []
-  /// What gives columns their former types back, as long as no tablet has converted their values.
-  var formerTypes: [TableAction] = []
   /// Views that go with CASCADE.
   var isCascade = false
-  /// Columns that are dropped, and whose type changes.
+  /// Columns that are dropped, and the former types of those whose type changes.
   var droppedColumns: [String] = []
-  var retypedColumns: [String] = []
+  var retypedColumns: [String: SQLType] = [:]
 
   init(_ definitions: DefinitionCommands, _ id: ObjectID, text: String, _ scope: StatementScope) {
     self.definitions = definitions
@@ -137,8 +155,6 @@ final class TableAlteration {
     self.scope = scope
     before = definitions.session.image
     after = before
-    rows = ""
-    rows = tableText(before)
   }
 
   var table: TableDefinition {
@@ -177,18 +193,36 @@ final class TableAlteration {
     after = try before.foreseeing(commands, by: session.user)
   }
 
-  /// Records what has been added, unless the table has changed since it was looked at.
+  func sendNotices() {
+    for notice in notices { session.report(notice) }
+    notices = []
+  }
+
+  /// Looks at the rows, and records what has been added, unless the table has changed since it was looked at.
   func record() async throws(SQLError) {
-    guard !commands.isEmpty else { return }
+    sendNotices()
     for command in try viewCommands() { try add(command) }
+    if conversionCheck == nil { try await checkRows() }
+    guard !commands.isEmpty else { return }
     try await definitions.tryOut(commands, relation: table.name)
-    let version = Precondition(objectID: id, version: before.versions[id] ?? 0)
+    var version = Precondition(objectID: id, version: before.versions[id] ?? 0)
     let run = SchemaChangeRun(session, id, text: text, scope)
     defer { run.end() }
     let isAlone = !session.definesInBlock
-    if isAlone { try await run.prepare(try await copies(), undo: SchemaChangeUndo(undoing)) }
+    var recorded = commands
     do {
-      run.learn(try await session.append(run.recording(commands), preconditions: [version]))
+      if let conversionCheck, let name = conversionCheck.name {
+        try await run.begin(
+          try await copies(), undo: SchemaChangeUndo(), holding: conversionCheck, preconditions: [version])
+        isRecorded = true
+        version.version = session.image.versions[id] ?? 0
+        recorded.insert(.alterTable(id, [.dropConstraint(name)]), at: 0)
+        try await checkRows()
+        try await run.untilCopied()
+      } else if isAlone {
+        try await run.prepare(try await copies(), undo: SchemaChangeUndo(mayFailLate ? undoing : []))
+      }
+      run.learn(try await session.append(run.recording(recorded), preconditions: [version]))
     } catch {
       await run.fail(error.message)
       throw error
@@ -196,6 +230,11 @@ final class TableAlteration {
     isRecorded = true
     guard isAlone else {
       if let filled { try await fill(filled) }
+      return
+    }
+    guard mayFailLate else {
+      // The change has taken effect, so a cancel only ends the wait.
+      if isRewritten { try? await settle() }
       return
     }
     do {
@@ -210,9 +249,32 @@ final class TableAlteration {
     }
   }
 
-  /// What takes back what must hold for all rows.
-  private var undoing: [TableAction] {
-    rules.map { $0.undo } + addedKeys.map { .dropConstraint($0) } + (filled.map { [.dropColumn($0)] } ?? [])
+  /// Whether the statement can fail after it is recorded.
+  private var mayFailLate: Bool { filled != nil || rules.contains(where: \.isNew) }
+
+  /// Whether the statement must run in a transaction of its own, which locks the table, in order to change nothing if it
+  /// fails.
+  func needsLock(for actions: [AlterTableAction]) async throws(SQLError) -> Bool {
+    guard !session.isInBlock, before.featureLevel >= FeatureLevel.transactionalDefinitions else { return false }
+    if mayFailLate { return !actions.allSatisfy(\.onlyAdds) }
+    guard conversions.values.contains(where: { !$0.keepsConstraints }) else { return false }
+    conversionCheck = try await onlineConversionCheck()
+    return conversionCheck == nil
+  }
+
+  /// What takes back the constraints and columns that were added.
+  var undoing: [TableAction] {
+    guard let old = before.tables[id] else { return [] }
+    func constraints(_ table: TableDefinition, _ image: Image) -> [String] {
+      table.foreignKeys.map(\.name) + table.checks.map(\.name)
+        + image.indexes(of: id).filter { $0.constraint != nil }.map(\.name)
+    }
+    let known = constraints(old, before)
+    return constraints(table, after).filter { !known.contains($0) }.map { .dropConstraint($0) }
+      + table.columns.compactMap { column in
+        guard let number = old.columnNumber(column.name) else { return .dropColumn(column.name) }
+        return column.isNotNull && !old.columns[number - 1].isNotNull ? .setNotNull(column.name, false) : nil
+      }
   }
 
   /// Runs statements in the transaction to which the alteration belongs: the running block, or one of their own.
@@ -247,15 +309,6 @@ final class TableAlteration {
           throw SQLError(
             .uniqueViolation, "could not create unique index \"\(addedKeys[0])\"", detail: error.detail,
             table: table.name, constraint: addedKeys[0])
-        case .systemError where !formerTypes.isEmpty && after.leaves(of: id).count == 1:
-          try await session.append([.alterTable(id, formerTypes)])
-          // Elements of arrays are not tried before.
-          if let reason = error.detail, reason.hasPrefix("value too long") {
-            throw SQLError(.stringDataRightTruncation, reason)
-          }
-          throw SQLError(
-            .serializationFailure, "a row that was written meanwhile does not fit the new type", detail: error.detail,
-            hint: "Repeat the statement.", table: table.name)
         default: throw error
         }
       }
@@ -266,9 +319,19 @@ final class TableAlteration {
 
   /// Views keep their columns: those that read the table get texts that do not depend on what has changed, or stand in the way.
   private func viewCommands() throws(SQLError) -> [Command] {
-    guard let old = before.tables[id], let new = after.tables[id],
-      old.columns.map(\.name) != new.columns.map(\.name) || old.columns.map(\.type) != new.columns.map(\.type)
-    else { return [] }
+    var commands: [Command] = []
+    for old in before.family(of: id) {
+      guard let new = after.tables[old.id] else { continue }
+      let losesKey = before.primaryKey(of: old.id).map { after.indexes[$0.id] == nil } ?? false
+      let keepsColumns = old.columns.elementsEqual(new.columns) { $0.name == $1.name && $0.type == $1.type }
+      if losesKey || !keepsColumns { commands += try viewCommands(old, new, keepsColumns: keepsColumns) }
+    }
+    return commands
+  }
+
+  private func viewCommands(
+    _ old: TableDefinition, _ new: TableDefinition, keepsColumns: Bool
+  ) throws(SQLError) -> [Command] {
     var names: [(old: String, new: String)] = []
     for (place, column) in old.columns.enumerated() {
       guard let position = new.column(ofAttribute: old.attributeNumber(ofColumn: place + 1)) else { continue }
@@ -276,16 +339,14 @@ final class TableAlteration {
     }
     var commands: [Command] = []
     let former = session.alterationPlanner(before)
-    for view in before.views.values.sorted(by: { $0.id < $1.id }) where view.dependencies.contains(id) {
+    for view in before.views.values.sorted(by: { $0.id < $1.id }) where view.dependencies.contains(old.id) {
       let columns = former.columns(ofQuery: view.query)
       guard let columns, planner.columns(ofQuery: view.query) != columns else { continue }
-      let query = try planner.query(of: view, writtenFor: before, columns: [id: names])
+      let query = try planner.query(of: view, writtenFor: before, columns: [old.id: names])
       guard planner.columns(ofQuery: query) == columns else {
-        if isCascade {
-          commands.append(.dropViews([view.id], isCascade: true))
-          continue
-        }
-        throw blocked(by: view, old)
+        guard isCascade else { throw blocked(by: "view \(view.name)", old) }
+        commands.append(.dropViews([view.id], isCascade: true))
+        continue
       }
       commands.append(
         .createView(
@@ -293,19 +354,33 @@ final class TableAlteration {
             schemaID: view.schemaID, name: view.name, ownerID: view.ownerID, query: query, columns: view.columns,
             dependencies: view.dependencies), orReplace: true))
     }
+    guard keepsColumns || !conversions.isEmpty else { return commands }
+    for view in before.materializedViews.values.sorted(by: { $0.tableID < $1.tableID })
+    where view.dependencies.contains(old.id) {
+      guard let columns = former.columns(ofQuery: view.query), planner.columns(ofQuery: view.query) != columns
+      else { continue }
+      guard isCascade else { throw blocked(by: "materialized view \(before.tables[view.tableID]?.name ?? "")", old) }
+      commands.append(.materializedView(.drop([view.tableID], isCascade: true)))
+    }
     return commands
   }
 
-  private func blocked(by view: ViewDefinition, _ table: TableDefinition) -> SQLError {
+  private func blocked(by view: String, _ table: TableDefinition) -> SQLError {
+    if droppedColumns.isEmpty, retypedColumns.isEmpty, let key = before.primaryKey(of: table.id) {
+      let subject = "constraint \(key.name) on table \(table.name)"
+      return SQLError(
+        .dependentObjectsStillExist, "cannot drop \(subject) because other objects depend on it",
+        detail: "\(view) depends on \(subject)", hint: "Use DROP ... CASCADE to drop the dependent objects too.")
+    }
     guard let column = droppedColumns.first else {
       return SQLError(
         .featureNotSupported, "cannot alter type of a column used by a view or rule",
-        detail: "rule _RETURN on view \(view.name) depends on column \"\(retypedColumns.first ?? "")\"")
+        detail: "rule _RETURN on \(view) depends on column \"\(retypedColumns.keys.min() ?? "")\"")
     }
     return SQLError(
       .dependentObjectsStillExist,
       "cannot drop column \(column) of table \(table.name) because other objects depend on it",
-      detail: "view \(view.name) depends on column \(column) of table \(table.name)",
+      detail: "\(view) depends on column \(column) of table \(table.name)",
       hint: "Use DROP ... CASCADE to drop the dependent objects too.")
   }
 }
@@ -336,6 +411,15 @@ extension AlterTableAction {
       default: return false
       }
     default: return false
+    }
+  }
+
+  /// Whether `TableAlteration.undoing` takes it back completely.
+  fileprivate var onlyAdds: Bool {
+    switch self {
+    case .addColumn, .setNotNull(_, true), .withoutEffect: true
+    case .addConstraint(let constraint): constraint.indexName == nil
+    default: false
     }
   }
 

@@ -39,18 +39,7 @@ final class SchemaChangeRun {
   func prepare(_ copies: [TableCopy], undo: SchemaChangeUndo) async throws(SQLError) {
     self.undo = undo
     guard !copies.isEmpty else { return }
-    var work = SchemaChangeWork(session: session.reference, copies: copies)
-    copySteps = copies.count * work.stepsPerCopy
-    var steps = copies.flatMap { copy in
-      (0..<work.stepsPerCopy).map { "copying the rows of \(copy.table.name), \($0 * 100 / work.stepsPerCopy) %" }
-    }
-    steps.append("taking the new definition")
-    if !undo.isEmpty {
-      steps.append("checking the rows")
-      self.undo.fromStep = copySteps + 1
-      work.undo = self.undo
-    }
-    learn(try await session.appendAtOnce([.schemaChange(.plan(table, text: statement, steps: steps, work: work))]))
+    try await begin(copies, undo: undo)
     do {
       try await untilCopied()
     } catch {
@@ -59,13 +48,37 @@ final class SchemaChangeRun {
     }
   }
 
+  /// The same without waiting for the copies.
+  ///
+  /// - Parameter check: one that the table has until the change takes effect or fails. Then `undo` must be empty.
+  func begin(
+    _ copies: [TableCopy], undo: SchemaChangeUndo, holding check: CheckDraft? = nil, preconditions: [Precondition] = []
+  ) async throws(SQLError) {
+    var work = SchemaChangeWork(session: session.reference, copies: copies)
+    copySteps = copies.count * work.stepsPerCopy
+    var steps = copies.flatMap { copy in
+      (0..<work.stepsPerCopy).map { "copying the rows of \(copy.table.name), \($0 * 100 / work.stepsPerCopy) %" }
+    }
+    steps.append("taking the new definition")
+    if !undo.isEmpty {
+      steps.append("checking the rows")
+      work.undo = undo
+      work.undo?.fromStep = copySteps + 1
+    }
+    if let name = check?.name { work.undo = SchemaChangeUndo(constraints: [name]) }
+    let plan = Command.schemaChange(.plan(table, text: statement, steps: steps, work: work))
+    let checks = check.map { [Command.alterTable(table, [.addCheck($0)])] } ?? []
+    learn(try await session.appendAtOnce([plan] + checks, preconditions: preconditions))
+  }
+
   /// The statement, as far as it is kept.
   private var statement: String {
     guard text.utf8.count > SchemaStatement.maximumLength else { return text }
     return String(decoding: text.utf8.prefix(SchemaStatement.maximumLength - 4), as: UTF8.self) + " …"
   }
 
-  private func untilCopied() async throws(SQLError) {
+  /// Returns once the rows are copied, and the copies are kept current.
+  func untilCopied() async throws(SQLError) {
     guard let id else { return }
     while true {
       try scope.check()

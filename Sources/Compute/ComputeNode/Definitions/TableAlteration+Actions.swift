@@ -27,13 +27,13 @@ extension TableAlteration {
       try add(.setDefault(name, expression: text))
     case .setNotNull(let name, let isNotNull):
       let column = try column(name)
-      if isNotNull, !column.isNotNull { try await look(.notNull(name), undoing: .setNotNull(name, false)) }
+      if isNotNull, !column.isNotNull { require(.notNull(name)) }
       try add(.setNotNull(name, isNotNull))
     case .dropExpression(let name, let ifExists):
       guard try column(name).isGenerated else {
         let message = "column \"\(name)\" of relation \"\(table.name)\" is not a stored generated column"
         guard ifExists else { throw SQLError(.objectNotInPrerequisiteState, message) }
-        return session.report(.skipped(.successfulCompletion, message + ", skipping"))
+        return notices.append(.skipped(.successfulCompletion, message + ", skipping"))
       }
       try add(.setDefault(name, expression: nil))
     case .setType(let name, let type, let collation, let using):
@@ -55,14 +55,14 @@ extension TableAlteration {
     case .dropIdentity(let name, let ifExists):
       if ifExists, try column(name).identity == nil {
         let message = "column \"\(name)\" of relation \"\(table.name)\" is not an identity column, skipping"
-        return session.report(.skipped(.successfulCompletion, message))
+        return notices.append(.skipped(.successfulCompletion, message))
       }
       try add(.setIdentity(name, nil, nil))
     case .addConstraint(let constraint): try await addConstraint(constraint)
     case .dropConstraint(let name, let ifExists, let isCascade):
       if ifExists, !hasConstraint(name) {
         let message = "constraint \"\(name)\" of relation \"\(table.name)\" does not exist, skipping"
-        return session.report(.skipped(.successfulCompletion, message))
+        return notices.append(.skipped(.successfulCompletion, message))
       }
       if isCascade {
         self.isCascade = true
@@ -73,7 +73,7 @@ extension TableAlteration {
       guard hasConstraint(name) else {
         throw SQLError(.undefinedObject, "constraint \"\(name)\" of relation \"\(table.name)\" does not exist")
       }
-      if table.checks.contains(where: { $0.name == name }) { try await look(.check(name)) }
+      if table.checks.contains(where: { $0.name == name }) { require(.check(name), isNew: false) }
       if let key = table.foreignKeys.first(where: { $0.name == name }) { try await validateForeignKey(key) }
     case .attachPartition(let name, let bound): try await attachPartition(name, bound)
     case .attachIndex: throw SQLError(.wrongObjectType, "\"\(table.name)\" is not an index")
@@ -101,7 +101,7 @@ extension TableAlteration {
     let name = declaration.name
     if ifNotExists, table.columnNumber(name) != nil {
       let message = "column \"\(name)\" of relation \"\(table.name)\" already exists, skipping"
-      return session.report(.skipped(.duplicateColumn, message))
+      return notices.append(.skipped(.duplicateColumn, message))
     }
     var draft = TableDraft(schemaID: table.schemaID, name: table.name, ownerID: table.ownerID, columns: [])
     var column = try definitions.column(declaration, &draft, parent: nil, text: text)
@@ -116,10 +116,9 @@ extension TableAlteration {
       filled = name
     }
     try add(.addColumn(column, missingValue: value == .null ? nil : value))
-    let newValue = column.defaultExpression ?? "NULL"
-    rows =
-      "(SELECT *, (\(newValue))::\(column.type.displayName) AS \(TabletSchema.quoted(name)) FROM \(rows)) "
-      + "AS \(TabletSchema.quoted(table.name))"
+    // Where each row gets a value of its own, the table is empty, or is filled before anything looks at the column.
+    let standard = isVolatile ? nil : column.defaultExpression ?? column.type.domainDefault
+    addedValues[table.attributeCount] = planner.assignment(of: standard ?? "NULL", to: column.type.withoutDomain)
     for constraint in declaration.constraints {
       switch constraint.kind {
       case .primaryKey, .unique, .check, .foreignKey: dependent.append(constraint.of(column: name))
@@ -138,13 +137,19 @@ extension TableAlteration {
       if try planner.isVolatile(expression, text: text) { return (.null, true) }
       return (try await session.expressions.scalarValues([expression], [column.type], text: text)[0], false)
     }
-    return (.null, false)
+    // A domain gives its default, and may refuse NULL.
+    guard column.type.withoutDomain != column.type else { return (.null, false) }
+    let standard = column.type.domainDefault ?? "NULL"
+    guard let expression = try Self.expression(standard) else { return (.null, false) }
+    if try planner.isVolatile(expression, text: standard) { return (.null, true) }
+    guard try await hasRows() else { return (.null, false) }
+    return (try await session.expressions.scalarValues([expression], [column.type], text: standard)[0], false)
   }
 
   private func dropColumn(_ name: String, ifExists: Bool, isCascade: Bool) throws(SQLError) {
     if ifExists, table.columnNumber(name) == nil {
       let message = "column \"\(name)\" of relation \"\(table.name)\" does not exist, skipping"
-      return session.report(.skipped(.successfulCompletion, message))
+      return notices.append(.skipped(.successfulCompletion, message))
     }
     try dropGenerated(from: name, isCascade: isCascade)
     let position = table.columnNumber(name)
@@ -153,7 +158,11 @@ extension TableAlteration {
       try dropReferences(toColumn: name)
     }
     // Checks that read the column go with it.
-    for check in table.checks where CheckText(check.expression).names(name) { try add(.dropConstraint(check.name)) }
+    for member in after.family(of: id) {
+      for check in after.ownChecks(of: member, below: id) where CheckText(check.expression).names(name) {
+        try add(.alterTable(member.id, [.dropConstraint(check.name)]))
+      }
+    }
     if let position {
       let sequences = Set(
         after.sequences.values.filter { $0.ownerTableID == id && $0.ownerColumn == position }.map(\.id))
@@ -173,13 +182,10 @@ extension TableAlteration {
   }
 
   func renameColumn(_ name: String, to newName: String) throws(SQLError) {
-    let checks = table.checks.filter { CheckText($0.expression).names(name) }
     let indexes = try dropIndexes(reading: name)
     try add(.renameColumn(name, to: newName))
     try restore(indexes, renaming: name, to: newName)
-    for check in checks {
-      try renew(check, text: CheckText(check.expression).renaming(name, to: TabletSchema.quoted(newName)))
-    }
+    try renewChecks(reading: name, renamedTo: newName)
     for column in generatedColumns(from: name) {
       let text = CheckText(column.defaultExpression ?? "").renaming(name, to: TabletSchema.quoted(newName))
       try add(.setDefault(column.name, expression: text))
@@ -187,7 +193,7 @@ extension TableAlteration {
   }
 
   /// The generated columns that are computed from a column.
-  private func generatedColumns(from name: String) -> [ColumnDefinition] {
+  func generatedColumns(from name: String) -> [ColumnDefinition] {
     table.columns.filter { $0.isGenerated && CheckText($0.defaultExpression ?? "").names(name) }
   }
 
@@ -219,81 +225,19 @@ extension TableAlteration {
     try add(.alterSequence(sequence, try definitions.sequenceOptions(options, text: text)))
   }
 
-  private func setType(
-    _ name: String, _ typeName: TypeName, _ collation: QualifiedName?, _ using: Expression?
-  ) async throws(SQLError) {
-    _ = try column(name)
-    let type = try definitions.collated(definitions.columnType(typeName, name, text: text), by: collation)
-    if let dependent = generatedColumns(from: name).first {
-      throw SQLError(
-        .featureNotSupported, "cannot alter type of a column used by a generated column",
-        detail: "Column \"\(name)\" is used by generated column \"\(dependent.name)\".")
-    }
-    let table = table
-    guard let position = table.columnNumber(name) else { return }
-    let storage = try planner.conversion(using, of: position, in: table, to: type, text: text)
-    let quoted = TabletSchema.quoted(name)
-    if storage != nil {
-      isRewritten = true
-      // Each value is tried before anything is recorded.
-      let expression =
-        try using.map { (expression) throws(SQLError) in try self.planner.text(of: expression) } ?? quoted
-      // A cast cuts texts off where an assignment refuses them.
-      if [SQLType.varchar.oid, SQLType.bpchar.oid].contains(type.oid), type.modifier > 4 {
-        let rest = "substr((\(expression))::text, \(type.modifier - 3))"
-        guard try await firstRow("SELECT 1 FROM \(rows) WHERE rtrim(\(rest)) <> '' LIMIT 1") == nil else {
-          throw SQLError(.stringDataRightTruncation, "value too long for type \(type.displayName)")
-        }
-      }
-      if let element = type.elementType, element.oid == SQLType.varchar.oid, type.modifier > 4 {
-        let isCut = "((\(expression))::\(type.displayName))::text <> (\(expression))::text"
-        guard try await firstRow("SELECT 1 FROM \(rows) WHERE \(isCut) LIMIT 1") == nil else {
-          let name = SQLType.varchar.with(modifier: type.modifier).displayName
-          throw SQLError(.stringDataRightTruncation, "value too long for type \(name)")
-        }
-      }
-      let list = table.columns.map {
-        $0.name == name
-          ? "(\(expression))::\(type.displayName) AS \(quoted)" : TabletSchema.quoted($0.name)
-      }
-      rows = "(SELECT \(list.joined(separator: ", ")) FROM \(rows)) AS \(TabletSchema.quoted(table.name))"
-      _ = try await firstRow("SELECT count(\(quoted)) FROM \(rows)")
-    }
-    var defaultText: String?
-    if let old = table.columns[position - 1].defaultExpression, table.columns[position - 1].sequenceID == nil {
-      guard let expression = try Self.expression(old) else { return }
-      do {
-        defaultText = try planner.normalizedDefault(expression, column: name, type: type, text: old)
-      } catch {
-        guard error.sqlState == .datatypeMismatch else { throw error }
-        throw SQLError(
-          .datatypeMismatch, "default for column \"\(name)\" cannot be cast automatically to type \(type.displayName)")
+  /// Translates the checks that read a column anew, also those that only a partition has.
+  func renewChecks(reading column: String, renamedTo newName: String? = nil) throws(SQLError) {
+    for member in after.family(of: id) {
+      for check in after.ownChecks(of: member, below: id) where CheckText(check.expression).names(column) {
+        let text =
+          newName.map { CheckText(check.expression).renaming(column, to: TabletSchema.quoted($0)) } ?? check.expression
+        guard let expression = try Self.expression(text) else { continue }
+        let translated = try planner.check(expression, table: member.name, columns: member.columns, text: text)
+        let renewed = CheckDefinition(
+          name: check.name, expression: translated.expression, storageExpression: translated.storageExpression)
+        try add(.alterTable(member.id, [.replaceCheck(renewed)]))
       }
     }
-    retypedColumns.append(name)
-    if storage != nil {
-      let old = table.columns[position - 1]
-      formerTypes.append(.setType(name, old.type, storageExpression: nil))
-      if defaultText != nil { formerTypes.append(.setDefault(name, expression: old.defaultExpression)) }
-      formerTypes += table.checks.filter { CheckText($0.expression).names(name) }.map { .replaceCheck($0) }
-    }
-    let indexes = try dropIndexes(reading: name)
-    try add(.setType(name, type, storageExpression: storage))
-    try restore(indexes, renaming: name, to: name)
-    if let defaultText { try add(.setDefault(name, expression: defaultText)) }
-    for check in table.checks where CheckText(check.expression).names(name) {
-      try renew(check, text: check.expression)
-    }
-  }
-
-  /// Translates a check anew for the table as it will be.
-  func renew(_ check: CheckDefinition, text: String) throws(SQLError) {
-    guard let expression = try Self.expression(text) else { return }
-    let translated = try planner.check(expression, table: table.name, columns: table.columns, text: text)
-    try add(
-      .replaceCheck(
-        CheckDefinition(
-          name: check.name, expression: translated.expression, storageExpression: translated.storageExpression)))
   }
 
   /// An expression that the catalog keeps as text.

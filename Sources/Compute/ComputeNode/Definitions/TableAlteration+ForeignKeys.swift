@@ -13,13 +13,13 @@ extension TableAlteration {
     let known = Set(table.foreignKeys.map(\.id))
     try add(.addForeignKey(draft))
     guard !constraint.isNotValid, let added = table.foreignKeys.first(where: { !known.contains($0.id) }) else { return }
-    try await look(.foreignKey(added.name), undoing: .dropConstraint(added.name))
+    require(.foreignKey(added.name))
     if session.definesInBlock { try add(.validateForeignKey(added.name)) } else { validated.append(added.name) }
   }
 
   func validateForeignKey(_ key: ForeignKeyDefinition) async throws(SQLError) {
     guard !key.options.isValidated else { return }
-    try await look(.foreignKey(key.name))
+    require(.foreignKey(key.name), isNew: false)
     try add(.validateForeignKey(key.name))
   }
 
@@ -56,10 +56,10 @@ extension TableAlteration {
         throw violation("MATCH FULL does not allow mixing of null and nonnull key values.")
       }
     }
-    let schema = TabletSchema.quoted(after.schemas[other.schemaID]?.name ?? "public")
+    let target = other.id == id && changesRows ? "(SELECT * FROM \(self.rows))" : after.sqlName(of: other)
     let keys = key.referencedColumns.map { "referenced.\(TabletSchema.quoted(other.columns[$0 - 1].name))" }
     let sql =
-      "SELECT \(given.joined(separator: ", ")) FROM \(source) LEFT JOIN \(schema).\(TabletSchema.quoted(other.name)) "
+      "SELECT \(given.joined(separator: ", ")) FROM \(source) LEFT JOIN \(target) "
       + "AS referenced ON \(zip(keys, given).map { "\($0) = \($1)" }.joined(separator: " AND ")) "
       + "WHERE \(given.map { "\($0) IS NOT NULL" }.joined(separator: " AND ")) AND \(keys[0]) IS NULL LIMIT 1"
     guard let row = try await firstRow(sql) else { return }
@@ -86,7 +86,7 @@ extension TableAlteration {
 
   private func dropReferences(where isMeant: ([Int]) -> Bool) throws(SQLError) {
     for (other, key) in after.references(to: id) where key.referencedTableID == id && isMeant(key.referencedColumns) {
-      session.report(
+      notices.append(
         .skipped(.successfulCompletion, "drop cascades to constraint \(key.name) on table \(other.name)"))
       try add(.alterTable(other.id, [.dropConstraint(key.name)]))
     }

@@ -9,7 +9,7 @@ extension TableAlteration {
   ///
   /// - Returns: what they were.
   func dropIndexes(reading column: String) throws(SQLError) -> [IndexDefinition] {
-    let readers = after.indexes(of: id).filter { index in
+    let readers = after.family(of: id).flatMap { after.indexes(of: $0.id) }.filter { index in
       index.parentID == nil
         && (index.parts.map(\.expression) + [index.options.condition]).contains { expression in
           expression.map { CheckText($0.expression).names(column) } ?? false
@@ -41,7 +41,7 @@ extension TableAlteration {
       options.condition = try options.condition.map { (old) throws(SQLError) in try translated(old, .condition) }
       try add(
         .createIndex(
-          IndexDraft(name: index.name, tableID: id, parts: parts, isUnique: index.isUnique, options: options)))
+          IndexDraft(name: index.name, tableID: index.tableID, parts: parts, isUnique: index.isUnique, options: options)))
     }
   }
 }

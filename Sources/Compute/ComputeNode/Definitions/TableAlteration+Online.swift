@@ -65,10 +65,15 @@ enum LargeTables {
   ) async throws(SQLError) -> [TableCopy] {
     var copies: [TableCopy] = []
     for old in before.leaves(of: id) {
-      guard let new = after.tables[old.id], !new.isMirror, touchesRows(old, new, before, after) else { continue }
+      guard var new = after.tables[old.id], !new.isMirror, touchesRows(old, new, before, after) else { continue }
       let schema = TabletSchema.quoted(before.schemas[old.schemaID]?.name ?? "public")
       let rows = try await count("SELECT count(*) FROM \(schema).\(TabletSchema.quoted(old.name))") ?? 0
       guard rows >= minimumRows else { continue }
+      // The record that changes the types comes after all that the tablet gets until then.
+      for place in new.conversions.indices where new.conversions[place].recordIndex > before.index {
+        new.conversions[place].recordIndex |= TableDefinition.provisionalBit
+        new.definitionIndex |= TableDefinition.provisionalBit
+      }
       let indexes = after.indexes(of: old.id).sorted { $0.id < $1.id }
       copies.append(TableCopy(table: new, indexes: indexes, rows: UInt64(rows)))
     }

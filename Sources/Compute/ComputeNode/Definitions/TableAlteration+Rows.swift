@@ -27,7 +27,7 @@ extension TableAlteration {
             name: constraint.name, column: check.column, expression: check.expression,
             storageExpression: check.storageExpression)))
       guard !constraint.isNotValid, let added = table.checks.first(where: { !known.contains($0.name) }) else { return }
-      try await look(.check(added.name), undoing: .dropConstraint(added.name))
+      require(.check(added.name))
     case .primaryKey(let columns): try await addKey(.primaryKey, constraint.name, columns)
     case .unique(let columns): try await addKey(.unique, constraint.name, columns)
     case .foreignKey(let key): try await addForeignKey(key, constraint)
@@ -66,17 +66,17 @@ extension TableAlteration {
     }
     if let new = constraint.name, new != name {
       let message = "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"\(name)\" to \"\(new)\""
-      session.report(.skipped(.successfulCompletion, message))
+      notices.append(.skipped(.successfulCompletion, message))
     }
     let columns = index.parts.map { table.columns[$0.column - 1].name }
     try add(.dropIndexes([index.id], isCascade: false))
     var kind = IndexDefinition.Constraint.unique
     if case .primaryKey = constraint.kind { kind = .primaryKey }
-    try await addKey(kind, constraint.name ?? name, columns)
+    try await addKey(kind, constraint.name ?? name, columns, isKnownUnique: true)
   }
 
   private func addKey(
-    _ kind: IndexDefinition.Constraint, _ name: String?, _ columns: [String]
+    _ kind: IndexDefinition.Constraint, _ name: String?, _ columns: [String], isKnownUnique: Bool = false
   ) async throws(SQLError) {
     for column in columns {
       guard let number = table.columnNumber(column) else { continue }
@@ -101,13 +101,40 @@ extension TableAlteration {
       addedKeys.append(index.name)
       for column in columns {
         guard let number = present.columnNumber(column), !present.columns[number - 1].isNotNull else { continue }
-        try await look(.notNull(column))
+        require(.notNull(column))
       }
     }
-    try await look(.unique(index.id), undoing: .dropConstraint(index.name))
+    if !isKnownUnique { require(.unique(index.id)) }
   }
 
   // MARK: Rows
+
+  /// Whether existing rows get other values.
+  var changesRows: Bool { !conversions.isEmpty || !addedValues.isEmpty }
+
+  /// The rows as they will be: what stands in FROM.
+  var rows: String { rows(of: table) }
+
+  /// The same for the table or one of its partitions.
+  ///
+  /// - Parameter extra: a further column, computed from the former row.
+  func rows(of member: TableDefinition, adding extra: String? = nil) -> String {
+    let (table, name) = (table, before.sqlName(of: member))
+    guard changesRows, let old = before.tables[id] else { return name }
+    var former = old.columns.map { TabletSchema.quoted($0.name) }
+    var values: [String] = []
+    for (place, column) in table.columns.enumerated() {
+      let (number, quoted) = (table.attributeNumber(ofColumn: place + 1), TabletSchema.quoted(column.name))
+      // USING may read a column that the statement adds.
+      if let added = addedValues[number], old.columnNumber(column.name) == nil {
+        former.append("\(added) AS \(quoted)")
+      }
+      values.append("\(conversions[number]?.expression ?? addedValues[number] ?? quoted) AS \(quoted)")
+    }
+    let source = "(SELECT \(former.joined(separator: ", ")) FROM \(name)) AS \(TabletSchema.quoted(table.name))"
+    let list = (values + [extra].compactMap(\.self)).joined(separator: ", ")
+    return "(SELECT \(list) FROM \(source)) AS \(TabletSchema.quoted(member.name))"
+  }
 
   /// The first row of a query; nil where it has none.
   func firstRow(_ sql: String, _ parameters: [StoredValue] = []) async throws(SQLError) -> [StoredValue]? {
@@ -118,7 +145,7 @@ extension TableAlteration {
 
   func hasRows() async throws(SQLError) -> Bool {
     guard !session.isNew(id) else { return false }
-    return try await firstRow("SELECT 1 FROM \(rows) LIMIT 1") != nil
+    return try await firstRow("SELECT 1 FROM \(tableText(before)) LIMIT 1") != nil
   }
 
   func nullError(_ column: String) -> SQLError {
@@ -127,18 +154,22 @@ extension TableAlteration {
       schema: after.schemas[table.schemaID]?.name, table: table.name, column: column)
   }
 
-  /// Fails where rows contradict a rule. Others may write rows until the tablets know the rule: so it is looked at once more after them.
-  ///
-  /// - Parameter undo: what takes the rule back; nil: it need not be looked at again.
-  func look(_ rule: RowRule, undoing undo: TableAction? = nil) async throws(SQLError) {
+  /// Notes a rule that rows must agree with. Others may write rows until the tablets know a new rule, so that is looked at
+  /// once more afterwards.
+  func require(_ rule: RowRule, isNew: Bool = true) {
+    if !session.isNew(id) { rules.append((rule, isNew)) }
+  }
+
+  /// Fails if a row, as the whole statement leaves it, contradicts the table's definition.
+  func checkRows() async throws(SQLError) {
     guard !session.isNew(id) else { return }
-    try await check(rule, in: rows)
-    if let undo { rules.append((rule, undo)) }
+    try await checkConvertedRows()
+    for (rule, _) in rules { try await check(rule, in: rows) }
   }
 
   /// Looks at the rules again, now that the tablets keep them.
   func lookAgain() async throws(SQLError) {
-    for (rule, _) in rules {
+    for (rule, isNew) in rules where isNew {
       do {
         try await check(rule, in: tableText(session.image))
       } catch {
@@ -153,12 +184,21 @@ extension TableAlteration {
     }
   }
 
+  func checkError(_ name: String, of table: TableDefinition, _ row: [StoredValue]) -> SQLError {
+    let detail = ViolationDetail(table: table, image: after, context: session.conversionContext)
+    return SQLError(
+      .checkViolation, "check constraint \"\(name)\" of relation \"\(table.name)\" is violated by some row",
+      detail: detail.text(.check, constraint: name, row), schema: after.schemas[table.schemaID]?.name,
+      table: table.name, constraint: name)
+  }
+
   func check(_ rule: RowRule, in rows: String) async throws(SQLError) {
     let schema = after.schemas[table.schemaID]?.name
     let detail = ViolationDetail(table: table, image: after, context: session.conversionContext)
     switch rule {
     case .foreignKey(let name): try await checkForeignKey(name, in: rows)
     case .notNull(let column):
+      guard table.columnNumber(column) != nil else { return }
       // SQLite takes the word of a column that is declared NOT NULL; an expression it looks at.
       let name = TabletSchema.quoted(column)
       let sql = "SELECT 1 FROM \(rows) WHERE coalesce(\(name), \(name)) IS NULL LIMIT 1"
@@ -167,17 +207,15 @@ extension TableAlteration {
       guard let check = table.checks.first(where: { $0.name == name }) else { return }
       let list = table.columns.map { TabletSchema.quoted($0.name) }.joined(separator: ", ")
       let sql = "SELECT \(list) FROM \(rows) WHERE NOT (\(check.expression)) LIMIT 1"
-      guard let row = try await firstRow(sql) else { return }
-      throw SQLError(
-        .checkViolation, "check constraint \"\(name)\" of relation \"\(table.name)\" is violated by some row",
-        detail: detail.text(.check, constraint: name, row), schema: schema, table: table.name, constraint: name)
+      if let row = try await firstRow(sql) { throw checkError(name, of: table, row) }
     case .unique(let id):
       guard let index = after.indexes[id] else { return }
       let names = index.parts.map { part in
         part.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.columns[part.column - 1].name)
       }
       let list = names.joined(separator: ", ")
-      let condition = names.map { "\($0) IS NOT NULL" }.joined(separator: " AND ")
+      let partial = index.options.condition.map { ["(\($0.expression))"] } ?? []
+      let condition = (names.map { "\($0) IS NOT NULL" } + partial).joined(separator: " AND ")
       let sql = "SELECT \(list) FROM \(rows) WHERE \(condition) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
       guard let row = try await firstRow(sql) else { return }
       throw SQLError(

@@ -158,7 +158,8 @@ extension Decision {
   private func refuseConversion(
     _ isConverted: Bool, _ column: ColumnDefinition, _ key: ForeignKeyDefinition
   ) throws(Rejection) {
-    guard isConverted else { return }
+    // Older compute nodes do not look whether the converted values still match.
+    guard isConverted, image.featureLevel < FeatureLevel.conversionSessions else { return }
     throw Rejection(
       .featureNotSupported,
       "converting column \"\(column.name)\" of foreign key constraint \"\(key.name)\" is not supported",

@@ -273,7 +273,10 @@ extension Decision {
         ColumnConversion(
           attribute: table.attributeNumber(ofColumn: position),
           storageExpression: ColumnConversion.renumbered(expression, from: root, to: table)))
-      table.conversions = table.conversions.suffix(ColumnConversion.maximumKept)
+      // All conversions of one record stay or go together, and those of this record, which come last, always stay.
+      let older = table.conversions.dropLast().map(\.recordIndex)
+      let kept = Set(older).sorted().suffix(ColumnConversion.maximumRecords)
+      table.conversions.removeAll { $0.recordIndex != 0 && !kept.contains($0.recordIndex) }
     }
   }
 

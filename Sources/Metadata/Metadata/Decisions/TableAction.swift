@@ -59,21 +59,27 @@ package struct ColumnConversion: Sendable, Hashable {
   /// An expression over one table's columns for another one with the same columns, of which it may have dropped others.
   static func renumbered(_ expression: String, from table: TableDefinition, to other: TableDefinition) -> String {
     guard table.droppedAttributes != other.droppedAttributes else { return expression }
-    var result = expression
-    // The highest first: a name may begin like another.
-    for position in (1...table.columns.count).reversed() {
-      let name = columnName(table.attributeNumber(ofColumn: position))
-      result = result.replacing(name, with: "\u{1}\(position)\u{1}")
+    let prefix = Array(columnName(0).utf8.dropLast())
+    var result: [UInt8] = []
+    var rest = Array(expression.utf8)[...]
+    var isInLiteral = false
+    while let byte = rest.first {
+      if !isInLiteral, rest.starts(with: prefix) {
+        let digits = rest.dropFirst(prefix.count).prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+        if let position = Int(String(decoding: digits, as: UTF8.self)).flatMap(table.column(ofAttribute:)) {
+          result += columnName(other.attributeNumber(ofColumn: position)).utf8
+          rest = rest[digits.endIndex...]
+          continue
+        }
+      }
+      if byte == UInt8(ascii: "'") { isInLiteral.toggle() }
+      result.append(rest.removeFirst())
     }
-    for position in 1...table.columns.count {
-      let name = columnName(other.attributeNumber(ofColumn: position))
-      result = result.replacing("\u{1}\(position)\u{1}", with: name)
-    }
-    return result
+    return String(decoding: result, as: UTF8.self)
   }
 
-  /// How many a definition keeps: a tablet that lags further behind cannot be.
-  static let maximumKept = 16
+  /// A definition keeps the conversions of this many earlier records. No tablet lags further behind.
+  static let maximumRecords = 16
 }
 
 extension TableDefinition {

@@ -1,7 +1,7 @@
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 7
+  package static let newest: UInt32 = 8
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -45,6 +45,8 @@ package enum FeatureLevel {
   package static let routines: UInt32 = 6
   /// Grantors, privileges on types, more default privileges, predefined roles, NOINHERIT, changes of databases.
   package static let grantors: UInt32 = 7
+  /// Changes of a column's type that carry their session (`RecordedSession`), also for columns of foreign keys.
+  package static let conversionSessions: UInt32 = 8
 
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4

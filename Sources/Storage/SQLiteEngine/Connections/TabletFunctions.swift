@@ -26,6 +26,7 @@ final class TabletFunctions {
 
   /// Sets what now(), current_user and similar functions return.
   func setSession(_ session: ShardSession) {
+    context.leaveRecordedSessions()
     guard session != self.session else { return }
     context.conversion.transactionTimestamp = session.transactionTimeMicroseconds
     context.statementTimestamp = session.statementTimeMicroseconds

@@ -10,6 +10,7 @@ extension Analyzer {
   /// A call in an expression.
   func function(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if call.name.count == 2, call.name[0] == "mysql" { return try enclosedMySQL(call, scope) }
+    if call.name == Self.assignmentFunction, let value = try assigned(call, scope) { return value }
     let mayReturnSet = call.name.count > 1 || routines(named: call.name).contains(where: \.returnsSet)
     if clause == .select, mayReturnSet, let relation = try setReturning(call, scope) { return relation }
     if let routine = try routine(call, scope) { return try value(of: routine, at: call.location) }

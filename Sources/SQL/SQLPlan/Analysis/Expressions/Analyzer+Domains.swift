@@ -79,7 +79,7 @@ extension SQLType {
   var ofBaseElements: SQLType { definition?.domain == nil ? self : elementType?.withoutDomain.arrayType ?? self }
 
   /// The default of a domain, or of one that it is based on.
-  var domainDefault: String? {
+  package var domainDefault: String? {
     guard let domain = definition?.domain, !(isArray && elementType != nil) else { return nil }
     return domain.defaultExpression ?? domain.base.domainDefault
   }
