@@ -16,7 +16,8 @@ package enum PostgresFunctions {
     + TimeWithZoneFunctions.all + SessionFunctions.all + JSONFunctions.all + ArrayFunctions.all + RegexFunctions.all
     + TemplateFunctions.all + RowFunctions.all + KeptValueFunctions.all + JSONMemberFunctions.all
     + EnumFunctions.all + NetworkFunctions.all + JSONPathFunctions.all + RangeFunctions.all
-    + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all + MySQLCalls.all + RecordedSessionFunctions.all
+    + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all + MySQLCalls.all
+    + RecordedSessionFunctions.all
   static let aggregates: [AggregateFunction] = AggregateFunctions.all
 
   /// Collations for types whose stored text does not sort by its bytes. Texts that are no valid values are sorted by

@@ -41,7 +41,8 @@ extension TableAlteration {
       options.condition = try options.condition.map { (old) throws(SQLError) in try translated(old, .condition) }
       try add(
         .createIndex(
-          IndexDraft(name: index.name, tableID: index.tableID, parts: parts, isUnique: index.isUnique, options: options)))
+          IndexDraft(name: index.name, tableID: index.tableID, parts: parts, isUnique: index.isUnique, options: options)
+        ))
     }
   }
 }

@@ -130,7 +130,9 @@ extension TableAlteration {
   /// The valid foreign keys from and to converted columns, with the tables that declare them.
   private var endangeredReferences: [(table: TableDefinition, key: ForeignKeyDefinition)] {
     let positions = convertedColumns.map(\.position)
-    let own = table.foreignKeys.filter { $0.columns.contains(where: positions.contains) }.map { (table: table, key: $0) }
+    let own = table.foreignKeys.filter { $0.columns.contains(where: positions.contains) }.map {
+      (table: table, key: $0)
+    }
     let others = after.references(to: id).filter { $0.key.referencedColumns.contains(where: positions.contains) }
     return (own + others).filter(\.key.options.isValidated)
   }

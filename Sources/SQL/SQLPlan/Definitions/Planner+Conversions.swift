@@ -113,7 +113,7 @@ extension Planner {
   ) throws(SQLError) -> String {
     var writer = SQLWriter(rangeTable: columns, place: .storage, tables: [id: .bare])
     writer.inlinesConstants = true
-    let storage = try writer.expression(value)
+    let storage = try writer.expression(value).plain
     guard writer.parameters.isEmpty else {
       throw SQLError(.featureNotSupported, "a function of the session in ALTER COLUMN TYPE is not supported")
     }
