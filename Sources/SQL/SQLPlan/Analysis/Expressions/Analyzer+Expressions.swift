@@ -303,7 +303,9 @@ extension Analyzer {
       _ low: TypedExpression, _ lowPlaces: [SourceLocation], _ high: TypedExpression, _ highPlaces: [SourceLocation]
     ) throws(SQLError) -> TypedExpression {
       let above = try operatorCall([isNegated ? "<" : ">="], operand, low, at: location, places: lowPlaces)
-      let below = try operatorCall([isNegated ? ">" : "<="], operand, high, at: location, places: highPlaces)
+      // PostgreSQL computes the operand for each bound, MySQL once.
+      let again = if mysql == nil, operand.isVolatile { try analyze(value, scope) } else { operand }
+      let below = try operatorCall([isNegated ? ">" : "<="], again, high, at: location, places: highPlaces)
       return isNegated ? .or([above, below]) : .and([above, below])
     }
     guard isSymmetric else { return try range(first, lowPlaces, second, highPlaces) }

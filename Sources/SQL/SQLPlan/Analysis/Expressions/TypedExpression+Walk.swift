@@ -105,7 +105,7 @@ extension TypedExpression {
     contains(intoQueries: false) { if case .subquery = $0 { true } else { false } }
   }
 
-  /// The operands of AND. Those that share a volatile value, as BETWEEN's do, stay together.
+  /// The operands of AND. Those that share a volatile value, as those of MySQL's BETWEEN do, stay together.
   var conjuncts: [TypedExpression] {
     if case .and(let items) = self, Self.sharedSites(items).isEmpty { return items.flatMap(\.conjuncts) }
     return [self]
