@@ -55,7 +55,7 @@ package struct PacketStream {
         let (length, number) = (try header.count(3), try header.byte())
         guard message.count + length <= limitBytes else {
           packetNumber = number &+ 1
-          throw SQLError(mysql: 1153, "Got a packet bigger than 'max_allowed_packet' bytes")
+          throw SQLError(mysql: 1153, "Got a packet bigger than 'max_allowed_packet' bytes (\(limitBytes))")
         }
         guard input.count >= 4 + length else { break }
         packetNumber = number &+ 1

@@ -3,8 +3,8 @@ import SessionModel
 
 /// Splits the client's bytes into messages.
 ///
-/// Invariants: the buffer holds at most `limits` and the data of one `append`. A length that is too large is refused as
-/// soon as it is read. Each byte is moved at most a constant number of times.
+/// Invariants: the buffer holds at most `limits` and the data of one `append`. A message over the limit is dropped as it
+/// arrives. Each byte is moved at most a constant number of times.
 package struct FrontendDecoder: Sendable {
   /// Maximum sizes of messages.
   package struct Limits: Sendable, Equatable {
@@ -36,6 +36,8 @@ package struct FrontendDecoder: Sendable {
   private let limits: Limits
   private var buffer: [UInt8] = []
   private var offset = 0
+  /// How much of the next message was dropped, because it is over the limit.
+  private var skippedBytes = 0
 
   /// A decoder at the start of a connection.
   package init(limits: Limits = Limits()) { self.limits = limits }
@@ -104,7 +106,11 @@ package struct FrontendDecoder: Sendable {
     guard bufferedBytes >= 5 else { return nil }
     let length = Int(loadUInt32(at: offset + 1))
     guard length >= 4, length <= limit(tag: tag) else {
-      throw SQLError(.protocolViolation, "invalid message length")
+      // PostgreSQL takes messages up to 1 GB; a longer one is no message at all.
+      guard length >= 4, length < 1 << 30, phase == .session, !FrontendMessage.isSmall(tag) else {
+        throw SQLError(.protocolViolation, "invalid message length")
+      }
+      return skip(tag: tag, length: length)
     }
     guard bufferedBytes >= 1 + length else { return nil }
     let body = offset + 5..<offset + 1 + length
@@ -126,6 +132,21 @@ package struct FrontendDecoder: Sendable {
   /// Whether the next message contains COPY data, even if it is incomplete.
   package var nextIsCopyData: Bool {
     bufferedBytes >= 1 && buffer[offset] == FrontendMessage.Tag.copyData
+  }
+
+  /// Drops what has arrived of a message over the limit, except its header. Returns the error after its last byte, when
+  /// the client reads again.
+  private mutating func skip(tag: UInt8, length: Int) -> FrontendMessage? {
+    let count = min(bufferedBytes - 5, length - 4 - skippedBytes)
+    buffer.removeSubrange(offset + 5..<offset + 5 + count)
+    skippedBytes += count
+    guard skippedBytes == length - 4 else { return nil }
+    (offset, skippedBytes) = (offset + 5, 0)
+    return .malformed(
+      tag: tag,
+      SQLError(
+        .programLimitExceeded, "message of \(length) bytes is larger than the limit of \(limits.messageBytes) bytes",
+        hint: "Send fewer or smaller values in one statement."))
   }
 
   private func limit(tag: UInt8) -> Int {

@@ -3,6 +3,7 @@
 #define SQLITE_ENABLE_PREUPDATE_HOOK 1
 #include <sqlite3.h>
 #include <errno.h>
+#include <malloc.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -23,6 +24,10 @@ static inline int kunlog_sqlite3_db_config_lookaside(sqlite3 *db, int size, int 
 
 // The statistics take a global mutex for each allocation.
 static inline int kunlog_sqlite3_disable_memory_statistics(void) { return sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); }
+
+static inline int kunlog_sqlite3_set_allocator(sqlite3_mem_methods *methods) {
+  return sqlite3_config(SQLITE_CONFIG_MALLOC, methods);
+}
 
 // glibc declares it for _GNU_SOURCE only.
 extern ssize_t preadv2(int, const struct iovec *, int, off_t, int);

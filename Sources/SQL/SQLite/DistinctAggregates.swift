@@ -12,6 +12,7 @@ enum DistinctAggregates {
 
 /// The values of a group. Confined, as its connection, to one thread.
 private final class DistinctState: AggregateState {
+  let keepsRows = true
   private let context: SessionContext
   private let separatorIndex: Int?
   private var values: [StoredValue] = []

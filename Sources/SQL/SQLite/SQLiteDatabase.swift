@@ -63,7 +63,8 @@ package final class SQLiteDatabase {
   private var progressHandler: ProgressHandler?
 
   /// Settings of the library, made before its first use.
-  private static let isConfigured = kunlog_sqlite3_disable_memory_statistics() == SQLITE_OK
+  private static let isConfigured = [kunlog_sqlite3_disable_memory_statistics(), MemoryBudget.installAllocator()]
+    .allSatisfy { $0 == SQLITE_OK }
 
   /// Opens the database; creates it if there is none.
   package init(_ location: Location, options: Options = Options()) throws(SQLiteError) {

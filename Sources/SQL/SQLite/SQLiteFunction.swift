@@ -38,6 +38,14 @@ package struct SQLiteArguments {
   /// All arguments.
   package var all: [StoredValue] { (0..<count).map { self[$0] } }
 
+  /// The bytes of all texts and blobs.
+  var lengthBytes: Int {
+    (0..<count).reduce(0) { sum, index in
+      let type = sqlite3_value_type(values![index])
+      return type == SQLITE_TEXT || type == SQLITE_BLOB ? sum + Int(sqlite3_value_bytes(values![index])) : sum
+    }
+  }
+
   var hasNull: Bool { (0..<count).contains { isNull($0) } }
 }
 
@@ -81,6 +89,13 @@ package protocol AggregateState: AnyObject {
   func inverse(_ arguments: SQLiteArguments) throws(SQLError)
   /// The result over the present rows.
   func value() throws(SQLError) -> StoredValue
+  /// Whether it keeps the arguments of all its rows. They count against the statement's ``MemoryBudget`` then.
+  var keepsRows: Bool { get }
+}
+
+extension AggregateState {
+  /// Most states have a fixed size.
+  package var keepsRows: Bool { false }
 }
 
 /// An aggregate function, which can also be used with OVER.
@@ -152,6 +167,8 @@ extension SQLiteDatabase {
           return fail(context, SQLError(.programLimitExceeded, "the function may take long"))
         }
         do throws(SQLError) {
+          // A function copies its arguments, and its result is seldom much larger.
+          if let budget = MemoryBudget.current, !budget.isSmall { try budget.require(3 * arguments.lengthBytes) }
           try registered.function.body(arguments, registered.context).setResult(of: context!)
         } catch {
           fail(context, error)
@@ -171,18 +188,21 @@ extension SQLiteDatabase {
         do throws(SQLError) { try aggregateState(context).step(arguments) } catch { fail(context, error) }
       },
       { context in
-        do throws(SQLError) { try takeAggregateState(context).value().setResult(of: context!) } catch {
+        let state = takeAggregateState(context)
+        // SQLite also ends the groups of a statement that has failed.
+        if let refusal = MemoryBudget.current?.refusal { return fail(context, refusal) }
+        do throws(SQLError) { try state.value().setResult(of: context!) } catch {
           fail(context, error)
         }
       },
       { context in
-        do throws(SQLError) { try aggregateState(context).value().setResult(of: context!) } catch {
+        do throws(SQLError) { try aggregateState(context).state.value().setResult(of: context!) } catch {
           fail(context, error)
         }
       },
       { context, count, values in
         let arguments = SQLiteArguments(values: values, count: Int(count))
-        do throws(SQLError) { try aggregateState(context).inverse(arguments) } catch { fail(context, error) }
+        do throws(SQLError) { try aggregateState(context).state.inverse(arguments) } catch { fail(context, error) }
       }, { Unmanaged<Registered<AggregateFunction>>.fromOpaque($0!).release() })
     guard result == SQLITE_OK else { throw SQLiteError(handle: handle.pointer, result: result) }
   }
@@ -217,16 +237,14 @@ private final class CollationBox {
 }
 
 /// The state object of the present group, created at first use. SQLite stores a pointer to it.
-private func aggregateState(_ context: OpaquePointer?) -> any AggregateState {
+private func aggregateState(_ context: OpaquePointer?) -> StateBox {
   let slot = sqlite3_aggregate_context(context, Int32(MemoryLayout<UnsafeMutableRawPointer?>.size))!
     .assumingMemoryBound(to: UnsafeMutableRawPointer?.self)
-  if let existing = slot.pointee {
-    return Unmanaged<StateBox>.fromOpaque(existing).takeUnretainedValue().state
-  }
+  if let existing = slot.pointee { return Unmanaged<StateBox>.fromOpaque(existing).takeUnretainedValue() }
   let registered = Registered<AggregateFunction>.from(sqlite3_user_data(context))
   let box = StateBox(registered.function.makeState(registered.context))
   slot.pointee = Unmanaged.passRetained(box).toOpaque()
-  return box.state
+  return box
 }
 
 /// Takes the state object from SQLite at the end of its group.
@@ -241,7 +259,28 @@ private func takeAggregateState(_ context: OpaquePointer?) -> any AggregateState
 }
 
 private final class StateBox {
-  let state: any AggregateState
+  /// A row's place in an array that grows by doubling, and in the copy that becomes the result.
+  private static let rowBytes = 64
 
-  init(_ state: any AggregateState) { self.state = state }
+  let state: any AggregateState
+  private let budget: MemoryBudget?
+  private var keptBytes = 0
+
+  init(_ state: any AggregateState) {
+    self.state = state
+    budget = state.keepsRows ? MemoryBudget.current : nil
+  }
+
+  deinit { budget?.add(-keptBytes) }
+
+  func step(_ arguments: SQLiteArguments) throws(SQLError) {
+    if let budget {
+      // A value is kept once, and twice more while the result is made.
+      let bytes = Self.rowBytes + 3 * arguments.lengthBytes
+      try budget.require(bytes)
+      budget.add(bytes)
+      keptBytes += bytes
+    }
+    try state.step(arguments)
+  }
 }

@@ -67,14 +67,16 @@ package final class SQLiteStatement {
   /// Goes to the next row; false at the end.
   package func step() throws(SQLiteError) -> Bool {
     isRunning = true
-    let result = sqlite3_step(handle)
+    let (result, failure) = MemoryBudget.current?.step(handle, of: database.pointer) ?? (sqlite3_step(handle), nil)
     switch result {
     case SQLITE_ROW: return true
     case SQLITE_DONE:
       isRunning = false
       return false
     default:
-      let error = SQLiteError(handle: database.pointer, result: result)
+      let error =
+        failure.map { SQLiteError(extendedCode: SQLITE_ERROR, message: SQLErrorText.encode($0)) }
+        ?? SQLiteError(handle: database.pointer, result: result)
       reset()
       throw error
     }

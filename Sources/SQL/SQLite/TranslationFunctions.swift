@@ -2,7 +2,16 @@ import SQLTypes
 
 /// Functions that translated SQL calls and PostgreSQL does not have, see `PlannerFunctions.translation` in SQLPlan.
 enum TranslationFunctions {
-  static let scalars = [raise, arrayBuild, arrayElement, arrayRows, sizePretty] + IndexKeyFunctions.all
+  static let scalars = [raise, recursionRow, arrayBuild, arrayElement, arrayRows, sizePretty] + IndexKeyFunctions.all
+
+  /// `pg_recursion_row()`: true. SQLite passes the rows of a recursive query on without keeping them, so an endless one
+  /// would never end. Each row counts as if it were kept, as in PostgreSQL.
+  private static let recursionRow = ScalarFunction("pg_recursion_row", 0, isDeterministic: false) {
+    (_, _) throws(SQLError) in
+    try MemoryBudget.current?.require(48)
+    MemoryBudget.current?.add(48)
+    return .boolean(true)
+  }
 
   /// `pg_raise(state, message)` fails with that error.
   private static let raise = ScalarFunction("pg_raise", 2, isStrict: false, isDeterministic: false) {

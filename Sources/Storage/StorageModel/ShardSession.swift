@@ -12,6 +12,8 @@ package struct ShardSession: Sendable, Hashable {
   package var sessionUser = ""
   package var database: String
   package var formats = ValueFormats()
+  /// The session's `work_mem`; 0: the default.
+  package var workMemoryBytes = 0
   package init(
     transactionTimeMicroseconds: Int64, statementTimeMicroseconds: Int64, timeZone: String, user: String,
     database: String

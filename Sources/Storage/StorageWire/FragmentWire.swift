@@ -155,6 +155,7 @@ extension ShardSession {
       statementTimeMicroseconds: wire.statementTimeMicroseconds, timeZone: wire.timeZone, user: wire.user,
       database: wire.database)
     sessionUser = wire.sessionUser
+    workMemoryBytes = Int(clamping: wire.workMemoryBytes)
     formats.dateStyle = wire.dateStyle
     formats.intervalStyle = wire.intervalStyle
     formats.byteaOutput = wire.byteaOutput
@@ -168,6 +169,7 @@ extension ShardSession {
       $0.timeZone = timeZone
       $0.user = user
       $0.sessionUser = sessionUser
+      $0.workMemoryBytes = UInt64(clamping: workMemoryBytes)
       $0.database = database
       $0.dateStyle = formats.dateStyle
       $0.intervalStyle = formats.intervalStyle

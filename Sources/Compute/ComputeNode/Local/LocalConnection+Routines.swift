@@ -10,8 +10,7 @@ extension LocalConnection: RoutineHost {
     let planner = Planner(
       image: context.image, session: context.session, functions: Dialect.postgres.functions, parse: Dialect.parseStored)
     let interpreter = knownInterpreter ?? Interpreter(host: self, planner)
-    let kilobytes = context.session.settings["work_mem"].flatMap { SettingDefinition.scaled($0, .kilobytes) } ?? 0
-    interpreter.enter(planner, session.conversion, limitBytes: Int(kilobytes * 1024))
+    interpreter.enter(planner, session.conversion, limitBytes: context.workMemoryBytes)
     (knownInterpreter, isInterpreterCurrent) = (interpreter, true)
     return interpreter
   }

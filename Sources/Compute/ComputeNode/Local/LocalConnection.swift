@@ -26,9 +26,13 @@ final class LocalConnection {
   var context: LocalContext? { current.context }
   /// The context of the running statement, for functions that read the catalog or the session.
   private let current = CurrentContext()
+  /// A batch of rows ends when it has this size.
+  private static let batchBytes = 4 << 20
   private var tables: [String] = []
   private var cursor: SQLiteStatement?
   private var cursorColumns = 0
+  /// The thread belongs to the connection, so it has the budget from `enter` to `leave`.
+  private var budget: MemoryBudget? { willSet { MemoryBudget.current = newValue } }
 
   init(interruptFlag: InterruptFlag) throws(SQLError) {
     self.interruptFlag = interruptFlag
@@ -64,6 +68,7 @@ final class LocalConnection {
     session.searchPath = context.currentSchemas
     session.backendProcessID = context.session.processID
     session.settings = context.session.settings
+    budget = MemoryBudget(workMemoryBytes: context.workMemoryBytes)
     let functions = context.functions
     session.onSetConfig = { [weak session] name, value, isLocal in
       guard let functions else { throw Self.noSession }
@@ -84,6 +89,7 @@ final class LocalConnection {
     }
     tables = []
     current.context = nil
+    budget = nil
     session.onSetConfig = nil
     return isClean
   }
@@ -153,14 +159,15 @@ final class LocalConnection {
   func next(maximumRows: Int) throws(SQLError) -> (rowCount: Int, values: [StoredValue])? {
     guard let cursor else { return nil }
     var values: [StoredValue] = []
-    var rowCount = 0
+    var (rowCount, bytes) = (0, 0)
     do {
-      while rowCount < maximumRows {
+      while rowCount < maximumRows, bytes < Self.batchBytes {
         guard try cursor.step() else {
           self.cursor = nil
           break
         }
         for column in 0..<cursorColumns { values.append(cursor.value(column)) }
+        bytes += values.suffix(cursorColumns).reduce(0) { $0 + $1.memoryBytes }
         rowCount += 1
       }
     } catch {

@@ -3,6 +3,7 @@ import EventLoop
 import Metadata
 import SQLPlan
 import SQLTypes
+import SQLite
 
 /// The compute node's own SQLite. It evaluates scalar expressions, and queries that no shard can answer alone.
 @LoopActor
@@ -57,6 +58,8 @@ package struct LocalContext: Sendable {
   package var transactionTimeMicroseconds: Int64
   /// Microseconds since 2000-01-01 UTC.
   package var statementTimeMicroseconds: Int64
+  /// The session's `work_mem`.
+  var workMemoryBytes = MemoryBudget.minimumBytes
   /// The result of txid_current().
   package var transactionNumber: Int64
   var stamp: UInt64 = 0

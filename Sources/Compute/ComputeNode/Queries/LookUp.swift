@@ -37,8 +37,11 @@ extension ComputeSession {
       let values = fragment.constants
     else { return false }
     do throws(SQLError) { try catalog.checkAccess(analyzed.dependencies) } catch { return false }
-    statementMicroseconds = now
-    sequences.firstOfStatement = nil
+    do throws(SQLError) { try admitStatement() } catch {
+      // The caller expects the answer in a later turn of the loop.
+      LoopActor.start { then(.failed(error)) }
+      return true
+    }
     let request = queries.request(fragment.shardID, [ShardFragment(fragment, values)])
     let lookUp = LookUp(newScope())
     lookUp.cancel = services.shards.ask(request) { [self] answers in

@@ -193,8 +193,10 @@ struct StatementSettings {
   let explainMilliseconds: Double
   let isolation: String
   let isReadOnly: Bool
+  let workMemoryBytes: Int
 
   init(_ settings: SessionSettings) {
+    workMemoryBytes = settings.bytes("work_mem")
     timeoutMilliseconds = settings.milliseconds("statement_timeout")
     lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
     idleMilliseconds = settings.milliseconds("idle_session_timeout")

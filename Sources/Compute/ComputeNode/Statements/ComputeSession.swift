@@ -158,10 +158,7 @@ final class ComputeSession: SessionBackend {
     }
     guard let tree = command.tree else { return .empty }
     try transactions.refuseWhereFailed(tree)
-    try knownAdvisoryLocks?.check()
-    statementMicroseconds = services.now
-    (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
-    hidesRows = false
+    try admitStatement()
     (routines.mayCommit, routines.hasCommitted) = (tree.runsProcedure && !isInBlock, false)
     let scope = newScope()
     self.scope = scope
@@ -187,6 +184,14 @@ final class ComputeSession: SessionBackend {
         await transactions.failed()
       }
     }
+  }
+
+  /// The checks and the fresh state with which each statement begins, also a `LookUp`.
+  func admitStatement() throws(SQLError) {
+    try knownAdvisoryLocks?.check()
+    statementMicroseconds = services.now
+    (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
+    hidesRows = false
   }
 
   func commitImplicitTransaction() async throws(SQLError) { try await transactions.commitImplicitTransaction() }
@@ -413,6 +418,7 @@ extension ComputeSession {
       transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
       timeZone: info.timeZone, user: user, database: database)
     session.formats = formats
+    session.workMemoryBytes = statementSettings.workMemoryBytes
     if settings.role != nil || settings.isInFunction { session.sessionUser = settings.sessionUser ?? "" }
     return session
   }
@@ -431,6 +437,7 @@ extension ComputeSession {
       transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
       transactionNumber: transaction?.number ?? 0)
     context.stamp = stamp
+    context.workMemoryBytes = statementSettings.workMemoryBytes
     return context
   }
 

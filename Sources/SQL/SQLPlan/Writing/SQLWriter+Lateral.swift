@@ -14,6 +14,9 @@ extension SQLWriter {
 
   /// A subquery after LATERAL.
   mutating func packed(_ query: Query, _ id: Int) throws(SQLError) -> SQLText {
+    let wasRepeated = isRepeated
+    isRepeated = true
+    defer { isRepeated = wasRepeated }
     // LIMIT makes SQLite keep the order of the subquery.
     let limit: SQLText = query.orderBy.isEmpty || query.limit != nil || query.offset != nil ? "" : " LIMIT -1"
     return "json_each((SELECT json_group_array(pg_row_pack(\(outputList(query.columns)))) "

@@ -5,9 +5,9 @@ import SQLTypes
 extension SQLWriter {
   /// The query with columns `c1`, `c2` ….
   mutating func query(_ query: Query) throws(SQLError) -> SQLText {
-    let outer = (isNested, keptPlaces)
-    (isNested, keptPlaces) = (false, nil)
-    defer { (isNested, keptPlaces) = outer }
+    let outer = (isNested, keptPlaces, isRepeated)
+    (isNested, keptPlaces, isRepeated) = (false, nil, isRepeated || isNested)
+    defer { (isNested, keptPlaces, isRepeated) = outer }
     var text = try with(query)
     switch query.body {
     case .select(let select): text += try self.select(select, query)

@@ -44,6 +44,8 @@ struct SQLWriter {
   /// The places of the volatile values that the current expression repeats; nil outside of expressions.
   var keptPlaces: [ObjectIdentifier: Int]?
   var keptCount = 0
+  /// Inside a query that may run once for each row of another. The rows of its recursions must not add up.
+  var isRepeated = false
   /// The number of expression parts that became common tables.
   var nestedTables = 0
   /// The relation whose `Lookup` is being written.
@@ -188,17 +190,13 @@ struct SQLWriter {
 
   /// ` RETURNING …`, empty if there are no items.
   ///
-  /// In expressions of RETURNING, SQLite (3.40) gives each column the type and NOT NULL of the table's first column:
-  /// `done IS NULL` is false, and text compares as a number. Wrapping the column in a call avoids this.
+  /// In RETURNING, SQLite (3.40) gives each column the type and NOT NULL of the table's first column: `done IS NULL` is
+  /// false, and a bigint behind a float becomes a float. Wrapping the column in a call avoids this.
   mutating func returning(_ items: [TypedExpression]) throws(SQLError) -> SQLText {
     guard !items.isEmpty else { return "" }
-    var texts: [SQLText] = []
-    for item in items {
-      if case .column = item.unwrapped { isReturning = false } else { isReturning = true }
-      texts.append(try expression(item))
-    }
-    isReturning = false
-    return " RETURNING " + texts.joined(separator: ", ")
+    isReturning = true
+    defer { isReturning = false }
+    return " RETURNING " + (try list(items).joined(separator: ", "))
   }
 
   mutating func constant(_ value: StoredValue, _ type: SQLType) -> SQLText {

@@ -246,6 +246,7 @@ enum ArrayFunctions {
       }
     }
     let element = a.isNull(1) ? nil : text(a, 0, context)
+    try MemoryBudget.current?.require(count * (16 + 2 * (element?.utf8.count ?? 4)))
     return .text(
       ArrayText.text(
         ArrayText.Elements(

@@ -22,10 +22,12 @@ enum TextScalarFunctions {
   private static func pad(_ name: String, onLeft: Bool) -> [ScalarFunction] {
     [
       ScalarFunction("pg_\(name)", 2) { a, _ throws(SQLError) in
-        .text(try TextFunctions.pad(a.text(0), a.integer(1), with: " ", onLeft: onLeft))
+        try MemoryBudget.require(valueBytes: a.double(1))
+        return .text(try TextFunctions.pad(a.text(0), a.integer(1), with: " ", onLeft: onLeft))
       },
       ScalarFunction("pg_\(name)", 3) { a, _ throws(SQLError) in
-        .text(try TextFunctions.pad(a.text(0), a.integer(1), with: a.text(2), onLeft: onLeft))
+        try MemoryBudget.require(valueBytes: a.double(1))
+        return .text(try TextFunctions.pad(a.text(0), a.integer(1), with: a.text(2), onLeft: onLeft))
       },
     ]
   }
@@ -58,13 +60,19 @@ enum TextScalarFunctions {
       ScalarFunction("pg_left", 2) { a, _ throws(SQLError) in .text(TextFunctions.left(a.text(0), a.integer(1))) },
       ScalarFunction("pg_right", 2) { a, _ throws(SQLError) in .text(TextFunctions.right(a.text(0), a.integer(1))) },
       ScalarFunction("pg_replace", 3) { a, _ throws(SQLError) in
-        .text(TextFunctions.replace(a.text(0), a.text(1), with: a.text(2)))
+        let (text, old, new) = (a.text(0), a.text(1), a.text(2))
+        if text.utf8.count * new.utf8.count > 1 << 24, new.utf8.count > old.utf8.count {
+          let count = (text.utf8.count - TextFunctions.replace(text, old, with: "").utf8.count) / max(1, old.utf8.count)
+          try MemoryBudget.current?.require(2 * count * new.utf8.count)
+        }
+        return .text(TextFunctions.replace(text, old, with: new))
       },
       ScalarFunction("pg_translate", 3) { a, _ throws(SQLError) in
         .text(TextFunctions.translate(a.text(0), a.text(1), a.text(2)))
       },
       ScalarFunction("pg_repeat", 2) { a, _ throws(SQLError) in
-        .text(try TextFunctions.repeat(a.text(0), a.integer(1)))
+        try MemoryBudget.require(valueBytes: Double(a.utf8(0).count) * a.double(1))
+        return .text(try TextFunctions.repeat(a.text(0), a.integer(1)))
       },
       ScalarFunction("pg_split_part", 3) { a, _ throws(SQLError) in
         .text(try TextFunctions.splitPart(a.text(0), a.text(1), a.integer(2)))

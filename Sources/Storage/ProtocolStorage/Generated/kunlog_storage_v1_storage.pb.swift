@@ -527,6 +527,9 @@ package nonisolated struct Kunlog_Storage_V1_SessionContext: Sendable {
   /// Empty unless SET ROLE has made `user` another one.
   package var sessionUser: String = String()
 
+  /// The session's work_mem; 0: the default.
+  package var workMemoryBytes: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1938,7 +1941,7 @@ nonisolated extension Kunlog_Storage_V1_SnapshotPoint: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SessionContext"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1956,6 +1959,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
       case 8: try { try decoder.decodeSingularStringField(value: &self.byteaOutput) }()
       case 9: try { try decoder.decodeSingularStringField(value: &self.extraFloatDigits) }()
       case 10: try { try decoder.decodeSingularStringField(value: &self.sessionUser) }()
+      case 11: try { try decoder.decodeSingularUInt64Field(value: &self.workMemoryBytes) }()
       default: break
       }
     }
@@ -1992,6 +1996,9 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if !self.sessionUser.isEmpty {
       try visitor.visitSingularStringField(value: self.sessionUser, fieldNumber: 10)
     }
+    if self.workMemoryBytes != 0 {
+      try visitor.visitSingularUInt64Field(value: self.workMemoryBytes, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2006,6 +2013,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if lhs.byteaOutput != rhs.byteaOutput {return false}
     if lhs.extraFloatDigits != rhs.extraFloatDigits {return false}
     if lhs.sessionUser != rhs.sessionUser {return false}
+    if lhs.workMemoryBytes != rhs.workMemoryBytes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -18,6 +18,8 @@ final class FragmentCursor: @unchecked Sendable {
   private var isBound = false
   private var hasSavepoint = false
   private let mark: Int
+  /// From the first row until the cursor is done.
+  private var budget: MemoryBudget?
   /// Rows inserted, updated or deleted.
   private(set) var affected: UInt64 = 0
   private(set) var isDone = false
@@ -34,6 +36,12 @@ final class FragmentCursor: @unchecked Sendable {
   /// The next rows, up to about `limitBytes`. Sets `isDone` after the last row. A failure ends the cursor and undoes
   /// its writes.
   func next(limitBytes: Int) throws(EngineFailure) -> EncodedRows {
+    if budget == nil { budget = MemoryBudget(workMemoryBytes: connection.workMemoryBytes) }
+    MemoryBudget.current = budget
+    defer {
+      MemoryBudget.current = nil
+      if isDone { budget = nil }
+    }
     do throws(EngineFailure) {
       var rows = EncodedRows(count: 0, bytes: [])
       let statement = try prepared()
@@ -67,6 +75,7 @@ final class FragmentCursor: @unchecked Sendable {
     } catch {
       var failure = error
       failure.parameterRow = presentRow
+      MemoryBudget.current = nil
       abandon()
       throw failure
     }
@@ -77,7 +86,7 @@ final class FragmentCursor: @unchecked Sendable {
     guard !isDone else { return }
     isDone = true
     statement?.release()
-    statement = nil
+    (statement, budget) = (nil, nil)
     guard fragment.isWrite else { return }
     // SQLite undoes a failed statement. It does not undo one that was abandoned between rows, nor earlier runs with
     // other parameter rows.

@@ -235,6 +235,9 @@ final class TabletConnection: @unchecked Sendable {
   /// Sets what now(), current_user and similar functions return.
   func setSession(_ session: ShardSession) { functions?.setSession(session) }
 
+  /// The `work_mem` of the session that was set last.
+  var workMemoryBytes: Int { functions?.session?.workMemoryBytes ?? 0 }
+
   /// Sets which rows SKIP LOCKED leaves out.
   func setHeldRows(_ rows: [TabletID: Set<[UInt8]>]) { functions?.setHeldRows(rows) }
 

@@ -10,7 +10,7 @@ import StorageModel
 /// Confined like its connection.
 final class TabletFunctions {
   let context: SessionContext
-  private var session: ShardSession?
+  private(set) var session: ShardSession?
 
   init(_ database: SQLiteDatabase) throws(SQLiteError) {
     var conversion = ConversionContext.standard

@@ -29,6 +29,8 @@ struct ComputeRun: RoleCommand {
 
   @OptionGroup var stopping: DrainOption
 
+  @OptionGroup var memory: MemoryOption
+
   @Option(name: .long, help: "Who may log in from where, in the form of pg_hba.conf; it is read again when it changes.")
   var accessFile: String?
 
@@ -39,6 +41,7 @@ struct ComputeRun: RoleCommand {
   }
 
   func run() async throws {
+    memory.apply()
     if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
     let listen = try node.endpoint()
     let postgres = try Endpoint(postgres)

@@ -34,6 +34,8 @@ struct StorageRun: RoleCommand {
 
   @OptionGroup var stopping: DrainOption
 
+  @OptionGroup var memory: MemoryOption
+
   func validate() throws {
     guard join != !member.isEmpty else {
       throw ValidationError(
@@ -47,6 +49,7 @@ struct StorageRun: RoleCommand {
   }
 
   func run() async throws {
+    memory.apply()
     if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
     let listen = try node.endpoint()
     let configuration = StorageNodeConfiguration(

@@ -2,6 +2,7 @@ import SQLTypes
 
 /// `string_agg`: the first delimiter is not used.
 final class StringAggregate: AggregateState {
+  let keepsRows = true
   private var pieces: [(delimiter: String, value: String)] = []
   private var head = 0
 
@@ -24,6 +25,7 @@ final class StringAggregate: AggregateState {
 
 /// `string_agg` of bytea.
 final class BytesAggregate: AggregateState {
+  let keepsRows = true
   private var pieces: [(delimiter: [UInt8], value: [UInt8])] = []
   private var head = 0
 
@@ -46,6 +48,7 @@ final class BytesAggregate: AggregateState {
 
 /// `array_agg`, `jsonb_agg`. Collects the texts of all values, including NULL.
 final class ElementList: AggregateState {
+  let keepsRows = true
   private let context: SessionContext
   private let render: (SQLiteArguments, SessionContext) throws(SQLError) -> String?
   private let finish: ([String?]) -> StoredValue
@@ -73,6 +76,7 @@ final class ElementList: AggregateState {
 
 /// `jsonb_object_agg` and `json_object_agg`.
 final class ObjectAggregate: AggregateState {
+  let keepsRows = true
   private let context: SessionContext
   private let isBinary: Bool
   private var members: [(key: String, value: String)] = []
@@ -109,6 +113,7 @@ final class ObjectAggregate: AggregateState {
 
 /// `array_agg` of arrays: one more dimension.
 final class ArrayList: AggregateState {
+  let keepsRows = true
   private var arrays: [ArrayText.Elements] = []
   private var head = 0
 

@@ -5,6 +5,7 @@ import SQLTypes
 final class OrderedSetState: AggregateState {
   enum Kind: Sendable { case continuous, discrete, mode }
 
+  let keepsRows = true
   static let aggregates: [AggregateFunction] = [
     AggregateFunction("pg_percentile_cont", 6) { OrderedSetState(.continuous, $0) },
     AggregateFunction("pg_percentile_disc", 6) { OrderedSetState(.discrete, $0) },

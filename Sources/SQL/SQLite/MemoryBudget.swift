@@ -1,0 +1,186 @@
+import CSQLite
+import Glibc
+import SQLTypes
+import Synchronization
+
+/// The memory that one statement may use in one process: what SQLite allocates for it, and what functions keep.
+///
+/// No allocation fails, because SQLite would then roll back the whole transaction. Instead, SQLite's limit for the length
+/// of a value or row follows what is left, so that the statement fails when it next makes one. Work without a budget, such
+/// as applying a shard's log, is neither counted nor refused.
+///
+/// Confined like the statement's connection.
+package final class MemoryBudget {
+  /// The least that a statement gets. Clients set `work_mem` far lower for PostgreSQL, which then uses the disk.
+  package static let minimumBytes = 256 << 20
+  /// The process's total is changed in steps of this size, so that small statements share nothing.
+  private static let stepBytes = 1 << 20
+  /// A statement gets this much even if others have used up the process's budget.
+  private static let assuredBytes = 4 << 20
+
+  private let limitBytes: Int
+  private var usedBytes = 0
+  /// Its part of the process's total.
+  private var reservedBytes = 0
+  private var isLarge = false
+  /// Why the present step has to fail. With little room, SQLite cannot keep the message of a function's error.
+  private(set) var refusal: SQLError?
+  /// The connection whose statement is in `sqlite3_step`, and its own limit for lengths.
+  private var running: (database: OpaquePointer, lengthBytes: Int32)?
+
+  /// - Parameter workMemoryBytes: the session's `work_mem`.
+  package init(workMemoryBytes: Int) { limitBytes = max(workMemoryBytes, Self.minimumBytes) }
+
+  deinit {
+    if reservedBytes > 0 { ProcessMemory.usedBytes.subtract(reservedBytes, ordering: .relaxed) }
+    // glibc keeps freed memory for the thread that has used it.
+    if isLarge { malloc_trim(0) }
+  }
+
+  // MARK: The thread's budget
+
+  private static let key = {
+    var key = pthread_key_t()
+    pthread_key_create(&key, nil)
+    return key
+  }()
+
+  /// The budget that pays for the work of this thread. Whoever sets it keeps it alive, and removes it.
+  package static var current: MemoryBudget? {
+    get { pthread_getspecific(key).map { Unmanaged<MemoryBudget>.fromOpaque($0).takeUnretainedValue() } }
+    set { pthread_setspecific(key, newValue.map { Unmanaged.passUnretained($0).toOpaque() }) }
+  }
+
+  /// Makes SQLite report its allocations. Must come before its first use; returns SQLite's result code.
+  static func installAllocator() -> Int32 {
+    var methods = sqlite3_mem_methods()
+    methods.xMalloc = { size in
+      let memory = malloc(Int(size))
+      MemoryBudget.current?.add(malloc_usable_size(memory))
+      return memory
+    }
+    methods.xFree = { memory in
+      MemoryBudget.current?.add(-malloc_usable_size(memory))
+      free(memory)
+    }
+    methods.xRealloc = { memory, size in
+      let before = malloc_usable_size(memory)
+      guard let grown = realloc(memory, Int(size)) else { return nil }
+      MemoryBudget.current?.add(malloc_usable_size(grown) - before)
+      return grown
+    }
+    methods.xSize = { Int32(clamping: malloc_usable_size($0)) }
+    methods.xRoundup = { ($0 + 7) & ~7 }
+    methods.xInit = { _ in SQLITE_OK }
+    methods.xShutdown = { _ in }
+    return kunlog_sqlite3_set_allocator(&methods)
+  }
+
+  // MARK: Counting
+
+  /// Whether the statement has so little that it can have no large value.
+  var isSmall: Bool { reservedBytes == 0 }
+
+  /// What the process leaves to the statement.
+  private var processRoomBytes: Int {
+    let others = ProcessMemory.usedBytes.load(ordering: .relaxed) - reservedBytes
+    return max(Self.assuredBytes, ProcessMemory.limitBytes - others)
+  }
+
+  /// Negative if the budget is exceeded.
+  private var roomBytes: Int { min(limitBytes, processRoomBytes) - usedBytes }
+
+  /// Counts memory that was taken, or given back if negative.
+  func add(_ bytes: Int) {
+    usedBytes += bytes
+    guard abs(usedBytes - reservedBytes) >= Self.stepBytes, max(0, usedBytes) != reservedBytes else { return }
+    ProcessMemory.usedBytes.add(max(0, usedBytes) - reservedBytes, ordering: .relaxed)
+    reservedBytes = max(0, usedBytes)
+    if reservedBytes > Self.assuredBytes { isLarge = true }
+    limitLengths()
+  }
+
+  /// Checks that the statement could take this much more.
+  /// - Throws: 53200.
+  func require(_ bytes: Int) throws(SQLError) {
+    guard bytes > roomBytes else { return }
+    refusal = failure(needing: bytes)
+    throw failure(needing: bytes)
+  }
+
+  /// The same before a function makes a value of this size, which SQLite then copies.
+  static func require(valueBytes: Double) throws(SQLError) {
+    // The functions refuse values beyond PostgreSQL's limit themselves, with its error.
+    guard valueBytes >= Double(stepBytes), valueBytes < Double(1 << 30), let current else { return }
+    current.isLarge = true
+    try current.require(2 * Int(valueBytes))
+  }
+
+  private func failure(needing bytes: Int) -> SQLError {
+    guard processRoomBytes < limitBytes, bytes <= limitBytes - usedBytes else {
+      return SQLError(
+        .outOfMemory, "the statement needs more memory than work_mem allows",
+        detail: "The limit is \(limitBytes >> 20)MB on each node.",
+        hint: "Aggregate or sort fewer rows, end the recursion earlier, or raise work_mem for the session.")
+    }
+    return SQLError(
+      .outOfMemory, "the statements on this node need more memory than its option --query-memory allows",
+      detail: "The limit is \(ProcessMemory.limitBytes >> 20)MB for all of them.",
+      hint: "Try again when fewer large statements run, or start the node with a higher limit.")
+  }
+
+  // MARK: Stopping SQLite
+
+  private func limitLengths() {
+    guard let running else { return }
+    let room = roomBytes
+    if room < 0, refusal == nil { refusal = failure(needing: 0) }
+    sqlite3_limit(running.database, SQLITE_LIMIT_LENGTH, min(running.lengthBytes, Int32(clamping: max(1, room))))
+  }
+
+  /// `sqlite3_step` within the budget.
+  /// - Returns: SQLite's result code, and the error for the client if the budget has ended the statement.
+  func step(_ statement: OpaquePointer, of database: OpaquePointer) -> (result: Int32, failure: SQLError?) {
+    // A routine runs statements within a step of its caller.
+    let outer = running
+    let lengthBytes = sqlite3_limit(database, SQLITE_LIMIT_LENGTH, -1)
+    running = outer?.database == database ? outer : (database, lengthBytes)
+    limitLengths()
+    let result = sqlite3_step(statement)
+    var failure = result == SQLITE_ROW || result == SQLITE_DONE ? nil : refusal
+    if failure == nil, result == SQLITE_TOOBIG, lengthBytes > SQLiteDatabase.briefBytes {
+      failure = self.failure(needing: 0)
+    }
+    (running, refusal) = (outer, nil)
+    sqlite3_limit(database, SQLITE_LIMIT_LENGTH, lengthBytes)
+    limitLengths()
+    return (result, failure)
+  }
+}
+
+/// The budget of all statements of a process.
+package enum ProcessMemory {
+  static let usedBytes = Atomic(0)
+  private static let limit = Atomic(standardBytes)
+
+  /// By default a quarter of the machine's or the container's memory, and at most an eighth of the address space.
+  package static var limitBytes: Int {
+    get { limit.load(ordering: .relaxed) }
+    set { limit.store(newValue, ordering: .relaxed) }
+  }
+
+  private static var standardBytes: Int {
+    var space = rlimit()
+    getrlimit(__rlimit_resource_t(RLIMIT_AS.rawValue), &space)
+    let machine = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
+    return min(min(machine, containerBytes ?? .max) / 4, Int(clamping: space.rlim_cur) / 8)
+  }
+
+  private static var containerBytes: Int? {
+    guard let file = fopen("/sys/fs/cgroup/memory.max", "r") else { return nil }
+    defer { fclose(file) }
+    var line = [UInt8](repeating: 0, count: 32)
+    _ = fread(&line, 1, line.count, file)
+    return Int(String(decoding: line.prefix { $0 > 0x20 }, as: UTF8.self))
+  }
+}

@@ -1,0 +1,17 @@
+import ArgumentParser
+import SQLite
+
+/// `--query-memory`, for the nodes that run statements.
+struct MemoryOption: ParsableArguments {
+  @Option(
+    name: .long,
+    help: "How many MB all running statements may use together. (default: a quarter of the machine's memory)")
+  var queryMemory: UInt32?
+
+  func validate() throws {
+    guard queryMemory ?? .max >= 16 else { throw ValidationError("--query-memory must be at least 16 (MB).") }
+  }
+
+  /// Sets the limit of this process.
+  func apply() { if let queryMemory { ProcessMemory.limitBytes = Int(queryMemory) << 20 } }
+}
