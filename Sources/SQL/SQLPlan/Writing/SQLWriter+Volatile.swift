@@ -36,7 +36,9 @@ extension SQLWriter {
 
   /// What follows AS in WITH. A volatile query runs once, also if a subquery reads it for each outer row.
   mutating func definition(of table: CommonTableQuery, in query: Query) throws(SQLError) -> SQLText {
-    guard !table.isRecursive, table.query.isVolatile(rangeTable) else { return "(\(try self.query(isRepeated ? table.query : table.countingRecursion)))" }
+    guard !table.isRecursive, table.query.isVolatile(rangeTable) else {
+      return "(\(try self.query(isRepeated ? table.query : table.countingRecursion)))"
+    }
     // SQLite stores a table that is named twice. One that only the main FROM names is read as far as it is needed.
     if case .select(let select) = query.body {
       for id in select.from.flatMap(\.relations) {
