@@ -53,6 +53,7 @@ private let statements = """
   descend | SELECT \(String(repeating: "- ", count: 401))a | the statement is nested deeper than 400 levels
   word | CREATE TABLE t (a text COLLATE 1) | a name
   name | DROP TABLE 1 | a name
+  string | CREATE USER u IDENTIFIED BY x'ff' | Invalid utf8mb4 character string: 'FF'
   integer | CREATE TABLE t (a char(b)) | a whole number
   """
 

@@ -13,7 +13,18 @@ CREATE SEQUENCE tickets;
 SELECT nextval('tickets');
 GRANT INSERT, UPDATE ON member, watched TO clerk;
 GRANT SELECT, UPDATE ON visitors TO clerk;
+CREATE TABLE guest (name text, host text DEFAULT 'hidden' REFERENCES member DEFERRABLE INITIALLY DEFERRED);
+GRANT INSERT (name) ON guest TO clerk;
 SET ROLE clerk;
+DO $$
+DECLARE detail text;
+BEGIN
+  INSERT INTO guest (name) VALUES ('a');
+  SET CONSTRAINTS ALL IMMEDIATE;
+EXCEPTION WHEN foreign_key_violation THEN
+  GET STACKED DIAGNOSTICS detail = pg_exception_detail;
+  IF detail LIKE '%hidden%' THEN RAISE 'the detail shows a hidden column'; END IF;
+END $$;
 CREATE TABLE copied (LIKE member INCLUDING DEFAULTS);
 INSERT INTO member VALUES ('a', 'A', 1) ON CONFLICT DO NOTHING;
 INSERT INTO member VALUES ('a') ON CONFLICT (email) DO NOTHING;

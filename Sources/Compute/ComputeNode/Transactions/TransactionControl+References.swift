@@ -15,13 +15,33 @@ extension TransactionControl {
       while !transaction.pending.triggers.isEmpty {
         try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
       }
-      try await session.foreignKeyChecks.checkDeferred()
+      try await checkDeferred(nil, of: transaction)
       try await session.defineTablets(transaction)
     } catch {
       session.transaction = nil
       rollback(transaction)
       settingsAfterTransaction(isCommitted: false)
       throw error
+    }
+  }
+
+  /// Runs the pending checks of foreign keys (nil: all). An error shows a key only to a role that may read its table.
+  private func checkDeferred(_ keys: [ObjectID]?, of transaction: SessionTransaction) async throws(SQLError) {
+    let pending = transaction.references
+    do {
+      try await session.foreignKeyChecks.checkDeferred(keys)
+    } catch {
+      let image = session.image
+      let referring = pending.needed.keys.compactMap { image.tableOfForeignKey[$0] }
+      let referenced = pending.gone.keys.compactMap { key in
+        image.tableOfForeignKey[key].flatMap { image.tables[$0] }?.foreignKeys.first { $0.id == key }?.referencedTableID
+      }
+      let mayRead = (referring + referenced).allSatisfy {
+        image.privileges(of: session.roleID, on: $0).contains(.select)
+      }
+      var shown = error
+      if !mayRead, error.sqlState == .foreignKeyViolation { shown.detail = nil }
+      throw shown
     }
   }
 
@@ -42,7 +62,7 @@ extension TransactionControl {
     }
     let ids = names.isEmpty ? nil : keys
     transaction.references.set(ids, isDeferred: isDeferred)
-    if !isDeferred { try await session.foreignKeyChecks.checkDeferred(ids) }
+    if !isDeferred { try await checkDeferred(ids, of: transaction) }
     try await session.triggers.fireDue()
     return "SET CONSTRAINTS"
   }
