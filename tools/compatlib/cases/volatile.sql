@@ -33,6 +33,8 @@ SELECT DISTINCT floor(random() * 2) FROM seat ORDER BY 1;
 SELECT count(*), currval('ticket') FROM generate_series(1, nextval('ticket'));
 SELECT count(*) FROM seat, generate_series(1, nextval('ticket') - 71 + id * 0) WHERE id = 1;
 SELECT * FROM jsonb_array_elements(jsonb_build_array(nextval('ticket'), 0)) ORDER BY 1;
+SELECT count(DISTINCT n) FROM (SELECT unnest(ARRAY[random()]) AS n FROM seat) u;
+SELECT count(*) FROM (SELECT generate_series(1, nextval('ticket') - 73) FROM seat WHERE id < 4) g;
 SELECT count(*) FROM generate_series(1::numeric, 'Infinity');
 SELECT count(*) FROM generate_series('NaN'::numeric, 2);
 SELECT count(*) FROM generate_series(1::numeric, 2, '-Infinity');

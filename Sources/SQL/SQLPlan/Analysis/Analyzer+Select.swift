@@ -67,7 +67,7 @@ extension Analyzer {
     let isExpandedLate =
       !functions.isEmpty && (select.isGrouped || select.hasWindows || select.picksRows(before: functions, orderBy))
       && groupBy.allSatisfy { $0.relations.isDisjoint(with: functions) }
-    if !isExpandedLate { select.from += functions.map { .relation($0) } }
+    if !isExpandedLate { join(functions, to: &select.from) }
     if select.isGrouped, mysql?.contains(.onlyFullGroupBy) != false {
       let common = groupBy.filter { key in sets.allSatisfy { $0.contains(key) } }
       let checker = GroupingChecker(analyzer: self, select: select, scope: scope, common: common)

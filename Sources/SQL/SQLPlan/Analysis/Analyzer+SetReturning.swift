@@ -44,6 +44,30 @@ extension Analyzer {
     return result
   }
 
+  /// Adds the functions of a select list to FROM. Volatile arguments are computed once for each of its rows.
+  func join(_ functions: [Int], to from: inout [FromNode]) {
+    for relation in functions {
+      let all = setFunctions([relation])
+      if !from.isEmpty, all.allSatisfy(\.isIndexed), all.count > 1 || all.first?.isLateral == false {
+        let values = all.flatMap(\.arguments).filter(\.isVolatile)
+        if !values.isEmpty {
+          let id = rangeTable.add(perRow: values)
+          from.append(from.removeLast().followed(by: id))
+          var next = 0
+          let lateral = all.map { function in
+            function.mapArguments { argument in
+              guard argument.isVolatile else { return argument }
+              next += 1
+              return .column(relation: id, index: next - 1, argument.type)
+            }
+          }
+          rangeTable.replace(relation, all.count > 1 ? .lockstep(lateral) : .setFunction(lateral[0]))
+        }
+      }
+      from.append(.relation(relation))
+    }
+  }
+
   /// The functions of these relations.
   func setFunctions(_ relations: [Int]) -> [RangeTable.SetFunction] {
     relations.flatMap { relation -> [RangeTable.SetFunction] in

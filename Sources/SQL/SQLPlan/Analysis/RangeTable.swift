@@ -70,6 +70,13 @@ struct RangeTable {
         isLateral: isLateral))
   }
 
+  /// Adds one row of values that are computed anew for each row of the entries before it; see `FromNode.followed`.
+  mutating func add(perRow values: [TypedExpression]) -> Int {
+    add(
+      Entry(name: "", columns: values.map { Column(name: "", type: $0.type) }, source: .single(values), isLateral: true)
+    )
+  }
+
   /// Changes the source of an entry.
   mutating func replace(_ id: Int, _ source: Source) { entries[id].source = source }
 

@@ -43,9 +43,7 @@ extension SQLWriter {
 
   mutating func select(_ select: Select, _ query: Query) throws(SQLError) -> SQLText {
     if let shared = SharedValues(select, query) {
-      let columns = shared.values.map { RangeTable.Column(name: "", type: $0.type) }
-      let id = rangeTable.add(.init(name: "", columns: columns, source: .single(shared.values), isLateral: true))
-      let (select, query) = shared.rewrite(select, query, relation: id)
+      let (select, query) = shared.rewrite(select, query, relation: rangeTable.add(perRow: shared.values))
       return try self.select(select, query)
     }
     for node in select.from { nullable.formUnion(node.nullableRelations) }

@@ -61,8 +61,7 @@ struct SharedValues {
     if keyCount == 0 { select.condition = select.condition.map(replaced) }
     if case .on(let keys) = select.distinct { select.distinct = .on(keys.map(replaced)) }
     for index in query.orderBy.indices { query.orderBy[index].expression = replaced(query.orderBy[index].expression) }
-    // SQLite never moves the right side of LEFT JOIN to an outer loop.
-    select.from.append(.join(.left, select.from.removeLast(), .relation(relation), condition: nil))
+    select.from.append(select.from.removeLast().followed(by: relation))
     query.body = .select(select)
     return (select, query)
   }

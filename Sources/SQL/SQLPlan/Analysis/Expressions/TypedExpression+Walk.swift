@@ -166,6 +166,9 @@ extension FromNode {
     }
   }
 
+  /// The same with a relation of one row that is read last: SQLite never moves the right side of LEFT JOIN outwards.
+  func followed(by relation: Int) -> FromNode { .join(.left, self, .relation(relation), condition: nil) }
+
   /// Whether it contains a RIGHT or FULL JOIN.
   var hasRightOrFullJoin: Bool {
     guard case .join(let kind, let left, let right, _) = self else { return false }
