@@ -77,7 +77,7 @@ package struct MySQLError: Sendable, Equatable {
     .divisionByZero: 1365, .invalidTextRepresentation: 1366, .stringDataRightTruncation: 1406,
     .statementTooComplex: 1436, .dependentObjectsStillExist: 1451,
     .activeSQLTransaction: 1568, .readOnlySQLTransaction: 1792, .duplicateObject: 1826, .generatedAlways: 1906,
-    .checkViolation: 4025, .invalidJSONText: 4025,
+    .checkViolation: 4025, .invalidJSONText: 4025, .generatedValueTaken: 1467,
   ]
 
   private static let states: [Int: String] = """

@@ -13,3 +13,8 @@ extension SQLError {
   /// The number, if the error was made with one.
   package var mysqlNumber: Int? { sqlState.rawValue.first == "M" ? Int(sqlState.rawValue.dropFirst()) : nil }
 }
+
+extension SQLState {
+  /// A tablet has a row with the value that AUTO_INCREMENT has generated. The session repeats the statement.
+  package static let generatedValueTaken = SQLState(rawValue: "23K01")
+}

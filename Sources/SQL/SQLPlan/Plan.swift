@@ -431,6 +431,15 @@ package struct InsertPlan: Sendable {
     package var isReturned: Bool
     /// Whether that row's value becomes LAST_INSERT_ID().
     package var remembersExisting: Bool
+    /// If set, each row is followed by whether its value was generated, and tablets refuse such a value if a row has it.
+    package var check: Check?
+
+    /// Where the values that rows already have are looked for.
+    package struct Check: Sendable {
+      package var tableID: ObjectID
+      /// Whether a row with the same value can be in another partition than the new row.
+      package var missesOtherPartitions: Bool
+    }
   }
   package init(
     tableID: ObjectID, source: Source, router: PartitionRouter, template: SQLTemplate, columnTypes: [SQLType],

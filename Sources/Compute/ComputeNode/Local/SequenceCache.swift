@@ -31,6 +31,9 @@ final class SequenceCache {
   /// Indexes of records that reset a sequence while it was being reserved.
   private var resets: [ObjectID: UInt64] = [:]
 
+  /// Sequences of AUTO_INCREMENT columns that this node has advanced past the highest value in their table.
+  var caughtUp: Set<ObjectID> = []
+
   init(metadata: any MetadataAccess) {
     self.metadata = metadata
     metadata.observeSequences { [weak self] sequence, index in self?.reset(sequence, at: index) }
@@ -40,7 +43,13 @@ final class SequenceCache {
   /// definitions is not enough.
   private func reset(_ sequence: ObjectID?, at index: UInt64) {
     for id in sequence.map({ [$0] }) ?? Array(waiting.keys) where waiting[id] != nil { resets[id] = index }
-    if let sequence { ranges[sequence] = nil } else { ranges = [:] }
+    if let sequence { discard(sequence) } else { (ranges, caughtUp) = ([:], []) }
+  }
+
+  /// Gives up the reserved values, and what is known about the rows.
+  func discard(_ id: ObjectID) {
+    ranges[id] = nil
+    caughtUp.remove(id)
   }
 
   /// How many consecutive values are reserved.

@@ -1,4 +1,5 @@
 import EventLoop
+import Metadata
 import MySQLParser
 import MySQLValues
 import MySQLWire
@@ -12,6 +13,8 @@ import SessionModel
 extension MySQLBackend {
   /// No client can name it: theirs are in lower case.
   private static let savepoint = "STATEMENT"
+  /// How often a statement is repeated because rows have the values that AUTO_INCREMENT generates.
+  private static let maximumRepeats = 8
 
   func run(_ bound: Bound) async throws(SQLError) {
     kind = bound.command.kind
@@ -22,6 +25,36 @@ extension MySQLBackend {
   func execute(_ bound: Bound, deliver: (RowBatch, [ResultColumn]) async throws(SQLError) -> Void = { _, _ in })
     async throws(SQLError)
   {
+    let former = variables.values
+    for repeats in 0... {
+      defer { generatedValues = [] }
+      do { return try await executeOnce(bound, deliver: deliver) } catch {
+        guard error.sqlState == .generatedValueTaken, repeats < Self.maximumRepeats, let generatingSequence else {
+          throw error
+        }
+        // The statement is undone. Its next values come from a new range above all rows.
+        session.services.sequences.discard(generatingSequence)
+        variables.values = former
+      }
+    }
+  }
+
+  /// After an UPDATE of an AUTO_INCREMENT column, the next generated value is above those that it has set.
+  private func noteUpdatedCounters(_ command: PreparedCommand) {
+    for access in command.analyzed?.dependencies.access ?? [] where access.privileges.contains(.update) {
+      guard let table = session.image.tables[access.relation],
+        let column = table.columns.firstIndex(where: { $0.sequenceID != nil }),
+        access.updates(attribute: table.attributeNumber(ofColumn: column + 1)),
+        let sequence = table.columns[column].sequenceID
+      else { continue }
+      session.services.sequences.caughtUp.remove(sequence)
+    }
+  }
+
+  private func executeOnce(_ bound: Bound, deliver: (RowBatch, [ResultColumn]) async throws(SQLError) -> Void)
+    async throws(SQLError)
+  {
+    defer { if bound.command.kind == .update { noteUpdatedCounters(bound.command) } }
     let usesTables = bound.command.analyzed?.dependencies.tables.isEmpty != true
     if usesTables, completion.warnings == 0 { warnings = [] }
     try checkTableLocks(bound.command)

@@ -29,6 +29,10 @@ final class MySQLBackend {
   var nextOptions: [DefinitionOption] = []
   var tableLocks = TableLocks()
   var postponed: [MySQLDefinitions.Postponed] = []
+  /// The values that AUTO_INCREMENT has generated for rows of the running statement that are not sent yet.
+  var generatedValues: Set<Int64> = []
+  /// The sequence of the last rows that were sent.
+  var generatingSequence: ObjectID?
 
   init(user: String, client: MySQLSession, collation: MySQLCollation) throws(SQLError) {
     let factory = client.logins.factory

@@ -155,8 +155,9 @@ extension WriteExecution {
 
   /// Groups rows by tablet. Each row is followed by the values that the fragment itself needs.
   func routed(
-    _ plan: InsertPlan, _ rows: [[StoredValue]], _ parameters: [StoredValue]
+    _ plan: InsertPlan, _ given: [[StoredValue]], _ parameters: [StoredValue]
   ) async throws(SQLError) -> [WriteFragment] {
+    let rows = markingGenerated(given, plan.autoIncrement)
     var fragments: [WriteFragment] = []
     var common: [StoredValue] = []
     for group in try plan.route(rows, parameters: parameters) {

@@ -76,10 +76,15 @@ package struct MySQLTable {
     return (column, sequence)
   }
 
-  /// The primary key first, then unique ones.
+  /// The unique keys in the order in which MySQL checks them.
+  var uniqueKeys: [IndexDefinition] { indexes.map(\.definition).filter(\.isUnique) }
+
+  /// The primary key first, then unique ones without NULL, then other unique ones.
   package var indexes: [Index] {
     func rank(_ index: Index) -> Int {
-      index.name == "PRIMARY" ? 0 : index.definition.isUnique ? 1 : index.isFulltext ? 3 : 2
+      guard index.definition.isUnique else { return index.isFulltext ? 6 : 5 }
+      let isNullable = index.definition.parts.contains { $0.column < 1 || !table.columns[$0.column - 1].isNotNull }
+      return index.name == "PRIMARY" ? 0 : (isNullable ? 3 : 1) + (index.lengths.contains { $0 != nil } ? 1 : 0)
     }
     return image.indexes(of: table.id).map { definition in
       var index = Index(definition: definition, name: definition.name)
@@ -113,4 +118,9 @@ extension Image {
   package func mysqlCollation(ofSchema id: ObjectID) -> MySQLCollation {
     MySQLCollation.all.first { comment(on: id) == Self.collationComment + $0.name } ?? .standard
   }
+}
+
+extension RequiredAccess {
+  /// Whether the statement assigns to the column with this attribute number.
+  package func updates(attribute: Int) -> Bool { columns[attribute]?.contains(.update) == true }
 }

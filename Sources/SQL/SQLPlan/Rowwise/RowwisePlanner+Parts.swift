@@ -48,7 +48,7 @@ extension RowwisePlanner {
   /// Inserts whole rows, except those in conflict.
   private func insertion() throws(SQLError) -> InsertPlan {
     var statement = InsertStatement(table: RelationName(name: table.name), columns: [], source: .defaultValues)
-    statement.onConflict = conflictClause
+    (statement.onConflict, statement.mysql) = (conflictClause, analyzer.mysql)
     statement.onConflict?.action = .nothing
     statement.returning = [SelectTarget(expression: .column([], isStar: true, location: -1))]
     analyzer.use(analyzer.root(of: table))

@@ -150,7 +150,7 @@ extension MySQLDefinitions {
     let fit = ColumnFit(
       column.type, column: column.name, isStrict: true, refusesZeroDates: backend.variables.mode.contains(.noZeroDate))
     guard let fitted = try? fit.fitted(value, session.conversionContext),
-      let text = TypeOutput.text(fitted, as: column.type.stored), !text.utf8.contains(0)
+      let text = TypeOutput.text(fitted, as: column.type.stored, context: .standard), !text.utf8.contains(0)
     else {
       throw SQLError(mysql: 1067, "Invalid default value for '\(column.name)'")
     }

@@ -30,7 +30,7 @@ extension MySQLTableChanges {
     // Rows that are there get zero or the empty text.
     if declaration.constraints.map(\.kind) == [.notNull],
       let text = TypeOutput.text(
-        ColumnFit(column.type, column: "", isStrict: false).implicitDefault, as: column.type.stored)
+        ColumnFit(column.type, column: "", isStrict: false).implicitDefault, as: column.type.stored, context: .standard)
     {
       declaration.constraints.append(ConstraintDeclaration(kind: .defaultValue(.string(text))))
       actions = [.setDefault(column.name, nil)]

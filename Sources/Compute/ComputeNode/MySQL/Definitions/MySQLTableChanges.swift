@@ -216,7 +216,7 @@ struct MySQLTableChanges {
     var lower = types.map { _ in PartitionBoundDeclaration.RangeDatum.minimum }
     if case .range(_, let ends)? = session.image.partitions(of: table.id).max(by: { $0.id < $1.id })?.partition?.bound {
       lower = zip(ends, types).map {
-        if case .value(let value) = $0 { .value(.string(TypeOutput.text(value, as: $1) ?? "")) } else { .maximum }
+        if case .value(let value) = $0 { .value(.string(TypeOutput.text(value, as: $1, context: session.conversionContext) ?? "")) } else { .maximum }
       }
     }
     for (place, partition) in partitions.enumerated() {

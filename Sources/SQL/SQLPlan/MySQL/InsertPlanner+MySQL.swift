@@ -1,0 +1,51 @@
+import Metadata
+import MySQLValues
+import SQLTypes
+import TabletSQL
+
+// The parts of a tablet's INSERT that only MySQL's dialect has.
+extension InsertPlanner {
+  /// The sets of columns by which a tablet can look for a generated value with an index.
+  private func lookups(of column: Int) -> [[Int]] {
+    let indexes = analyzer.planner.image.indexes(of: table.id)
+    if indexes.contains(where: { $0.parts.first?.column == column + 1 && $0.options.condition == nil }) {
+      return [[column]]
+    }
+    return indexes.compactMap { $0.keyColumns?.map { $0 - 1 } }.filter { $0.contains(column) }
+  }
+
+  /// How the statement makes sure that generated values are new.
+  func autoIncrementCheck(of column: Int) -> InsertPlan.AutoIncrement.Check? {
+    let lookups = lookups(of: column)
+    guard !lookups.isEmpty else { return nil }
+    let isElsewhere = lookups == [[column]] && !analyzer.partitionColumns(table).isSubset(of: [column])
+    return .init(tableID: analyzer.root(of: table).id, missesOtherPartitions: isElsewhere)
+  }
+
+  /// The value of the AUTO_INCREMENT column, which fails if it was generated and a row has it. Otherwise an upsert or
+  /// REPLACE would take that row for its own. The parameter behind the row says whether the value was generated.
+  func checkedPlace(of column: Int, _ places: [String], _ writer: SQLWriter) throws(SQLError) -> String {
+    let searches = try lookups(of: column).map { columns throws(SQLError) in
+      let tests = try columns.map { index throws(SQLError) in
+        "\(try writer.identifier(table.columns[index].name)) = \(places[index])"
+      }
+      return "EXISTS (SELECT 1 FROM \(writer.mark("T", 0)) WHERE \(tests.joined(separator: " AND ")))"
+    }
+    return "(CASE WHEN ?\(table.columns.count + 1) AND (\(searches.joined(separator: " OR "))) THEN "
+      + "pg_raise('\(SQLState.generatedValueTaken.rawValue)', 'Rows keep taking the next values of AUTO_INCREMENT; repeat the statement') "
+      + "ELSE \(places[column]) END)"
+  }
+
+  /// ON DUPLICATE KEY UPDATE for a table with several unique keys. SQLite tries the clauses in their order, so the row
+  /// that is updated is the one that MySQL finds first. The last clause takes the remaining keys.
+  func clauses(forEachKey action: String) -> String {
+    var targets: [String] = []
+    for index in MySQLTable(table, analyzer.planner.image).uniqueKeys.dropLast() {
+      let target =
+        "(\(index.parts.map { TabletSchema.keyText($0, table) }.joined(separator: ", ")))"
+        + (index.options.condition.map { " WHERE \($0.storageExpression)" } ?? "")
+      if !targets.contains(target) { targets.append(target) }
+    }
+    return targets.map { " ON CONFLICT \($0)\(action)" }.joined() + " ON CONFLICT\(action)"
+  }
+}
