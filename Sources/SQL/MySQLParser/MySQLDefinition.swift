@@ -1,5 +1,6 @@
 import MySQLValues
 import SQLTree
+import SQLTypes
 
 /// A statement that defines objects. It commits the transaction before it.
 package indirect enum MySQLDefinition: Sendable, Hashable {
@@ -17,7 +18,7 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
   /// nil: the session's user.
   case setPassword(user: String?, String)
   /// With the users that IDENTIFIED BY makes. Its privileges have MySQL's names.
-  case grant(GrantStatement, passwords: [String: String])
+  case grant(GrantStatement, passwords: [ExactText: String])
   /// What means the same in both dialects.
   case common(Statement)
 
@@ -84,6 +85,8 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     case dropKey(String)
     case addForeignKey(name: String?, ForeignKeyDeclaration)
     case addCheck(name: String?, Written)
+    /// A check that stands at a column and has no name of its own.
+    case addColumnCheck(String, Written)
     case dropConstraint(String)
     /// With IF EXISTS or IF NOT EXISTS.
     case ifPossible(Change)

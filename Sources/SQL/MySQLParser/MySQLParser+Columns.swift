@@ -89,7 +89,7 @@ extension MySQLParser {
     column.isAutoIncrement = isSerial
     while true {
       if key == "references" { others.append(.addForeignKey(name: nil, try references([name]))) }
-      let constraint = take("constraint") && isAtName ? try self.name() : name
+      let constraint = take("constraint") && isAtName ? try self.name() : nil
       take("generated", "always")
       switch take(
         any: "not", "null", "default", "on", "auto_increment", "primary", "unique", "key", "comment", "collate",
@@ -112,7 +112,9 @@ extension MySQLParser {
         take("key")
       case "comment": column.comment = try string()
       case "collate": column.type.collation = try .named(word())
-      case "check": others.append(.addCheck(name: constraint, try written()))
+      case "check": 
+        let check = try written()
+        others.append(constraint == nil ? .addColumnCheck(name, check) : .addCheck(name: constraint, check))
       case "as": (column.generation, column.type.isVirtual) = (try written(), true)
       case "stored", "persistent": column.type.isVirtual = false
       case "first": column.position = .first

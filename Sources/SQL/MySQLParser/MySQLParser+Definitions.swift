@@ -100,7 +100,7 @@ extension MySQLParser {
       objects = take(".", "*") ? .contents(ofSchema: name.name.replacing("\\_", with: "_")) : .named([name])
     }
     try expect(isGrant ? "to" : "from")
-    var passwords: [String: String] = [:]
+    var passwords: [ExactText: String] = [:]
     let users = try list { parser in
       let user = parser.take("public") ? "public" : try parser.userName() ?? ""
       if parser.key == "identified" { passwords[user] = try parser.password() }

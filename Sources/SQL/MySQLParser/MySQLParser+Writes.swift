@@ -135,7 +135,7 @@ extension MySQLParser {
     if key == "(" {
       load.fields = try enclosed(mayBeEmpty: true) { try $0.token.kind == .variable ? $0.variableName() : $0.name() }
     }
-    fieldVariables = Set(load.fields)
+    fieldVariables = Set(texts: load.fields)
     if take("set") { load.assignments = try assignments().map(\.assignment) }
     return .load(load)
   }

@@ -28,9 +28,9 @@ package struct MySQLParser {
   var parsed = Parsed()
   var depth = 0
   /// Variables that change while the statement runs.
-  var assignedVariables: Set<String> = []
+  var assignedVariables: Set<ExactText> = []
   /// Variables that are fields of LOAD DATA.
-  var fieldVariables: Set<String> = []
+  var fieldVariables: Set<ExactText> = []
   /// Those of SELECT … INTO.
   var intoVariables: [String] = []
   /// The name that an INSERT gives to its new row.
@@ -59,9 +59,12 @@ package struct MySQLParser {
   /// The same for a query in which `||` joins texts.
   static let pipesMark = viewMark + "/*pipes*/ "
 
+  /// Whether a view's stored query is in MySQL's dialect.
+  package static func isView(_ text: String) -> Bool { text.hasPrefix(viewMark) }
+
   /// The query of a view; nil if it is in PostgreSQL's dialect.
   package static func parse(view text: String) throws(SQLError) -> [ParsedStatementText]? {
-    guard text.hasPrefix(viewMark),
+    guard isView(text),
       case .planned(let query) = try parse(
         text, mode: text.hasPrefix(pipesMark) ? [.ansiQuotes, .pipesAsConcat] : .ansiQuotes
       ).statement

@@ -112,8 +112,8 @@ package struct MySQLType: Sendable, Hashable {
     case .text, .blob: 0xffff
     case .mediumtext, .mediumblob: 0xff_ffff
     case .longtext, .longblob, .json: 0xffff_ffff
-    case .enumeration: labels.map(\.count).max()
-    case .set: labels.joined(separator: ",").count
+    case .enumeration: labels.map(\.unicodeScalars.count).max()
+    case .set: labels.joined(separator: ",").unicodeScalars.count
     default: nil
     }
   }
@@ -156,9 +156,12 @@ package struct MySQLType: Sendable, Hashable {
   /// Whether each value of the other type is one of this, as it is stored.
   package func contains(_ other: MySQLType) -> Bool {
     if let range, let others = other.range { return range.contains(others) && (name == .year) == (other.name == .year) }
-    if !labels.isEmpty { return name == other.name && labels.starts(with: other.labels) }
+    if !labels.isEmpty { return name == other.name && labels.starts(with: other.labels) { $0 == $1 } }
     if name != .binary, name != .json, other.name != .json, let maximumLength, let others = other.maximumLength {
-      return isText == other.isText && maximumLength >= others
+      // CHAR drops trailing blanks, and the limit of TEXT counts bytes.
+      let countsCharacters = { (type: MySQLType) in type.name == .char || type.name == .varchar || !type.labels.isEmpty }
+      let width = countsCharacters(other) && !countsCharacters(self) ? 4 : 1
+      return isText == other.isText && maximumLength >= others * width && (name != .char || other.name == .char)
     }
     return text == other.text
   }

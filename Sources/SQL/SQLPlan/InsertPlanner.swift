@@ -301,9 +301,10 @@ struct InsertPlanner {
     // Numbers restore the order of rows that partitions return, and tell which rows a conditional upsert has written.
     var numbersRows = hasSeveralRows && table.partitioning != nil && !returning.isEmpty
     if hasSeveralRows, case .update(_, _?)? = statement.onConflict?.action { numbersRows = true }
+    let rowWidth = table.columns.count + (autoIncrement?.check == nil ? 0 : 1)
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .written(0)],
-      firstParameter: table.columns.count + (numbersRows ? 2 : 1))
+      firstParameter: rowWidth + (numbersRows ? 2 : 1))
     let names = table.columns.map { SQLText(name: $0.name) }
     var places: [SQLText] = table.columns.enumerated().map { index, column in
       guard fittedAtTablet.indexes.contains(index), let function = analyzer.catalog.modifierCoercion(of: column.type)
@@ -323,6 +324,9 @@ struct InsertPlanner {
     for (index, value) in try analyzer.generatedValues(table, of: id) {
       places[index] = try generatedPlace(value, places, id, writer)
     }
+    if let autoIncrement, autoIncrement.check != nil {
+      places[autoIncrement.column] = checkedPlace(of: autoIncrement.column, places)
+    }
     let verb: SQLText = statement.replaces && statement.onConflict == nil ? "REPLACE" : "INSERT"
     var text: SQLText =
       "\(verb) INTO \(slot: .table(0)) (\(names.joined(separator: ", "))) VALUES (\(places.joined(separator: ", ")))"
@@ -336,7 +340,7 @@ struct InsertPlanner {
     let checks = ReferenceChecks(writing: table, assigned: nil, image: analyzer.planner.image)
     let returned = returning + (checks?.written ?? []).map { analyzer.column($0, of: id) }
     text += try writer.returning(returned)
-    if numbersRows { text += "\(trusted: returned.isEmpty ? " RETURNING" : ",") \(parameter: table.columns.count + 1)" }
+    if numbersRows { text += "\(trusted: returned.isEmpty ? " RETURNING" : ",") \(parameter: rowWidth + 1)" }
     let root = analyzer.root(of: table)
     if root.id != table.id { analyzer.use(root) }
     let router = PartitionRouter(
@@ -365,7 +369,7 @@ struct InsertPlanner {
     return .init(
       column: column, sequence: sequence.id, replacesZero: !mode.contains(.noAutoValueOnZero),
       isReturned: statement.onConflict != nil && statement.returning.isEmpty && !hasQuery,
-      remembersExisting: remembersExisting)
+      remembersExisting: remembersExisting, check: autoIncrementCheck(of: column))
   }
 
   /// The value of a generated column, computed in the tablet from those of the new row.
@@ -451,7 +455,8 @@ struct InsertPlanner {
     for (column, value) in values {
       sets.append("\(name: table.columns[column].name) = \(try updated.expression(value))")
     }
-    text += " DO UPDATE SET " + sets.joined(separator: ", ")
+    let action: SQLText = " DO UPDATE SET " + sets.joined(separator: ", ")
+    text = index == nil ? clauses(forEachKey: action) : text + action
     if let filter { text += " WHERE \(try updated.expression(filter))" }
     writer = updated
     guard let index, hasSeveralRows, statement.mysql == nil else { return (text, nil) }

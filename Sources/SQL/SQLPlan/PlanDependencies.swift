@@ -22,6 +22,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var names: [RelationKey: ObjectID?] = [:]
   /// What roles must be allowed for the plan to run.
   package var access: [RequiredAccess] = []
+  /// Whether it reads `mysql.user`, which not every role may.
+  package var readsMySQLUsers = false
 
   /// Triggers, policies and options, by their relations.
   package var attachments: [ObjectID: [Attachment]] = [:]

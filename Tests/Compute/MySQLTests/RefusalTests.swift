@@ -10,6 +10,7 @@ private let statements = """
   quoted | SELECT 'a | the quote is not closed
   comment | SELECT /* a | the comment is not closed
   text | SELECT a~ | Invalid utf8mb4 character string outside of quotes. SET NAMES tells the server another character set
+  string | SELECT _utf8mb4 x'ff' | Invalid utf8mb4 character string: 'FF'
   call | SELECT _f(1) | function _f does not exist
   element | CREATE TABLE t (a int, SPATIAL KEY (a)) | a spatial index
   column | CREATE TABLE t (a int ON UPDATE 1) | Invalid ON UPDATE clause for 'a' column

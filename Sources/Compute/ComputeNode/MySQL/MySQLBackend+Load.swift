@@ -61,7 +61,7 @@ extension MySQLBackend {
 
   private func insertion(_ load: MySQLStatement.Load, _ rows: [[Expression]]) -> Statement {
     let assigned = load.assignments.flatMap(\.targets)
-    let direct = load.fields.filter { name in name.first != "@" && !assigned.contains { $0.column == name } }
+    let direct = load.fields.filter { name in !name.hasPrefix("@") && !assigned.contains { $0.column == name } }
     var query = SelectStatement(body: .values(rows))
     query.mysql = variables.mode
     if direct != load.fields || !assigned.isEmpty {

@@ -108,6 +108,9 @@ extension MySQLBackend {
     let count = parsed.parameterCount
     guard case .planned(let tree) = try await parse(text, arguments: Array(repeating: .null, count: count)).statement
     else { return (count, []) }
-    return (count, try await plan(tree, text: text).command.columns ?? [])
+    let command = try await plan(tree, text: text).command
+    try checkSystemTables(command)
+    if let dependencies = command.analyzed?.dependencies { try session.catalog.checkAccess(dependencies) }
+    return (count, command.columns ?? [])
   }
 }

@@ -58,6 +58,7 @@ extension MySQLBackend {
     let usesTables = bound.command.analyzed?.dependencies.tables.isEmpty != true
     if usesTables, completion.warnings == 0 { warnings = [] }
     try checkTableLocks(bound.command)
+    try checkSystemTables(bound.command)
     try await asStatement(usesTables: usesTables) { () throws(SQLError) in
       switch try await session.execute(bound.command, parameters: bound.parameters, endsTransaction: true) {
       case .done(let outcome): note(outcome)

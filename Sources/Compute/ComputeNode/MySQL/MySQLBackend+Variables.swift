@@ -11,11 +11,7 @@ extension MySQLBackend {
     guard isSystem || session.image.schema(named: name) != nil else {
       throw SQLError(mysql: 1049, "Unknown database '\(name)'")
     }
-    if !isSystem, let schema = session.image.schema(named: name),
-      (try? session.catalog.check(.usage, on: schema.id)) == nil
-    {
-      throw SQLError(mysql: 1044, "Access denied for user '\(session.user)'@'%' to database '\(name)'")
-    }
+    try checkAccess(toDatabase: name)
     variables.database = isSystem ? name.lowercased() : name
     let collation = session.image.schema(named: name).map { session.image.mysqlCollation(ofSchema: $0.id) } ?? .standard
     variables.values["@@collation_database"] = .text(collation.name)

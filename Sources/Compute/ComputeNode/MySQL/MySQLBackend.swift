@@ -47,12 +47,13 @@ final class MySQLBackend {
     (self.client, firstCollation) = (client, collation)
     session.mysql = self
     if client.capabilities.contains(.foundRows) { variables.mode.insert(.foundRows) }
-    variables.values = [
+    let initial: KeyValuePairs<String, MySQLValue> = [
       "connection_id()": .integer(client.processID), "current_user()": .text(user + "@%"),
       "@@collation_connection": .text(collation.name),
       "@@max_connections": .integer(client.listener.configuration.maximumSessions),
       "@@port": .integer(client.listener.mysqlPort),
     ]
+    for (name, value) in initial { variables.values[name] = value }
     for name in ["user()", "session_user()", "system_user()"] {
       variables.values[name] = .text("\(user)@\(client.host)")
     }
@@ -175,7 +176,7 @@ final class MySQLBackend {
       var rows: [[String]] = []
       for name in names {
         rows.append([
-          "\(name.schema ?? variables.database ?? "").\(try session.catalog.relation(name).name)", verb, "status", "OK",
+          "\(name.schema ?? variables.database ?? "").\(try describable(name, .anyOnColumn, command: verb.uppercased()).name)", verb, "status", "OK",
         ])
       }
       try await send(["Table", "Op", "Msg_type", "Msg_text"], rows.map { $0.map(StoredValue.text) })

@@ -60,11 +60,16 @@ struct MySQLShow {
     case "processlist": try await processes()
     case "create table", "create view", "create sequence": try await definition()
     case "create database":
+      try backend.checkAccess(toDatabase: show.name)
       let collation = session.image.mysqlCollation(ofSchema: try session.catalog.schema(show.name).id)
       let text =
         "CREATE DATABASE \(show.isFull ? "/*!32312 IF NOT EXISTS*/ " : "")\(MySQLQuoting.name(show.name)) /*!40100 DEFAULT CHARACTER SET \(collation.characterSet) COLLATE \(collation.name) */"
       try await backend.send(["Database", "Create Database"], [[.text(show.name), .text(text)]])
     case "grants":
+      let isOwn = session.image.role(named: show.name).map { session.image.isMember(session.roleID, of: $0.id) }
+      guard show.name.isEmpty || isOwn == true || session.image.readsMySQLUsers(session.roleID) else {
+        throw SQLError(mysql: 1044, "Access denied for user '\(session.user)'@'%' to database 'mysql'")
+      }
       guard let role = session.image.role(named: show.name.isEmpty ? session.user : show.name) else {
         throw SQLError(mysql: 1141, "There is no user '\(show.name)'")
       }
@@ -85,19 +90,20 @@ struct MySQLShow {
 
   private func database() throws(SQLError) -> String {
     if let name = show.database {
+      try backend.checkAccess(toDatabase: name)
       return name.lowercased() == "information_schema" ? name : try session.catalog.schema(name).name
     }
     guard let name = backend.variables.database else { throw SQLError(mysql: 1046, "No database selected") }
     return name
   }
 
-  private func relation() throws(SQLError) -> Relation {
-    try session.catalog.relation(RelationName(schema: show.database, name: show.name))
+  private func relation(_ need: MySQLBackend.Need, command: String) throws(SQLError) -> Relation {
+    try backend.describable(RelationName(schema: show.database, name: show.name), need, command: command)
   }
   private func ofDatabase() throws(SQLError) -> String { "table_schema = " + MySQLQuoting.text(try database()) }
 
   private func ofRelation() throws(SQLError) -> String {
-    let schema = session.image.schemas[try relation().schemaID]?.name ?? ""
+    let schema = session.image.schemas[try relation(.anyOnColumn, command: "SELECT").schemaID]?.name ?? ""
     return "table_schema = \(MySQLQuoting.text(schema)) AND table_name = \(MySQLQuoting.text(show.name))"
   }
 
@@ -155,16 +161,17 @@ struct MySQLShow {
   }
 
   private func definition() async throws(SQLError) {
-    switch try relation() {
+    switch try relation(.anyOnRelation, command: "SHOW") {
     case .table(let table) where show.subject == "create table":
       try await backend.send(
-        ["Table", "Create Table"], [[.text(table.name), .text(session.catalogView.mysqlDefinition(of: table))]])
+        ["Table", "Create Table"], [[.text(table.name), .text(session.catalogView.mysqlDefinition(of: table, context: session.conversionContext))]])
     case .sequence(let sequence):
       let text =
         "CREATE SEQUENCE \(MySQLQuoting.name(sequence.name)) start with \(sequence.start) minvalue \(sequence.minimum) maxvalue \(sequence.maximum)"
         + " increment by \(sequence.increment) cache \(sequence.cache) \(sequence.isCycle ? "" : "no")cycle ENGINE=InnoDB"
       try await backend.send(["Table", "Create Table"], [[.text(sequence.name), .text(text)]])
     case .view(let view):
+      try session.catalog.check(.select, on: view.id)
       let schema = session.image.schemas[view.schemaID]?.name
       let owner = session.image.roles[view.ownerID]?.name ?? ""
       let isRenamed =

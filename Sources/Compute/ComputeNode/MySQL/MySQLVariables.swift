@@ -8,7 +8,7 @@ import SessionModel
 /// functions such as LAST_INSERT_ID().
 struct MySQLVariables: Sendable {
   /// `@name`, `@@name` and `name()`, where they differ from the defaults.
-  var values: [String: MySQLValue] = [:]
+  var values: [ExactText: MySQLValue] = [:]
   var database: String?
   var lastInsertID: Int64 = 0
   var foundRows = 0
@@ -33,7 +33,7 @@ struct MySQLVariables: Sendable {
     case _ where name.hasPrefix("@@global."): return Self.defaults[Self.canonical(name.dropFirst(9))]
     case _ where name.hasPrefix("@@"):
       return values["@@" + Self.canonical(name.dropFirst(2))] ?? Self.defaults[Self.canonical(name.dropFirst(2))]
-    default: return values[name] ?? (name.first == "@" ? .null : nil)
+    default: return values[name] ?? (name.hasPrefix("@") ? .null : nil)
     }
   }
 

@@ -50,7 +50,7 @@ extension MySQLInterval {
       let digits = Array(a.text(1).utf8).split { !isDigit($0) }
       amounts = digits.map(number)
       if fields.last == "microsecond", let last = digits.last { amounts[amounts.count - 1] = fraction(last) }
-      if a.text(1).first == "-" { sign = -sign }
+      if a.text(1).hasPrefix("-") { sign = -sign }
     }
     guard amounts.count <= fields.count else { return nil }
     for (field, amount) in zip(fields.reversed(), amounts.reversed()) {

@@ -4,7 +4,7 @@ import SQLTypes
 struct WordSearch {
   private struct Term {
     /// `+`: required; `-`: excluded.
-    var sign: Character?
+    var sign: Unicode.Scalar?
     /// Sequences of words, of which one must be there. Each word has a blank before it, and behind it unless it is a prefix.
     var phrases: [String]
   }
@@ -13,11 +13,11 @@ struct WordSearch {
 
   init(_ query: String, isBoolean: Bool) {
     guard isBoolean else {
-      terms = [Term(phrases: Self.words(query[...]).map { " \($0) " })]
+      terms = [Term(phrases: Self.words(query).map { " \($0) " })]
       return
     }
-    var rest = query[...]
-    var sign: Character?
+    var rest = query.unicodeScalars[...]
+    var sign: Unicode.Scalar?
     var depth = 0
     while let first = rest.first {
       guard first == "\"" || Self.isInWord(first) else {
@@ -31,13 +31,13 @@ struct WordSearch {
       rest = rest[part.endIndex...].dropFirst(first == "\"" ? 1 : 0)
       if depth == 0 { terms.append(Term(sign: sign, phrases: [])) }
       terms[terms.count - 1].phrases.append(
-        " " + Self.words(part).joined(separator: " ") + (rest.first == "*" ? "" : " "))
+        " " + Self.words(String(part)).joined(separator: " ") + (rest.first == "*" ? "" : " "))
       sign = nil
     }
   }
 
   func score(_ text: String) -> Double {
-    let words = " " + Self.words(text[...]).joined(separator: " ") + " "
+    let words = " " + Self.words(text).joined(separator: " ") + " "
     var total = 0
     for term in terms {
       let count = term.phrases.reduce(0) { $0 + TextFunctions.split(words, $1).count - 1 }
@@ -47,10 +47,12 @@ struct WordSearch {
     return Double(total)
   }
 
-  private static func isInWord(_ character: Character) -> Bool {
-    character.isLetter || character.isNumber || character == "_"
+  /// A combining mark belongs to the word that it stands in.
+  private static func isInWord(_ scalar: Unicode.Scalar) -> Bool {
+    let properties = scalar.properties
+    return properties.isAlphabetic || properties.numericType != nil || properties.isGraphemeExtend || scalar == "_"
   }
-  private static func words(_ text: Substring) -> [Substring] {
-    FoldedText.letters(String(text)).split { !isInWord($0) }
+  private static func words(_ text: String) -> [String] {
+    FoldedText.letters(text).unicodeScalars.split { !isInWord($0) }.map { String($0) }
   }
 }

@@ -40,7 +40,10 @@ extension Analyzer {
     }
     if let table = transitionTable(name) { return .virtual(table) }
     for schema in name.schema.map({ [$0] }) ?? effectiveSearchPath {
-      if mysql != nil, let virtual = MySQLSchema.relation(schema: schema, name: name.name) { return .virtual(virtual) }
+      if mysql != nil, let virtual = MySQLSchema.relation(schema: schema, name: name.name) {
+        if virtual.schema == "mysql" { dependencies.readsMySQLUsers = true }
+        return .virtual(virtual)
+      }
       if let virtual = SystemCatalog.relation(schema: schema, name: name.name) { return .virtual(virtual) }
       guard let definition = planner.image.schema(named: schema) else { continue }
       let key = RelationKey(schemaID: definition.id, name: name.name)

@@ -24,21 +24,20 @@ extension InsertPlanner {
 
   /// The value of the AUTO_INCREMENT column, which fails if it was generated and a row has it. Otherwise an upsert or
   /// REPLACE would take that row for its own. The parameter behind the row says whether the value was generated.
-  func checkedPlace(of column: Int, _ places: [String], _ writer: SQLWriter) throws(SQLError) -> String {
-    let searches = try lookups(of: column).map { columns throws(SQLError) in
-      let tests = try columns.map { index throws(SQLError) in
-        "\(try writer.identifier(table.columns[index].name)) = \(places[index])"
-      }
-      return "EXISTS (SELECT 1 FROM \(writer.mark("T", 0)) WHERE \(tests.joined(separator: " AND ")))"
+  func checkedPlace(of column: Int, _ places: [SQLText]) -> SQLText {
+    let searches = lookups(of: column).map { columns -> SQLText in
+      let tests = columns.map { index -> SQLText in "\(name: table.columns[index].name) = \(places[index])" }
+      return "EXISTS (SELECT 1 FROM \(slot: .table(0)) WHERE \(tests.joined(separator: " AND ")))"
     }
-    return "(CASE WHEN ?\(table.columns.count + 1) AND (\(searches.joined(separator: " OR "))) THEN "
-      + "pg_raise('\(SQLState.generatedValueTaken.rawValue)', 'Rows keep taking the next values of AUTO_INCREMENT; repeat the statement') "
-      + "ELSE \(places[column]) END)"
+    let state = SQLText(value: .text(SQLState.generatedValueTaken.rawValue))
+    let refusal: SQLText = "pg_raise(\(state), 'Rows keep taking the next values of AUTO_INCREMENT; repeat the statement')"
+    let isTaken: SQLText = "\(parameter: table.columns.count + 1) AND (\(searches.joined(separator: " OR ")))"
+    return "(CASE WHEN \(isTaken) THEN \(refusal) ELSE \(places[column]) END)"
   }
 
   /// ON DUPLICATE KEY UPDATE for a table with several unique keys. SQLite tries the clauses in their order, so the row
   /// that is updated is the one that MySQL finds first. The last clause takes the remaining keys.
-  func clauses(forEachKey action: String) -> String {
+  func clauses(forEachKey action: SQLText) -> SQLText {
     var targets: [String] = []
     for index in MySQLTable(table, analyzer.planner.image).uniqueKeys.dropLast() {
       let target =
@@ -46,6 +45,7 @@ extension InsertPlanner {
         + (index.options.condition.map { " WHERE \($0.storageExpression)" } ?? "")
       if !targets.contains(target) { targets.append(target) }
     }
-    return targets.map { " ON CONFLICT \($0)\(action)" }.joined() + " ON CONFLICT\(action)"
+    let clauses = targets.map { target -> SQLText in " ON CONFLICT \(trusted: target)\(action)" }
+    return "\(clauses.joined(separator: "")) ON CONFLICT\(action)"
   }
 }

@@ -7,6 +7,7 @@ import SQLTypes
 ///     mysql.column.N    the `MySQLType` of the column with attribute number N
 ///     mysql.order       attribute numbers, if FIRST or AFTER has changed the order of the columns
 ///     mysql.index.NAME  an index's name within its table, whether it is FULLTEXT, and the lengths of its prefixes
+///     mysql.check.NAME  set if the check belongs to the table, although a column has its name
 ///     mysql.collation   the default of new columns
 ///     mysql.bounds      the function in which bounds of partitions are given, such as YEAR
 package struct MySQLTable {
@@ -24,6 +25,8 @@ package struct MySQLTable {
     TableDefinition.mysqlOptionPrefix + "column.\(attribute)"
   }
   package static func indexOption(_ name: String) -> String { TableDefinition.mysqlOptionPrefix + "index." + name }
+
+  package static func checkOption(_ name: String) -> String { TableDefinition.mysqlOptionPrefix + "check." + name }
 
   package static func indexValue(name: String, isFulltext: Bool, lengths: [Int?]) -> String {
     ArrayText.text([name, isFulltext ? "fulltext" : "btree"] + lengths.map { $0.map(String.init) })
@@ -54,6 +57,12 @@ package struct MySQLTable {
   /// The index of a column, whose name may be in any letter case.
   package func column(named name: String) -> Int? {
     table.columns.firstIndex { $0.name.lowercased() == name.lowercased() }
+  }
+
+  /// Whether a check was declared with a column. It has that column's name then, and MODIFY replaces it.
+  package func isColumnCheck(_ name: String) -> Bool {
+    guard let check = table.checks.first(where: { $0.name == name }), table.columnNumber(name) != nil else { return false }
+    return table.options[Self.checkOption(name)] == nil && check.expression.contains("mysql.expression(")
   }
 
   /// The indexes of the columns in the order of `*`.
@@ -123,4 +132,11 @@ extension Image {
 extension RequiredAccess {
   /// Whether the statement assigns to the column with this attribute number.
   package func updates(attribute: Int) -> Bool { columns[attribute]?.contains(.update) == true }
+}
+
+extension Image {
+  /// Whether a role may read `mysql.user` and the privileges of others: it needs SELECT on `*.*`.
+  package func readsMySQLUsers(_ role: ObjectID) -> Bool {
+    privileges(of: role, on: WellKnown.firstDatabase, scope: .contents).contains(.select)
+  }
 }

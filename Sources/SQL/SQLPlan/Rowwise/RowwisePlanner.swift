@@ -162,7 +162,7 @@ final class RowwisePlanner {
     guard arbiter != nil || insert.mysql != nil else {
       throw analyzer.failure(.syntaxError, "ON CONFLICT DO UPDATE requires inference specification or constraint name")
     }
-    let indexes = arbiter.map { [$0] } ?? analyzer.planner.image.indexes(of: table.id).filter(\.isUnique)
+    let indexes = arbiter.map { [$0] } ?? MySQLTable(table, analyzer.planner.image).uniqueKeys
     // The first time finds the statement's last parameters.
     _ = try self.conflict(assignments, condition, indexes)
     return try complete(rows, conflict: self.conflict(assignments, condition, indexes), checksOldRows: true)
@@ -206,8 +206,13 @@ final class RowwisePlanner {
         return analyzer.conjunction(tests)
       }
     }
+    // If keys lead to different rows, the earlier key wins.
+    let order = matches.dropLast().map {
+      SortKey(expression: .booleanTest($0, .isTrue), isDescending: true, nullsFirst: false)
+    }
+    let (from, match) = ([FromNode.relation(target.relation)], analyzer.disjunction(matches))
     guard let policies = target.policies else {
-      return (try search([action], from: [.relation(target.relation)], where: analyzer.disjunction(matches)), count)
+      return (try search([action], from: from, where: match, order: order), count)
     }
     // A hidden row must not meet the statement's expressions.
     let refusal = analyzer.call(
@@ -215,7 +220,7 @@ final class RowwisePlanner {
     action.condition = .caseWhen(
       [.init(condition: try allowed(policies, for: ["update", "select"]), result: action.condition!)],
       otherwise: refusal, .bool)
-    return (try search([action], from: [.relation(target.relation)], where: analyzer.disjunction(matches)), count)
+    return (try search([action], from: from, where: match, order: order), count)
   }
 
   // MARK: Actions

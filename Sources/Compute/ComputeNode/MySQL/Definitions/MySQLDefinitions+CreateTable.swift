@@ -93,9 +93,10 @@ extension MySQLDefinitions {
 
   /// A table's definition without its foreign keys and its counter.
   func copy(of source: RelationName) throws(SQLError) -> MySQLDefinition.Table {
+    _ = try backend.describable(source, .select, command: "SELECT")
     guard
       case .definition(.createTable(var table)) = try MySQLParser.parse(
-        session.catalogView.mysqlDefinition(of: session.catalog.table(source)), mode: []
+        session.catalogView.mysqlDefinition(of: session.catalog.table(source), context: session.conversionContext), mode: []
       ).statement
     else {
       throw SQLError(.internalError, "the definition of \"\(source.name)\" cannot be read")

@@ -14,7 +14,7 @@ struct MySQLDefinitions {
   /// session keeps such a definition until it has created the table.
   enum Postponed {
     case foreignKey(RelationName, name: String?, ForeignKeyDeclaration)
-    case view(CreateViewStatement)
+    case view(SavedView)
   }
 
   let backend: MySQLBackend
@@ -36,7 +36,7 @@ struct MySQLDefinitions {
       throw error
     }
     switch definition {
-    case .createTable, .createView, .renameTables: try await catchUp()
+    case .createTable, .createView, .renameTables, .alterTable: try await catchUp()
     default: break
     }
   }
@@ -62,9 +62,11 @@ struct MySQLDefinitions {
     case .createTable(let table): try await session.atomically { () throws(SQLError) in try await create(table) }
     case .alterTable(let name, let ifExists, let changes):
       if ifExists, try session.catalog.optionalRelation(name) == nil { return }
-      try await MySQLTableChanges(self, session.catalog.table(name)).apply(changes)
+      let table = try session.catalog.table(name)
+      try session.catalog.checkOwner(of: .table(table))
+      try await MySQLTableChanges(self, table).apply(changes)
     case .renameTables(let old, let new):
-      try await session.atomically { () throws(SQLError) in
+      try await renaming { () throws(SQLError) in
         for (old, new) in zip(old, new) { try await rename(old, to: new) }
       }
     case .dropTables(let names, let ifExists, let isTemporary):
@@ -90,7 +92,8 @@ struct MySQLDefinitions {
       try await run(
         .alterRole(name: user ?? session.user, options: [DefinitionOption(name: "password", value: .string(password))]))
     case .grant(let statement, let passwords):
-      for (user, password) in passwords.sorted(by: <) {
+      for (name, password) in passwords.sorted(by: { $0.key < $1.key }) {
+        let user = name.text
         try await define(
           session.image.role(named: user) == nil
             ? .createUser(user, password: password, ifNotExists: false) : .setPassword(user: user, password))
@@ -227,12 +230,7 @@ struct MySQLDefinitions {
         DropStatement(kind: kind, names: names.map { [$0.schema ?? "", $0.name] }, ifExists: false, isCascade: true)))
     for view in image.views.values.sorted(by: { $0.id < $1.id })
     where !ids.contains(view.id) && session.image.views[view.id] == nil {
-      guard case .select(let query)? = try Dialect.parseStored(view.query).first?.statement else { continue }
-      postpone(
-        .view(
-          CreateViewStatement(
-            name: name(of: .view(view)), columnNames: view.columns.map(\.name), query: query, queryText: view.query,
-            orReplace: false)))
+      postpone(.view(SavedView(view, image)))
     }
   }
 
@@ -258,7 +256,7 @@ struct MySQLDefinitions {
       backend.postponed.remove(at: exchange(&place, with: 0))
       try await backend.asStatement(usesTables: false) { () throws(SQLError) in
         switch definition {
-        case .view(let view): try await define(.createView(view, ifNotExists: true))
+        case .view(let view): try await session.atomically { () throws(SQLError) in try await restore(view) }
         case .foreignKey(let table, let name, let key):
           try await define(.alterTable(table, ifExists: true, [.addForeignKey(name: name, key)]))
         }
@@ -268,7 +266,7 @@ struct MySQLDefinitions {
 
   private func isPossible(_ definition: Postponed) -> Bool {
     switch definition {
-    case .view(let view): (try? session.planner().view(view.query, columnNames: view.columnNames, text: "")) != nil
+    case .view(let view): canRestore(view)
     case .foreignKey(_, _, let key): (try? session.catalog.table(key.table)) != nil
     }
   }

@@ -35,6 +35,7 @@ extension MySQLTableChanges {
       declaration.constraints.append(ConstraintDeclaration(kind: .defaultValue(.string(text))))
       actions = [.setDefault(column.name, nil)]
     }
+    try await keepCheck(named: column.name)
     try await alter([.addColumn(declaration, ifNotExists: false)] + actions)
     try await note(column)
   }
@@ -53,11 +54,20 @@ extension MySQLTableChanges {
       throw SQLError(
         .featureNotSupported, "changing a generated column is not supported", hint: "Drop it and add it again.")
     }
-    if case .after(let other)? = column.position { _ = try self.column(other) }
+    if case .after(let other)? = column.position, try self.column(other) == index {
+      throw SQLError(mysql: 1054, "Unknown column '\(other)' in '\(table.name)'")
+    }
+    // A new counter needs the table locked until it is above all rows.
+    guard column.isAutoIncrement, old.identity == nil else { return try await redefine(index, as: column) }
+    try await session.atomically { () throws(SQLError) in try await redefine(index, as: column) }
+  }
+
+  private func redefine(_ index: Int, as column: MySQLDefinition.Column) async throws(SQLError) {
+    let old = table.columns[index]
     let declaration = try await definitions.declaration(of: column)
     var actions: [AlterTableAction] = []
     // The new definition brings its own check.
-    if table.checks.contains(where: { $0.name == old.name }) {
+    if seen.isColumnCheck(old.name) {
       actions.append(.dropConstraint(old.name, ifExists: false, isCascade: false))
     }
     if old.isGenerated {
@@ -129,7 +139,8 @@ extension MySQLTableChanges {
     let old = table.columns[index].name
     try checkIsFree(column: new, besides: index)
     guard old != new else { return }
-    let hasCheck = table.checks.contains { $0.name == old }
+    let hasCheck = seen.isColumnCheck(old)
+    try await keepCheck(named: new)
     for change in [AlterObjectStatement.Change.columnName(old, to: new)]
       + (hasCheck ? [.constraintName(old, to: new)] : [])
     {
@@ -167,7 +178,7 @@ extension MySQLTableChanges {
     for case .addColumn(var column) in all where column.type.isText {
       column.type.collation = collation
       changes.append(.changeColumn(column.name, column))
-      for case .addCheck(column.name, let check) in all { changes.append(.addCheck(name: column.name, check)) }
+      for case .addColumnCheck(column.name, let check) in all { changes.append(.addColumnCheck(column.name, check)) }
     }
     try await apply(changes)
   }

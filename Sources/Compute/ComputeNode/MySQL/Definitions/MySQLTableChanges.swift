@@ -54,12 +54,9 @@ struct MySQLTableChanges {
     case .dropKey(let name): try await drop(index(name))
     case .addForeignKey(let name, let key): try await add(key, named: name)
     case .addCheck(let name, let check):
-
-      try await alter(
-        .addConstraint(
-          ConstraintDeclaration(
-            name: name ?? Self.numbered("CONSTRAINT_", besides: table.checks.map(\.name)),
-            kind: .check(check.stored(as: .bool)))))
+      let name = name ?? Self.numbered("CONSTRAINT_", besides: table.checks.map(\.name))
+      try await add(check, named: name, isOfColumn: false)
+    case .addColumnCheck(let name, let check): try await add(check, named: name, isOfColumn: true)
     case .dropConstraint(let name):
       let own = (table.checks.map(\.name) + table.foreignKeys.map(\.name)).first {
         $0.lowercased() == name.lowercased()
@@ -80,7 +77,7 @@ struct MySQLTableChanges {
     case .comment(let text):
       try await definitions.run(.comment(CommentStatement(target: .relation(name, kind: "table"), text: text)))
     case .option(let option): try await setOptions([option.name: option.value.text])
-    case .rename(let new): try await definitions.rename(name, to: new)
+    case .rename(let new): try await definitions.renaming { () throws(SQLError) in try await definitions.rename(name, to: new) }
     case .addPartitions(let partitions):
       try await session.atomically { () throws(SQLError) in try await add(partitions) }
     case .dropPartitions(let names, let onlyRows): try await dropPartitions(names, onlyRows: onlyRows)
@@ -109,8 +106,24 @@ struct MySQLTableChanges {
   }
 
   static func numbered(_ prefix: String, from first: Int = 1, besides taken: [String]) -> String {
-    let taken = Set(taken.map { $0.lowercased() })
-    return (first...).lazy.map { prefix + String($0) }.first { !taken.contains($0.lowercased()) }!
+    (first...).lazy.map { prefix + String($0) }.first { name in !taken.contains { $0.lowercased() == name.lowercased() } }!
+  }
+
+  // MARK: Checks
+
+  private func add(_ check: MySQLDefinition.Written, named name: String, isOfColumn: Bool) async throws(SQLError) {
+    guard !table.checks.contains(where: { $0.name == name }) else {
+      throw SQLError(mysql: 1826, "Duplicate CHECK constraint name '\(name)'")
+    }
+    let isAmbiguous = !isOfColumn && table.columnNumber(name) != nil
+    try await setOptions([MySQLTable.checkOption(name): isAmbiguous ? "table" : nil])
+    try await alter(.addConstraint(ConstraintDeclaration(name: name, kind: .check(check.stored(as: .bool)))))
+  }
+
+  /// Keeps a check with the table before a column takes its name.
+  func keepCheck(named name: String) async throws(SQLError) {
+    guard table.checks.contains(where: { $0.name == name }) else { return }
+    try await setOptions([MySQLTable.checkOption(name): "table"])
   }
 
   // MARK: Keys
@@ -189,7 +202,7 @@ struct MySQLTableChanges {
     if let parent = try? session.catalog.table(key.table) {
       key.referencedColumns = try MySQLDefinitions.spelled(key.referencedColumns, as: parent.columns.map(\.name))
       var constraint = ConstraintDeclaration(
-        name: given ?? Self.numbered("\(table.name.prefix(54))_ibfk_", besides: table.foreignKeys.map(\.name)),
+        name: given ?? Self.numbered("\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: table.foreignKeys.map(\.name)),
         kind: .foreignKey(key))
       constraint.isNotValid = !session.checksForeignKeys
       try await alter(.addConstraint(constraint))
@@ -276,7 +289,7 @@ extension MySQLDefinition.Change {
     case .dropConstraint, .collation(_, converts: false): 0
     case .dropKey: 1
     case .dropColumn: 2
-    case .addKey, .addCheck: 4
+    case .addKey, .addCheck, .addColumnCheck: 4
     case .addForeignKey, .autoIncrement, .rename: 5
     default: 3
     }

@@ -5,10 +5,11 @@ import SQLTypes
 
 // Definitions in MySQL's syntax, as SHOW CREATE TABLE prints them.
 extension CatalogView {
-  package func mysqlDefinition(of table: TableDefinition) -> String {
+  /// - Parameter context: defaults of TIMESTAMP columns are shown in its time zone, in which the session would read them.
+  package func mysqlDefinition(of table: TableDefinition, context: ConversionContext) -> String {
     let seen = MySQLTable(table, image)
     func list(_ names: [String]) -> String { "(" + names.map { MySQLQuoting.name($0) }.joined(separator: ", ") + ")" }
-    var lines = seen.order.map { columnLine($0, seen) }
+    var lines = seen.order.map { columnLine($0, seen, context) }
     for index in seen.plainIndexes {
       let parts = index.definition.parts.enumerated().map { place, part in
         MySQLQuoting.name(table.name(of: part)) + (index.length(place).map { "(\($0))" } ?? "")
@@ -31,7 +32,7 @@ extension CatalogView {
         "CONSTRAINT \(MySQLQuoting.name(key.name)) FOREIGN KEY \(list(table.names(of: key.columns))) REFERENCES \(name) \(list(parent.names(of: key.referencedColumns)))"
           + actions.joined())
     }
-    lines += table.checks.filter { table.columnNumber($0.name) == nil }.map {
+    lines += table.checks.filter { !seen.isColumnCheck($0.name) }.map {
       "CONSTRAINT \(MySQLQuoting.name($0.name)) CHECK (\(mysqlText($0.expression)))"
     }
     let kind = image.schemas[table.schemaID]?.session == nil ? "" : "TEMPORARY "
@@ -59,7 +60,7 @@ extension CatalogView {
     return text + "(" + partitions.joined(separator: ",\n ") + ")"
   }
 
-  private func columnLine(_ index: Int, _ seen: MySQLTable) -> String {
+  private func columnLine(_ index: Int, _ seen: MySQLTable, _ context: ConversionContext) -> String {
     let (column, type) = (seen.table.columns[index], seen.type(index))
     var words = [MySQLQuoting.name(column.name), type.text]
     if let collation = type.collation, collation != seen.collation {
@@ -69,7 +70,7 @@ extension CatalogView {
       words.append("GENERATED ALWAYS AS (\(mysqlText(column.defaultExpression ?? ""))) \(type.storage)")
     } else {
       words.append(column.isNotNull ? "NOT NULL" : type.name == .timestamp ? "NULL" : "")
-      if let value = mysqlDefault(column, type)?.sql ?? (column.isNotNull ? nil : "NULL") {
+      if let value = mysqlDefault(column, type, context)?.sql ?? (column.isNotNull ? nil : "NULL") {
         words += ["DEFAULT", value]
       }
     }
@@ -77,7 +78,7 @@ extension CatalogView {
     if let comment = image.comment(on: seen.table.id, .column(seen.table.attributeNumber(ofColumn: index + 1))) {
       words += ["COMMENT", MySQLQuoting.text(comment)]
     }
-    if let check = seen.table.checks.first(where: { $0.name == column.name }) {
+    if let check = seen.table.checks.first(where: { $0.name == column.name }), seen.isColumnCheck(check.name) {
       words.append("CHECK (\(mysqlText(check.expression)))")
     }
     return words.filter { !$0.isEmpty }.joined(separator: " ")
@@ -94,21 +95,22 @@ extension CatalogView {
   }
 
   /// A check or a generated column, without its parentheses.
-  func mysqlText(_ stored: String) -> String { mysqlSource(stored).map { String($0.dropFirst().dropLast()) } ?? stored }
+  func mysqlText(_ stored: String) -> String { mysqlSource(stored).map { String($0.unicodeScalars.dropFirst().dropLast()) } ?? stored }
 
   /// A column's default as SQL, and without quotes.
-  package func mysqlDefault(_ column: ColumnDefinition, _ type: MySQLType) -> (sql: String, value: String)? {
+  package func mysqlDefault(_ column: ColumnDefinition, _ type: MySQLType, _ context: ConversionContext = .standard) -> (sql: String, value: String)? {
     guard let stored = column.defaultExpression, column.sequenceID == nil else { return nil }
     if column.isGenerated { return (mysqlText(stored), "") }
     if let text = mysqlSource(stored) { return (text, text) }
     let typed = try? analyzer.defaultValue(column)
     // The precision of a time is applied by a call.
-    guard let literal = typed?.literal ?? (stored.first == "'" ? typed?.children.first?.literal : nil) else {
+    guard let literal = typed?.literal ?? (stored.hasPrefix("'") ? typed?.children.first?.literal : nil) else {
       let text = ["now()", "CURRENT_TIMESTAMP"].contains(stored) ? "current_timestamp(6)" : "(\(stored))"
       return (text, text)
     }
     if literal.isNull { return nil }
-    let value = MySQLValue(literal, column.type.withoutDomain)
+    var value = MySQLValue(literal, column.type.withoutDomain)
+    if value.type.base == .timestamptz { value = .text(value.text(context)) }
     let bits = type.name == .bit ? "b'\(String(value.integer(), radix: 2))'" : nil
     return (bits ?? value.sql, bits ?? value.text())
   }

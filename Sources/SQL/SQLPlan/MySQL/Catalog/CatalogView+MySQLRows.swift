@@ -19,7 +19,8 @@ extension CatalogView {
           columnRows(MySQLTable(view.asTable, image)).map { named(view.schemaID, view.name, $0) }
         }
     case "statistics": rows(statistics)
-    case "table_constraints", "referential_constraints", "check_constraints": rows { constraintRows($0, relation) }
+    case "table_constraints", "referential_constraints", "check_constraints":
+      rows { held(on: $0.table.id).isEmpty ? [] : constraintRows($0, relation) }
     case "key_column_usage": rows(keyColumns)
     case "partitions": rows(partitionRows)
     case "views": mysqlViews.map(viewRow)
@@ -32,9 +33,22 @@ extension CatalogView {
       ]
     case "collations", "character_sets":
       MySQLCollation.all.filter { relation == "collations" || $0.isDefault }.map(collationRow)
-    case "user": image.roles.values.sorted { $0.name < $1.name }.map(userRow)
+    case "user":
+      image.roles.values.filter { role in reader.map { $0 == role.id || image.readsMySQLUsers($0) } ?? true }
+        .sorted { $0.name < $1.name }.map(userRow)
     default: []
     }
+  }
+
+  /// The reader's privileges on a relation, or on one of its columns.
+  private func held(on id: ObjectID, column: String? = nil) -> Privileges {
+    guard let reader else { return [.select, .insert, .update, .references] }
+    return image.privileges(of: reader, on: id, scope: column.flatMap { image.scope(ofColumn: $0, of: id) } ?? .object)
+  }
+
+  /// Whether the reader has a privilege on the table, or on all these columns.
+  private func areShown(_ columns: [Int], of table: TableDefinition) -> Bool {
+    !held(on: table.id).isEmpty || table.names(of: columns).allSatisfy { !held(on: table.id, column: $0).isEmpty }
   }
 
   /// Temporary objects are listed only if they are asked for by name.
@@ -80,7 +94,7 @@ extension CatalogView {
     named(
       view.schemaID, view.name,
       [
-        "view_definition": .text(view.query), "check_option": .text("NONE"), "is_updatable": .yes(false),
+        "view_definition": .text(held(on: view.id).contains(.select) ? view.query : ""), "check_option": .text("NONE"), "is_updatable": .yes(false),
         "definer": .text(roleName(view.ownerID.rawValue) + "@%"),
         "security_type": .text("DEFINER"), "character_set_client": .text("utf8mb4"),
         "collation_connection": .text(MySQLCollation.standard.name), "algorithm": .text("UNDEFINED"),
@@ -88,8 +102,11 @@ extension CatalogView {
   }
 
   private func columnRows(_ seen: MySQLTable) -> [CatalogRow] {
-    seen.order.enumerated().map { place, index in
+    seen.order.enumerated().compactMap { place, index in
       let (column, type) = (seen.table.columns[index], seen.type(index))
+      let words = held(on: seen.table.id, column: column.name).words.map { $0.lowercased() }
+      let privileges = ["select", "insert", "update", "references"].filter { words.contains($0) }
+      guard !privileges.isEmpty else { return nil }
       let standard = mysqlDefault(column, type)
       var row: CatalogRow = [
         "column_name": .text(column.name), "ordinal_position": .number(place + 1),
@@ -99,7 +116,7 @@ extension CatalogView {
         "extra": .text(
           column.sequenceID != nil
             ? "auto_increment" : column.isGenerated ? "\(type.storage) GENERATED" : type.updateClause.lowercased()),
-        "privileges": .text("select,insert,update,references"),
+        "privileges": .text(privileges.joined(separator: ",")),
         "is_generated": .text(column.isGenerated ? "ALWAYS" : "NEVER"),
         "column_comment": .text(
           image.comment(on: seen.table.id, .column(seen.table.attributeNumber(ofColumn: index + 1))) ?? ""),
@@ -128,7 +145,7 @@ extension CatalogView {
   }
 
   private func statistics(_ seen: MySQLTable) -> [CatalogRow] {
-    seen.plainIndexes.flatMap { index in
+    seen.plainIndexes.filter { areShown($0.definition.parts.map(\.column), of: seen.table) }.flatMap { index in
       index.definition.parts.enumerated().map { place, part in
         let column = seen.table.columns[part.column - 1]
         var row: CatalogRow = [
@@ -157,7 +174,7 @@ extension CatalogView {
     let checks = seen.table.checks.map { check -> CatalogRow in
       [
         "constraint_name": .text(check.name), "constraint_type": .text("CHECK"),
-        "level": .text(seen.column(named: check.name) == nil ? "Table" : "Column"),
+        "level": .text(seen.isColumnCheck(check.name) ? "Column" : "Table"),
         "check_clause": .text(mysqlText(check.expression)),
       ]
     }
@@ -178,7 +195,8 @@ extension CatalogView {
 
   private func keyColumns(_ seen: MySQLTable) -> [CatalogRow] {
     func rows(_ name: String, _ columns: [Int]) -> [CatalogRow] {
-      seen.table.names(of: columns).enumerated().map {
+      guard areShown(columns, of: seen.table) else { return [] }
+      return seen.table.names(of: columns).enumerated().map {
         ["constraint_name": .text(name), "column_name": .text($1), "ordinal_position": .number($0 + 1)]
       }
     }
