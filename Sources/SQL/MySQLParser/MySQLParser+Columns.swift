@@ -112,7 +112,7 @@ extension MySQLParser {
         take("key")
       case "comment": column.comment = try string()
       case "collate": column.type.collation = try .named(word())
-      case "check": 
+      case "check":
         let check = try written()
         others.append(constraint == nil ? .addColumnCheck(name, check) : .addCheck(name: constraint, check))
       case "as": (column.generation, column.type.isVirtual) = (try written(), true)

@@ -160,7 +160,8 @@ extension MySQLParser {
     switch value {
     case .column(_, true, _): return SelectTarget(expression: value, location: start)
     case .column(let parts, _, _): name = parts[parts.count - 1]
-    case .constant(.string(let text), _) where name != "?": name = String(text.unicodeScalars.drop { $0 == " " }.prefix(255))
+    case .constant(.string(let text), _) where name != "?":
+      name = String(text.unicodeScalars.drop { $0 == " " }.prefix(255))
     case _ where place > 1 && peek(-2).start == start && peek(-2).key == "_binary" && peek(-1).kind == .string:
       name = peek(-1).text
     case _ where token.start > start && peek(-1).start == start && peek(-1).kind == .string: name = peek(-1).text

@@ -159,7 +159,8 @@ package struct MySQLType: Sendable, Hashable {
     if !labels.isEmpty { return name == other.name && labels.starts(with: other.labels) { $0 == $1 } }
     if name != .binary, name != .json, other.name != .json, let maximumLength, let others = other.maximumLength {
       // CHAR drops trailing blanks, and the limit of TEXT counts bytes.
-      let countsCharacters = { (type: MySQLType) in type.name == .char || type.name == .varchar || !type.labels.isEmpty }
+      let countsCharacters = { (type: MySQLType) in type.name == .char || type.name == .varchar || !type.labels.isEmpty
+      }
       let width = countsCharacters(other) && !countsCharacters(self) ? 4 : 1
       return isText == other.isText && maximumLength >= others * width && (name != .char || other.name == .char)
     }

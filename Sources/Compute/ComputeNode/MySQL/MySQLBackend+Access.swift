@@ -22,7 +22,8 @@ extension MySQLBackend {
     let (image, role) = (session.image, session.roleID)
     let database = name.schema ?? variables.database
     let denial = SQLError(
-      mysql: 1142, "\(command) command denied to user '\(session.user)'@'%' for table `\(database ?? "")`.`\(name.name)`")
+      mysql: 1142,
+      "\(command) command denied to user '\(session.user)'@'%' for table `\(database ?? "")`.`\(name.name)`")
     guard let relation = try? session.catalog.relation(name) else {
       if !session.isSuperuser, let schema = database.flatMap({ image.schema(named: $0) }),
         image.privileges(of: role, on: schema.id, scope: .contents).isEmpty,

@@ -176,7 +176,8 @@ final class MySQLBackend {
       var rows: [[String]] = []
       for name in names {
         rows.append([
-          "\(name.schema ?? variables.database ?? "").\(try describable(name, .anyOnColumn, command: verb.uppercased()).name)", verb, "status", "OK",
+          "\(name.schema ?? variables.database ?? "").\(try describable(name, .anyOnColumn, command: verb.uppercased()).name)",
+          verb, "status", "OK",
         ])
       }
       try await send(["Table", "Op", "Msg_type", "Msg_text"], rows.map { $0.map(StoredValue.text) })

@@ -164,7 +164,13 @@ struct MySQLShow {
     switch try relation(.anyOnRelation, command: "SHOW") {
     case .table(let table) where show.subject == "create table":
       try await backend.send(
-        ["Table", "Create Table"], [[.text(table.name), .text(session.catalogView.mysqlDefinition(of: table, context: session.conversionContext))]])
+        ["Table", "Create Table"],
+        [
+          [
+            .text(table.name),
+            .text(session.catalogView.mysqlDefinition(of: table, context: session.conversionContext)),
+          ]
+        ])
     case .sequence(let sequence):
       let text =
         "CREATE SEQUENCE \(MySQLQuoting.name(sequence.name)) start with \(sequence.start) minvalue \(sequence.minimum) maxvalue \(sequence.maximum)"

@@ -45,7 +45,9 @@ extension WriteExecution {
   private func advance(_ id: ObjectID, past value: Int64) async throws(SQLError) {
     let (sequences, user) = (session.services.sequences, session.user)
     while let missing = sequences.pass(value, id) {
-      try await session.waiting { () throws(SQLError) in try await sequences.extend(id, principal: user, demand: missing) }
+      try await session.waiting { () throws(SQLError) in
+        try await sequences.extend(id, principal: user, demand: missing)
+      }
     }
   }
 

@@ -30,7 +30,8 @@ extension InsertPlanner {
       return "EXISTS (SELECT 1 FROM \(slot: .table(0)) WHERE \(tests.joined(separator: " AND ")))"
     }
     let state = SQLText(value: .text(SQLState.generatedValueTaken.rawValue))
-    let refusal: SQLText = "pg_raise(\(state), 'Rows keep taking the next values of AUTO_INCREMENT; repeat the statement')"
+    let refusal: SQLText =
+      "pg_raise(\(state), 'Rows keep taking the next values of AUTO_INCREMENT; repeat the statement')"
     let isTaken: SQLText = "\(parameter: table.columns.count + 1) AND (\(searches.joined(separator: " OR ")))"
     return "(CASE WHEN \(isTaken) THEN \(refusal) ELSE \(places[column]) END)"
   }

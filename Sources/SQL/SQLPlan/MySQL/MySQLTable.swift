@@ -61,7 +61,9 @@ package struct MySQLTable {
 
   /// Whether a check was declared with a column. It has that column's name then, and MODIFY replaces it.
   package func isColumnCheck(_ name: String) -> Bool {
-    guard let check = table.checks.first(where: { $0.name == name }), table.columnNumber(name) != nil else { return false }
+    guard let check = table.checks.first(where: { $0.name == name }), table.columnNumber(name) != nil else {
+      return false
+    }
     return table.options[Self.checkOption(name)] == nil && check.expression.contains("mysql.expression(")
   }
 

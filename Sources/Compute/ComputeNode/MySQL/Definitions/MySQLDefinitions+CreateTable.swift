@@ -96,7 +96,8 @@ extension MySQLDefinitions {
     _ = try backend.describable(source, .select, command: "SELECT")
     guard
       case .definition(.createTable(var table)) = try MySQLParser.parse(
-        session.catalogView.mysqlDefinition(of: session.catalog.table(source), context: session.conversionContext), mode: []
+        session.catalogView.mysqlDefinition(of: session.catalog.table(source), context: session.conversionContext),
+        mode: []
       ).statement
     else {
       throw SQLError(.internalError, "the definition of \"\(source.name)\" cannot be read")

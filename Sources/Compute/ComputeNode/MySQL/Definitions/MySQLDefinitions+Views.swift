@@ -53,7 +53,9 @@ extension MySQLDefinitions {
     else { return view.query }
     var columns: [ObjectID: [(old: String, new: String)]] = [:]
     for old in view.dependencies.compactMap({ before.tables[$0] }) {
-      guard case .table(let new)? = image.relation(named: old.name, in: old.schemaID), new.id != old.id else { continue }
+      guard case .table(let new)? = image.relation(named: old.name, in: old.schemaID), new.id != old.id else {
+        continue
+      }
       columns[new.id] = MySQLTable(old, before).order.map { (old.columns[$0].name, old.columns[$0].name) }
     }
     return (try? planner.query(of: view, writtenFor: image, columns: columns)) ?? view.query

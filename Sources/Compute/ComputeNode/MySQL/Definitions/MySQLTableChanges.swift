@@ -77,7 +77,8 @@ struct MySQLTableChanges {
     case .comment(let text):
       try await definitions.run(.comment(CommentStatement(target: .relation(name, kind: "table"), text: text)))
     case .option(let option): try await setOptions([option.name: option.value.text])
-    case .rename(let new): try await definitions.renaming { () throws(SQLError) in try await definitions.rename(name, to: new) }
+    case .rename(let new):
+      try await definitions.renaming { () throws(SQLError) in try await definitions.rename(name, to: new) }
     case .addPartitions(let partitions):
       try await session.atomically { () throws(SQLError) in try await add(partitions) }
     case .dropPartitions(let names, let onlyRows): try await dropPartitions(names, onlyRows: onlyRows)
@@ -106,7 +107,8 @@ struct MySQLTableChanges {
   }
 
   static func numbered(_ prefix: String, from first: Int = 1, besides taken: [String]) -> String {
-    (first...).lazy.map { prefix + String($0) }.first { name in !taken.contains { $0.lowercased() == name.lowercased() } }!
+    (first...).lazy.map { prefix + String($0) }.first { name in !taken.contains { $0.lowercased() == name.lowercased() }
+    }!
   }
 
   // MARK: Checks
@@ -202,7 +204,9 @@ struct MySQLTableChanges {
     if let parent = try? session.catalog.table(key.table) {
       key.referencedColumns = try MySQLDefinitions.spelled(key.referencedColumns, as: parent.columns.map(\.name))
       var constraint = ConstraintDeclaration(
-        name: given ?? Self.numbered("\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: table.foreignKeys.map(\.name)),
+        name: given
+          ?? Self.numbered(
+            "\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: table.foreignKeys.map(\.name)),
         kind: .foreignKey(key))
       constraint.isNotValid = !session.checksForeignKeys
       try await alter(.addConstraint(constraint))
@@ -229,7 +233,11 @@ struct MySQLTableChanges {
     var lower = types.map { _ in PartitionBoundDeclaration.RangeDatum.minimum }
     if case .range(_, let ends)? = session.image.partitions(of: table.id).max(by: { $0.id < $1.id })?.partition?.bound {
       lower = zip(ends, types).map {
-        if case .value(let value) = $0 { .value(.string(TypeOutput.text(value, as: $1, context: session.conversionContext) ?? "")) } else { .maximum }
+        if case .value(let value) = $0 {
+          .value(.string(TypeOutput.text(value, as: $1, context: session.conversionContext) ?? ""))
+        } else {
+          .maximum
+        }
       }
     }
     for (place, partition) in partitions.enumerated() {

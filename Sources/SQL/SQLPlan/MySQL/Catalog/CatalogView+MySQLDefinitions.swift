@@ -95,10 +95,14 @@ extension CatalogView {
   }
 
   /// A check or a generated column, without its parentheses.
-  func mysqlText(_ stored: String) -> String { mysqlSource(stored).map { String($0.unicodeScalars.dropFirst().dropLast()) } ?? stored }
+  func mysqlText(_ stored: String) -> String {
+    mysqlSource(stored).map { String($0.unicodeScalars.dropFirst().dropLast()) } ?? stored
+  }
 
   /// A column's default as SQL, and without quotes.
-  package func mysqlDefault(_ column: ColumnDefinition, _ type: MySQLType, _ context: ConversionContext = .standard) -> (sql: String, value: String)? {
+  package func mysqlDefault(_ column: ColumnDefinition, _ type: MySQLType, _ context: ConversionContext = .standard)
+    -> (sql: String, value: String)?
+  {
     guard let stored = column.defaultExpression, column.sequenceID == nil else { return nil }
     if column.isGenerated { return (mysqlText(stored), "") }
     if let text = mysqlSource(stored) { return (text, text) }

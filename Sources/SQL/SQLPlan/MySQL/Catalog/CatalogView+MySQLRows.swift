@@ -94,7 +94,8 @@ extension CatalogView {
     named(
       view.schemaID, view.name,
       [
-        "view_definition": .text(held(on: view.id).contains(.select) ? view.query : ""), "check_option": .text("NONE"), "is_updatable": .yes(false),
+        "view_definition": .text(held(on: view.id).contains(.select) ? view.query : ""), "check_option": .text("NONE"),
+        "is_updatable": .yes(false),
         "definer": .text(roleName(view.ownerID.rawValue) + "@%"),
         "security_type": .text("DEFINER"), "character_set_client": .text("utf8mb4"),
         "collation_connection": .text(MySQLCollation.standard.name), "algorithm": .text("UNDEFINED"),
