@@ -12,7 +12,7 @@ struct DocumentPath {
   private var steps: [Step] = []
 
   init?(_ text: String) {
-    var rest = text.drop { $0 == " " }
+    var rest = text.unicodeScalars.drop { $0 == " " }
     guard rest.popFirst() == "$" else { return nil }
     while let mark = rest.popFirst() {
       switch mark {
@@ -22,21 +22,21 @@ struct DocumentPath {
           defer { isEscaped = !isEscaped && character == "\\" }
           return isEscaped || character != "\""
         }
-        guard case .string(let key)? = try? JSONParser.parse("\"\(inner)\"") else { return nil }
+        guard case .string(let key)? = try? JSONParser.parse("\"\(String(inner))\"") else { return nil }
         steps.append(.member(key))
         rest = rest[inner.endIndex...].dropFirst()
       case ".":
-        let key = rest.first == "*" ? rest.prefix(1) : rest.prefix { !".[*".contains($0) }
-        steps.append(key == "*" ? .anyMember : .member(String(key)))
+        let key = rest.first == "*" ? rest.prefix(1) : rest.prefix { !".[*".unicodeScalars.contains($0) }
+        steps.append(key.first == "*" ? .anyMember : .member(String(key)))
         rest = rest[key.endIndex...]
       case "[":
-        let inner = rest.prefix { $0 != "]" }
+        let inner = String(rest.prefix { $0 != "]" })
         guard
           let step = inner == "*"
             ? Step.anyElement : inner == "last" ? .element(-1) : Int32(inner).map({ .element(Int($0)) })
         else { return nil }
         steps.append(step)
-        rest = rest[inner.endIndex...].dropFirst()
+        rest = rest.drop { $0 != "]" }.dropFirst()
       case "*" where rest.popFirst() == "*" && !steps.contains(.anyDepth): steps.append(.anyDepth)
       default: return nil
       }

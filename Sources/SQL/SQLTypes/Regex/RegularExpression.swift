@@ -64,6 +64,7 @@ package struct RegularExpression: Sendable {
       guard let whole = match[0] else { continue }
       result.append(contentsOf: subject.scalars[position..<whole.lowerBound])
       RegularExpression.expand(template, match, subject, into: &result)
+      guard String(result).utf8.count <= TextFunctions.maximumBytes else { throw TextFunctions.tooLarge }
       position = whole.upperBound
     }
     result.append(contentsOf: subject.scalars[position...])

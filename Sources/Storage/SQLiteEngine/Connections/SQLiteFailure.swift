@@ -45,14 +45,14 @@ enum SQLiteFailure {
   }
 
   private static func constraint(_ code: Int32, _ text: String, tablet: TabletID?) -> EngineFailure.Constraint? {
-    guard let colon = text.firstIndex(of: ":") else { return nil }
-    let subject = text[text.index(after: colon)...].drop { $0 == " " }
+    guard let colon = text.firstRange(of: ": ") else { return nil }
+    let subject = text[colon.upperBound...]
     let table = tablet.map { TabletSchema.tableName($0) + "." } ?? ""
     switch code {
     case violatedCheck:
       return .check(name: String(subject))
     case violatedNotNull:
-      return .notNull(column: String(subject.hasPrefix(table) ? subject.dropFirst(table.count) : subject))
+      return .notNull(column: String(subject).replacing(table, with: "", maxReplacements: 1))
     case violatedUnique where subject.hasPrefix("index '"):
       return TabletSchema.indexID(subject.dropFirst(7).dropLast()).map { .index($0) }
     case violatedUnique:
@@ -66,16 +66,7 @@ enum SQLiteFailure {
 
   /// "t1.a, t1.b" gives a and b. A column's name may contain a comma.
   private static func columns(_ subject: Substring, table: String) -> [String] {
-    var columns: [String] = []
-    var rest = subject.hasPrefix(table) ? subject.dropFirst(table.count) : subject
-    let separator = ", " + table
-    while true {
-      guard let end = rest.indices.first(where: { rest[$0...].hasPrefix(separator) }) else { break }
-      columns.append(String(rest[..<end]))
-      rest = rest[end...].dropFirst(separator.count)
-    }
-    columns.append(String(rest))
-    return columns
+    (", " + subject).split(separator: ", " + table, omittingEmptySubsequences: false).dropFirst().map(String.init)
   }
 
   /// The error without table and constraint names, which the compute node adds.

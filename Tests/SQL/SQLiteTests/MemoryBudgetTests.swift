@@ -1,0 +1,29 @@
+import SQLTypes
+import Testing
+
+@testable import SQLite
+
+@Suite("Memory budget")
+struct MemoryBudgetTests {
+  private static let endless = "WITH RECURSIVE r(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r) "
+
+  @Test(
+    "A statement over its budget fails with 53200, and its transaction and connection go on",
+    arguments: [
+      endless + "SELECT pg_string_agg(hex(zeroblob(500000 + n)), ',') FROM r",
+      endless + "SELECT hex(zeroblob(2000000 + n)) AS t FROM r ORDER BY t",
+      "SELECT pg_repeat('ab', 100000000)", "SELECT hex(zeroblob(200000000))",
+    ])
+  func exceeds(sql: String) throws {
+    let database = try SQLiteDatabase(.memory)
+    try PostgresFunctions.register(on: database, context: SessionContext())
+    try database.execute("CREATE TABLE t (n); BEGIN; INSERT INTO t VALUES (7)")
+    let budget = MemoryBudget(workMemoryBytes: 0)
+    MemoryBudget.current = budget
+    defer { withExtendedLifetime(budget) { MemoryBudget.current = nil } }
+    let error = #expect(throws: SQLiteError.self) { try database.query(sql) }
+    #expect(error?.sqlError.sqlState == .outOfMemory)
+    #expect(error?.sqlError.message == "the statement needs more memory than work_mem allows")
+    #expect(try database.query("SELECT n FROM t") == [[.integer(7)]])
+  }
+}
