@@ -29,6 +29,8 @@ extension MetaFaults {
         let load = RecordedLoad(group)
         await load.start()
         try await load.progress(50)
+        let head = group.directory + "/head.json"
+        try await group.kunlog(["log", "head", "--json"]).output.write(toFile: head, atomically: true, encoding: .utf8)
         let file = group.directory + "/meta.backup"
         let backup = try await group.kunlog(["meta", "backup", file, "--json"])
         #expect(backup.code == .code(0), "\(backup.errors)")
@@ -91,6 +93,12 @@ extension MetaFaults {
           digests.insert(verified.imageDigest)
         }
         #expect(digests.count == 1)
+        let access = [
+          "--endpoints", "127.0.0.1:\(ports[11]!)", "--certificate", group.directory + "/tester.pem", "--key",
+          group.directory + "/tester.key", "--authority", group.directory + "/ca.pem",
+        ]
+        let continued = try await group.kunlog(["log", "prove", "--from", head] + access, isOffline: true)
+        #expect(continued.code == .code(0), "\(continued.errors)")
 
         // One that still has the old identity is told so, be it a node or a client.
         try await group.kill(1)
