@@ -29,8 +29,7 @@ extension MetaFaults {
         let load = RecordedLoad(group)
         await load.start()
         try await load.progress(50)
-        let head = group.directory + "/head.json"
-        try await group.kunlog(["log", "head", "--json"]).output.write(toFile: head, atomically: true, encoding: .utf8)
+        let head = try await group.kunlog(["log", "head", "--json"]).output
         let file = group.directory + "/meta.backup"
         let backup = try await group.kunlog(["meta", "backup", file, "--json"])
         #expect(backup.code == .code(0), "\(backup.errors)")
@@ -93,12 +92,7 @@ extension MetaFaults {
           digests.insert(verified.imageDigest)
         }
         #expect(digests.count == 1)
-        let access = [
-          "--endpoints", "127.0.0.1:\(ports[11]!)", "--certificate", group.directory + "/tester.pem", "--key",
-          group.directory + "/tester.key", "--authority", group.directory + "/ca.pem",
-        ]
-        let continued = try await group.kunlog(["log", "prove", "--from", head] + access, isOffline: true)
-        #expect(continued.code == .code(0), "\(continued.errors)")
+        try await group.expectLog(at: ports[11]!, continues: head)
 
         // One that still has the old identity is told so, be it a node or a client.
         try await group.kill(1)
@@ -175,5 +169,20 @@ extension MetaProcesses {
       ] + members, output: .append(logFile(id)), errors: .append(logFile(id)))
     adopt(process, id)
     return process
+  }
+}
+
+extension MetaProcesses {
+  /// Checks that the meta node on a port proves that its log continues a head.
+  fileprivate func expectLog(at port: Int, continues head: String) async throws {
+    let file = directory + "/head.json"
+    try head.write(toFile: file, atomically: true, encoding: .utf8)
+    let access = [
+      "--endpoints", "127.0.0.1:\(port)", "--certificate", directory + "/tester.pem", "--key",
+      directory + "/tester.key",
+      "--authority", directory + "/ca.pem",
+    ]
+    let proof = try await kunlog(["log", "prove", "--from", file] + access, isOffline: true)
+    #expect(proof.code == .code(0), "\(proof.errors)")
   }
 }
