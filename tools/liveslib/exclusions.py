@@ -34,10 +34,12 @@ MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
 
 # Kunlog refuses these, so the reference server does not get them, and the life goes on.
 REFUSALS = [
-    Exclusion("sql.md, ALTER TABLE: another type for a column that a generated column uses", kunlog="^0A000: .*generated column"),
+    Exclusion("sql.md, ALTER TABLE: another type for a column that a generated column uses", kunlog="^(0A000|1235): .*used by a gen"),
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
-    Exclusion("sql.md, Keys: of types with several texts for one value; arrays for partitions", kunlog="^0A000: .*keys of type"),
+    Exclusion(
+        "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
+        kunlog="^0A000: .*(keys of|unique indexes over) type"),
 ]
 
 # If both servers have failed, the life goes on. If only one has, their rows differ, and the life ends without a finding.
@@ -53,6 +55,7 @@ DIFFERENCES = [
     Exclusion(
         "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
         r"^(UPDATE|MERGE) .*SET (.*, )?(\S+) = [^,]*\3", "^(23505|1062): ", SUCCESS),
+    Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
 
