@@ -59,7 +59,7 @@ final class SampleCluster {
     case .write(.rowwise): throw SQLError(.featureNotSupported, "only a compute node writes row by row")
     }
     return rows.map { row in
-      zip(row, analyzed.columns).map { TypeOutput.text($0, as: $1.type) ?? "null" }
+      zip(row, analyzed.columns).map { TypeOutput.text($0, as: $1.type, context: .standard) ?? "null" }
     }
   }
 

@@ -115,11 +115,11 @@ struct TypeConversionTests {
       ),
     ]
     for (text, type, bytes) in cases {
-      let value = try TypeInput.parse(text, as: type)
-      #expect(try BinaryFormat.encode(value, as: type) == bytes)
-      #expect(try BinaryFormat.decode(bytes, as: type) == value)
+      let value = try TypeInput.parse(text, as: type, context: .standard)
+      #expect(try BinaryFormat.encode(value, as: type, context: .standard) == bytes)
+      #expect(try BinaryFormat.decode(bytes, as: type, context: .standard) == value)
     }
-    #expect(throws: SQLError.self) { try BinaryFormat.decode([1, 2, 3], as: .int4) }
+    #expect(throws: SQLError.self) { try BinaryFormat.decode([1, 2, 3], as: .int4, context: .standard) }
   }
 
   @Test("rows survive their encoding, and damaged bytes are refused")

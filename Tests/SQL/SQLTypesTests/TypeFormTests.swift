@@ -5,7 +5,7 @@ import Testing
 @Suite("Types with a form of their own")
 struct TypeFormTests {
   private func roundTrip(_ text: String, _ type: SQLType) throws -> String? {
-    TypeOutput.text(try TypeInput.parse(text, as: type), as: type)
+    TypeOutput.text(try TypeInput.parse(text, as: type, context: .standard), as: type, context: .standard)
   }
 
   @Test(
@@ -21,7 +21,7 @@ struct TypeFormTests {
   @Test("addresses sort by network, then by the length of the prefix, then by the whole address")
   func addressOrder() throws {
     let sorted = ["10.0.0.0/8", "10.5.0.0/8", "10.0.0.0/16", "10.0.0.1", "10.1.0.0/16", "::1"]
-    let stored = try sorted.map { try TypeInput.parse($0, as: .inet).blobValue ?? [] }
+    let stored = try sorted.map { try TypeInput.parse($0, as: .inet, context: .standard).blobValue ?? [] }
     for (one, next) in zip(stored, stored.dropFirst()) { #expect(one.lexicographicallyPrecedes(next)) }
   }
 
@@ -42,7 +42,7 @@ struct TypeFormTests {
     let sorted = [
       "empty", "(,1)", "[-100,1)", "[-12,1)", "[-1.5,1)", "[0,1)", "[0.05,1)", "[0.5,1)", "(0.5,1)", "[7,20)",
     ]
-    let stored = try sorted.map { try TypeInput.parse($0, as: .numrange).blobValue ?? [] }
+    let stored = try sorted.map { try TypeInput.parse($0, as: .numrange, context: .standard).blobValue ?? [] }
     for (one, next) in zip(stored, stored.dropFirst()) { #expect(one.lexicographicallyPrecedes(next)) }
   }
 
@@ -61,7 +61,7 @@ struct TypeFormTests {
     let bytes = stride(from: 0, to: digits.count, by: 2).compactMap { UInt8(String(digits[$0...$0 + 1]), radix: 16) }
     let read = try #require(SQLType(argument: bytes))
     #expect(read.displayName == "pair[]")
-    #expect(TypeOutput.text(.text("{\"(1,5)\"}"), as: read) == "{\"(\\\"it's $1\\\",5)\"}")
+    #expect(TypeOutput.text(.text("{\"(1,5)\"}"), as: read, context: .standard) == "{\"(\\\"it's $1\\\",5)\"}")
   }
 
   @Test("parts of arrays")

@@ -60,11 +60,13 @@ struct ExtremeArgumentsTests {
       let type = SQLType(oid: entry.oid)
       for modifier in [-1, 0, 4, 5, 65_540, 10_485_764] as [Int32] {
         let value = values.next(type)
-        _ = TypeOutput.text(value, as: type.with(modifier: modifier))
-        _ = try? BinaryFormat.encode(value, as: type.with(modifier: modifier))
-        for text in ExtremeValues.texts { _ = try? TypeInput.parse(text, as: type.with(modifier: modifier)) }
+        _ = TypeOutput.text(value, as: type.with(modifier: modifier), context: .standard)
+        _ = try? BinaryFormat.encode(value, as: type.with(modifier: modifier), context: .standard)
+        for text in ExtremeValues.texts {
+          _ = try? TypeInput.parse(text, as: type.with(modifier: modifier), context: .standard)
+        }
         for bytes in [[], [0], [UInt8](repeating: 255, count: 12), [UInt8](repeating: 0, count: 16)] as [[UInt8]] {
-          _ = try? BinaryFormat.decode(bytes, as: type.with(modifier: modifier))
+          _ = try? BinaryFormat.decode(bytes, as: type.with(modifier: modifier), context: .standard)
         }
       }
     }
@@ -155,7 +157,7 @@ private struct ExtremeValues {
   }
 
   private mutating func array(of element: SQLType) -> String {
-    let texts = (0..<4).map { _ in TypeOutput.text(next(element), as: element) }
+    let texts = (0..<4).map { _ in TypeOutput.text(next(element), as: element, context: .standard) }
     switch below(4) {
     case 0: return "{}"
     case 1: return ArrayText.text(texts)

@@ -26,8 +26,10 @@ struct SmallDecimalTests {
     var values: [NumericValue] = []
     for text in numbers(seed: seed) {
       let value = try NumericValue(parsing: text)
-      #expect(try TypeInput.parse(text, as: .numeric) == .text(value.text))
-      #expect((try? TypeInput.parse(text, as: limited))?.textValue == (try? value.fitted(to: limited))?.text)
+      #expect(try TypeInput.parse(text, as: .numeric, context: .standard) == .text(value.text))
+      #expect(
+        (try? TypeInput.parse(text, as: limited, context: .standard))?.textValue
+          == (try? value.fitted(to: limited))?.text)
       try database.run("INSERT INTO t VALUES (?1)", [.text(value.text)])
       values.append(value)
     }

@@ -18,6 +18,11 @@ extension TableAlteration {
     guard conversions[number] == nil else {
       throw SQLError(.featureNotSupported, "cannot alter type of column \"\(name)\" twice")
     }
+    guard using == nil || !old.isGenerated else {
+      throw SQLError(
+        .invalidColumnDefinition, "cannot specify USING when altering type of generated column",
+        detail: "Column \"\(name)\" is a generated column.")
+    }
     if let dependent = generatedColumns(from: name).first {
       throw SQLError(
         .featureNotSupported, "cannot alter type of a column used by a generated column",

@@ -55,6 +55,16 @@ extension Decision {
     for (column, target) in zip(columns, referenced) {
       try checkTypes(table.columns[column - 1], other.columns[target - 1], constraint: name)
     }
+    if columns.contains(where: { table.columns[$0 - 1].isGenerated }) {
+      // These actions would write the column.
+      let (update, delete) = (draft.options.onUpdate, draft.options.onDelete)
+      let isWritten = [.cascade, .setNull, .setDefault].contains(update)
+      guard !isWritten, ![.setNull, .setDefault].contains(delete) else {
+        throw Rejection(
+          .syntaxError,
+          "invalid ON \(isWritten ? "UPDATE" : "DELETE") action for foreign key constraint containing generated column")
+      }
+    }
     let setColumns = try numbers(draft.setColumns, of: table)
     for (number, name) in zip(setColumns, draft.setColumns) where !columns.contains(number) {
       throw Rejection(

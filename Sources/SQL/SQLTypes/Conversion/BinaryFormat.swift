@@ -4,7 +4,7 @@ package enum BinaryFormat {
   /// The binary form of a stored value, nil for NULL.
   /// - Throws: 0A000 for an unsupported type.
   package static func encode(
-    _ value: StoredValue, as type: SQLType, context: ConversionContext = .standard
+    _ value: StoredValue, as type: SQLType, context: ConversionContext
   ) throws(SQLError) -> [UInt8]? {
     if value.isNull { return nil }
     switch type.oid {
@@ -44,7 +44,7 @@ package enum BinaryFormat {
   /// A stored value from its binary form.
   /// - Throws: 22P03 for bytes of the wrong length or content, 22021 for text that is not UTF-8.
   package static func decode(
-    _ bytes: [UInt8], as type: SQLType, context: ConversionContext = .standard
+    _ bytes: [UInt8], as type: SQLType, context: ConversionContext
   ) throws(SQLError) -> StoredValue {
     switch type.oid {
     case SQLType.bool.oid: return .boolean(try fixed(bytes, 1)[0] != 0)

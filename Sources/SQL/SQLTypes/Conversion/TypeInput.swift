@@ -3,7 +3,7 @@ package enum TypeInput {
   /// The stored value of a text, with the type's modifier applied as in an assignment.
   /// - Throws: 22P02 and similar errors, in PostgreSQL's words; 0A000 for a type without values.
   package static func parse(
-    _ text: String, as type: SQLType, context: ConversionContext = .standard
+    _ text: String, as type: SQLType, context: ConversionContext
   ) throws(SQLError) -> StoredValue {
     switch type.oid {
     case SQLType.text.oid, SQLType.unknown.oid, SQLType.cstring.oid, SQLType.pgNodeTree.oid: return .text(text)

@@ -2,7 +2,7 @@
 package enum TypeOutput {
   /// The text of a stored value, nil for NULL. A value of an unexpected storage class is printed unchanged.
   package static func text(
-    _ value: StoredValue, as type: SQLType, context: ConversionContext = .standard
+    _ value: StoredValue, as type: SQLType, context: ConversionContext
   ) -> String? {
     switch value {
     case .null: return nil
@@ -64,7 +64,7 @@ package enum TypeOutput {
 
   /// The text of a cast to text: like the output function's, but a boolean is spelled out and `char(n)` is not padded.
   package static func castText(
-    _ value: StoredValue, as type: SQLType, context: ConversionContext = .standard
+    _ value: StoredValue, as type: SQLType, context: ConversionContext
   ) -> String? {
     if type.oid == SQLType.bool.oid, case .integer(let integer) = value { return integer != 0 ? "true" : "false" }
     if type.oid == SQLType.bpchar.oid, case .text(let text) = value { return text }

@@ -90,7 +90,7 @@ struct TableRecover: AsyncParsableCommand {
     let pairs = (try? RowCodec.decodeRows(row, columnCount: 2)) ?? []
     let values = pairs.map { pair in
       let name = pair[0].textValue ?? ""
-      let value = TypeOutput.text(pair[1], as: columns.first { $0.name == name }?.type ?? .text)
+      let value = TypeOutput.text(pair[1], as: columns.first { $0.name == name }?.type ?? .text, context: .standard)
       return "\(name) = \(value.map(JSONDocument.quoted) ?? "NULL")"
     }
     return "(\(values.joined(separator: ", ")))"
