@@ -3,6 +3,7 @@
 import contextlib
 import datetime
 import decimal
+import io
 import socket
 import subprocess
 import sys
@@ -168,6 +169,73 @@ def counters() -> None:
     same(ask(connect(), "SELECT lower(page), n FROM hit ORDER BY page"), [("a", 18), ("b", 18)])
 
 
+def taken_ids() -> None:
+    """Rows get the next values of this node's range from elsewhere. No later statement harms them or loses its own row."""
+    near, far = connect(local_infile=True), connect(port=PORT + 4)
+    pg = psycopg.connect(f"postgresql://abc:abc@127.0.0.1:{PORT + 2}/postgres", autocommit=True)
+    ask(pg, "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'")
+    with tempfile.NamedTemporaryFile("w") as file:
+        print("new", file=file, flush=True)
+        for table, layout in (("ticket", ""), ("spread", "PARTITION BY HASH (id) PARTITIONS 3"), ("watched", "")):
+            ask(near, f"CREATE TABLE {table} (id int AUTO_INCREMENT PRIMARY KEY, v varchar(9)) {layout}")
+            if table == "watched":
+                ask(pg, "CREATE TRIGGER keep BEFORE INSERT ON watched FOR EACH ROW EXECUTE FUNCTION keep()")
+            writes = (
+                f"INSERT {table} (v) VALUES ('new')", f"REPLACE {table} (v) VALUES ('new')",
+                f"INSERT IGNORE {table} (v) SELECT 'new'", f"LOAD DATA LOCAL INFILE '{file.name}' INTO TABLE {table} (v)",
+                f"INSERT {table} (v) VALUES ('new') ON DUPLICATE KEY UPDATE v = 'lost'")
+            for number, sql in enumerate(writes):
+                ask(near, f"INSERT {table} (v) VALUES ('own'), ('own'), ('own')")
+                ask(near, f"INSERT {table} (v) VALUES ('own')")
+                last = ask(near, "SELECT LAST_INSERT_ID()")[0][0]
+                ask((far, pg)[number % 2], f"INSERT INTO {table} VALUES ({last + 1}, 'given'), ({last + 2}, 'given')")
+                ask(near, "BEGIN" if number > 2 else "DO 0")
+                ask(near, sql)
+                same(ask(near, f"SELECT v FROM {table} WHERE id = LAST_INSERT_ID()"), [("new",)])
+                ask(near, "COMMIT")
+            same(ask(far, f"SELECT v, count(*) FROM {table} GROUP BY v ORDER BY v"), [("given", 10), ("new", 5), ("own", 20)])
+
+
+def binary_parameters() -> None:
+    ask(connect(), "CREATE TABLE picture (name varchar(9), raw blob)")
+    every = bytes(range(256))
+    for charset in ("utf8mb4", "latin1"):
+        with connector(use_pure=True, charset=charset).cursor(prepared=True) as cursor:
+            for value in (every, io.BytesIO(every)):
+                cursor.execute("INSERT picture VALUES ('a', ?)", (value,))
+            cursor.execute("SELECT char_length(?), ? = 'A'", (io.BytesIO("é".encode()), io.BytesIO(b"a")))
+            same(cursor.fetchall(), [(2, 0)])
+            cursor.execute("SELECT DISTINCT raw FROM picture WHERE name = ?", (io.BytesIO(b"A"),))
+            same(cursor.fetchall(), [(every,)])
+
+
+def definitions() -> None:
+    """Only those with a privilege on a table see how it is defined."""
+    root = connect()
+    for sql in ("CREATE DATABASE hr", "CREATE TABLE hr.closed (a int)", "CREATE TABLE hr.open (a int)",
+                "CREATE TABLE hr.part (a int, pay int DEFAULT 7, KEY (a), KEY (pay), CHECK (pay > 0))",
+                "CREATE VIEW hr.seen AS SELECT a FROM hr.open", "CREATE VIEW hr.unseen AS SELECT 1 AS a",
+                "GRANT SELECT (a) ON hr.part TO eve IDENTIFIED BY 'abc'", "GRANT INSERT ON hr.open TO eve",
+                "GRANT SELECT ON hr.seen TO eve"):
+        ask(root, sql)
+    eve = connect(user="eve", database="hr")
+    for sql in ("SHOW CREATE TABLE closed", "SHOW CREATE TABLE part", "SHOW CREATE TABLE missing", "SHOW CREATE VIEW unseen",
+                "DESCRIBE closed", "SHOW INDEX FROM closed", "CREATE TEMPORARY TABLE c LIKE open", "SELECT * FROM mysql.user",
+                "PREPARE p FROM 'SELECT * FROM closed'", "CHECK TABLE closed"):
+        with fails(1142):
+            ask(eve, sql)
+    for sql in ("SHOW GRANTS FOR abc", "SHOW TABLES FROM app", "SHOW CREATE DATABASE app", "USE mysql"):
+        with fails(1044):
+            ask(eve, sql)
+    same([row[0] for row in ask(eve, "DESCRIBE part")] + [row[2] for row in ask(eve, "SHOW INDEX FROM part")], ["a", "a"])
+    same(ask(eve, "SELECT * FROM information_schema.check_constraints WHERE constraint_schema = 'hr'"), [])
+    same([ask(eve, f"SHOW CREATE TABLE {name}")[0][0] for name in ("open", "seen")], ["open", "seen"])
+    # A view keeps its privileges when another table takes the name that it reads.
+    ask(root, "CREATE TABLE hr.wider AS SELECT 5000000000 AS a")
+    ask(root, "RENAME TABLE hr.open TO hr.former, hr.wider TO hr.open")
+    same(ask(eve, "SELECT a FROM seen"), [(5000000000,)])
+
+
 def packets() -> None:
     command = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{PORT + 3}", "-uabc", "-pabc", "-CN", "--delimiter=$"]
     same(subprocess.check_output([*command, "-e", "USE public$ SELECT 1; DO 2; SELECT database()"]), b"1\npublic\n")
@@ -215,6 +283,7 @@ def reflection() -> None:
     same([(index.name, index.unique) for index in table.indexes], [("page", True)])
 
 
-for check in (both_protocols, logins, grants, texts, counters, packets, bad_input, reflection):
+for check in (both_protocols, logins, grants, texts, counters, taken_ids, binary_parameters, definitions, packets, bad_input,
+              reflection):
     check()
     print(check.__name__, flush=True)
