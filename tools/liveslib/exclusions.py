@@ -24,6 +24,8 @@ class Exclusion:
         return all(re.search(pattern, text, re.DOTALL) for pattern, text in texts)
 
 
+# Ends a statement that assigns a column of a unique key.
+ASSIGNS_KEY = " /* assigns a key */"
 FIRST_EXTENSION_TYPE = 14000
 SUCCESS = r"^(?!\w+: )"
 POSTGRESQL_BAD_ROW = r"^(2[123]...): "
@@ -36,6 +38,8 @@ MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
 REFUSALS = [
     Exclusion("sql.md, ALTER TABLE: another type for a column that a generated column uses", kunlog="^(0A000|1235): .*used by a gen"),
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
+    Exclusion(
+        "mysql.md, character sets: a definition cannot hold a zero byte", r"^(CREATE|ALTER) .*\\0", kunlog="^(1067|1105|1235): "),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
         "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
@@ -75,10 +79,13 @@ def for_reference(sql: str) -> str:
     return re.sub(r"(?<![\"\w])-0e0", "0e0", sql)
 
 
-def comparable(answer: Answer) -> Answer:
+def comparable(step: Step, answer: Answer) -> Answer:
     """The answer without what the servers number in their own ways."""
     # sql.md: the types of extensions are built in, so they have no user's object id.
     answer = replace(answer, types=[FIRST_USER_TYPE if type_ >= FIRST_EXTENSION_TYPE else type_ for type_ in answer.types])
+    # mysql.md, affected rows: a row that gets its own key again may count as changed.
+    if step.sql.endswith(ASSIGNS_KEY) and answer.tag.endswith(" rows"):
+        answer = replace(answer, tag="some rows")
     # mysql.md, AUTO_INCREMENT: values have gaps, as those of sequences have. So only their presence counts.
     if answer.rows is None or COUNTER not in answer.names:
         return answer

@@ -307,9 +307,6 @@ class Life(ABC):
     def insert(self, table: Table) -> Iterator[str | Step]:
         yield f"INSERT INTO {table.name} {self.new_rows(table)[1]}{self.returning()}"
 
-    def update(self, table: Table) -> Iterator[str]:
-        yield f"UPDATE {table.name} SET {self.assignments(table)}{self.where(table)}"
-
     def delete(self, table: Table) -> Iterator[str]:
         yield f"DELETE FROM {table.name}{self.where(table) or ' WHERE ' + self.condition(table)}{self.returning()}"
 

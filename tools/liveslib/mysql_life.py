@@ -102,11 +102,20 @@ class MySQLLife(Life):
 
     # Writes.
 
+    def marked(self, table: Table, sql: str, changes: str) -> str:
+        is_key = any(f", {name} = " in f", {changes}" for key in table.keys for name in key)
+        return sql + (exclusions.ASSIGNS_KEY if is_key else "")
+
+    def update(self, table: Table) -> Iterator[str]:
+        changes = self.assignments(table)
+        yield self.marked(table, f"UPDATE {table.name} SET {changes}{self.where(table)}", changes)
+
     def upsert(self, table: Table) -> Iterator[str]:
         changes = ", ".join(
             f"{column.name} = VALUES({column.name})" if self.happens(0.6) else self.assignment(table, column)
             for column in self.some(table.writable, 2))
-        yield f"INSERT INTO {table.name} {self.new_rows(table, stored=0.5)[1]} ON DUPLICATE KEY UPDATE {changes}"
+        rows = self.new_rows(table, stored=0.5)[1]
+        yield self.marked(table, f"INSERT INTO {table.name} {rows} ON DUPLICATE KEY UPDATE {changes}", changes)
 
     def replace(self, table: Table) -> Iterator[str]:
         if not exclusions.replaces_differently(table.name, {row[3] for row in self.ask(KEYS)}):

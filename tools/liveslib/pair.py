@@ -98,13 +98,13 @@ class Pair:
         answer = self.reference.run(replace(step, sql=for_reference(step.sql)))
         if answer.sqlstate in (LOST, TIMEOUT):
             raise Failure(f"{self.reference.name} does not answer ({answer.message}): {step.line()}")
-        return comparable(answer)
+        return comparable(step, answer)
 
     def follow(self, run: Run, steps: Iterable[Step]) -> None:
         for step in steps:
             run.steps.append(step)
             self.counts["steps"] += 1
-            found = comparable(self.kunlog.run(replace(step, sql=PLACEMENT.sub(r"\1", step.sql))))
+            found = comparable(step, self.kunlog.run(replace(step, sql=PLACEMENT.sub(r"\1", step.sql))))
             if found.sqlstate and any(refusal.covers(step, Answer(), found) for refusal in REFUSALS):
                 self.counts["listed"] += 1
                 if self.kunlog.has_failed_block(step.session):

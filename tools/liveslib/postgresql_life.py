@@ -97,7 +97,7 @@ class PostgreSQLLife(Life):
     # Writes.
 
     def update(self, table: Table) -> Iterator[str]:
-        yield from (sql + self.returning() for sql in super().update(table))
+        yield f"UPDATE {table.name} SET {self.assignments(table)}{self.where(table)}{self.returning()}"
 
     def copy(self, table: Table) -> Iterator[Step]:
         yield Step(f"INSERT INTO {table.name} {self.new_rows(table)[1]}", self.session, Sending.COPY)

@@ -99,8 +99,10 @@ extension Analyzer {
     guardAccess(to: id, table.id, [])
     if let alias { aliases[id] = alias }
     let columns = scopeColumns(id)
+    // RETURNING * follows MySQL's FIRST and AFTER.
+    let visible = mysql == nil ? columns : MySQLTable(table, planner.image).order.map { columns[$0] }
     scope.items.append(
-      Scope.Item(name: alias ?? table.name, schema: nil, columns: columns, visibleColumns: columns))
+      Scope.Item(name: alias ?? table.name, schema: nil, columns: columns, visibleColumns: visible))
     return id
   }
 
