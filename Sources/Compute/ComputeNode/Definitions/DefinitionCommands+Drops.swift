@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -75,6 +76,14 @@ extension DefinitionCommands {
       ids.filter { session.image.sequences[$0] != nil }
         + session.image.sequences.values.filter { $0.ownerTableID.map(ids.contains) == true }.map(\.id))
     guard !sequences.isEmpty else { return }
+    for (user, id) in session.catalogView.relationsOfDomainsAndRoutines()
+    where sequences.contains(id) && !statement.isCascade {
+      let (image, name) = (session.image, session.image.sequences[id]?.name ?? "")
+      let subject = image.types[user].map { "type \($0.name)" } ?? "function \(image.functions[user]?.signature ?? "")"
+      throw SQLError(
+        .dependentObjectsStillExist, "cannot drop sequence \(name) because other objects depend on it",
+        detail: "\(subject) depends on sequence \(name)", hint: "Drop that object, or its default, first.")
+    }
     let users = session.planner().defaults(calling: sequences).filter { !ids.contains($0.table.id) }
     guard let first = users.first else { return }
     let names = first.sequences.sorted().compactMap { session.image.sequences[$0]?.name }

@@ -22,6 +22,22 @@ extension CatalogView {
   func dependencies() -> [CatalogRow] {
     ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
       + typesOfRoutines()
+      + relationsOfDomainsAndRoutines().map { user, relation in
+        let catalog = image.types[user] == nil ? catalog(of: user) : Self.typeCatalog
+        return row((catalog, user.rawValue, 0), on: (Self.relationCatalog, relation.rawValue, 0), "n")
+      }
+  }
+
+  /// The relations, mostly sequences, that the defaults and checks of domains and the defaults of functions name.
+  package func relationsOfDomainsAndRoutines() -> [(user: ObjectID, relation: ObjectID)] {
+    var texts = routines.map { ($0.id, $0.arguments.compactMap(\.defaultExpression)) }
+    for type in definedTypes {
+      guard case .domain(let domain) = type.kind else { continue }
+      texts.append((type.id, domain.constraints.map(\.expression) + [domain.defaultExpression ?? ""]))
+    }
+    return texts.flatMap { user, texts in
+      Set(texts.flatMap { RegisteredNames.relations(in: $0, self) }).sorted().map { (user, ObjectID(rawValue: $0)) }
+    }
   }
 
   private func typesOfRoutines() -> [CatalogRow] {
