@@ -36,7 +36,7 @@ MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
 
 # Kunlog refuses these, so the reference server does not get them, and the life goes on.
 REFUSALS = [
-    Exclusion("sql.md, ALTER TABLE: another type for a column that a generated column uses", kunlog="^(0A000|1235): .*used by a gen"),
+    Exclusion("sql.md, ALTER TABLE: another type for a column that a generated one uses", kunlog="^(0A000|1235): .*used by a gen"),
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
     Exclusion(
         "mysql.md, character sets: a definition cannot hold a zero byte", r"^(CREATE|ALTER) .*\\0", kunlog="^(1067|1105|1235): "),
@@ -75,7 +75,10 @@ def loadable(dump: bytes) -> bytes:
 
 
 def for_reference(sql: str) -> str:
-    """sql.md: Kunlog stores -0 as 0. So the reference server gets 0 for the one spelling of -0 that lives use."""
+    """The statement that gives the reference server the behaviour that Kunlog's docs describe."""
+    # mysql.md, collations: trailing blanks count.
+    sql = sql.replace("COLLATE utf8mb4_bin", "COLLATE utf8mb4_nopad_bin")
+    # sql.md: -0 is stored as 0. Lives spell it in only one way.
     return re.sub(r"(?<![\"\w])-0e0", "0e0", sql)
 
 

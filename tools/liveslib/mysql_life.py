@@ -53,7 +53,8 @@ class MySQLLife(Life):
         tables: dict[str | None, Table] = {}
         for name, column, declared, collation, generated, nullable in self.ask(COLUMNS):
             table = tables.setdefault(name, Table(str(name)))
-            type_ = "json" if declared == "longtext" else f"{declared}{mysql_types.BINARY if collation == 'utf8mb4_bin' else ''}"
+            is_binary = str(collation).endswith("_bin")
+            type_ = "json" if declared == "longtext" else f"{declared}{mysql_types.BINARY if is_binary else ''}"
             if column == COUNTER:
                 table.has_counter = True
             else:

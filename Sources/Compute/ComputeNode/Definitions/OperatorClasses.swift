@@ -47,6 +47,7 @@ enum OperatorClasses {
     switch method {
     case "btree", "hash":
       if type.isArray { return "array_ops" }
+      if type.definition?.composite != nil { return "record_ops" }
       return orderedClass(type)
     case "brin":
       guard let name = ordered.first(where: { $0.type.oid == type.oid })?.name, type.oid != SQLType.jsonb.oid,
