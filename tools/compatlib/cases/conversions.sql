@@ -26,8 +26,13 @@ ALTER TABLE handle ALTER nick TYPE text USING upper(nick), DROP CONSTRAINT handl
 ALTER TABLE handle ADD CONSTRAINT modest CHECK (score < 20) NOT VALID;
 ALTER TABLE handle ALTER score TYPE numeric(6, 1), ADD COLUMN origin given;
 SELECT * FROM handle ORDER BY id;
+CREATE TABLE span (id int, low int, high int, CHECK (low < high));
+INSERT INTO span VALUES (1, 9, 10);
+ALTER TABLE span ALTER low TYPE text, ALTER high TYPE text;
+ALTER TABLE span ALTER low TYPE date USING date '2024-01-01' + low, ALTER high TYPE date USING date '2024-01-01' + high;
+SELECT * FROM span;
 -- Foreign keys.
-CREATE TABLE region (code varchar(8) PRIMARY KEY);
+CREATE TABLE region (code varchar(8) PRIMARY KEY, number int UNIQUE);
 CREATE TABLE office (id int PRIMARY KEY, region varchar(8) REFERENCES region);
 INSERT INTO region VALUES ('north'), ('SOUTH');
 INSERT INTO office VALUES (1, 'north');

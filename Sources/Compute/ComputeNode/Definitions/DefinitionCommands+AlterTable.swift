@@ -178,11 +178,13 @@ final class TableAlteration {
     var rest = actions
     while filled == nil, let action = rest.popFirst() {
       try await take(action)
-      guard filled == nil else { return ArraySlice(dependent.map { AlterTableAction.addConstraint($0) } + rest) }
+      guard filled == nil else { break }
       for constraint in dependent { try await addConstraint(constraint) }
       dependent = []
     }
-    return rest
+    // At the end, because a check may compare columns whose types change together, or be dropped by a later action.
+    for name in retypedColumns.keys.sorted() { try renewChecks(reading: name) }
+    return ArraySlice(dependent.map { AlterTableAction.addConstraint($0) } + rest)
   }
 
   func add(_ action: TableAction) throws(SQLError) { try add(.alterTable(id, [action])) }

@@ -158,8 +158,9 @@ extension TableAlteration {
       try dropReferences(toColumn: name)
     }
     // Checks that read the column go with it.
-    for member in after.family(of: id) {
-      for check in after.ownChecks(of: member, below: id) where CheckText(check.expression).names(name) {
+    let image = after
+    for member in image.family(of: id) {
+      for check in image.ownChecks(of: member, below: id) where CheckText(check.expression).names(name) {
         try add(.alterTable(member.id, [.dropConstraint(check.name)]))
       }
     }

@@ -38,7 +38,6 @@ extension TableAlteration {
     try add(.setType(name, type, storageExpression: conversion.storageExpression))
     try restore(indexes, renaming: name, to: name)
     try convertDefault(of: old, to: type)
-    try renewChecks(reading: name)
   }
 
   /// The table with the types that it had before the statement: every USING reads the former row.
