@@ -22,7 +22,7 @@ ALTER TABLE lamp MODIFY phase char(9) COLLATE utf8mb4_general_ci UNIQUE
 ALTER TABLE lamp MODIFY watts tinyint
 ALTER TABLE lamp MODIFY watts int CHECK (watts > 0)
 ALTER TABLE lamp MODIFY watts int AFTER watts
-SELECT id, CONCAT(phase, '|'), watts FROM lamp
+SELECT id, HEX(phase), watts FROM lamp
 SET time_zone = '+05:00'
 CREATE TABLE shift (id int PRIMARY KEY, a timestamp NULL DEFAULT '2021-01-01 10:00:00', b datetime, c timestamp NULL)
 INSERT INTO shift (id, b, c) VALUES (1, '2021-01-01 02:00', '2021-01-01 02:00')
