@@ -60,8 +60,9 @@ import Testing
   @Test(arguments: [
     ("'a'", SQLType.text, "'a'::text"), ("0", .int8, "0"), ("now()", .timestamptz, "now()"),
     ("CURRENT_TIMESTAMP", .timestamptz, "CURRENT_TIMESTAMP"),
-    ("nextval('items_id_seq')", .int4, "nextval('items_id_seq')"),
-    ("nextval('items_id_seq'::regclass)", .int4, "nextval('items_id_seq'::regclass)"), ("-1.5", .numeric, "-1.5"),
+    ("nextval('items_id_seq')", .int4, "nextval('public.items_id_seq'::regclass)"),
+    ("nextval('items_id_seq'::regclass)", .int4, "nextval('public.items_id_seq'::regclass)"),
+    ("-1.5", .numeric, "-1.5"),
     ("'{}'::jsonb", .jsonb, "'{}'::jsonb"), ("true", .bool, "true"), ("(1 + 2)", .int4, "(1 + 2)"),
     ("interval '1 day'", .interval, "'1 day'::interval"), (#"E'a\\b'"#, .text, #"E'a\\b'::text"#),
     ("NULL", .text, "NULL"),
@@ -148,7 +149,10 @@ import Testing
   @Test func `A type changes without a conversion if all its values stay what they are`() throws {
     let table = try #require(planner.image.tables.values.first { $0.name == "items" })
     func conversion(_ column: Int, _ type: SQLType) throws -> String? {
-      try planner.conversion(nil, of: column, in: table, to: type, text: "")
+      let session = RecordedSession(
+        timeZone: "UTC", formats: ValueFormats(), transactionMicroseconds: 0, user: "u", sessionUser: "u", database: "d"
+      )
+      return try planner.conversion(nil, of: column, in: table, to: type, by: session, text: "").storageExpression
     }
     #expect(try conversion(7, .varchar.with(modifier: SQLType.lengthModifier(6))) == nil)
     #expect(try conversion(7, .text) == nil)

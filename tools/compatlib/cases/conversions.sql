@@ -108,3 +108,6 @@ CREATE VIEW staffed AS SELECT id, region, count(*) FROM office GROUP BY id;
 ALTER TABLE office DROP CONSTRAINT office_pkey;
 ALTER TABLE office DROP CONSTRAINT office_pkey CASCADE;
 SELECT * FROM staffed;
+DROP TABLE handle, shift CASCADE;
+DROP DOMAIN brief, given;
+DROP TYPE moment;
