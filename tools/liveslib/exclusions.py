@@ -40,6 +40,8 @@ REFUSALS = [
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
     Exclusion(
         "mysql.md, character sets: a definition cannot hold a zero byte", r"^(CREATE|ALTER) .*\\0", kunlog="^(1067|1105|1235): "),
+    Exclusion(
+        "sql.md, Foreign keys: between types that are stored differently", kunlog="^(0A000|42804): foreign key .* be implemented"),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
         "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
@@ -59,6 +61,12 @@ DIFFERENCES = [
     Exclusion(
         "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
         r"^(UPDATE|MERGE) .*SET (.*, )?(\S+) = [^,]*\3", "^(23505|1062): ", SUCCESS),
+    Exclusion(
+        "sql.md: an UPDATE tests a NOT VALID check only if it assigns one of its columns",
+        r"UPDATE ", '^23514: .*"unchecked', SUCCESS),
+    Exclusion(
+        "sql.md, ALTER TABLE: constants in checks, indexes and generated columns are read as values of the new type",
+        "^ALTER .* TYPE ", "^(42883: operator does not exist|42804: .* cannot be matched)", SUCCESS),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]

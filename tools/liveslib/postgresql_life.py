@@ -246,7 +246,7 @@ class PostgreSQLLife(Life):
         yield f"ALTER TABLE {table.name} ALTER {column.name} {change}"
 
     def add_constraint(self, table: Table) -> Iterator[str]:
-        name, column = self.new_name("k"), self.chance.choice(table.columns)
+        column = self.chance.choice(table.columns)
         choices = [f"CHECK ({self.check(table, column)})"] * 2
         if table.ordered:
             names = ", ".join(one.name for one in self.some(table.ordered, 2))
@@ -257,6 +257,7 @@ class PostgreSQLLife(Life):
                     choices += [f"FOREIGN KEY ({column.name}) {self.references(parent, [referred.name])}"] * 3
         constraint = self.chance.choice(choices)
         is_later = constraint.startswith(("CHECK", "FOREIGN")) and not table.is_partitioned and self.happens(0.25)
+        name = self.new_name("unchecked" if is_later else "k")
         yield f"ALTER TABLE {table.name} ADD CONSTRAINT {name} {constraint}{' NOT VALID' if is_later else ''}"
         if is_later and self.happens(0.5):
             yield f"ALTER TABLE {table.name} VALIDATE CONSTRAINT {name}"
