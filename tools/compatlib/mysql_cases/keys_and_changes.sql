@@ -44,3 +44,7 @@ ALTER TABLE rate RENAME TO rate_next
 ALTER TABLE rate_last RENAME TO rate
 DROP TABLE rate_next
 SELECT * FROM rates, doubled
+CREATE TABLE seat (id int PRIMARY KEY, line int, place int, tag int, UNIQUE (line, place), UNIQUE (place, line), UNIQUE (tag))
+INSERT INTO seat VALUES (1, 1, 2, 7)
+INSERT INTO seat VALUES (2, 1, 2, 8), (3, 4, 4, 9), (4, 5, 5, 9) ON DUPLICATE KEY UPDATE place = place + 10
+SELECT id, line, place, tag FROM seat WHERE place > 0 ORDER BY place, line

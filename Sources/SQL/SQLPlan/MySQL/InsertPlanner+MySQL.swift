@@ -40,11 +40,13 @@ extension InsertPlanner {
   /// that is updated is the one that MySQL finds first. The last clause takes the remaining keys.
   func clauses(forEachKey action: SQLText) -> SQLText {
     var targets: [String] = []
+    var keys: Set<Set<ExactText>> = []
     for index in MySQLTable(table, analyzer.planner.image).uniqueKeys.dropLast() {
-      let target =
-        "(\(index.parts.map { TabletSchema.keyText($0, table) }.joined(separator: ", ")))"
-        + (index.options.condition.map { " WHERE \($0.storageExpression)" } ?? "")
-      if !targets.contains(target) { targets.append(target) }
+      let parts = index.parts.map { TabletSchema.keyText($0, table) }
+      // Keys of the same columns, in any order, mean one index to SQLite, which is damaged by two clauses for it.
+      guard keys.insert(Set(texts: parts)).inserted else { continue }
+      let condition = index.options.condition.map { " WHERE \($0.storageExpression)" } ?? ""
+      targets.append("(\(parts.joined(separator: ", ")))\(condition)")
     }
     let clauses = targets.map { target -> SQLText in " ON CONFLICT \(trusted: target)\(action)" }
     return "\(clauses.joined(separator: "")) ON CONFLICT\(action)"
