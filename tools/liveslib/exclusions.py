@@ -24,6 +24,9 @@ class Exclusion:
         return all(re.search(pattern, text, re.DOTALL) for pattern, text in texts)
 
 
+# sql.md: char(n) has no padding for LIKE, nor in an array.
+ONE_CHARACTER = "{c}::text LIKE '_'"
+WITHOUT_ARRAYS = ["character(4)"]
 # Ends a statement that assigns a column of a unique key.
 ASSIGNS_KEY = " /* assigns a key */"
 FIRST_EXTENSION_TYPE = 14000
@@ -42,6 +45,7 @@ REFUSALS = [
         "mysql.md, character sets: a definition cannot hold a zero byte", r"^(CREATE|ALTER) .*\\0", kunlog="^(1067|1105|1235): "),
     Exclusion(
         "sql.md, Foreign keys: between types that are stored differently", kunlog="^(0A000|42804): foreign key .* be implemented"),
+    Exclusion("sql.md, Types: the cast from macaddr8 to macaddr", "macaddr", kunlog=r"^(42846|42804): .*type macaddr(\b|$)"),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
         "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
@@ -86,6 +90,8 @@ def for_reference(sql: str) -> str:
     """The statement that gives the reference server the behaviour that Kunlog's docs describe."""
     # mysql.md, collations: trailing blanks count.
     sql = sql.replace("COLLATE utf8mb4_bin", "COLLATE utf8mb4_nopad_bin")
+    # sql.md: JSON has the dates of a range in ISO's style.
+    sql = sql.replace("LANGUAGE plpgsql AS $$ BEGIN INSERT", "LANGUAGE plpgsql SET DateStyle = 'ISO' AS $$ BEGIN INSERT")
     # sql.md: -0 is stored as 0. Lives spell it in only one way.
     return re.sub(r"(?<![\"\w])-0e0", "0e0", sql)
 

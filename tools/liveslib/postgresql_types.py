@@ -3,6 +3,7 @@
 import random
 from dataclasses import replace
 
+from .exclusions import ONE_CHARACTER, WITHOUT_ARRAYS
 from .values import DOCUMENTS, Type, Values, days, hexadecimal, integers, mixed, moments, one_of, texts, times, uuids
 
 LABELS = ["low", "\u00e9", "e\u0301", "it's", "'\u0301", "High"]
@@ -108,7 +109,7 @@ SCALARS = [
     Type("hstore", "hstore", pairs, ["a=>"], is_ordered=False),
     Type("oid", "oid", integers(0, 2**32 - 1), ["4294967296"], 0.5),
 ]
-TYPES = SCALARS + [array_of(element) for element in SCALARS]
+TYPES = SCALARS + [array_of(element) for element in SCALARS if element.name not in WITHOUT_ARRAYS]
 
 # Immutable expressions of each family, with the types of their results (None: the column's own). {c} is the column, {v} and
 # {w} are values of its type.
@@ -140,7 +141,7 @@ EXPRESSIONS: dict[str, list[tuple[str, str | None]]] = {
 }
 # Conditions beside the comparisons. None of them can fail, because servers may skip rows or evaluate them in any order.
 CONDITIONS = {
-    "text": ["strpos({c}::text, {v}) > 0", "{c} LIKE 'e%'", "{c} LIKE '_'", "lower({c}) = lower({v})"],
+    "text": ["strpos({c}::text, {v}) > 0", "{c} LIKE 'e%'", ONE_CHARACTER, "lower({c}) = lower({v})"],
     "boolean": ["{c}", "NOT {c}"],
     "jsonb": ["{c} @> {v}", "{c} ? '\u00e9'"],
     "range": ["{c} && {v}", "{c} @> {v}"],

@@ -83,6 +83,7 @@ extension CatalogView {
     let text = boundLiteral(value, type)
     let plain: [UInt32] = [SQLType.int4.oid, SQLType.bool.oid]
     if plain.contains(type.oid), !text.hasPrefix("-") { return text }
-    return (text.hasPrefix("'") ? text : Self.literal(text)) + "::" + type.base.displayName
+    let name = userTypeName(type.withoutDomain.oid) ?? type.withoutDomain.base.displayName
+    return (text.hasPrefix("'") ? text : Self.literal(text)) + "::" + name
   }
 }
