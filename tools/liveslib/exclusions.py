@@ -72,6 +72,8 @@ DIFFERENCES = [
         "sql.md, ALTER TABLE: constants in checks, indexes and generated columns are read as values of the new type",
         "^ALTER .* TYPE ", "^(42883: operator does not exist|42804: .* cannot be matched)", SUCCESS),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
+    Exclusion("mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1075|1832|1833|1901): ", SUCCESS),
+    Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
 
