@@ -8,8 +8,9 @@ struct TextByBytesTests {
 
   @Test("Texts that differ only in normalization are different values and keys")
   func equality() {
+    let optional: String? = composed
     let found = [
-      composed == decomposed, Optional(composed) == decomposed, [composed] == [decomposed],
+      composed == decomposed, optional == decomposed, [composed] == [decomposed],
       [composed].contains(decomposed), StoredValue.text(composed) == .text(decomposed),
       "e\u{323}\u{307}" == "e\u{307}\u{323}",
     ]
