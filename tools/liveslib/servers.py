@@ -203,8 +203,8 @@ class MySQLServer(Server):
             is_late = isinstance(error, mysql.connector.errors.ReadTimeoutError)
             if is_late or error.errno < 0 or 2000 <= error.errno < 3000:
                 self.close()
-                return Answer(sqlstate=TIMEOUT if is_late else LOST, message=error.msg)
-            return Answer(sqlstate=str(error.errno), message=error.msg)
+                return Answer(sqlstate=TIMEOUT if is_late else LOST, message=str(error.msg))
+            return Answer(sqlstate=str(error.errno), message=str(error.msg))
 
     @staticmethod
     def text(value: object) -> str | None:
