@@ -286,17 +286,7 @@ extension SQLiteEngine {
       tablets[id]?.indexes = Set(indexes.filter { $0.constraint != .primaryKey }.map(\.id))
       tablets[id]?.refusals = refusals
     case .clear(_, let generation):
-      guard let summary else { return }
-      await abandonShadow(of: id)
-      try await alter(id, at: index) { (connection) throws(EngineFailure) in
-        try ShadowFile.forgetChanges(connection)
-        if summary.refusals[.table] == nil { try connection.deleteAllRows(of: id) }
-        try ConflictTable(connection).drop(.max)
-        try connection.integer("UPDATE _kunlog_tablet SET generation = ?1", Int64(generation))
-      }
-      tablets[id]?.conflicts = 0
-      notingChanges.remove(id)
-      tablets[id]?.generation = generation
+      if let summary { try await clear(id, summary, generation: generation, at: index) }
     case .beginShadow(_, let table, let indexes):
       if summary != nil { try await beginShadow(id, table, indexes, at: index) }
     case .endShadow: if summary != nil { try await endShadow(of: id, at: index) }
@@ -307,6 +297,21 @@ extension SQLiteEngine {
       }
       tablets[id]?.conflicts = left
     }
+  }
+
+  private func clear(_ id: TabletID, _ summary: TabletSummary, generation: UInt64, at index: UInt64)
+    async throws(SQLError)
+  {
+    await abandonShadow(of: id)
+    try await alter(id, at: index) { (connection) throws(EngineFailure) in
+      try ShadowFile.forgetChanges(connection)
+      if summary.refusals[.table] == nil { try connection.deleteAllRows(of: id) }
+      try ConflictTable(connection).drop(.max)
+      try connection.integer("UPDATE _kunlog_tablet SET generation = ?1", Int64(generation))
+    }
+    tablets[id]?.conflicts = 0
+    notingChanges.remove(id)
+    tablets[id]?.generation = generation
   }
 
   /// Retires the tablet's open connections. SQLite resolves ON CONFLICT against the indexes that a connection has
