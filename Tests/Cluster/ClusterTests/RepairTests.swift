@@ -43,7 +43,7 @@ extension RealProcesses {
       try cluster.kunlog(["shard", "transfer", "1", "--to", "storage-1-1", "--data", cluster.data])
       #expect(try cluster.query("SELECT count(*) FROM other") == "100")
 
-      try byHand(cluster, [2: "DELETE FROM t1 WHERE id = 2", 3: "DELETE FROM t1 WHERE id > 3"])
+      try byHand(cluster, [2: "DELETE FROM t1 WHERE id > 4", 3: "DELETE FROM t1 WHERE id > 3"])
       let split = try command(cluster, "shard", "verify", "1")
       #expect(split.status == 1 && split.output.contains("nothing was overwritten"), "\(split)")
       #expect(try command(cluster, "shard", "verify", "1").output.contains("storage-1-3 has 3 rows"))
