@@ -200,7 +200,7 @@ def binary_parameters() -> None:
     ask(connect(), "CREATE TABLE picture (name varchar(9), raw blob)")
     every = bytes(range(256))
     for charset in ("utf8mb4", "latin1"):
-        with connector(use_pure=True, charset=charset).cursor(prepared=True) as cursor:
+        with connector(use_pure=True, charset=charset) as link, link.cursor(prepared=True) as cursor:
             for value in (every, io.BytesIO(every)):
                 cursor.execute("INSERT picture VALUES ('a', ?)", (value,))
             cursor.execute("SELECT char_length(?), ? = 'A'", (io.BytesIO("é".encode()), io.BytesIO(b"a")))
