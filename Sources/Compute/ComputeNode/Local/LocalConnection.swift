@@ -26,8 +26,6 @@ final class LocalConnection {
   var context: LocalContext? { current.context }
   /// The context of the running statement, for functions that read the catalog or the session.
   private let current = CurrentContext()
-  /// A batch of rows ends when it has this size.
-  private static let batchBytes = 4 << 20
   private var tables: [String] = []
   private var cursor: SQLiteStatement?
   private var cursorColumns = 0
@@ -159,15 +157,14 @@ final class LocalConnection {
   func next(maximumRows: Int) throws(SQLError) -> (rowCount: Int, values: [StoredValue])? {
     guard let cursor else { return nil }
     var values: [StoredValue] = []
-    var (rowCount, bytes) = (0, 0)
+    var rowCount = 0
     do {
-      while rowCount < maximumRows, bytes < Self.batchBytes {
+      while rowCount < maximumRows {
         guard try cursor.step() else {
           self.cursor = nil
           break
         }
         for column in 0..<cursorColumns { values.append(cursor.value(column)) }
-        bytes += values.suffix(cursorColumns).reduce(0) { $0 + $1.memoryBytes }
         rowCount += 1
       }
     } catch {
