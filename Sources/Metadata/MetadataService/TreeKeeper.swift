@@ -171,6 +171,9 @@ final class TreeKeeper {
       return try await worker.run { try body(file) }
     } catch let failure as TreeFile.Failure {
       switch failure {
+      case .missing where hasWholeHistory:
+        wantRebuild()
+        throw RPCError(.unavailable, "this meta node is still building its record tree: ask again in a moment")
       case .missing:
         throw RPCError(
           .outOfRange,
@@ -218,6 +221,11 @@ final class TreeKeeper {
 
   // MARK: - Rebuilding
 
+  /// Whether archive and log have every record, so that the file can be rebuilt from the first one.
+  private var hasWholeHistory: Bool {
+    replica.map { $0.historyFirstIndex <= $0.machine.image.tree.firstIndex } ?? false
+  }
+
   private func wantRebuild() {
     guard baseCount > 0, rebuildTimer == nil, !isRebuilding, replica != nil else { return }
     rebuildTimer = LoopTimer(afterMilliseconds: Self.rebuildAfterMilliseconds) { [weak self] in
@@ -232,7 +240,7 @@ final class TreeKeeper {
     guard let replica, !isRebuilding else { return }
     let tree = replica.machine.image.tree
     guard tree.count > 0 else { return }
-    guard replica.historyFirstIndex <= tree.firstIndex else {
+    guard hasWholeHistory else {
       // Cover only future records.
       if baseCount == .max { reset(to: tree) }
       return

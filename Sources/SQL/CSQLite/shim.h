@@ -1,6 +1,4 @@
-// SQLite, with the session extension (changesets), which Debian's library contains.
-#define SQLITE_ENABLE_SESSION 1
-#define SQLITE_ENABLE_PREUPDATE_HOOK 1
+// SQLite, and what Swift cannot call of it directly.
 #include <sqlite3.h>
 #include <errno.h>
 #include <malloc.h>

@@ -453,12 +453,7 @@ final class ExecuteCall {
   /// Takes the shard's part of a cluster-wide snapshot, and ends the hold on transactions.
   private func takeSnapshot(_ id: TransactionID) async throws(Stop) {
     let hold = Array(request.snapshot.hold)
-    guard await service.prepared.reach(request.snapshot.decisionIndex, under: hold) else {
-      throw .failure(
-        Failures.message(
-          SQLError(.serializationFailure, "the snapshot is not to be had any more", hint: "Retry the statement."),
-          isTransactionLost: true))
-    }
+    try await reachSnapshot(under: hold)
     do throws(EngineFailure) {
       try await service.engine.fixSnapshots(
         of: id, tablets: fragments.map(\.tabletIDs))
@@ -466,7 +461,20 @@ final class ExecuteCall {
       if !service.machine.isLeader { throw .notLeader }
       throw .failure(Failures.message(error, fragment: 0))
     }
+    // Opening the tablets takes time. Meanwhile the hold may expire, or another snapshot may apply later decisions.
+    try await reachSnapshot(under: hold)
     service.prepared.release(hold)
+  }
+
+  /// Applies the decisions up to the snapshot's. Throws if the hold has expired or a later decision was applied.
+  private func reachSnapshot(under hold: [UInt8]) async throws(Stop) {
+    guard await service.prepared.reach(request.snapshot.decisionIndex, under: hold) else {
+      throw .failure(
+        Failures.message(
+          SQLError(
+            .serializationFailure, "the snapshot over several shards took too long", hint: "Retry the statement."),
+          isTransactionLost: true))
+    }
   }
 
   /// The tablets that the request reads. A write that locks its tablet, or a row by its key, waits through that lock
