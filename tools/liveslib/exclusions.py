@@ -29,6 +29,8 @@ ONE_CHARACTER = "{c}::text LIKE '_'"
 WITHOUT_ARRAYS = ["character(4)"]
 # Ends a statement that assigns a column of a unique key.
 ASSIGNS_KEY = " /* assigns a key */"
+# Ends a write of a table whose trigger computes a column from its former value.
+TRIGGER_COMPUTES = " /* a trigger computes a column */"
 FIRST_EXTENSION_TYPE = 14000
 SUCCESS = r"^(?!\w+: )"
 POSTGRESQL_BAD_ROW = r"^(2[123]...): "
@@ -44,7 +46,10 @@ REFUSALS = [
     Exclusion(
         "mysql.md, character sets: a definition cannot hold a zero byte", r"^(CREATE|ALTER) .*\\0", kunlog="^(1067|1105|1235): "),
     Exclusion(
-        "sql.md, Foreign keys: between types that are stored differently", kunlog="^(0A000|42804): foreign key .* be implemented"),
+        "sql.md, Foreign keys: between types that are stored differently",
+        kunlog="^(0A000|42804|1105): foreign key .* (be implemented|different types)"),
+    Exclusion("mysql.md, refused: another type for a partition key", kunlog="^1105: cannot alter column .* of the partition key"),
+    Exclusion("mysql.md, refused: an upsert that moves a row", "ON DUPLICATE KEY", kunlog="^1235: this statement cannot move a row"),
     Exclusion("sql.md, Types: the cast from macaddr8 to macaddr", "macaddr", kunlog=r"^(42846|42804): .*type macaddr(\b|$)"),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
@@ -68,11 +73,18 @@ DIFFERENCES = [
     Exclusion(
         "sql.md: an UPDATE tests a NOT VALID check only if it assigns one of its columns",
         r"UPDATE ", '^23514: .*"unchecked', SUCCESS),
+    Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), "^23505: ", SUCCESS),
+    Exclusion("the same, in Kunlog's order of rows", re.escape(TRIGGER_COMPUTES), SUCCESS, "^23505: "),
     Exclusion(
-        "sql.md, ALTER TABLE: constants in checks, indexes and generated columns are read as values of the new type",
-        "^ALTER .* TYPE ", "^(42883: operator does not exist|42804: .* cannot be matched)", SUCCESS),
+        "PostgreSQL cannot read a zone's former abbreviation, which it has printed itself",
+        "^ALTER .* TYPE ", r'^22007: .* [A-Z]{3,4}( BC)?"'),
+    Exclusion("PostgreSQL cannot check a foreign key over arrays of some types", reference="^42883: .* anyarray pg_catalog.="),
+    Exclusion("mysql.md, foreign keys: checked at the end of the statement", r"\), \(.* ON DUPLICATE KEY", "^1451: ", SUCCESS),
+    Exclusion(
+        "MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", SUCCESS, "^1364: "),
+    Exclusion("MariaDB has no result for DELETE … RETURNING if no row can match", "^DELETE .* RETURNING", "^0 rows", r"\[\]$"),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
-    Exclusion("mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1075|1832|1833|1901): ", SUCCESS),
+    Exclusion("mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1832|1833|1901|1903): ", SUCCESS),
     Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
@@ -81,6 +93,16 @@ DIFFERENCES = [
 def replaces_differently(table: str, parents: set[str | None]) -> bool:
     """mysql.md, REPLACE: it updates a row to which foreign keys refer, so nothing cascades. Lives leave that out."""
     return table in parents
+
+
+def is_beyond_timestamps(value: str) -> bool:
+    """mysql.md, accepted: a timestamp before 1970 or after 2038. Lives make none."""
+    return bool(re.match(r"\d{4}-", value)) and not 1970 < int(value[:4]) < 2038
+
+
+def stores_now_for_null(family: str, is_required: bool) -> bool:
+    """mysql.md: NULL for a NOT NULL timestamp. Lives write none."""
+    return family == "timestamp" and is_required
 
 
 def loadable(dump: bytes) -> bytes:

@@ -235,11 +235,17 @@ class Life(ABC):
             value = self.chance.choice(values)
             return self.literal(column.type, self.twin(value) if self.happens(0.2) else value)
         type_ = self.themes.get(column.name, column.type) if column.type.family == "text" else column.type
-        return self.literal(column.type, type_.values(self.chance))
+        value = type_.values(self.chance)
+        # The reference server gets 0 for the float -0, so a text must not look like that.
+        return self.literal(column.type, value if type_ is column.type else value.replace("-0e0", "0e0"))
+
+    def takes_null(self, _: Column, /) -> bool:
+        """Whether a life may try to write NULL to the column."""
+        return True
 
     def written_value(self, table: Table, column: Column, stored: float = 0.1) -> str:
         """Also NULL, and values that do not fit."""
-        if self.happens(0.01 if column.is_required else 0.15):
+        if self.happens(0.01 if column.is_required else 0.15) and self.takes_null(column):
             return "NULL"
         if column.type.misfits and self.happens(0.015):
             return self.literal(column.type, self.chance.choice(column.type.misfits))

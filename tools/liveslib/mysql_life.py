@@ -103,6 +103,9 @@ class MySQLLife(Life):
 
     # Writes.
 
+    def takes_null(self, column: Column) -> bool:
+        return not exclusions.stores_now_for_null(column.type.family, column.is_required)
+
     def marked(self, table: Table, sql: str, changes: str) -> str:
         is_key = any(f", {name} = " in f", {changes}" for key in table.keys for name in key)
         return sql + (exclusions.ASSIGNS_KEY if is_key else "")
@@ -200,6 +203,8 @@ class MySQLLife(Life):
     def modify(self, table: Table) -> Iterator[str]:
         old = self.chance.choice(table.writable)
         new = Column(old.name, self.converted_type(old), is_required=old.is_required != self.happens(0.15))
+        if new.type.family == "timestamp" and any(map(exclusions.is_beyond_timestamps, self.stored(table, old.name))):
+            return
         verb = f"CHANGE {old.name} {self.new_column(table).name}" if self.happens(0.2) else f"MODIFY {old.name}"
         yield f"ALTER TABLE {table.name} {verb} {self.attributes(Table(''), new, 0.2)}{self.position(table, old)}"
 

@@ -48,7 +48,7 @@ TYPES = [
          ["2023-02-29", "0000-00-00"], 3),
     Type("datetime", "datetime", MOMENTS, ["2020-01-01 25:00:00"], 2),
     Type("datetime(6)", "datetime", mixed(MOMENTS, MOMENTS, one_of("9999-12-31 23:59:59.999999")), weight=2),
-    Type("timestamp", "timestamp", MOMENTS, ["1969-01-01 00:00:00", "2039-01-01 00:00:00"], 2),
+    Type("timestamp", "timestamp", MOMENTS, ["2020-01-01 25:00:00"], 2),
     Type("timestamp(3)", "timestamp", MOMENTS),
     Type("time", "time", mixed(times, one_of("-01:30:00", "24:00:00", "838:59:59", "-838:59:59")), ["839:00:00"]),
     Type("time(6)", "time", mixed(times, one_of("-00:00:00.5", "100:00:00"))),

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from . import postgresql_types
+from . import exclusions, postgresql_types
 from .life import Action, Column, Life, Table
 from .servers import COUNTER, Server
 from .steps import Sending, Step, tokens
@@ -96,8 +96,11 @@ class PostgreSQLLife(Life):
 
     # Writes.
 
+    def mark(self, table: Table) -> str:
+        return exclusions.TRIGGER_COMPUTES if any(column.name in self.pinned for column in table.columns) else ""
+
     def update(self, table: Table) -> Iterator[str]:
-        yield f"UPDATE {table.name} SET {self.assignments(table)}{self.where(table)}{self.returning()}"
+        yield f"UPDATE {table.name} SET {self.assignments(table)}{self.where(table)}{self.returning()}{self.mark(table)}"
 
     def copy(self, table: Table) -> Iterator[Step]:
         yield Step(f"INSERT INTO {table.name} {self.new_rows(table)[1]}", self.session, Sending.COPY)
@@ -127,7 +130,8 @@ class PostgreSQLLife(Life):
         column = self.chance.choice(table.writable)
         yield (
             f"UPDATE {table.name} SET {column.name} = s.v"
-            f" FROM (SELECT CAST({self.value(table, column)} AS {column.type.name}) AS v) s{self.where(table)}")
+            f" FROM (SELECT CAST({self.value(table, column)} AS {column.type.name}) AS v) s{self.where(table)}"
+            + self.mark(table))
 
     def insert_select(self, table: Table) -> Iterator[str]:
         if len(self.rows(table)) < 20:

@@ -47,6 +47,9 @@ extension MySQLParser {
     } else {
       insert.source = .query(take(any: "values", "value") != nil ? try values() : try query())
     }
+    if !ignores, case .query(let query) = insert.source, case .values(let rows) = query.body, rows.count == 1 {
+      insert.mysql?.insert(.refusesNull)
+    }
     if take("as") { rowAlias = try name() }
     if !replaces, take("on", "duplicate", "key", "update") {
       insert.onConflict = OnConflict(

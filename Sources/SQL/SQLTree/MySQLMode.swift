@@ -19,6 +19,8 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let latin1Client = MySQLMode(rawValue: 1024)
   /// A strict INSERT or UPDATE: it is an error to compare a date with a literal that is none.
   package static let strictComparisons = MySQLMode(rawValue: 2048)
+  /// An INSERT of one row without IGNORE: NULL for a NOT NULL column is an error, also if the mode is not strict.
+  package static let refusesNull = MySQLMode(rawValue: 4096)
 }
 
 /// What MySQL's UPDATE and DELETE have beyond PostgreSQL's.

@@ -108,7 +108,14 @@ package final class MemoryBudget {
     throw failure(needing: bytes)
   }
 
-  /// The same before a function makes a value of this size, which SQLite then copies.
+  /// Counts memory that the statement is about to take.
+  /// - Throws: 53200.
+  func take(_ bytes: Int) throws(SQLError) {
+    try require(bytes)
+    add(bytes)
+  }
+
+  /// Checks the budget before a function makes a value of this size, which SQLite then copies.
   static func require(valueBytes: Double) throws(SQLError) {
     // The functions refuse values beyond PostgreSQL's limit themselves, with its error.
     guard valueBytes >= Double(stepBytes), valueBytes < Double(1 << 30), let current else { return }

@@ -277,8 +277,7 @@ private final class StateBox {
     if let budget {
       // A value is kept once, and twice more while the result is made.
       let bytes = Self.rowBytes + 3 * arguments.lengthBytes
-      try budget.require(bytes)
-      budget.add(bytes)
+      try budget.take(bytes)
       keptBytes += bytes
     }
     try state.step(arguments)

@@ -8,8 +8,7 @@ enum TranslationFunctions {
   /// would never end. Each row counts as if it were kept, as in PostgreSQL.
   private static let recursionRow = ScalarFunction("pg_recursion_row", 0, isDeterministic: false) {
     (_, _) throws(SQLError) in
-    try MemoryBudget.current?.require(48)
-    MemoryBudget.current?.add(48)
+    try MemoryBudget.current?.take(96)
     return .boolean(true)
   }
 

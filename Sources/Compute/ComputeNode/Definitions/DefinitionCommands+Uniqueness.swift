@@ -22,7 +22,7 @@ extension DefinitionCommands {
       part.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.columns[part.column - 1].name)
     }
     let conditions =
-      names.map { "\($0) IS NOT NULL" } + [draft.options.condition].compactMap { $0.map { "(\($0.expression))" } }
+      names.map(NullTest.isNotNull) + [draft.options.condition].compactMap { $0.map { "(\($0.expression))" } }
     let schema = session.image.schemas[table.schemaID]?.name ?? "public"
     let list = names.joined(separator: ", ")
     let sql =

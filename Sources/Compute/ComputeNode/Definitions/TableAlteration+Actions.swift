@@ -230,8 +230,9 @@ extension TableAlteration {
   func renewChecks(reading column: String, renamedTo newName: String? = nil) throws(SQLError) {
     for member in after.family(of: id) {
       for check in after.ownChecks(of: member, below: id) where CheckText(check.expression).names(column) {
-        let text =
-          newName.map { CheckText(check.expression).renaming(column, to: TabletSchema.quoted($0)) } ?? check.expression
+        let isOld = before.tables[member.id]?.checks.contains(check) == true
+        let kept = isOld ? keepingMeaning(check.expression, in: member.id) : check.expression
+        let text = newName.map { CheckText(kept).renaming(column, to: TabletSchema.quoted($0)) } ?? kept
         guard let expression = try Self.expression(text) else { continue }
         let translated = try planner.check(expression, table: member.name, columns: member.columns, text: text)
         let renewed = CheckDefinition(

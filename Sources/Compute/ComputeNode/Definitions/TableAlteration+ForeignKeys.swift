@@ -49,8 +49,8 @@ extension TableAlteration {
     }
     if key.options.isMatchFull, given.count > 1 {
       let (some, all) = (
-        given.map { "\($0) IS NULL" }.joined(separator: " OR "),
-        given.map { "\($0) IS NULL" }.joined(separator: " AND ")
+        given.map(NullTest.isNull).joined(separator: " OR "),
+        given.map(NullTest.isNull).joined(separator: " AND ")
       )
       guard try await firstRow("SELECT 1 FROM \(source) WHERE (\(some)) AND NOT (\(all)) LIMIT 1") == nil else {
         throw violation("MATCH FULL does not allow mixing of null and nonnull key values.")
@@ -61,7 +61,8 @@ extension TableAlteration {
     let sql =
       "SELECT \(given.joined(separator: ", ")) FROM \(source) LEFT JOIN \(target) "
       + "AS referenced ON \(zip(keys, given).map { "\($0) = \($1)" }.joined(separator: " AND ")) "
-      + "WHERE \(given.map { "\($0) IS NOT NULL" }.joined(separator: " AND ")) AND \(keys[0]) IS NULL LIMIT 1"
+      + "WHERE \(given.map(NullTest.isNotNull).joined(separator: " AND ")) "
+      + "AND \(NullTest.isNull(keys[0])) LIMIT 1"
     guard let row = try await firstRow(sql) else { return }
     throw violation(
       "\(detail.key(key.columns.map { IndexDefinition.Part(column: $0) }, row)) is not present in table \"\(other.name)\"."

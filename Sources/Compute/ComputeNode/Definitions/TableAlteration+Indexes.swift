@@ -22,11 +22,12 @@ extension TableAlteration {
   /// Makes dropped indexes anew for the table as it will be.
   func restore(_ indexes: [IndexDefinition], renaming column: String, to newName: String) throws(SQLError) {
     func translated(
-      _ old: IndexExpression, _ place: Planner.IndexPlace
+      _ old: IndexExpression, _ place: Planner.IndexPlace, of index: IndexDefinition
     ) throws(SQLError) -> IndexExpression {
       let text =
         column == newName
-        ? old.expression : CheckText(old.expression).renaming(column, to: TabletSchema.quoted(newName))
+        ? keepingMeaning(old.expression, in: index.tableID)
+        : CheckText(old.expression).renaming(column, to: TabletSchema.quoted(newName))
       guard let expression = try Self.expression(text) else { return old }
       return try planner.indexExpression(expression, place, of: table, text: nil)
     }
@@ -34,11 +35,13 @@ extension TableAlteration {
       var parts = index.parts
       for place in parts.indices {
         parts[place].expression = try parts[place].expression.map { (old) throws(SQLError) in
-          try translated(old, .key)
+          try translated(old, .key, of: index)
         }
       }
       var options = index.options
-      options.condition = try options.condition.map { (old) throws(SQLError) in try translated(old, .condition) }
+      options.condition = try options.condition.map { (old) throws(SQLError) in
+        try translated(old, .condition, of: index)
+      }
       try add(
         .createIndex(
           IndexDraft(name: index.name, tableID: index.tableID, parts: parts, isUnique: index.isUnique, options: options)

@@ -33,7 +33,7 @@ extension TableAlteration {
         "SELECT \(key) FROM \(rows)\(after) ORDER BY \(key) LIMIT 1 OFFSET \(Self.pieceRows - 1)",
         last.map { [$0] } ?? [])?.first
       let bounds = [last, next].compactMap(\.self)
-      var conditions = ["coalesce(\(name), \(name)) IS NULL"]
+      var conditions = [NullTest.isNull(name)]
       if last != nil { conditions.append("\(key) > $1") }
       if next != nil { conditions.append("\(key) <= $\(bounds.count)") }
       try await update("UPDATE \(rows) SET \(name) = DEFAULT WHERE \(conditions.joined(separator: " AND "))", bounds)

@@ -199,9 +199,7 @@ extension TableAlteration {
     case .foreignKey(let name): try await checkForeignKey(name, in: rows)
     case .notNull(let column):
       guard table.columnNumber(column) != nil else { return }
-      // SQLite takes the word of a column that is declared NOT NULL; an expression it looks at.
-      let name = TabletSchema.quoted(column)
-      let sql = "SELECT 1 FROM \(rows) WHERE coalesce(\(name), \(name)) IS NULL LIMIT 1"
+      let sql = "SELECT 1 FROM \(rows) WHERE \(NullTest.isNull(TabletSchema.quoted(column))) LIMIT 1"
       guard try await firstRow(sql) == nil else { throw nullError(column) }
     case .check(let name):
       guard let check = table.checks.first(where: { $0.name == name }) else { return }
@@ -215,7 +213,7 @@ extension TableAlteration {
       }
       let list = names.joined(separator: ", ")
       let partial = index.options.condition.map { ["(\($0.expression))"] } ?? []
-      let condition = (names.map { "\($0) IS NOT NULL" } + partial).joined(separator: " AND ")
+      let condition = (names.map(NullTest.isNotNull) + partial).joined(separator: " AND ")
       let sql = "SELECT \(list) FROM \(rows) WHERE \(condition) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
       guard let row = try await firstRow(sql) else { return }
       throw SQLError(

@@ -49,6 +49,15 @@ extension TableAlteration {
     return former
   }
 
+  /// The text of a check or of an index, with the meaning that it had before the statement changed types.
+  func keepingMeaning(_ text: String, in member: ObjectID) -> String {
+    guard let former = before.tables[member], let now = after.tables[member] else { return text }
+    let isAffected = retypedColumns.contains { name, old in
+      CheckText(text).names(name) && now.columnNumber(name).map { now.columns[$0 - 1].type.oid } != old.oid
+    }
+    return isAffected ? session.alterationPlanner(before).withExplicitTypes(text, over: former) : text
+  }
+
   private var recordedSession: RecordedSession {
     let shard = session.shardSession
     return RecordedSession(

@@ -95,7 +95,7 @@ extension TypeCommands {
         }
       case .notNull(let isNotNull):
         if isNotNull, !domain.isNotNull {
-          try await check(type, "{} IS NULL") { column, table in
+          try await check(type, NullTest.isNull("{}")) { column, table in
             SQLError(.notNullViolation, "column \"\(column)\" of table \"\(table)\" contains null values")
           }
         }

@@ -26,6 +26,8 @@ final class LocalConnection {
   var context: LocalContext? { current.context }
   /// The context of the running statement, for functions that read the catalog or the session.
   private let current = CurrentContext()
+  /// A batch of rows ends when it has this size.
+  private static let batchBytes = 4 << 20
   private var tables: [String] = []
   private var cursor: SQLiteStatement?
   private var cursorColumns = 0
@@ -68,10 +70,11 @@ final class LocalConnection {
     session.settings = context.session.settings
     budget = MemoryBudget(workMemoryBytes: context.workMemoryBytes)
     let functions = context.functions
-    session.onSetConfig = { [weak session] name, value, isLocal in
+    // A weak reference would slow down every call of a function, which retains the session.
+    session.onSetConfig = { [unowned session] name, value, isLocal in
       guard let functions else { throw Self.noSession }
       // The rest of the statement reads the new value as the session has normalized it.
-      session?.settings[name.lowercased()] = try functions.setSetting(name, to: value, isLocal: isLocal)
+      session.settings[name.lowercased()] = try functions.setSetting(name, to: value, isLocal: isLocal)
     }
   }
 
@@ -154,24 +157,28 @@ final class LocalConnection {
     }
   }
 
-  func next(maximumRows: Int) throws(SQLError) -> (rowCount: Int, values: [StoredValue])? {
-    guard let cursor else { return nil }
-    var values: [StoredValue] = []
-    var rowCount = 0
+  func next(maximumRows: Int) throws(SQLError) -> LocalRows {
+    var rows = LocalRows()
+    var bytes = 0
     do {
-      while rowCount < maximumRows {
+      while let cursor, rows.count < maximumRows, bytes < Self.batchBytes {
         guard try cursor.step() else {
           self.cursor = nil
           break
         }
-        for column in 0..<cursorColumns { values.append(cursor.value(column)) }
-        rowCount += 1
+        for column in 0..<cursorColumns {
+          let value = cursor.value(column)
+          bytes += value.memoryBytes
+          rows.values.append(value)
+        }
+        rows.count += 1
       }
     } catch {
       self.cursor = nil
       throw error.sqlError
     }
-    return rowCount > 0 ? (rowCount, values) : nil
+    rows.areLast = cursor == nil
+    return rows
   }
 
   private func quoted(_ name: String) -> String { name.quoted(with: "\"") }

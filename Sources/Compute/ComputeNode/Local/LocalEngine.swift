@@ -91,8 +91,8 @@ package protocol LocalRun: AnyObject {
   func compute<Result: Sendable>(_ body: @escaping @Sendable () -> Result) async throws(SQLError) -> Result
   /// Starts the query.
   func query(_ sql: String, values: [StoredValue], columnCount: Int) async throws(SQLError)
-  /// The next rows, as one list of values; nil after the last.
-  func next(maximumRows: Int) async throws(SQLError) -> (rowCount: Int, values: [StoredValue])?
+  /// The next rows; fewer if they are large.
+  func next(maximumRows: Int) async throws(SQLError) -> LocalRows
   /// The client will fetch the other rows later. Frees the slot for other statements; the next call waits for a slot
   /// again.
   ///
@@ -120,4 +120,13 @@ package protocol LocalSessionFunctions: Sendable {
   func answer(_ request: RoutineRequest, stamp: UInt64) throws(SQLError) -> (RoutineAnswer, LocalContext?)
   /// One of `SessionFunctions.names`.
   func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue
+}
+
+/// A batch of a local query's rows.
+package struct LocalRows: Sendable {
+  var count = 0
+  /// Row after row.
+  var values: [StoredValue] = []
+  /// Whether the query has ended. Only the last batch may be empty.
+  var areLast = false
 }

@@ -352,7 +352,7 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
     try await entered().run { try $0.query(sql, values, columnCount: columnCount) }
   }
 
-  func next(maximumRows: Int) async throws(SQLError) -> (rowCount: Int, values: [StoredValue])? {
+  func next(maximumRows: Int) async throws(SQLError) -> LocalRows {
     try await entered().run { try $0.next(maximumRows: maximumRows) }
   }
 

@@ -197,8 +197,8 @@ final class LocalSource: BatchSource {
     guard !isOver else { return nil }
     let rows = try await run.next(maximumRows: Self.batchRows)
     // Most results are short. This frees their connection before the client has read them.
-    if (rows?.rowCount ?? 0) < Self.batchRows { close() }
-    return rows.map { RowBatch(columnCount: columnCount, rowCount: $0.rowCount, values: $0.values) }
+    if rows.areLast { close() }
+    return rows.count > 0 ? RowBatch(columnCount: columnCount, rowCount: rows.count, values: rows.values) : nil
   }
 
   func pause() throws(SQLError) { if !isOver { try run.pause() } }

@@ -100,14 +100,16 @@ extension Decision {
     }
     if old.name != type.name || old.schemaID != type.schemaID { try checkNewType(type.name, in: type.schemaID) }
     try check(type)
-    if case .enumeration(let before) = old.kind, case .enumeration(let after) = type.kind {
+    if case .enumeration(let labels) = old.kind, case .enumeration(let after) = type.kind {
       // What columns store must keep its meaning.
-      guard before.allSatisfy({ label in after.contains { $0.position == label.position } }) else {
+      guard labels.allSatisfy({ label in after.contains { $0.position == label.position } }) else {
         throw Rejection(.featureNotSupported, "values of enum \"\(old.name)\" cannot be removed")
       }
     }
+    let before = image
     emit(.type(.altered(type)))
     try renewDefaults(from: old, to: type)
+    try followRenames(of: type.id, since: before)
   }
 
   /// Defaults are texts: those that are a value of the type follow its names.

@@ -17,7 +17,12 @@ extension Analyzer {
       let columns = Array(scopeColumns(relation).prefix(table.columns.count))
       scope.items.append(Scope.Item(name: table.name, schema: nil, columns: columns, visibleColumns: columns))
       let typed = try analyze(parseExpression(column.defaultExpression ?? "NULL"), scope)
-      values.append((index, try coerceForAssignment(typed, to: column.type, column: column.name, at: -1)))
+      let seen = MySQLTable(table, planner.image)
+      let value =
+        try seen.declared(index) == nil
+        ? coerceForAssignment(typed, to: column.type, column: column.name, at: -1)
+        : fitted(typed, to: index, of: seen, mysql ?? .strict)
+      values.append((index, value))
     }
     return values
   }

@@ -33,6 +33,8 @@ final class Analyzer {
   var literalLocations: [ExactText: SourceLocation] = [:]
   /// The quoted literals that have been read as values; nil unless the caller wants them.
   var readLiterals: [Literal]?
+  /// Users' types that are named without their schemas, by their locations; nil unless the caller wants them.
+  var readTypes: [SourceLocation: (schema: String, name: String)]?
   /// How the session reads literals; nil if its time zone is unknown.
   lazy var conversion = planner.session.conversion
   /// Aliases of relations in FROM.

@@ -74,6 +74,15 @@ extension Planner {
     return conversion
   }
 
+  /// A check or an index's expression with the types of its constants and its implicit casts written out. So it keeps
+  /// its meaning when a column gets another type, or is refused, as in PostgreSQL.
+  package func withExplicitTypes(_ text: String, over table: TableDefinition) -> String {
+    guard !text.contains("mysql.expression(") else { return text }
+    var standard = self
+    for name in ["datestyle", "intervalstyle", "extra_float_digits"] { standard.session.settings[name] = nil }
+    return DefinitionReader(catalog: standard.catalog).condition(text, of: table, isPretty: false)?.text ?? text
+  }
+
   /// SQL for an expression that is converted as in an assignment. Unlike a cast, that refuses texts that are too long.
   package func assignment(of expression: String, to type: SQLType) -> String {
     let name = Analyzer.assignmentFunction.joined(separator: ".")

@@ -3,7 +3,8 @@ import SQLTree
 import SQLTypes
 
 // The catalog keeps definitions as text, which every session reads again. So the literals whose meaning depends on the
-// session are rewritten before they are stored: times in ISO form with their offsets, relations with their schemas.
+// session are rewritten before they are stored: times in ISO form with their offsets, relations and types with their
+// schemas.
 extension Planner {
   /// An expression over a table's columns with such literals rewritten.
   ///
@@ -32,8 +33,7 @@ extension Planner {
   private func resolvingLiterals(
     in original: String, _ analyze: (String, Analyzer) throws(SQLError) -> Void
   ) throws(SQLError) -> String {
-    var bytes = Array(original.utf8)
-    guard bytes.contains(UInt8(ascii: "'")) else { return original }
+    var bytes = Array(try qualifyingCasts(in: original, analyze).utf8)
     // The analyzer knows only the last location of equal literals, so each pass may uncover an earlier one.
     for _ in 0..<bytes.count(where: { $0 == UInt8(ascii: "'") }) {
       let analyzer = Analyzer(planner: self, text: nil)
@@ -54,6 +54,25 @@ extension Planner {
         bytes.replaceSubrange(location..<end, with: replacement.utf8)
       }
       if bytes == former { break }
+    }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+
+  /// The text with the schemas of users' types in its `::` casts. A name alone means a type of the schema `public`.
+  private func qualifyingCasts(
+    in text: String, _ analyze: (String, Analyzer) throws(SQLError) -> Void
+  ) throws(SQLError) -> String {
+    guard text.contains("::"), !image.types.isEmpty || !image.extensions.isEmpty else { return text }
+    let analyzer = Analyzer(planner: self, text: nil)
+    analyzer.readTypes = [:]
+    try analyze(text, analyzer)
+    var bytes = Array(text.utf8)
+    for (location, type) in (analyzer.readTypes ?? [:]).sorted(by: { $0.key > $1.key }) {
+      guard type.schema != "public", image.schema(named: type.schema)?.session == nil,
+        (2..<bytes.count).contains(location),
+        bytes[(location - 2)...].starts(with: ("::" + quoteIdentifier(type.name)).utf8)
+      else { continue }
+      bytes.insert(contentsOf: (quoteIdentifier(type.schema) + ".").utf8, at: location)
     }
     return String(decoding: bytes, as: UTF8.self)
   }

@@ -14,10 +14,20 @@ extension Analyzer {
       return try withinDeclared(
         coerceForAssignment(value, to: column.type, column: column.name, at: location), index, table)
     }
-    let (seen, stored) = (MySQLTable(table, planner.image), column.type.withoutDomain)
-    if value.isNullLiteral, column.isNotNull, column.sequenceID == nil, !mode.contains(.strict) {
-      return implicitDefault(index, seen)
-    }
+    let seen = MySQLTable(table, planner.image)
+    let replacesNull = column.isNotNull && column.sequenceID == nil && mode.isDisjoint(with: [.strict, .refusesNull])
+    if replacesNull, value.isNullLiteral { return implicitDefault(index, seen) }
+    let fitting = try fitted(value, to: index, of: seen, mode)
+    guard replacesNull, !value.relations.isEmpty else { return fitting }
+    return .coalesce([fitting, implicitDefault(index, seen)], fitting.type)
+  }
+
+  /// A value for a column, by the rules of MySQL's dialect.
+  func fitted(_ value: TypedExpression, to index: Int, of seen: MySQLTable, _ mode: MySQLMode)
+    throws(SQLError) -> TypedExpression
+  {
+    let column = seen.table.columns[index]
+    let stored = column.type.withoutDomain
     if case .column(let relation, index, _) = value, case .excluded = rangeTable[relation].source { return value }
     if let declared = seen.declared(index), declared == declaredType(of: value) { return value }
     let hasTwin =

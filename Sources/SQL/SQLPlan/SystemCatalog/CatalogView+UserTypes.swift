@@ -109,8 +109,8 @@ extension CatalogView {
     return constant[...end] + "::" + name
   }
 
-  /// A user's type as `regtype` and `format_type` print it: with its schema if its name alone would not find it.
-  /// Definitions are stored with the names of types as they were typed. This adds the schema where the search path lacks it.
+  /// Stored definitions name types of `public` without their schema, and those of earlier versions any type. This adds
+  /// the schema where the search path lacks it.
   func withQualifiedTypes(_ sql: String) -> String {
     guard !image.types.isEmpty || !image.extensions.isEmpty, sql.contains("::") else { return sql }
     var (result, rest, quote) = ("", sql.unicodeScalars[...], Unicode.Scalar?.none)
@@ -136,6 +136,7 @@ extension CatalogView {
     return result
   }
 
+  /// A user's type as `regtype` and `format_type` print it: with its schema if its name alone would not find it.
   func userTypeName(_ oid: UInt32) -> String? {
     let type = image.described(SQLType(oid: oid))
     if type.isOfExtension {

@@ -220,7 +220,11 @@ struct SQLWriter {
     switch rangeTable[relation].source {
     case .setFunction(let function): return try setFunctionColumn(function, relation, index)
     case .lockstep(let functions): return try lockstepColumn(functions, relation, index)
-    case .table where isReturning && slot(of: relation) != nil: return "ifnull(\(try column(relation, index)), NULL)"
+    case .table where isReturning && slot(of: relation) != nil:
+      let value: SQLText = "ifnull(\(try column(relation, index)), NULL)"
+      guard rangeTable[relation].columns[index].type.sqliteColumnType == "REAL" else { return value }
+      // RETURNING makes an integer of a whole float. NaN is a text, and sorts after the empty one.
+      return "(CASE WHEN \(value) < '' THEN \(value) * 1.0 ELSE \(value) END)"
     default: return try column(relation, index)
     }
   }

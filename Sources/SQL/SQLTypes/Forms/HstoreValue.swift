@@ -23,6 +23,11 @@ package struct HstoreValue: Sendable, Hashable {
 
   package subscript(key: String) -> Pair? { pairs.first { $0.key == key } }
 
+  /// An object of strings.
+  package var json: JSONValue {
+    .object(normalizing: pairs.map { JSONValue.Member(key: $0.key, value: $0.value.map { .string($0) } ?? .null) })
+  }
+
   package var text: String {
     pairs.map { "\(Self.quoted($0.key))=>\($0.value.map(Self.quoted) ?? "NULL")" }.joined(separator: ", ")
   }

@@ -10,6 +10,7 @@ package enum JSONConversion {
     }
     if type.oid == SQLType.bool.oid { return .boolean(value.integerValue != 0) }
     if let number = number(value, type) { return .number(try NumericValue(parsing: number)) }
+    if type.oid == SQLType.hstore.oid { return try HstoreValue(parsing: value.textValue ?? "").json }
     if type.composite != nil { return try JSONParser.parse(jsonText(value, type, context)) }
     if let element = type.elementType, case .text(let text) = value {
       let elements = try self.elements(text, type)
@@ -30,6 +31,7 @@ package enum JSONConversion {
     if case .text(let text) = value, type.oid == SQLType.json.oid || type.oid == SQLType.jsonb.oid { return text }
     if type.oid == SQLType.bool.oid { return value.integerValue != 0 ? "true" : "false" }
     if let number = number(value, type) { return number }
+    if type.oid == SQLType.hstore.oid { return try self.value(value, type, context).text }
     if let form = type.composite {
       var members: [String] = []
       for (field, attribute) in zip(form.fields(value), form.attributes) {

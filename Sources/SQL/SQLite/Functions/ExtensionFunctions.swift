@@ -92,12 +92,7 @@ enum ExtensionFunctions {
       }
       return try make(Array(zip(keys, values)))
     },
-    ScalarFunction("pg_hstore_to_json", 1) { a, _ throws(SQLError) in
-      let members = try pairs(a).pairs.map {
-        JSONValue.Member(key: $0.key, value: $0.value.map { JSONValue.string($0) } ?? .null)
-      }
-      return .text(JSONValue.object(normalizing: members).text)
-    },
+    ScalarFunction("pg_hstore_to_json", 1) { a, _ throws(SQLError) in .text(try pairs(a).json.text) },
   ]
 
   private static func make(_ pairs: [(String?, String?)]) throws(SQLError) -> StoredValue {

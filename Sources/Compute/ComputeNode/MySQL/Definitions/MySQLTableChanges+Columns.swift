@@ -154,6 +154,10 @@ extension MySQLTableChanges {
     guard let index = seen.column(named: name) else {
       throw SQLError(mysql: 1091, "Can't DROP COLUMN `\(name)`; check that it exists")
     }
+    if let key = table.foreignKeys.first(where: { $0.columns.contains(index + 1) }) {
+      throw SQLError(
+        mysql: 1828, "Cannot drop column '\(name)': the foreign key '\(key.name)' needs it; drop that first")
+    }
     let (before, indexes) = (table, seen.indexes.filter { $0.definition.parts.contains { $0.column == index + 1 } })
     let remaining = indexes.filter { $0.definition.parts.count > 1 }
     if let unique = remaining.first(where: \.definition.isUnique) {

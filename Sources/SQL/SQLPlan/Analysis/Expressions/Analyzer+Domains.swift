@@ -40,6 +40,15 @@ extension Analyzer {
     let type = value.type
     guard type.hasConstraints else { return value }
     if let element = type.elementType {
+      // A short literal needs no subquery, which checks and indexes cannot have.
+      if let text = value.literal?.textValue, let items = try? ArrayText.parse(text).texts, items.count <= 100 {
+        let base = element.withoutDomain
+        let values = try items.map { item throws(SQLError) in
+          let stored = try item.map { text throws(SQLError) in try TypeInput.parse(text, as: base, context: .stored) }
+          return try coerce(.constant(stored ?? .null, base), to: element, .assignment)
+        }
+        return checked(value, by: values)
+      }
       let alias = "e\(element.oid)"
       let base = element.withoutDomain
       let each = call(Self.rowFunction, [], base, .inline("pg_in(\(base.stored.oid), \(alias).value ->> 0, -1)"))
@@ -47,14 +56,20 @@ extension Analyzer {
         Self.rowFunction, [value, try coerce(each, to: element, .assignment)], type,
         .inline("(CASE WHEN (SELECT count($2) FROM json_each(pg_array_rows($1)) AS \(alias)) >= 0 THEN $1 END)"))
     }
-    var arguments = [value]
+    var parts: [TypedExpression] = []
     for (field, attribute) in zip(fields(of: value) ?? [], type.composite?.attributes ?? [])
     where attribute.type.hasConstraints {
-      arguments.append(try coerce(field, to: attribute.type, .assignment))
+      parts.append(try coerce(field, to: attribute.type, .assignment))
     }
-    let checks = arguments.indices.dropFirst().map { "$\($0 + 1)" }.joined(separator: ", ")
+    return checked(value, by: parts)
+  }
+
+  /// The value, after its parts have been computed, which may fail.
+  private func checked(_ value: TypedExpression, by parts: [TypedExpression]) -> TypedExpression {
+    guard !parts.isEmpty else { return value }
+    let checks = parts.indices.map { "$\($0 + 2)" }.joined(separator: ", ")
     return call(
-      Self.rowFunction, arguments, type,
+      Self.rowFunction, [value] + parts, value.type,
       .inline("(CASE WHEN $1 IS NULL THEN NULL WHEN pg_num_nulls(\(checks)) >= 0 THEN $1 END)"))
   }
 }

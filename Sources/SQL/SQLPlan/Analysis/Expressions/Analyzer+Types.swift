@@ -54,6 +54,7 @@ extension Analyzer {
       guard name.modifiers.isEmpty else {
         throw failure(.syntaxError, "type modifier is not allowed for type \"\(last)\"", at: name.location)
       }
+      if name.name.count == 1, viewDepth == 0 { readTypes?[name.location] = (schema, last) }
       return name.arrayDimensions > 0 ? found.arrayType : found
     }
     return nil

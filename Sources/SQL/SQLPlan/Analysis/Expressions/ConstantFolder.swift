@@ -9,8 +9,9 @@ enum ConstantFolder {
   static func input(
     _ text: String, _ type: SQLType, session: @autoclosure () -> ConversionContext?
   ) throws(SQLError) -> StoredValue? {
-    // Names are looked up, and the offset of a time of day depends on the date, when the statement runs.
-    guard !type.hasPart(where: { $0.isRegistered || $0.oid == SQLType.timetz.oid }) else { return nil }
+    // Names are looked up when the statement runs.
+    guard !type.hasPart(where: \.isRegistered) else { return nil }
+    if type.hasPart(where: { $0.oid == SQLType.timetz.oid }) { return valueWithOffsets(text, type) }
     guard type.isTemporal else { return try TypeInput.parse(text, as: type, context: .standard) }
     // `now`, `today` and so on depend on the transaction that runs the statement.
     guard !isRelative(text), let context = session() else { return nil }
@@ -21,6 +22,15 @@ enum ConstantFolder {
       if error.sqlState == .invalidParameterValue { return nil }
       throw error
     }
+  }
+
+  /// The value of a literal whose times of day all have their offsets. The offset of any other depends on the date.
+  private static func valueWithOffsets(_ text: String, _ type: SQLType) -> StoredValue? {
+    let other = ConversionContext(timeZone: TimeZoneRule(offsetSeconds: 3_600), dateOrder: .dayMonthYear)
+    guard !isRelative(text), let value = try? TypeInput.parse(text, as: type, context: .standard),
+      value == (try? TypeInput.parse(text, as: type, context: other))
+    else { return nil }
+    return value
   }
 
   private static func isRelative(_ text: String) -> Bool {

@@ -58,8 +58,8 @@ enum AggregateFunctions {
     AggregateFunction("pg_string_agg", 2) { _ in StringAggregate() },
     AggregateFunction("pg_string_agg_bytea", 2) { _ in BytesAggregate() },
     AggregateFunction("pg_array_agg", 2) { context in
-      ElementList(context) { arguments, context throws(SQLError) in
-        TypeOutput.text(arguments[1], as: arguments.type(0), context: context.elements)
+      ElementList(context) { [elements = context.elements] arguments, _ throws(SQLError) in
+        TypeOutput.text(arguments[1], as: arguments.type(0), context: elements)
       } finish: {
         .text(ArrayText.text($0))
       }

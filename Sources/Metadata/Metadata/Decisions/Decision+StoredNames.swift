@@ -1,17 +1,20 @@
 import SQLTypes
 
-/// Stored definitions name relations in literals, such as `nextval('public.ticket'::regclass)`. These follow a rename.
+/// Stored definitions name relations in literals, such as `nextval('public.ticket'::regclass)`, and types in casts. Both
+/// follow a rename.
 extension Decision {
-  /// Rewrites the literals that name a relation whose name or schema has changed.
+  /// Rewrites the literals and casts that name something whose name or schema has changed.
   ///
-  /// - Parameter object: the relation or schema that was altered.
+  /// - Parameter object: the relation, type or schema that was altered.
   mutating func followRenames(of object: ObjectID, since before: Image) throws(Rejection) {
-    let schemaID = before.relation(object)?.schemaID ?? object
+    let schemaID = before.relation(object)?.schemaID ?? before.types[object]?.schemaID ?? object
     guard let database = before.containers(of: schemaID).last else { return }
     let literals = renamedLiterals(in: schemaID, since: before)
-    guard !literals.isEmpty else { return }
+    let types = renamedTypes(in: schemaID, since: before)
+    guard !literals.isEmpty || !types.isEmpty else { return }
     func renew(_ text: inout String) {
       for (old, new) in literals { text = TextFunctions.replace(text, old, with: new) }
+      for (old, new) in types { text = replacingCasts(in: text, to: old, with: new) }
     }
     func renew(_ text: inout String?) { if text != nil { renew(&text!) } }
     let image = image
@@ -24,6 +27,13 @@ extension Decision {
       guard var view = image.materializedViews[old.id] else { continue }
       renew(&view.query)
       if view != image.materializedViews[old.id] { emit(.materializedView(.created(view))) }
+    }
+    for var index in image.indexes.values.sorted(by: { $0.id < $1.id }) where isNear(index.tableID) {
+      for place in index.parts.indices where index.parts[place].expression != nil {
+        renew(&index.parts[place].expression!.expression)
+      }
+      if index.options.condition != nil { renew(&index.options.condition!.expression) }
+      if index != image.indexes[index.id] { emit(.indexAltered(index)) }
     }
     for var view in image.views.values.sorted(by: { $0.id < $1.id }) where isNear(view.id) {
       renew(&view.query)
@@ -58,6 +68,17 @@ extension Decision {
     }
   }
 
+  /// The former and the present names of the types that were in a schema, where they differ.
+  private func renamedTypes(in schemaID: ObjectID, since before: Image) -> [(old: String, new: String)] {
+    let former = before.types.values.filter { $0.schemaID == schemaID }.sorted { $0.id < $1.id }
+    return former.compactMap { type in
+      guard let now = image.types[type.id], let schema = before.schemas[schemaID] else { return nil }
+      let old = (schema.name == "public" ? "" : quotedIdentifier(schema.name) + ".") + quotedIdentifier(type.name)
+      let new = displayName(now.name, in: now.schemaID)
+      return old == new ? nil : (old, new)
+    }
+  }
+
   /// The former and the present literals of the relations that were in a schema, where they differ.
   private func renamedLiterals(in schemaID: ObjectID, since before: Image) -> [(old: String, new: String)] {
     func literal(_ id: ObjectID, in image: Image) -> String? {
@@ -74,4 +95,28 @@ extension Decision {
       return (old, new)
     }
   }
+}
+
+/// SQL in which each `::old` outside of quotes is `::new`.
+private func replacingCasts(in sql: String, to old: String, with new: String) -> String {
+  let cast = Array(("::" + old).utf8)
+  var (result, rest, quote) = ([UInt8](), Array(sql.utf8)[...], UInt8?.none)
+  while let byte = rest.first {
+    if quote == nil, rest.starts(with: cast), rest.dropFirst(cast.count).first.map(continuesName) != true {
+      result += ("::" + new).utf8
+      rest = rest.dropFirst(cast.count)
+      continue
+    }
+    if byte == quote {
+      quote = nil
+    } else if quote == nil, "'\"".utf8.contains(byte) {
+      quote = byte
+    }
+    result.append(rest.removeFirst())
+  }
+  return String(decoding: result, as: UTF8.self)
+}
+
+private func continuesName(_ byte: UInt8) -> Bool {
+  byte >= 0x80 || "_$.\"".utf8.contains(byte) || Unicode.Scalar(byte).properties.isIDContinue
 }
