@@ -106,6 +106,11 @@ class MySQLLife(Life):
     def takes_null(self, column: Column) -> bool:
         return not exclusions.stores_now_for_null(column.type.family, column.is_required)
 
+    def assignment(self, table: Table, column: Column) -> str:
+        text = super().assignment(table, column)
+        is_left_out = text.endswith(" = DEFAULT") and exclusions.refuses_default(column.type.family, column.is_required)
+        return f"{column.name} = {column.name}" if is_left_out else text
+
     def marked(self, table: Table, sql: str, changes: str) -> str:
         is_key = any(f", {name} = " in f", {changes}" for key in table.keys for name in key)
         return sql + (exclusions.ASSIGNS_KEY if is_key else "")

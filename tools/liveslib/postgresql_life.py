@@ -292,6 +292,8 @@ class PostgreSQLLife(Life):
             yield f"DROP INDEX {self.chance.choice(table.indexes)}"
 
     def create_trigger(self, table: Table) -> Iterator[str]:
+        if self.ask(exclusions.HASHED.format(table=table.name)):
+            return
         name, column = self.new_name("f"), self.chance.choice(table.writable)
         field = Column(f"new.{column.name}", column.type)
         if self.happens(0.5):

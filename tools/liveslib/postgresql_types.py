@@ -3,7 +3,7 @@
 import random
 from dataclasses import replace
 
-from .exclusions import ONE_CHARACTER, WITHOUT_ARRAYS
+from .exclusions import FIELD_NUMBERS, ONE_CHARACTER, WITHOUT_ARRAYS
 from .values import DOCUMENTS, Type, Values, days, hexadecimal, integers, mixed, moments, one_of, texts, times, uuids
 
 LABELS = ["low", "\u00e9", "e\u0301", "it's", "'\u0301", "High"]
@@ -33,7 +33,7 @@ def ranges(*bounds: str) -> Values:
 
 
 def visits(chance: random.Random) -> str:
-    fields = (ZONED, DATES, texts(), NUMERICS)
+    fields = (ZONED, DATES, texts(), mixed(SMALL, one_of(*FIELD_NUMBERS)))
     return "(" + ",".join(quoted(field(chance)) if chance.random() < 0.8 else "" for field in fields) + ")"
 
 

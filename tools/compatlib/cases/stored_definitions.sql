@@ -41,3 +41,6 @@ DROP SCHEMA store, depot CASCADE;
 CREATE EXTENSION IF NOT EXISTS hstore;
 SELECT to_jsonb(r), to_json(r)::text FROM (SELECT 'b=>1,a=>NULL'::hstore AS tags) r;
 DROP EXTENSION hstore;
+CREATE TABLE tally (n bigint CHECK (n <> '0'));
+ALTER TABLE tally ALTER n TYPE text;
+SELECT true::name, false::text;

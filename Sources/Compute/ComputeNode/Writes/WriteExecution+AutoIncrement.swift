@@ -43,7 +43,7 @@ extension WriteExecution {
 
   /// Makes the next value of a sequence at this node higher than this one.
   private func advance(_ id: ObjectID, past value: Int64) async throws(SQLError) {
-    let (sequences, user) = (session.services.sequences, session.user)
+    let (sequences, user) = (session.services.sequences, session.principal)
     while let missing = sequences.pass(value, id) {
       try await session.waiting { () throws(SQLError) in
         try await sequences.extend(id, principal: user, demand: missing)

@@ -58,9 +58,9 @@ struct DefinitionReader {
 
   func condition(_ text: String, of table: TableDefinition, isPretty: Bool) -> Condition? {
     guard let (analyzer, typed) = try? resolve(text, of: table) else { return nil }
-    for showsAllCasts in [false, true] {
+    for (showsAllCasts, quotesNumbers) in [(false, false), (true, false), (true, true)] {
       var writer = DefinitionWriter(catalog: catalog, analyzer: analyzer, isPretty: isPretty, namesTables: false)
-      writer.showsAllCasts = showsAllCasts
+      (writer.showsAllCasts, writer.quotesNumbers) = (showsAllCasts, quotesNumbers)
       guard (try? writer.write(typed)) != nil else { break }
       if let same = try? resolve(writer.text, of: table).typed, same.flattened == typed.flattened {
         return Condition(text: writer.text, isCall: writer.isCall(typed))

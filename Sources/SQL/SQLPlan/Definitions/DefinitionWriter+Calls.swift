@@ -18,6 +18,7 @@ extension DefinitionWriter {
     switch type.oid {
     case SQLType.bool.oid: return text == "t" ? "true" : "false"
     case SQLType.int4.oid: return text.hasPrefix("-") ? "'\(text)'" + label : text
+    case _ where quotesNumbers: return CatalogView.literal(text) + label
     case SQLType.int2.oid, SQLType.int8.oid:
       guard let number = value.integerValue, Int32(exactly: number) != nil else { return "'\(text)'" + label }
       return text.hasPrefix("-") ? "'\(text)'::integer" : text

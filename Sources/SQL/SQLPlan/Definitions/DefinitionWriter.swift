@@ -21,6 +21,8 @@ struct DefinitionWriter {
   var namesTables = true
   /// Whether casts are written that comparisons and sums of numbers do without.
   var showsAllCasts = false
+  /// Whether numbers other than integers of four bytes are written as quoted literals with their types.
+  var quotesNumbers = false
   var text = ""
   /// The indentation of the clauses of the query being written.
   var indentation = 0

@@ -117,6 +117,7 @@ enum CastTable {
     bool text assignment pg_out(16, $1, -1)
     bool bpchar assignment pg_out(16, $1, -1)
     bool varchar assignment pg_out(16, $1, -1)
+    bool name assignment substr(pg_out(16, $1, -1), 1, 1)
     pg_node_tree text implicit =
     int2vector int2[] implicit pg_vector_to_array
     oidvector oid[] implicit pg_vector_to_array
