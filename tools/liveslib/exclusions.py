@@ -53,7 +53,8 @@ REFUSALS = [
         "sql.md, Foreign keys: between types that are stored differently",
         kunlog="^(0A000|42804|1105): foreign key .* (be implemented|different types)"),
     Exclusion("mysql.md, refused: a change of a partition key", kunlog="^1105: cannot (alter|drop) column .* of the partition key"),
-    Exclusion("mysql.md, refused: an upsert that moves a row", "ON DUPLICATE KEY", kunlog="^1235: this statement cannot move a row"),
+    Exclusion(
+        "mysql.md, refused: an upsert that moves a row", "ON DUPLICATE KEY", kunlog="^1235: this statement cannot move a row"),
     Exclusion("sql.md, Types: the cast from macaddr8 to macaddr", "macaddr", kunlog=r"^(42846|42804): .*type macaddr(\b|$)"),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
@@ -88,13 +89,16 @@ DIFFERENCES = [
         "MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", SUCCESS, "^1364: "),
     Exclusion("MariaDB has no result for DELETE … RETURNING if no row can match", "^DELETE .* RETURNING", "^0 rows", r"\[\]$"),
     Exclusion("sql.md: a constant in a branch of MERGE that no row takes", "^MERGE ", "^22...: ", SUCCESS),
-    Exclusion("mysql.md, Comparisons: a text that is no number", "", "^1292: Truncated incorrect (DOUBLE|DECIMAL|INTEGER)", SUCCESS),
+    Exclusion(
+        "mysql.md, Comparisons: a text that is no number", "", "^1292: Truncated incorrect (DOUBLE|DECIMAL|INTEGER)", SUCCESS),
     Exclusion("mysql.md, accepted: a check that compares a text with bytes that are none", "^ALTER ", "^1300: ", SUCCESS),
     Exclusion("mysql.md, accepted: dropping the index of a foreign key", " DROP (INDEX|PRIMARY)", "^1553: ", SUCCESS),
     Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", SUCCESS, "^(1048|1138): "),
-    Exclusion("MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),
+    Exclusion(
+        "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
-    Exclusion("mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1832|1833|1901|1903): ", SUCCESS),
+    Exclusion(
+        "mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1832|1833|1901|1903): ", SUCCESS),
     Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]

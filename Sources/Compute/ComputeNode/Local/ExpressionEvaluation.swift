@@ -77,7 +77,7 @@ struct ExpressionEvaluation {
     if let cached = session.services.sequences.cached(id) {
       value = cached
     } else {
-      let (sequences, user) = (session.services.sequences, session.user)
+      let (sequences, user) = (session.services.sequences, session.principal)
       value = try await session.waiting { () throws(SQLError) in
         try await sequences.next(id, principal: user, demand: demand)
       }
