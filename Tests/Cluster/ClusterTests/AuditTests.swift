@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// What an auditor asks of a running cluster, on the command line.
   @Suite
   struct AuditTests {

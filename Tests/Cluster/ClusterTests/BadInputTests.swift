@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// What people and broken programs send: that connection ends or is told, nothing else notices.
   @Suite
   struct BadInputTests {

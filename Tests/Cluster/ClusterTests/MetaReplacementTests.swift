@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// The metadata log's own nodes change under a running cluster.
   @Suite
   struct MetaReplacementTests {

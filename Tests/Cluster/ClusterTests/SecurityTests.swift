@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// The operator's commands about certificates and tokens, against a running cluster.
   @Suite
   struct SecurityTests {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// Transactions over both shards, on real processes.
   @Suite
   struct TransactionTests {

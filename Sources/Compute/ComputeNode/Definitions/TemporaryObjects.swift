@@ -77,7 +77,7 @@ struct TemporaryObjectCommands {
   func end() {
     guard let id = session.temporary.schemaID else { return }
     session.temporary = TemporaryObjects()
-    let (metadata, user) = (session.services.metadata, session.user)
+    let (metadata, user) = (session.services.metadata, session.principal)
     LoopActor.start {
       _ = try? await metadata.append(AppendRequest(principal: user, commands: [.dropSchema(id, isCascade: true)]))
     }

@@ -7,7 +7,8 @@ import SessionModel
 extension WriteExecution {
   /// Gives the rows their values of AUTO_INCREMENT. Neighbours get consecutive ones, on which drivers rely.
   func number(_ rows: inout [[StoredValue]], _ automatic: InsertPlan.AutoIncrement) async throws(SQLError) {
-    let (sequences, user, id, column) = (session.services.sequences, session.user, automatic.sequence, automatic.column)
+    let (sequences, user) = (session.services.sequences, session.principal)
+    let (id, column) = (automatic.sequence, automatic.column)
     func needsValue(_ row: [StoredValue]) -> Bool {
       row[column].isNull || automatic.replacesZero && row[column] == .integer(0)
     }
