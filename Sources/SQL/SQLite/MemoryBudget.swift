@@ -123,6 +123,9 @@ package final class MemoryBudget {
     try current.require(2 * Int(valueBytes))
   }
 
+  /// The same as a `TextFunctions.SizeCheck`.
+  static func admit(_ bytes: Int) throws(SQLError) { try require(valueBytes: Double(bytes)) }
+
   private func failure(needing bytes: Int) -> SQLError {
     guard processRoomBytes < limitBytes, bytes <= limitBytes - usedBytes else {
       return SQLError(

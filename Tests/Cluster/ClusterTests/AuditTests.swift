@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// What an auditor asks of a running cluster, on the command line.
   @Suite
   struct AuditTests {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// What people and broken programs send: that connection ends or is told, nothing else notices.
   @Suite
   struct BadInputTests {

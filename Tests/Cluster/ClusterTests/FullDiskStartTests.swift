@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// Storage nodes that start where there is no space.
   @Suite(.enabled(if: SmallDisk.missing == nil, Comment(rawValue: SmallDisk.missing ?? "")))
   struct FullDiskStartTests {
@@ -43,7 +43,7 @@ extension SecondLane {
 
     @Test("A replica starts on a full disk, takes part, and catches up when there is space; a shard of such reads")
     func start() throws {
-      try SmallDisk.underShard2(nodePort: 28651, postgresPort: 25911) { cluster, disks in
+      try SmallDisk.underShard2(nodePort: 18651, postgresPort: 15911) { cluster, disks in
         _ = try cluster.query("CREATE TABLE small (id int PRIMARY KEY, pad text) WITH (shard = 2)")
         _ = try cluster.query("INSERT INTO small SELECT g, repeat('disk', 1000) FROM generate_series(1, 100) AS s (g)")
         let follower = try #require(try replicas(cluster).first { !$0.isLeader }?.name)

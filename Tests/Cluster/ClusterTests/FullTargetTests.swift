@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// Moves to a shard whose disks are small: each of its replicas has a file system of its own.
   @Suite(.enabled(if: SmallDisk.missing == nil, Comment(rawValue: SmallDisk.missing ?? "")))
   struct FullTargetTests {
@@ -68,10 +68,11 @@ extension SecondLane {
     }
 
     @Test(
-      "A shard without room is refused, also by a drain; a disk that fills on the way ends the move, and nothing else is touched"
+      "A shard without room is refused, also by a drain; a disk that fills on the way ends the move, and nothing else is touched",
+      .long
     )
     func fullTarget() throws {
-      try SmallDisk.underShard2(nodePort: 28601, postgresPort: 25861) { cluster, disks in
+      try SmallDisk.underShard2(nodePort: 18601, postgresPort: 15861) { cluster, disks in
         let report = try Moving.load(cluster, connections: 4) {
           try fill(cluster, "heavy", megabytes: 16)
           try fill(cluster, "big", megabytes: 80)

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// The metadata log's own nodes change under a running cluster.
   @Suite
   struct MetaReplacementTests {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// Tables with a copy on every shard, on real processes.
   @Suite
   struct MirrorTableTests {
@@ -22,7 +22,7 @@ extension SecondLane {
 
     @Test("A shard that is added gets its copies while they are written: all are alike, and nothing fails")
     func addedShard() throws {
-      let cluster = try Cluster(nodePort: 28301, postgresPort: 25831)
+      let cluster = try Cluster(nodePort: 18301, postgresPort: 15831)
       let data = ["--data", cluster.data]
       let report = try Moving.load(cluster, by: "mirror.py", ["--connections", "6"]) {
         try cluster.kunlog(["shard", "add"] + data)
@@ -48,7 +48,7 @@ extension SecondLane {
 
     @Test("A shard that is drained loses its copies while they are written: what is left is alike, and nothing fails")
     func removedShard() throws {
-      let cluster = try Cluster(nodePort: 28401, postgresPort: 25841)
+      let cluster = try Cluster(nodePort: 18401, postgresPort: 15841)
       let data = ["--data", cluster.data]
       let report = try Moving.load(cluster, by: "mirror.py", ["--connections", "4"]) {
         try cluster.kunlog(["shard", "add"] + data)

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// What a running cluster tells of itself.
   @Suite
   struct MonitoringTests {

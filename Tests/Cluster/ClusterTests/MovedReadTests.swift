@@ -1,13 +1,13 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// Transactions that used a table before it moved.
   @Suite
   struct MovedReadTests {
     @Test("REPEATABLE READ does not see a table's later moment where it has moved to; READ COMMITTED goes on")
     func moved() throws {
-      let cluster = try Cluster(nodePort: 27301, postgresPort: 25531)
+      let cluster = try Cluster(nodePort: 17301, postgresPort: 15531)
       _ = try cluster.query(
         """
         CREATE TABLE a (id int PRIMARY KEY, v int) WITH (shard = 1);

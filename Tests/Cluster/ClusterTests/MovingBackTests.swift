@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// Moves that keep their source: the way back, on real processes.
   @Suite
   struct MovingBackTests {
@@ -14,10 +14,11 @@ extension SecondLane {
     }
 
     @Test(
-      "A source that is kept follows what is written after the route: reversed, nothing is lost; completed, its copy is gone"
+      "A source that is kept follows what is written after the route: reversed, nothing is lost; completed, its copy is gone",
+      .long
     )
     func reverse() throws {
-      let cluster = try Cluster(nodePort: 27701, postgresPort: 25571)
+      let cluster = try Cluster(nodePort: 17701, postgresPort: 15571)
       let data = ["--data", cluster.data]
       let report = try Moving.load(cluster, connections: 6) {
         let output = try cluster.kunlog(
@@ -68,7 +69,7 @@ extension SecondLane {
 
     @Test("TRUNCATE and indexes reach the kept copy, DROP TABLE ends the move, and a way back is called off")
     func definitions() throws {
-      let cluster = try Cluster(nodePort: 27801, postgresPort: 25581)
+      let cluster = try Cluster(nodePort: 17801, postgresPort: 15581)
       let data = ["--data", cluster.data]
       _ = try cluster.query(
         """

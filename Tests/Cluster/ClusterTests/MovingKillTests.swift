@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// kill -9 of each participant at each step of a move, as the log shows the step. `KUNLOG_KILL_MATRIX=full` runs all of it; without
   /// that one victim per step.
   @Suite
@@ -151,10 +151,11 @@ extension SecondLane {
     }
 
     @Test(
-      "Each participant is killed at steps of a move: every acknowledged row is there once, on all replicas, and nothing is left"
+      "Each participant is killed at steps of a move: every acknowledged row is there once, on all replicas, and nothing is left",
+      .long
     )
     func matrix() throws {
-      let cluster = try Cluster(nodePort: 27901, postgresPort: 25591)
+      let cluster = try Cluster(nodePort: 17901, postgresPort: 15591)
       let report = try Moving.load(cluster, connections: 3, kills: true) {
         for (step, victim) in Self.cases {
           let began = Date()
@@ -173,7 +174,7 @@ extension SecondLane {
     @Test(
       "The log tells the story of a move that was interrupted twice, and shows the shard map before, during and after")
     func story() throws {
-      let cluster = try Cluster(nodePort: 28001, postgresPort: 25601)
+      let cluster = try Cluster(nodePort: 18001, postgresPort: 15601)
       _ = try cluster.query(
         """
         CREATE TABLE moving (id int PRIMARY KEY, v text) WITH (shard = 1);

@@ -1,14 +1,14 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// Tables that move from shard to shard, on real processes.
   @Suite
   struct MovingTests {
     @Test(
       "Tables move to the other shard and back under load: no statement fails, every acknowledged row is there once")
     func underLoad() throws {
-      let cluster = try Cluster(nodePort: 27301, postgresPort: 25531)
+      let cluster = try Cluster(nodePort: 17301, postgresPort: 15531)
       let report = try Moving.load(cluster, connections: 8) {
         for target in ["2", "1", "2"] {
           let output = try cluster.kunlog([
@@ -35,7 +35,7 @@ extension SecondLane {
 
     @Test("The manager, the source's leader and the target's leader die while tables move: all ends, nothing is lost")
     func kills() throws {
-      let cluster = try Cluster(nodePort: 27401, postgresPort: 25541)
+      let cluster = try Cluster(nodePort: 17401, postgresPort: 15541)
       let report = try Moving.load(cluster, connections: 6, kills: true) {
         var number = 0
         for round in 0..<3 {
@@ -74,7 +74,7 @@ extension SecondLane {
 
     @Test("A shard is added to a running cluster, takes tables under load, and is there after a restart")
     func newShard() throws {
-      let cluster = try Cluster(nodePort: 27601, postgresPort: 25561)
+      let cluster = try Cluster(nodePort: 17601, postgresPort: 15561)
       let report = try Moving.load(cluster, connections: 4) {
         let output = try cluster.kunlog(["shard", "add", "--data", cluster.data])
         #expect(output.contains("shard 3 is added, with storage-3-1, storage-3-2, storage-3-3"))
@@ -99,7 +99,7 @@ extension SecondLane {
 
     @Test("What cannot be moved is refused with what to do; a move that is aborted leaves nothing behind")
     func refusals() throws {
-      let cluster = try Cluster(nodePort: 27501, postgresPort: 25551)
+      let cluster = try Cluster(nodePort: 17501, postgresPort: 15551)
       _ = try cluster.query(
         """
         CREATE TABLE moving (id int PRIMARY KEY, v text) WITH (shard = 1);

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// Compute nodes that come and go, and nodes that a manager holds to have failed.
   @Suite
   struct NodeTests {

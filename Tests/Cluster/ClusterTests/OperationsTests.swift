@@ -1,6 +1,6 @@
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// Scripts that do what operators and applications do. Each says in its first line what it shows.
   @Suite
   struct OperationsTests {
@@ -19,12 +19,11 @@ extension FirstLane {
   }
 }
 
-extension SecondLane {
-  @Test(
-    "The guide to installation, on machines that are namespaces",
-    .enabled(if: (try? Program.run("/usr/bin/unshare", ["-rnm", "true"]).status) == 0))
-  static func machines() throws {
-    let result = try Program.run(Program.python, ["-B", Program.clients + "/machines.py", Program.kunlog])
-    #expect(result.status == 0, "\(result.errors)")
-  }
+/// It mostly waits, and has a network of its own, so it runs beside the others.
+@Test(
+  "The guide to installation, on machines that are namespaces", .long,
+  .enabled(if: (try? Program.run("/usr/bin/unshare", ["-rnm", "true"]).status) == 0))
+func machines() throws {
+  let result = try Program.run(Program.python, ["-B", Program.clients + "/machines.py", Program.kunlog])
+  #expect(result.status == 0, "\(result.errors)")
 }

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// The quick start as a newcomer meets it: real processes, Debian's psql.
   @Suite
   struct QuickstartTests {

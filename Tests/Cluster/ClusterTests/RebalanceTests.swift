@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// A cluster that grows from one shard to three and shrinks to two, under load.
   @Suite
   struct RebalanceTests {
@@ -80,9 +80,9 @@ extension SecondLane {
           == "36400|662498200|59|1000")
     }
 
-    @Test("One shard becomes three, evenly filled, and then two, under load: nothing fails, nothing is lost")
+    @Test("One shard becomes three, evenly filled, and then two, under load: nothing fails, nothing is lost", .long)
     func story() throws {
-      let cluster = try Cluster(nodePort: 27801, postgresPort: 25581)
+      let cluster = try Cluster(nodePort: 17801, postgresPort: 15581)
       // The quick start has two shards: an empty one is removed without more.
       let removed = try cluster.kunlog(["shard", "remove", "2", "--data", cluster.data])
       #expect(removed.contains("shard 2 is removed"))
@@ -138,7 +138,7 @@ extension SecondLane {
 
     @Test("A drain can be taken back; with automatic rebalancing on, the manager evens a new shard out by itself")
     func automatic() throws {
-      let cluster = try Cluster(nodePort: 27901, postgresPort: 25591)
+      let cluster = try Cluster(nodePort: 17901, postgresPort: 15591)
       for number in 1...8 {
         _ = try cluster.query(
           "CREATE TABLE t\(number) (id int PRIMARY KEY, v text) WITH (shard = 1); "

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// What earlier releases promised to programs and stored on disks; each has a folder under `Releases`, named by its commit:
   /// `commands.txt` and `messages.txt` (one line per command, option, field, method), `data.tar.xz` (a stopped quick start on ports
   /// 5801 and 9101 on), `check.sql` and what it answered.

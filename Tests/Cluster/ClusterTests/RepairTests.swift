@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// Tables that conflict with their log, and replicas that differ.
   @Suite
   struct RepairTests {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// Replicas of a running shard that come, go and are made anew.
   @Suite
   struct ReplicaTests {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// The operator's commands about certificates and tokens, against a running cluster.
   @Suite
   struct SecurityTests {

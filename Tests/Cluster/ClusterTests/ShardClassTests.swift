@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// Partitions that expire and move to a cold shard, on real processes.
   @Suite
   struct ShardClassTests {
@@ -45,7 +45,7 @@ extension SecondLane {
 
     @Test("Expired partitions move to a cold shard, stay readable and writable, and come back when they are to be hot")
     func coldShard() throws {
-      let cluster = try Cluster(nodePort: 28701, postgresPort: 25671)
+      let cluster = try Cluster(nodePort: 18701, postgresPort: 15671)
       let data = ["--data", cluster.data]
       try createEvents(cluster)
       #expect(try shards(cluster) == "e2020:1 e2021:2 later:1")

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension RealProcesses {
   /// Tables that stay together, on real processes.
   @Suite
   struct TableGroupTests {
@@ -15,7 +15,7 @@ extension SecondLane {
 
     @Test("A table group moves under load and stays together: no statement fails, every acknowledged row is there once")
     func underLoad() throws {
-      let cluster = try Cluster(nodePort: 28101, postgresPort: 25811)
+      let cluster = try Cluster(nodePort: 18101, postgresPort: 15811)
       let data = ["--data", cluster.data]
       let report = try Moving.load(cluster, connections: 6, grouped: true) {
         let alone = try Program.run(Program.kunlog, ["table", "move", "moving", "--to", "2"] + data)
@@ -44,7 +44,7 @@ extension SecondLane {
 
     @Test("A move of a group of which one part is called off leaves the group together")
     func calledOff() throws {
-      let cluster = try Cluster(nodePort: 28201, postgresPort: 25821)
+      let cluster = try Cluster(nodePort: 18201, postgresPort: 15821)
       let data = ["--data", cluster.data]
       let report = try Moving.load(cluster, connections: 2, grouped: true) {
         try cluster.kunlog(

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension FirstLane {
+extension RealProcesses {
   /// Transactions over both shards, on real processes.
   @Suite
   struct TransactionTests {

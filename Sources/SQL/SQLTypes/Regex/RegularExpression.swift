@@ -53,7 +53,8 @@ package struct RegularExpression: Sendable {
   /// `regexp_replace`: replaces matches; `\1` and `\&` in the replacement refer to groups and the whole match.
   /// - Parameter occurrence: which match is replaced, from 1; 0 for all.
   package func replace(
-    _ text: String, with replacement: String, from start: Int = 0, occurrence: Int = 1
+    _ text: String, with replacement: String, from start: Int = 0, occurrence: Int = 1,
+    admit: TextFunctions.SizeCheck = { _ in }
   ) throws(SQLError) -> String {
     let subject = RegexText(text)
     let matches = try findAll(in: subject, from: start, limit: occurrence == 0 ? .max : occurrence)
@@ -64,7 +65,9 @@ package struct RegularExpression: Sendable {
       guard let whole = match[0] else { continue }
       result.append(contentsOf: subject.scalars[position..<whole.lowerBound])
       RegularExpression.expand(template, match, subject, into: &result)
-      guard String(result).utf8.count <= TextFunctions.maximumBytes else { throw TextFunctions.tooLarge }
+      let bytes = String(result).utf8.count
+      guard bytes <= TextFunctions.maximumBytes else { throw TextFunctions.tooLarge }
+      try admit(bytes)
       position = whole.upperBound
     }
     result.append(contentsOf: subject.scalars[position...])

@@ -236,9 +236,14 @@ package enum TextFunctions {
     text.contains("\\") ? "E" + text.replacing("\\", with: "\\\\").quoted(with: "'") : text.quoted(with: "'")
   }
 
+  /// Is told the bytes of a result as it grows, and may refuse them.
+  package typealias SizeCheck = (Int) throws(SQLError) -> Void
+
   /// `format(pattern, arguments…)`: `%s`, `%I`, `%L`, `%%`, positions `n$`, width and `-`.
-  package static func format(_ pattern: String, _ arguments: [String?]) throws(SQLError) -> String {
-    var formatter = TextFormatter(pattern: pattern, arguments: arguments)
+  package static func format(
+    _ pattern: String, _ arguments: [String?], admit: @escaping SizeCheck = { _ in }
+  ) throws(SQLError) -> String {
+    var formatter = TextFormatter(pattern: pattern, arguments: arguments, admit: admit)
     return try formatter.run()
   }
 }
@@ -246,9 +251,11 @@ package enum TextFunctions {
 private struct TextFormatter {
   private var scanner: ByteScanner
   private let arguments: [String?]
+  private let admit: TextFunctions.SizeCheck
   private var next = 0
 
-  init(pattern: String, arguments: [String?]) {
+  init(pattern: String, arguments: [String?], admit: @escaping TextFunctions.SizeCheck) {
+    self.admit = admit
     scanner = ByteScanner(pattern)
     self.arguments = arguments
   }
@@ -263,6 +270,8 @@ private struct TextFormatter {
         result.append(0x25)
       } else {
         result.append(contentsOf: try specifier().utf8)
+        guard result.count <= TextFunctions.maximumBytes else { throw TextFunctions.tooLarge }
+        try admit(result.count)
       }
     }
     return String(decoding: result, as: UTF8.self)
@@ -318,6 +327,7 @@ private struct TextFormatter {
     let missing = width - text.unicodeScalars.count
     guard missing > 0 else { return text }
     if missing > TextFunctions.maximumBytes { throw TextFunctions.tooLarge }
+    try admit(missing)
     let padding = String(repeating: " ", count: missing)
     return alignsLeft ? text + padding : padding + text
   }

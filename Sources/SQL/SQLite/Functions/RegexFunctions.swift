@@ -143,7 +143,8 @@ enum RegexFunctions {
       let flags = a.count > 3 ? a.text(3) : ""
       let expression = try context.regularExpression(a.text(1), flags: flags)
       return .text(
-        try expression.replace(a.text(0), with: a.text(2), occurrence: flags.contains("g") ? 0 : 1))
+        try expression.replace(
+          a.text(0), with: a.text(2), occurrence: flags.contains("g") ? 0 : 1, admit: MemoryBudget.admit))
     },
     ScalarFunction("pg_regexp_replace_from", -1) { a, context throws(SQLError) in
       let start = try start(a, 3)
@@ -151,7 +152,8 @@ enum RegexFunctions {
       let flags = a.count > 5 ? a.text(5) : ""
       let expression = try context.regularExpression(a.text(1), flags: flags)
       return .text(
-        try expression.replace(a.text(0), with: a.text(2), from: start, occurrence: occurrence))
+        try expression.replace(
+          a.text(0), with: a.text(2), from: start, occurrence: occurrence, admit: MemoryBudget.admit))
     },
   ]
 }

@@ -211,7 +211,7 @@ enum TextScalarFunctions {
     ScalarFunction("pg_format", -1, isStrict: false) { a, context throws(SQLError) in
       guard a.count >= 2, !a.isNull(1) else { return .null }
       let arguments = a.typed(from: 2).map { TypeOutput.text($0.value, as: $0.type, context: context.conversion) }
-      return .text(try TextFunctions.format(a.text(1), arguments))
+      return .text(try TextFunctions.format(a.text(1), arguments, admit: MemoryBudget.admit))
     },
     ScalarFunction("pg_quote_literal_any", 2) { a, context throws(SQLError) in
       .text(TextFunctions.quoteLiteral(TypeOutput.castText(a[1], as: a.type(0), context: context.conversion) ?? ""))
