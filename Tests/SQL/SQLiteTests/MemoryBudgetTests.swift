@@ -13,7 +13,7 @@ struct MemoryBudgetTests {
       endless + "SELECT pg_string_agg(hex(zeroblob(500000 + n)), ',') FROM r",
       endless + "SELECT hex(zeroblob(2000000 + n)) AS t FROM r ORDER BY t",
       "SELECT pg_repeat('ab', 100000000)", "SELECT hex(zeroblob(200000000))",
-      "SELECT pg_format(25, '%900000000s', 25, '')",
+      "SELECT pg_format(25, '%200000000s', 25, '')",
     ])
   func exceeds(sql: String) throws {
     let database = try SQLiteDatabase(.memory)

@@ -59,19 +59,19 @@ package struct RegularExpression: Sendable {
     let subject = RegexText(text)
     let matches = try findAll(in: subject, from: start, limit: occurrence == 0 ? .max : occurrence)
     let template = Array(replacement.unicodeScalars)
-    var result = String.UnicodeScalarView()
+    // Not a view of scalars, whose `append(contentsOf:)` copies all that it holds.
+    var result = ""
     var position = 0
     for (index, match) in matches.enumerated() where occurrence == 0 || index == occurrence - 1 {
       guard let whole = match[0] else { continue }
-      result.append(contentsOf: subject.scalars[position..<whole.lowerBound])
-      RegularExpression.expand(template, match, subject, into: &result)
-      let bytes = String(result).utf8.count
-      guard bytes <= TextFunctions.maximumBytes else { throw TextFunctions.tooLarge }
-      try admit(bytes)
+      var piece = String.UnicodeScalarView(subject.scalars[position..<whole.lowerBound])
+      RegularExpression.expand(template, match, subject, into: &piece)
+      result += String(piece)
+      guard result.utf8.count <= TextFunctions.maximumBytes else { throw TextFunctions.tooLarge }
+      try admit(result.utf8.count)
       position = whole.upperBound
     }
-    result.append(contentsOf: subject.scalars[position...])
-    return String(result)
+    return result + String(String.UnicodeScalarView(subject.scalars[position...]))
   }
 
   private static func expand(
