@@ -75,11 +75,11 @@ DIFFERENCES = [
     Exclusion(
         "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
         r"^(UPDATE|MERGE) .*SET (.*, )?(\S+) = [^,]*\3", "^(23505|1062): ", SUCCESS),
+    Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), "^23505: ", SUCCESS),
+    Exclusion("the same, in Kunlog's order of rows", re.escape(TRIGGER_COMPUTES), SUCCESS, "^23505: "),
     Exclusion(
         "sql.md: an UPDATE tests a NOT VALID check only if it assigns one of its columns",
         r"UPDATE ", '^23514: .*"unchecked', SUCCESS),
-    Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), "^23505: ", SUCCESS),
-    Exclusion("the same, in Kunlog's order of rows", re.escape(TRIGGER_COMPUTES), SUCCESS, "^23505: "),
     Exclusion(
         "PostgreSQL cannot read a zone's former abbreviation, which it has printed itself",
         "^ALTER .* TYPE ", r'^22007: .* [A-Z]{3,4}( BC)?"'),

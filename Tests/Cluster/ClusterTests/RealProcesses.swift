@@ -6,7 +6,7 @@ import Testing
 enum RealProcesses {}
 
 extension Trait where Self == ConditionTrait {
-  /// For a test of a minute or more, for which the usual run has no time.
+  /// For a test for which the usual run has no time.
   static var long: Self {
     .enabled(if: ProcessInfo.processInfo.environment["KUNLOG_LONG_TESTS"] != nil, "only with tools/test --long")
   }

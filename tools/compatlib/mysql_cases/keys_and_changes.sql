@@ -49,7 +49,6 @@ INSERT INTO seat VALUES (1, 1, 2, 7)
 INSERT INTO seat VALUES (2, 1, 2, 8), (3, 4, 4, 9), (4, 5, 5, 9) ON DUPLICATE KEY UPDATE place = place + 10
 SELECT id, line, place, tag FROM seat WHERE place > 0 ORDER BY place, line
 CREATE TABLE bay (id int PRIMARY KEY, free int NOT NULL, asked int, spare tinyint unsigned AS (free - 1) STORED)
-CREATE TABLE crate (id int PRIMARY KEY, bay int, FOREIGN KEY (bay) REFERENCES bay (id))
 INSERT INTO bay (id, free) VALUES (1, 0)
 SET sql_mode = ''
 INSERT INTO bay (id, free) VALUES (1, NULL)

@@ -236,6 +236,17 @@ def definitions() -> None:
     same(ask(eve, "SELECT a FROM seen"), [(5000000000,)])
 
 
+def referring_column() -> None:
+    """It cannot be dropped before its foreign key. The number is MySQL's; MariaDB has another."""
+    session = connect()
+    ask(session, "CREATE TABLE bay (id int PRIMARY KEY)")
+    ask(session, "CREATE TABLE crate (id int PRIMARY KEY, bay int, CONSTRAINT stored_in FOREIGN KEY (bay) REFERENCES bay (id))")
+    with fails(1828, "stored_in"):
+        ask(session, "ALTER TABLE crate DROP COLUMN bay")
+    ask(session, "ALTER TABLE crate DROP COLUMN bay, DROP FOREIGN KEY stored_in")
+    ask(session, "DROP TABLE crate, bay")
+
+
 def packets() -> None:
     command = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{PORT + 3}", "-uabc", "-pabc", "-CN", "--delimiter=$"]
     same(subprocess.check_output([*command, "-e", "USE public$ SELECT 1; DO 2; SELECT database()"]), b"1\npublic\n")
@@ -283,7 +294,7 @@ def reflection() -> None:
     same([(index.name, index.unique) for index in table.indexes], [("page", True)])
 
 
-for check in (both_protocols, logins, grants, texts, counters, taken_ids, binary_parameters, definitions, packets, bad_input,
-              reflection):
+for check in (both_protocols, logins, grants, texts, counters, taken_ids, binary_parameters, definitions, referring_column,
+              packets, bad_input, reflection):
     check()
     print(check.__name__, flush=True)
