@@ -1,6 +1,7 @@
 """Everything that the check does not hold against Kunlog, each with its reason. Add only what the docs list."""
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from compatlib.comparison import FIRST_USER_TYPE
@@ -27,8 +28,9 @@ class Exclusion:
 # sql.md: char(n) has no padding for LIKE, nor in an array.
 ONE_CHARACTER = "{c}::text LIKE '_'"
 WITHOUT_ARRAYS = ["character(4)"]
-# sql.md: 1.0 and 1.00 differ within a composite value. Its numbers have one text each.
+# sql.md: 1.0 and 1.00 differ within a composite value or a range. Their numbers have one text each.
 FIELD_NUMBERS = ("0.5", "2.5", "-1.5", "1e-20", "1e30", "9007199254740993", "NaN", "Infinity", "-Infinity")
+RANGE_NUMBERS = ("-Infinity", "-0.5", "1.0", "2.50", "1e30")
 # sql.md: another hash function moves other rows between partitions, which fires other triggers. Such tables get none.
 HASHED = "SELECT 1 FROM pg_partitioned_table WHERE partrelid = '{table}'::regclass AND partstrat = 'h'"
 # Ends a statement that assigns a column of a unique key.
@@ -122,6 +124,11 @@ def stores_now_for_null(family: str, is_required: bool) -> bool:
 def refuses_default(family: str, is_required: bool) -> bool:
     """mysql.md, accepted: SET c = DEFAULT for a NOT NULL enum. Lives leave that out."""
     return family == "enum" and is_required
+
+
+def orders_differently(texts: Iterable[str]) -> bool:
+    """mysql.md, collations: the order of control characters in `_ci`. Lives compare such texts only for equality."""
+    return any(re.search(r"[\x00-\x1f]|\\0", text) for text in texts)
 
 
 def loadable(dump: bytes) -> bytes:

@@ -83,6 +83,10 @@ class MySQLLife(Life):
             return all(column.type.family != "year" for table in self.tables.values() for column in table.columns)
         return step.is_write and " RETURNING " not in step.sql
 
+    def can_order(self, table: Table, column: Column, sql: str) -> bool:
+        is_folded = column.type.family == "text" and not column.type.name.endswith(mysql_types.BINARY)
+        return not is_folded or not exclusions.orders_differently([sql, *self.stored(table, column.name)])
+
     def settings(self) -> Iterator[str]:
         yield f"SET time_zone = '{self.chance.choice(ZONES)}'"
         if self.happens(0.1):

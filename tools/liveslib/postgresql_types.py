@@ -3,7 +3,7 @@
 import random
 from dataclasses import replace
 
-from .exclusions import FIELD_NUMBERS, ONE_CHARACTER, WITHOUT_ARRAYS
+from .exclusions import FIELD_NUMBERS, ONE_CHARACTER, RANGE_NUMBERS, WITHOUT_ARRAYS
 from .values import DOCUMENTS, Type, Values, days, hexadecimal, integers, mixed, moments, one_of, texts, times, uuids
 
 LABELS = ["low", "\u00e9", "e\u0301", "it's", "'\u0301", "High"]
@@ -100,7 +100,7 @@ SCALARS = [
     Type("macaddr8", "macaddr", one_of("08:00:2b:01:02:03:04:05", "08:00:2b:01:02:03", "ffffffffffffffff"), weight=0.5),
     Type("int4range", "range", ranges("-2147483648", "0", "1", "7", "2147483646"), ["[2,1)", "[0,2147483647]"], 0.5),
     Type("int8range", "range", ranges("-1", "3", "9007199254740992", "9007199254740993"), weight=0.5),
-    Type("numrange", "range", ranges("-Infinity", "-0.5", "1.0", "1.00", "1e30"), weight=0.5),
+    Type("numrange", "range", ranges(*RANGE_NUMBERS), weight=0.5),
     Type("daterange", "range", ranges("-infinity", "1999-12-31", "03/04/2020", "2024-02-29", "infinity")),
     Type("tsrange", "range", ranges(*RANGE_MOMENTS), weight=0.5),
     Type("tstzrange", "range", ranges(*RANGE_MOMENTS)),

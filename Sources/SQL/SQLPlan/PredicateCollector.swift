@@ -140,13 +140,14 @@ struct PruningBuilder {
 
   init(relation: Int, tree: PartitionTree) {
     self.relation = relation
-    var columns: Set<Int> = []
+    var (columns, unreliable) = (Set<Int>(), Set<Int>())
     func collect(_ node: PartitionTree.Node) {
       columns.formUnion(node.keyColumns)
+      unreliable.formUnion(zip(node.keyColumns, node.keyTypes).filter { !node.canPrune(by: $0.1) }.map(\.0))
       for child in node.children { collect(child.node) }
     }
     collect(tree.root)
-    self.columns = columns
+    self.columns = columns.subtracting(unreliable)
   }
 
   /// Alternatives, one of which holds if all conditions hold; nil if the conditions do not restrict the keys.

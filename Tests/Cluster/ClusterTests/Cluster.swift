@@ -18,8 +18,9 @@ enum Program {
   /// The package.
   static let root = URL(filePath: folder + "/../../..").standardized.path
 
-  /// The executable under test, built beside the tests.
+  /// The executable under test, built beside the tests, unless `KUNLOG_PROGRAM` names another one.
   static let kunlog: String = {
+    if let named = ProcessInfo.processInfo.environment["KUNLOG_PROGRAM"] { return named }
     let folder =
       Bundle.main.bundlePath.hasSuffix(".xctest")
       ? URL(filePath: Bundle.main.bundlePath).deletingLastPathComponent().path

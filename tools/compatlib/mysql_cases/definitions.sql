@@ -114,3 +114,19 @@ CREATE TABLE checked (a int, b int AS (A + 1), CONSTRAINT c CHECK (A > 0))
 ALTER TABLE checked RENAME COLUMN a TO z
 INSERT INTO checked (z) VALUES (0)
 SHOW CREATE TABLE checked
+CREATE TABLE gauge (id int PRIMARY KEY, level int, label varchar(9), kind enum('a', 'b'), day date, seen timestamp NULL ON UPDATE CURRENT_TIMESTAMP)
+INSERT INTO gauge VALUES (1, 0, NULL, NULL, NULL, '2020-01-01 10:00'), (2, NULL, 'x', 'b', '2020-01-01', NULL)
+ALTER TABLE gauge ADD below int unsigned AS (level - 1) STORED
+ALTER TABLE gauge ADD above int unsigned AS (level + 1) STORED
+ALTER TABLE gauge ADD token char(36) DEFAULT (uuid())
+SELECT id, above, seen FROM gauge
+ALTER TABLE gauge DROP above
+ALTER TABLE gauge MODIFY level int NOT NULL -- differs: error number
+SET @former = @@sql_mode
+SET sql_mode = ''
+ALTER TABLE gauge MODIFY level int NOT NULL DEFAULT 7
+ALTER TABLE gauge MODIFY kind enum('a', 'b') NOT NULL, MODIFY day date NOT NULL
+ALTER TABLE gauge DROP PRIMARY KEY, ADD PRIMARY KEY (id, label)
+SET sql_mode = @former
+SELECT id, level, label, kind, day, seen FROM gauge
+DROP TABLE gauge

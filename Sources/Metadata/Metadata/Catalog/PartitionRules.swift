@@ -90,13 +90,13 @@ struct PartitionRules {
 
   private func checkedList(_ values: [StoredValue], _ name: String) throws(Rejection) -> PartitionBound {
     var distinct: [StoredValue] = []
-    for value in values where !distinct.contains(where: { BoundOrder.compare($0, value, types[0]) == 0 }) {
+    for value in values where !distinct.contains(where: { ValueOrder.compare($0, value, as: types[0]) == 0 }) {
       distinct.append(value)
     }
     for other in existing {
       guard case .list(let taken) = other.bound else { continue }
       let isShared = taken.contains { old in
-        distinct.contains { BoundOrder.compare($0, old, types[0]) == 0 }
+        distinct.contains { ValueOrder.compare($0, old, as: types[0]) == 0 }
       }
       if isShared { throw overlap(name, other) }
     }
@@ -150,7 +150,7 @@ struct PartitionRules {
       case (.minimum, .minimum), (.maximum, .maximum): return 0
       case (.minimum, _), (_, .maximum): return -1
       case (.maximum, _), (_, .minimum): return 1
-      case (.value(let left), .value(let right)): order = BoundOrder.compare(left, right, type)
+      case (.value(let left), .value(let right)): order = ValueOrder.compare(left, right, as: type)
       }
       if order != 0 { return order }
     }
@@ -162,7 +162,7 @@ struct PartitionRules {
       switch datum {
       case .minimum: "MINVALUE"
       case .maximum: "MAXVALUE"
-      case .value(let value): BoundOrder.text(value, type)
+      case .value(let value): BoundText.text(value, type)
       }
     }.joined(separator: ", ")
   }

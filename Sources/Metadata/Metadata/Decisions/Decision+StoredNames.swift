@@ -69,13 +69,14 @@ extension Decision {
   }
 
   /// The former and the present names of the types that were in a schema, where they differ.
-  private func renamedTypes(in schemaID: ObjectID, since before: Image) -> [(old: String, new: String)] {
+  private func renamedTypes(in schemaID: ObjectID, since before: Image) -> [(old: QualifiedType, new: QualifiedType)] {
     let former = before.types.values.filter { $0.schemaID == schemaID }.sorted { $0.id < $1.id }
+    func name(_ type: TypeDefinition?, in image: Image) -> QualifiedType? {
+      type.flatMap { type in image.schemas[type.schemaID].map { QualifiedType(schema: $0.name, name: type.name) } }
+    }
     return former.compactMap { type in
-      guard let now = image.types[type.id], let schema = before.schemas[schemaID] else { return nil }
-      let old = (schema.name == "public" ? "" : quotedIdentifier(schema.name) + ".") + quotedIdentifier(type.name)
-      let new = displayName(now.name, in: now.schemaID)
-      return old == new ? nil : (old, new)
+      guard let old = name(type, in: before), let new = name(image.types[type.id], in: image) else { return nil }
+      return old.full == new.full ? nil : (old, new)
     }
   }
 
@@ -97,14 +98,36 @@ extension Decision {
   }
 }
 
-/// SQL in which each `::old` outside of quotes is `::new`.
-private func replacingCasts(in sql: String, to old: String, with new: String) -> String {
-  let cast = Array(("::" + old).utf8)
+/// A user's type, as stored casts name it.
+private struct QualifiedType {
+  var schema: String
+  var name: String
+
+  var full: String { quotedIdentifier(schema) + "." + quotedIdentifier(name) }
+  /// After `::`, the schema `public` is left out.
+  var short: String { schema == "public" ? quotedIdentifier(name) : full }
+}
+
+/// SQL with another type in each `::old` and `CAST(… AS old)` outside of quotes. No alias has a schema.
+private func replacingCasts(in sql: String, to old: QualifiedType, with new: QualifiedType) -> String {
   var (result, rest, quote) = ([UInt8](), Array(sql.utf8)[...], UInt8?.none)
+  func take(_ name: String) -> Bool {
+    let next = rest.dropFirst(name.utf8.count)
+    guard rest.starts(with: name.utf8), next.first.map(continuesName) != true else { return false }
+    rest = next
+    return true
+  }
+  var followsAs: Bool {
+    let word = result.reversed().drop { $0 <= 0x20 }.prefix(while: continuesName)
+    return result.last.map { $0 <= 0x20 } == true && word.map { $0 | 0x20 }.elementsEqual("sa".utf8)
+  }
   while let byte = rest.first {
-    if quote == nil, rest.starts(with: cast), rest.dropFirst(cast.count).first.map(continuesName) != true {
-      result += ("::" + new).utf8
-      rest = rest.dropFirst(cast.count)
+    if quote == nil, result.suffix(2).elementsEqual("::".utf8), take(old.full) || take(old.short) {
+      result += new.short.utf8
+      continue
+    }
+    if quote == nil, byte > 0x20, followsAs, take(old.full) {
+      result += new.full.utf8
       continue
     }
     if byte == quote {

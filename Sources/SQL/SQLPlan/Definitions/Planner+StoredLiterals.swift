@@ -58,19 +58,19 @@ extension Planner {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  /// The text with the schemas of users' types in its `::` casts. A name alone means a type of the schema `public`.
+  /// The text with the schemas of users' types in its casts. A name alone after `::` means a type of the schema `public`.
   private func qualifyingCasts(
     in text: String, _ analyze: (String, Analyzer) throws(SQLError) -> Void
   ) throws(SQLError) -> String {
-    guard text.contains("::"), !image.types.isEmpty || !image.extensions.isEmpty else { return text }
+    guard !image.types.isEmpty || !image.extensions.isEmpty else { return text }
     let analyzer = Analyzer(planner: self, text: nil)
     analyzer.readTypes = [:]
     try analyze(text, analyzer)
     var bytes = Array(text.utf8)
     for (location, type) in (analyzer.readTypes ?? [:]).sorted(by: { $0.key > $1.key }) {
-      guard type.schema != "public", image.schema(named: type.schema)?.session == nil,
-        (2..<bytes.count).contains(location),
-        bytes[(location - 2)...].starts(with: ("::" + quoteIdentifier(type.name)).utf8)
+      guard image.schema(named: type.schema)?.session == nil, (2..<bytes.count).contains(location),
+        bytes[location...].starts(with: quoteIdentifier(type.name).utf8),
+        type.schema != "public" || !bytes[(location - 2)...].starts(with: "::".utf8)
       else { continue }
       bytes.insert(contentsOf: (quoteIdentifier(type.schema) + ".").utf8, at: location)
     }

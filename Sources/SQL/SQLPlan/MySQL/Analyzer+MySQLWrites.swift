@@ -105,10 +105,12 @@ extension Analyzer {
     return values
   }
 
-  /// ON UPDATE CURRENT_TIMESTAMP, in either dialect: for rows of which something else changes.
+  /// ON UPDATE CURRENT_TIMESTAMP, in either dialect: for rows of which something else changes. As in MySQL, neither
+  /// ALTER TABLE nor the action of a foreign key counts.
   func addUpdateTimes(to values: inout [Int: TypedExpression], _ table: TableDefinition, _ scope: Scope)
     throws(SQLError)
   {
+    guard !planner.session.ignoresPolicies else { return }
     let seen = MySQLTable(table, planner.image)
     let following = table.columns.indices.filter {
       values[$0] == nil && MySQLValue.Kind(table.columns[$0].type) == .moment

@@ -1,33 +1,22 @@
 import SQLTypes
 
-/// Orders and compares stored values as PostgreSQL does for their types; used for partition bounds, merges and hashes.
+/// Orders the keys by which rows of several shards are merged, and gives equal keys one form.
 package enum KeyOrder {
-  /// Negative, zero or positive. Nulls are equal to each other and sort last; the collation is C.
-  package static func compare(_ left: StoredValue, _ right: StoredValue, type: SQLType) -> Int {
-    if type.isFolded { return compare(left, right, by: .folded) }
-    return compare(
-      left, right, isNumeric: type.oid == SQLType.numeric.oid, isInterval: type.oid == SQLType.interval.oid)
-  }
-
-  /// The same, for a column of which only the comparison is known.
+  /// Negative, zero or positive. Nulls are equal to each other and sort last.
   package static func compare(_ left: StoredValue, _ right: StoredValue, by comparison: MergeKey.Comparison) -> Int {
     if comparison == .lowercase || comparison == .folded, case (.text(let left), .text(let right)) = (left, right) {
       let key = comparison == .folded ? FoldedText.key : TextFunctions.lower
-      return compare(.text(key(left)), .text(key(right)), isNumeric: false, isInterval: false)
+      return compare(.text(key(left)), .text(key(right)), isNumeric: false)
     }
-    return compare(left, right, isNumeric: comparison == .numeric, isInterval: false)
+    return compare(left, right, isNumeric: comparison == .numeric)
   }
 
-  private static func compare(
-    _ left: StoredValue, _ right: StoredValue, isNumeric: Bool, isInterval: Bool
-  ) -> Int {
+  private static func compare(_ left: StoredValue, _ right: StoredValue, isNumeric: Bool) -> Int {
     switch (left, right) {
     case (.null, .null): return 0
     case (.null, _): return 1
     case (_, .null): return -1
     case (.text(let left), .text(let right)) where isNumeric: return compareDecimal(left, right)
-    case (.blob(let left), .blob(let right)) where isInterval:
-      return order(intervalMicroseconds(left), intervalMicroseconds(right))
     case (.integer(let left), .integer(let right)): return order(left, right)
     case (.text(var left), .text(var right)): return compareBytes(&left, &right)
     case (.blob(let left), .blob(let right)): return compareBytes(left, right)
@@ -42,6 +31,7 @@ package enum KeyOrder {
     case (.text(let text), _) where type.isFolded: return .text(FoldedText.key(text))
     case (.text(let text), SQLType.citext.oid): return .text(TextFunctions.lower(text))
     case (.text(let text), SQLType.numeric.oid): return .text(normalizedDecimal(text))
+    case (.text(let text), SQLType.jsonb.oid): return .text(normalizedDocument(text))
     case (.blob(let bytes), SQLType.interval.oid):
       guard let key = intervalMicroseconds(bytes) else { return value }
       return .blob([UInt8]("\(key)".utf8))
@@ -71,8 +61,6 @@ package enum KeyOrder {
     left < right ? -1 : left > right ? 1 : 0
   }
 
-  private static func order(_ left: Int128?, _ right: Int128?) -> Int { order(left ?? 0, right ?? 0) }
-
   private static func compareBytes(_ left: inout String, _ right: inout String) -> Int {
     left.withUTF8 { left in right.withUTF8 { right in compareBytes(left, right) } }
   }
@@ -94,6 +82,26 @@ package enum KeyOrder {
     }
     let days = signed(0..<4) * 30 + signed(4..<8)
     return days * 86_400_000_000 + signed(8..<16)
+  }
+
+  /// jsonb's canonical text without the zeros at the ends of fractions.
+  private static func normalizedDocument(_ text: String) -> String {
+    var result: [UInt8] = []
+    var (isInString, isEscaped, isInFraction) = (false, false, false)
+    func endFraction() {
+      while result.last == UInt8(ascii: "0") { result.removeLast() }
+      if result.last == UInt8(ascii: ".") { result.removeLast() }
+      isInFraction = false
+    }
+    for byte in text.utf8 {
+      if isInFraction, !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) { endFraction() }
+      if byte == UInt8(ascii: "\""), !isEscaped { isInString.toggle() }
+      isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
+      if byte == UInt8(ascii: "."), !isInString { isInFraction = true }
+      result.append(byte)
+    }
+    if isInFraction { endFraction() }
+    return String(decoding: result, as: UTF8.self)
   }
 
   // Decimals as text: [-]digits[.digits], 'NaN', 'Infinity', '-Infinity'.

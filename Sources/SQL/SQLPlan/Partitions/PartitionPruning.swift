@@ -130,12 +130,12 @@ package struct PartitionPruning: Sendable {
     let isSingle = node.keyColumns.count == 1
     func isBelowRange(_ value: StoredValue, orEqual: Bool) -> Bool {
       guard case .value(let lower) = from[0] else { return from[0] == .maximum }
-      let order = KeyOrder.compare(value, lower, type: type)
+      let order = ValueOrder.compare(value, lower, as: type)
       return order < 0 || (order == 0 && !orEqual)
     }
     func isAboveRange(_ value: StoredValue) -> Bool {
       guard case .value(let upper) = to[0] else { return to[0] == .minimum }
-      let order = KeyOrder.compare(value, upper, type: type)
+      let order = ValueOrder.compare(value, upper, as: type)
       return order > 0 || (order == 0 && isSingle)
     }
     if let values = known.values[column] {
@@ -155,7 +155,7 @@ package struct PartitionPruning: Sendable {
     return values.contains { value in
       guard !value.isNull else { return false }
       return bounds.allSatisfy { comparison, limit in
-        let order = KeyOrder.compare(value, limit, type: node.keyTypes[0])
+        let order = ValueOrder.compare(value, limit, as: node.keyTypes[0])
         switch comparison {
         case .less: return order < 0
         case .lessOrEqual: return order <= 0

@@ -71,13 +71,23 @@ extension PartitionTree.Node {
     case .list:
       exact = children.firstIndex {
         guard case .list(let values) = $0.bound else { return false }
-        return values.contains { KeyOrder.compare($0, key[0], type: keyTypes[0]) == 0 }
+        return values.contains { ValueOrder.compare($0, key[0], as: keyTypes[0]) == 0 }
       }
     case .range:
       exact = key.contains(.null) ? nil : children.firstIndex { contains(key, $0.bound) }
     case nil: exact = nil
     }
     return exact ?? children.firstIndex { $0.bound == .standard }
+  }
+
+  /// Whether each row is certainly in the child that its key of this type names. Earlier versions placed keys of some
+  /// types by their bytes; and equal composite values or numeric ranges may still have different bytes.
+  func canPrune(by type: SQLType) -> Bool {
+    let base = type.withoutDomain
+    guard base.composite == nil, ![SQLType.jsonb.oid, SQLType.numrange.oid].contains(base.oid) else { return false }
+    guard strategy != .hash else { return true }
+    let byBytes: [SQLType] = base.oid == type.oid ? [.citext, .timetz] : [.citext, .timetz, .numeric, .interval]
+    return !byBytes.contains { $0.oid == base.oid }
   }
 
   private func contains(_ key: [StoredValue], _ bound: PartitionBound) -> Bool {
@@ -92,7 +102,7 @@ extension PartitionTree.Node {
       case .minimum: return 1
       case .maximum: return -1
       case .value(let value):
-        let order = KeyOrder.compare(key[index], value, type: keyTypes[index])
+        let order = ValueOrder.compare(key[index], value, as: keyTypes[index])
         if order != 0 { return order }
       }
     }

@@ -12,7 +12,7 @@ package enum ValueOrder {
     case (.real(let a), .integer(let b)): return a < Double(b) ? -1 : a > Double(b) ? 1 : 0
     case (.text(let a), .text(let b)): return compare(a, b, type)
     case (.blob(let a), .blob(let b)):
-      if type.oid == SQLType.interval.oid, let first = try? IntervalValue(stored: a),
+      if type.stored.oid == SQLType.interval.oid, let first = try? IntervalValue(stored: a),
         let second = try? IntervalValue(stored: b)
       {
         return first.compare(second)
@@ -26,17 +26,22 @@ package enum ValueOrder {
 
   private static func compare(_ left: String, _ right: String, _ type: SQLType) -> Int {
     if let form = type.composite { return form.compare(.text(left), .text(right)) }
-    if type.oid == SQLType.numeric.oid, let a = try? NumericValue(stored: left),
+    if type.isFolded { return JSONValue.compareBytes(FoldedText.key(left), FoldedText.key(right)) }
+    let oid = type.stored.oid
+    if oid == SQLType.citext.oid {
+      return JSONValue.compareBytes(TextFunctions.lower(left), TextFunctions.lower(right))
+    }
+    if oid == SQLType.numeric.oid, let a = try? NumericValue(stored: left),
       let b = try? NumericValue(stored: right)
     {
       return a.compare(b)
     }
-    if type.oid == SQLType.timetz.oid, let a = try? TimeWithZone(stored: left),
+    if oid == SQLType.timetz.oid, let a = try? TimeWithZone(stored: left),
       let b = try? TimeWithZone(stored: right)
     {
       return a.comparisonKey < b.comparisonKey ? -1 : a.comparisonKey > b.comparisonKey ? 1 : 0
     }
-    if type.oid == SQLType.jsonb.oid, let a = try? JSONParser.parse(left), let b = try? JSONParser.parse(right) {
+    if oid == SQLType.jsonb.oid, let a = try? JSONParser.parse(left), let b = try? JSONParser.parse(right) {
       return a.compare(b)
     }
     if let element = type.elementType, let a = try? ArrayText.parse(left), let b = try? ArrayText.parse(right) {

@@ -1,13 +1,17 @@
 /// Text as the key of a dictionary or a set: equal, hashed and sorted by its bytes. A `String` as key would take `é`
 /// and `e` + U+0301 for the same name or value.
-package struct ExactText: Sendable, Hashable, Comparable {
-  package let text: String
+///
+/// Every statement looks up several such keys. Without `@inlinable`, other targets would call unspecialized dictionaries.
+@usableFromInline package struct ExactText: Sendable, Hashable, Comparable {
+  @usableFromInline package let text: String
 
-  package init(_ text: String) { self.text = text }
+  @inlinable package init(_ text: String) { self.text = text }
 
-  package static func < (left: ExactText, right: ExactText) -> Bool { left.text < right.text }
+  @inlinable package static func == (left: ExactText, right: ExactText) -> Bool { left.text == right.text }
 
-  package func hash(into hasher: inout Hasher) {
+  @usableFromInline package static func < (left: ExactText, right: ExactText) -> Bool { left.text < right.text }
+
+  @inlinable package func hash(into hasher: inout Hasher) {
     var text = text
     text.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
     hasher.combine(0xFF as UInt8)
@@ -16,19 +20,19 @@ package struct ExactText: Sendable, Hashable, Comparable {
 
 extension Dictionary where Key == ExactText {
   /// The value for the key with these bytes.
-  package subscript(key: String) -> Value? {
+  @inlinable package subscript(key: String) -> Value? {
     get { self[ExactText(key)] }
     _modify { yield &self[ExactText(key)] }
   }
 
   /// The same with a value for a key that it lacks.
-  package subscript(key: String, default fallback: @autoclosure () -> Value) -> Value {
+  @inlinable package subscript(key: String, default fallback: @autoclosure () -> Value) -> Value {
     get { self[ExactText(key)] ?? fallback() }
     _modify { yield &self[ExactText(key), default: fallback()] }
   }
 
   /// Removes the value for the key with these bytes and returns it.
-  @discardableResult package mutating func removeValue(forKey key: String) -> Value? {
+  @inlinable @discardableResult package mutating func removeValue(forKey key: String) -> Value? {
     removeValue(forKey: ExactText(key))
   }
 }

@@ -72,10 +72,10 @@ extension [String] {
 
 extension RandomAccessCollection where Element == String {
   /// Whether an element has these bytes.
-  package func contains(_ text: String) -> Bool { contains { $0 == text } }
+  @inlinable package func contains(_ text: String) -> Bool { contains { $0 == text } }
 
   /// The first element with these bytes.
-  package func firstIndex(of text: String) -> Index? { firstIndex { $0 == text } }
+  @inlinable package func firstIndex(of text: String) -> Index? { firstIndex { $0 == text } }
 
   /// The last element with these bytes.
   package func lastIndex(of text: String) -> Index? { lastIndex { $0 == text } }

@@ -28,16 +28,21 @@ extension MySQLTableChanges {
     var declaration = try await definitions.declaration(of: column)
     var actions: [AlterTableAction] = []
     // Rows that are there get zero or the empty text.
-    if declaration.constraints.map(\.kind) == [.notNull],
-      let text = TypeOutput.text(
-        ColumnFit(column.type, column: "", isStrict: false).implicitDefault, as: column.type.stored, context: .standard)
-    {
+    if declaration.constraints.map(\.kind) == [.notNull], let text = implicitDefault(column.type) {
       declaration.constraints.append(ConstraintDeclaration(kind: .defaultValue(.string(text))))
       actions = [.setDefault(column.name, nil)]
     }
-    try await keepCheck(named: column.name)
-    try await alter([.addColumn(declaration, ifNotExists: false)] + actions)
-    try await note(column)
+    func record() async throws(SQLError) {
+      try await keepCheck(named: column.name)
+      try await alter([.addColumn(declaration, ifNotExists: false)] + actions)
+      try await note(column)
+    }
+    guard column.generation != nil else { return try await record() }
+    // The values for existing rows must fit the declared type, so that is recorded first.
+    try await session.atomically { () throws(SQLError) in
+      try await setOptions([MySQLTable.columnOption(table.attributeCount + 1): column.type.encoded])
+      try await record()
+    }
   }
 
   func change(_ index: Int, to written: MySQLDefinition.Column) async throws(SQLError) {
@@ -77,7 +82,8 @@ extension MySQLTableChanges {
     } else if old.defaultExpression != nil {
       actions.append(.setDefault(old.name, nil))
     }
-    actions += retyping(index, to: column.type)
+    let replacesNull = try await column.isNotNull && !column.isAutoIncrement ? replacesNull(in: index) : false
+    actions += retyping(index, to: column.type, replacingNull: replacesNull)
     actions.append(.setNotNull(old.name, column.isNotNull || column.isAutoIncrement || seen.keyKind(index) == "PRI"))
     for kind in declaration.constraints.map(\.kind) {
       if case .defaultValue(let value) = kind { actions.append(.setDefault(old.name, value)) }
@@ -93,21 +99,50 @@ extension MySQLTableChanges {
     if column.isAutoIncrement, old.identity == nil { try await restartCounter(at: 1) }
   }
 
+  /// Outside strict mode, a column that becomes NOT NULL gets zero or the empty text where it has NULL.
+  func replacesNull(in index: Int) async throws(SQLError) -> Bool {
+    guard !definitions.backend.variables.mode.contains(.strict), !table.columns[index].isNotNull,
+      !table.columns[index].isGenerated, !session.isNew(table.id)
+    else { return false }
+    let value = Expression.column([table.columns[index].name], isStar: false, location: -1)
+    return try await aggregate(.call("max", .isNull(value, isNegated: false, location: -1))) == 1
+  }
+
+  /// An integer that is computed from all rows; 0 for NULL.
+  private func aggregate(_ expression: Expression) async throws(SQLError) -> Int64 {
+    let query = SelectStatement([expression], from: [.table(name, alias: nil)], mode: [])
+    var result: Int64 = 0
+    try await session.atomically { () throws(SQLError) in
+      result = try await definitions.backend.evaluate([.subquery(Subquery(kind: .scalar, query: query))])[0].integer()
+    }
+    return result
+  }
+
   /// Values are looked at only if some might not fit.
-  private func retyping(_ index: Int, to type: MySQLType) -> [AlterTableAction] {
+  func retyping(_ index: Int, to type: MySQLType, replacingNull: Bool) -> [AlterTableAction] {
     let (old, stored) = (table.columns[index], type.stored)
     let isWider =
       type.contains(seen.type(index)) && MySQLValue.Kind(old.type) == MySQLValue.Kind(stored) && old.type != .bool
-    if isWider, old.type == stored, old.type.collation == stored.collation { return [] }
+    if isWider, !replacingNull, old.type == stored, old.type.collation == stored.collation { return [] }
     let arguments: [Expression] = [
       .column([old.name], isStar: false, location: -1), .string(type.encoded), .string(old.name),
       .integer(Int(definitions.backend.variables.mode.rawValue)),
     ]
+    var value = Expression.function(FunctionCall(name: ["mysql", "fitted"], arguments: arguments))
+    // MariaDB gives a timestamp the present time; MySQL 8 and Kunlog refuse its NULL.
+    if replacingNull, type.name != .timestamp, let text = type.name == .enumeration ? "" : implicitDefault(type) {
+      value = .coalesce([value, .string(text)], location: -1)
+    }
     return [
       .setType(
         old.name, TypeName(stored), collation: stored.collation.map { [$0.name] },
-        using: isWider ? nil : .function(FunctionCall(name: ["mysql", "fitted"], arguments: arguments)))
+        using: isWider && !replacingNull ? nil : value)
     ]
+  }
+
+  /// Zero or the empty text, as a literal of PostgreSQL's dialect.
+  private func implicitDefault(_ type: MySQLType) -> String? {
+    TypeOutput.text(ColumnFit(type, column: "", isStrict: false).implicitDefault, as: type.stored, context: .standard)
   }
 
   /// Records what PostgreSQL's dialect has no words for.
@@ -192,16 +227,8 @@ extension MySQLTableChanges {
     guard let (index, sequence) = seen.autoIncrement else { return }
     var next = max(1, wanted)
     if !session.isNew(table.id) {
-      let highest = SelectStatement(
-        [.call("max", .column([table.columns[index].name], isStar: false, location: -1))],
-        from: [.table(name, alias: nil)], mode: [])
-      try await session.atomically { () throws(SQLError) in
-        next = max(
-          next,
-          min(
-            try await definitions.backend.evaluate([.subquery(Subquery(kind: .scalar, query: highest))])[0].integer(),
-            .max - 1) + 1)
-      }
+      let highest = try await aggregate(.call("max", .column([table.columns[index].name], isStar: false, location: -1)))
+      next = max(next, min(highest, .max - 1) + 1)
     }
     try await definitions.run(
       .alterSequence(

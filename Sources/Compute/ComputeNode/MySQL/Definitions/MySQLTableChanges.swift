@@ -157,7 +157,11 @@ struct MySQLTableChanges {
           ? columns[0] : Self.numbered(columns[0] + "_", from: 2, besides: seen.indexes.map(\.name)))
     try checkIsFree(shown)
     if key.kind == .primary {
-      return try await alter(.addConstraint(ConstraintDeclaration(kind: .primaryKey(columns))))
+      var actions: [AlterTableAction] = []
+      for index in columns.compactMap(seen.column(named:)) where try await replacesNull(in: index) {
+        actions += retyping(index, to: seen.type(index), replacingNull: true)
+      }
+      return try await alter(actions + [.addConstraint(ConstraintDeclaration(kind: .primaryKey(columns)))])
     }
     // Indexes share the names of their schema with tables, none of which has such a name in MySQL.
     var stem = "\(table.name).\(shown)"
