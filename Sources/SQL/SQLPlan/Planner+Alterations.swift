@@ -92,6 +92,19 @@ extension Planner {
     return try? view(select, columnNames: [], text: query).columns
   }
 
+  /// What a view's query gives and reads; nil if it cannot be analysed. A new column that takes the place of another one
+  /// in the query, or joins by its name, changes what it reads.
+  package func meaning(ofQuery query: String) -> QueryMeaning? {
+    guard let columns = columns(ofQuery: query), case .select(let select)? = try? parse(query).first?.statement else {
+      return nil
+    }
+    let analyzer = Analyzer(planner: self, text: query)
+    guard (try? analyzer.analyzeQuery(select, parent: Scope(parent: nil))) != nil else { return nil }
+    return QueryMeaning(
+      columns: columns, access: analyzer.dependencies.access.filter { $0.viewOwner == nil },
+      positional: Set(analyzer.references.filter(\.namesColumns).map(\.id)))
+  }
+
   /// Behind a name, which may be qualified.
   private static func endOfName(_ bytes: [UInt8], from start: Int) -> Int {
     func word(_ start: Int) -> Int {
@@ -123,11 +136,27 @@ extension Planner {
   }
 }
 
+/// See `Planner.meaning(ofQuery:)`.
+package struct QueryMeaning: Equatable {
+  package var columns: [ViewDefinition.Column]
+  fileprivate var access: [RequiredAccess]
+  /// The relations whose columns it names by their positions.
+  fileprivate var positional: Set<ObjectID>
+
+  /// Whether the query may depend on a table's column with this attribute number.
+  package func needs(_ attribute: Int, of table: ObjectID) -> Bool {
+    let read = access.filter { $0.relation == table }.flatMap(\.columns.keys)
+    return read.isEmpty || read.contains(attribute) || positional.contains(table)
+  }
+}
+
 extension Analyzer {
   /// A table or view that FROM names, outside of the views that it reads.
   struct Reference {
     var id: ObjectID
     var location: SourceLocation
     var hasAlias: Bool
+    /// Whether its alias names columns by their positions.
+    var namesColumns = false
   }
 }

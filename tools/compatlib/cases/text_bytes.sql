@@ -41,3 +41,9 @@ CREATE INDEX ON control ((s || E'\001'));
 SELECT id FROM control WHERE s = E'a\001T7\001c';
 SELECT id FROM control WHERE s = 'a''́';
 SELECT id FROM control WHERE s || E'\001' = E'\001\001';
+-- A driver sends back as varchar what it has read from a char(n).
+CREATE TABLE padded (code char(4) PRIMARY KEY);
+INSERT INTO padded VALUES ('ab'), ('c');
+SELECT code, code = 'ab  '::varchar, 'c '::varchar <= code, code = 'ab  '::text FROM padded;
+SELECT code FROM padded WHERE code = 'ab  '::varchar;
+DROP TABLE padded;

@@ -55,3 +55,7 @@ SELECT nextval('ticket') BETWEEN 0 AND 1000, currval('ticket');
 DROP VIEW lottery;
 DROP FUNCTION next_ticket;
 DROP SEQUENCE ticket;
+CREATE SEQUENCE page;
+SELECT n FROM generate_series(1, 9) n ORDER BY n LIMIT nextval('page');
+SELECT currval('page');
+DROP SEQUENCE page;

@@ -5,8 +5,15 @@ struct CheckText {
   private enum Part {
     case other(String)
     /// With its text, quotes included.
-    case name(String, text: String, isColumn: Bool)
+    case name(String, text: String, Role)
   }
+
+  private enum Role { case column, field, type, other }
+
+  /// Words that continue the name of a type: `double precision`, `interval day to second`.
+  private static let typeWords = [
+    "precision", "varying", "with", "without", "time", "zone", "year", "month", "day", "hour", "minute", "second", "to",
+  ]
 
   private var parts: [Part] = []
   /// Whether it is `mysql.expression(value, 'its source' …)`, where names may be in any letter case.
@@ -55,13 +62,25 @@ struct CheckText {
       guard let name else { continue }
       flush(start)
       other = min(place, bytes.count)
-      // What a cast names is a type, what has arguments a function.
-      let isType = start >= 2 && bytes[start - 1] == UInt8(ascii: ":") && bytes[start - 2] == UInt8(ascii: ":")
-      let isFunction = place < bytes.count && bytes[place] == UInt8(ascii: "(")
       let text = String(decoding: bytes[start..<other], as: UTF8.self)
-      parts.append(.name(name, text: text, isColumn: !isType && !isFunction))
+      parts.append(.name(name, text: text, role(of: text, before: bytes[other...].first)))
     }
     flush(bytes.count)
+  }
+
+  /// What a name stands for that follows the parts so far.
+  private func role(of text: String, before next: UInt8?) -> Role {
+    let gap = if case .other(let gap)? = parts.last { gap } else { "" }
+    if gap.hasSuffix("::") { return .type }
+    if gap.hasSuffix(").") || gap.hasSuffix("].") { return .field }
+    if case .name(_, let word, let former)? = parts.dropLast().last {
+      let isModifier = gap.utf8.allSatisfy { " ()0123456789".utf8.contains($0) }
+      if former == .type, gap == "." || isModifier && Self.typeWords.contains(text) { return .type }
+      if former == .field, gap == "." { return .field }
+      if word == "COLLATE" { return .other }
+    }
+    // A function has arguments; a schema or a table is followed by another name.
+    return next == UInt8(ascii: "(") || next == UInt8(ascii: ".") ? .other : .column
   }
 
   private static func isLetter(_ byte: UInt8) -> Bool {
@@ -77,7 +96,14 @@ struct CheckText {
 
   /// Whether the column stands in it.
   func names(_ column: String) -> Bool {
-    parts.contains { if case .name(let name, _, true) = $0 { isSame(name, column) } else { false } }
+    parts.contains { if case .name(let name, _, .column) = $0 { isSame(name, column) } else { false } }
+  }
+
+  /// Whether it selects this field of a composite value.
+  func names(field: String) -> Bool {
+    parts.contains {
+      if case .name(let name, let text, .field) = $0 { name == field || text.lowercased() == field } else { false }
+    }
   }
 
   private func isSame(_ name: String, _ column: String) -> Bool {
@@ -89,7 +115,7 @@ struct CheckText {
     let text = parts.map { part in
       switch part {
       case .other(let text): text
-      case .name(let name, let text, let isColumn): isColumn && isSame(name, column) ? newName : text
+      case .name(let name, let text, let role): role == .column && isSame(name, column) ? newName : text
       }
     }.joined()
     return isMySQL ? MySQLScript.renaming(column, to: newName, inSourceOf: text) : text

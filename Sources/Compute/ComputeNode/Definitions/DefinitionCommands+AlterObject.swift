@@ -82,15 +82,11 @@ extension DefinitionCommands {
       guard let old = before.relation(id), let new = after.relation(id) else { return false }
       return old.name != new.name || before.schemas[old.schemaID]?.name != after.schemas[new.schemaID]?.name
     }
-    for view in before.views.values.sorted(by: { $0.id < $1.id }) where view.dependencies.contains(where: changed) {
+    for view in before.viewsOfBothKinds where view.dependencies.contains(where: changed) {
       let query = try planner.query(of: view, writtenFor: before, columns: [:])
       guard query != view.query else { continue }
       // Before the rename, which itself rewrites the names in the query's literals.
-      commands.insert(
-        .createView(
-          ViewDraft(
-            schemaID: view.schemaID, name: view.name, ownerID: view.ownerID, query: query, columns: view.columns,
-            dependencies: view.dependencies), orReplace: true), at: commands.count - 1)
+      commands.insert(view.replacement(query), at: commands.count - 1)
     }
     try await session.append(commands)
   }

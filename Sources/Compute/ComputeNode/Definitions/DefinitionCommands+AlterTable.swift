@@ -203,7 +203,7 @@ final class TableAlteration {
   /// Looks at the rows, and records what has been added, unless the table has changed since it was looked at.
   func record() async throws(SQLError) {
     sendNotices()
-    for command in try viewCommands() { try add(command) }
+    try keepViews()
     if conversionCheck == nil { try await checkRows() }
     guard !commands.isEmpty else { return }
     try await definitions.tryOut(commands, relation: table.name)
@@ -315,75 +315,6 @@ final class TableAlteration {
         }
       }
     }
-  }
-
-  // MARK: Views
-
-  /// Views keep their columns: those that read the table get texts that do not depend on what has changed, or stand in the way.
-  private func viewCommands() throws(SQLError) -> [Command] {
-    var commands: [Command] = []
-    for old in before.family(of: id) {
-      guard let new = after.tables[old.id] else { continue }
-      let losesKey = before.primaryKey(of: old.id).map { after.indexes[$0.id] == nil } ?? false
-      let keepsColumns = old.columns.elementsEqual(new.columns) { $0.name == $1.name && $0.type == $1.type }
-      if losesKey || !keepsColumns { commands += try viewCommands(old, new, keepsColumns: keepsColumns) }
-    }
-    return commands
-  }
-
-  private func viewCommands(
-    _ old: TableDefinition, _ new: TableDefinition, keepsColumns: Bool
-  ) throws(SQLError) -> [Command] {
-    var names: [(old: String, new: String)] = []
-    for (place, column) in old.columns.enumerated() {
-      guard let position = new.column(ofAttribute: old.attributeNumber(ofColumn: place + 1)) else { continue }
-      names.append((column.name, new.columns[position - 1].name))
-    }
-    var commands: [Command] = []
-    let former = session.alterationPlanner(before)
-    for view in before.views.values.sorted(by: { $0.id < $1.id }) where view.dependencies.contains(old.id) {
-      let columns = former.columns(ofQuery: view.query)
-      guard let columns, planner.columns(ofQuery: view.query) != columns else { continue }
-      let query = try planner.query(of: view, writtenFor: before, columns: [old.id: names])
-      guard planner.columns(ofQuery: query) == columns else {
-        guard isCascade else { throw blocked(by: "view \(view.name)", old) }
-        commands.append(.dropViews([view.id], isCascade: true))
-        continue
-      }
-      commands.append(
-        .createView(
-          ViewDraft(
-            schemaID: view.schemaID, name: view.name, ownerID: view.ownerID, query: query, columns: view.columns,
-            dependencies: view.dependencies), orReplace: true))
-    }
-    guard keepsColumns || !conversions.isEmpty else { return commands }
-    for view in before.materializedViews.values.sorted(by: { $0.tableID < $1.tableID })
-    where view.dependencies.contains(old.id) {
-      guard let columns = former.columns(ofQuery: view.query), planner.columns(ofQuery: view.query) != columns
-      else { continue }
-      guard isCascade else { throw blocked(by: "materialized view \(before.tables[view.tableID]?.name ?? "")", old) }
-      commands.append(.materializedView(.drop([view.tableID], isCascade: true)))
-    }
-    return commands
-  }
-
-  private func blocked(by view: String, _ table: TableDefinition) -> SQLError {
-    if droppedColumns.isEmpty, retypedColumns.isEmpty, let key = before.primaryKey(of: table.id) {
-      let subject = "constraint \(key.name) on table \(table.name)"
-      return SQLError(
-        .dependentObjectsStillExist, "cannot drop \(subject) because other objects depend on it",
-        detail: "\(view) depends on \(subject)", hint: "Use DROP ... CASCADE to drop the dependent objects too.")
-    }
-    guard let column = droppedColumns.first else {
-      return SQLError(
-        .featureNotSupported, "cannot alter type of a column used by a view or rule",
-        detail: "rule _RETURN on \(view) depends on column \"\(retypedColumns.keys.min() ?? "")\"")
-    }
-    return SQLError(
-      .dependentObjectsStillExist,
-      "cannot drop column \(column) of table \(table.name) because other objects depend on it",
-      detail: "\(view) depends on column \(column) of table \(table.name)",
-      hint: "Use DROP ... CASCADE to drop the dependent objects too.")
   }
 }
 

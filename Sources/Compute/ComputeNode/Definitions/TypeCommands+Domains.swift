@@ -174,8 +174,12 @@ extension TypeCommands {
       }
       for change in changes {
         switch change {
-        case .add(let column): attributes.append(try attribute(column, text: text))
-        case .rename(let old, let new): attributes[try place(old)].name = new
+        case .add(let column):
+          try checkIsInNoKey(type)
+          attributes.append(try attribute(column, text: text))
+        case .rename(let old, let new):
+          attributes[try place(old)].name = new
+          try checkIsNotNamed(old, of: type)
         case .drop(let attribute, let ifExists):
           if ifExists, !attributes.contains(where: { $0.name == attribute }) {
             let message = "column \"\(attribute)\" of relation \"\(type.name)\" does not exist, skipping"
@@ -197,6 +201,40 @@ extension TypeCommands {
   private func checkIsUnused(_ type: TypeDefinition) throws(SQLError) {
     for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) {
       for column in table.columns where column.type.uses(type.id.rawValue) { throw Self.inUse(type, table, column) }
+    }
+  }
+
+  /// Keys compare the bytes of composite values, and those that are stored would lack the new field.
+  private func checkIsInNoKey(_ type: TypeDefinition) throws(SQLError) {
+    for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) {
+      let unique = session.image.indexes(of: table.id).filter(\.isUnique).flatMap(\.parts).filter {
+        $0.expression == nil
+      }
+      for column in unique.map({ table.columns[$0.column - 1] }) where column.type.uses(type.id.rawValue) {
+        var error = Self.inUse(type, table, column)
+        error.hint = "A type in a primary key or a unique index cannot get another attribute."
+        throw error
+      }
+    }
+  }
+
+  /// Stored definitions select fields by name, and would then find none, or another one.
+  private func checkIsNotNamed(_ attribute: String, of type: TypeDefinition) throws(SQLError) {
+    let image = session.image
+    for table in image.tables.values.sorted(by: { $0.id < $1.id })
+    where table.columns.contains(where: { $0.type.uses(type.id.rawValue) }) {
+      let indexed = image.indexes(of: table.id).flatMap { $0.parts.map(\.expression) + [$0.options.condition] }
+      let own =
+        table.checks.map(\.expression) + table.columns.compactMap(\.defaultExpression)
+        + indexed.compactMap { $0?.expression }
+      let views = image.viewsOfBothKinds.filter { $0.dependencies.contains(table.id) }
+      let texts =
+        own.map { (user: "table \(table.name)", sql: $0) } + views.map { (user: "view \($0.name)", sql: $0.query) }
+      guard let user = texts.first(where: { CheckText($0.sql).names(field: attribute) })?.user else { continue }
+      throw SQLError(
+        .dependentObjectsStillExist,
+        "cannot rename attribute \(attribute) of type \(type.name) because \(user) selects it",
+        hint: "Drop the view, check, index or generated column, and define it again afterwards.")
     }
   }
 

@@ -1,7 +1,7 @@
 import SQLTypes
 
-/// Stored definitions name relations in literals, such as `nextval('public.ticket'::regclass)`, and types in casts. Both
-/// follow a rename.
+/// Stored definitions name relations in literals, such as `nextval('public.ticket'::regclass)`, types in casts, and
+/// labels of enums, such as `'paid'::stage`. All follow a rename.
 extension Decision {
   /// Rewrites the literals and casts that name something whose name or schema has changed.
   ///
@@ -11,9 +11,11 @@ extension Decision {
     guard let database = before.containers(of: schemaID).last else { return }
     let literals = renamedLiterals(in: schemaID, since: before)
     let types = renamedTypes(in: schemaID, since: before)
-    guard !literals.isEmpty || !types.isEmpty else { return }
+    let labels = renamedLabels(of: object, since: before)
+    guard !literals.isEmpty || !types.isEmpty || labels != nil else { return }
     func renew(_ text: inout String) {
       for (old, new) in literals { text = TextFunctions.replace(text, old, with: new) }
+      if let labels { text = replacingLabels(in: text, of: labels.type, by: labels.names) }
       for (old, new) in types { text = replacingCasts(in: text, to: old, with: new) }
     }
     func renew(_ text: inout String?) { if text != nil { renew(&text!) } }
@@ -71,13 +73,22 @@ extension Decision {
   /// The former and the present names of the types that were in a schema, where they differ.
   private func renamedTypes(in schemaID: ObjectID, since before: Image) -> [(old: QualifiedType, new: QualifiedType)] {
     let former = before.types.values.filter { $0.schemaID == schemaID }.sorted { $0.id < $1.id }
-    func name(_ type: TypeDefinition?, in image: Image) -> QualifiedType? {
-      type.flatMap { type in image.schemas[type.schemaID].map { QualifiedType(schema: $0.name, name: type.name) } }
-    }
     return former.compactMap { type in
-      guard let old = name(type, in: before), let new = name(image.types[type.id], in: image) else { return nil }
+      guard let old = QualifiedType(type.id, in: before), let new = QualifiedType(type.id, in: image) else {
+        return nil
+      }
       return old.full == new.full ? nil : (old, new)
     }
+  }
+
+  /// An enum's former name, and the present names of its labels by their former ones; nil if no label is renamed.
+  private func renamedLabels(of id: ObjectID, since before: Image) -> (type: QualifiedType, names: [ExactText: String])?
+  {
+    guard case .enumeration(let old)? = before.types[id]?.kind, case .enumeration(let new)? = image.types[id]?.kind
+    else { return nil }
+    var names: [ExactText: String] = [:]
+    for label in old { names[label.name] = new.first { $0.position == label.position && $0.name != label.name }?.name }
+    return names.isEmpty ? nil : QualifiedType(id, in: before).map { ($0, names) }
   }
 
   /// The former and the present literals of the relations that were in a schema, where they differ.
@@ -96,50 +107,4 @@ extension Decision {
       return (old, new)
     }
   }
-}
-
-/// A user's type, as stored casts name it.
-private struct QualifiedType {
-  var schema: String
-  var name: String
-
-  var full: String { quotedIdentifier(schema) + "." + quotedIdentifier(name) }
-  /// After `::`, the schema `public` is left out.
-  var short: String { schema == "public" ? quotedIdentifier(name) : full }
-}
-
-/// SQL with another type in each `::old` and `CAST(… AS old)` outside of quotes. No alias has a schema.
-private func replacingCasts(in sql: String, to old: QualifiedType, with new: QualifiedType) -> String {
-  var (result, rest, quote) = ([UInt8](), Array(sql.utf8)[...], UInt8?.none)
-  func take(_ name: String) -> Bool {
-    let next = rest.dropFirst(name.utf8.count)
-    guard rest.starts(with: name.utf8), next.first.map(continuesName) != true else { return false }
-    rest = next
-    return true
-  }
-  var followsAs: Bool {
-    let word = result.reversed().drop { $0 <= 0x20 }.prefix(while: continuesName)
-    return result.last.map { $0 <= 0x20 } == true && word.map { $0 | 0x20 }.elementsEqual("sa".utf8)
-  }
-  while let byte = rest.first {
-    if quote == nil, result.suffix(2).elementsEqual("::".utf8), take(old.full) || take(old.short) {
-      result += new.short.utf8
-      continue
-    }
-    if quote == nil, byte > 0x20, followsAs, take(old.full) {
-      result += new.full.utf8
-      continue
-    }
-    if byte == quote {
-      quote = nil
-    } else if quote == nil, "'\"".utf8.contains(byte) {
-      quote = byte
-    }
-    result.append(rest.removeFirst())
-  }
-  return String(decoding: result, as: UTF8.self)
-}
-
-private func continuesName(_ byte: UInt8) -> Bool {
-  byte >= 0x80 || "_$.\"".utf8.contains(byte) || Unicode.Scalar(byte).properties.isIDContinue
 }

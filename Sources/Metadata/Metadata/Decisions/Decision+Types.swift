@@ -108,27 +108,7 @@ extension Decision {
     }
     let before = image
     emit(.type(.altered(type)))
-    try renewDefaults(from: old, to: type)
     try followRenames(of: type.id, since: before)
-  }
-
-  /// Defaults are texts: those that are a value of the type follow its names.
-  private mutating func renewDefaults(from old: TypeDefinition, to new: TypeDefinition) throws(Rejection) {
-    guard case .enumeration(let before) = old.kind, case .enumeration(let after) = new.kind else { return }
-    var texts: [ExactText: String] = [:]
-    for label in before {
-      guard let now = after.first(where: { $0.position == label.position }) else { continue }
-      let from = quotedLiteral(label.name) + "::" + displayName(old.name, in: old.schemaID)
-      let to = quotedLiteral(now.name) + "::" + displayName(new.name, in: new.schemaID)
-      if from != to { texts[from] = to }
-    }
-    guard !texts.isEmpty else { return }
-    for table in image.tables.values.sorted(by: { $0.id < $1.id }) {
-      for (place, column) in table.columns.enumerated() where column.type.oid == new.id.rawValue {
-        guard let text = column.defaultExpression.flatMap({ texts[$0] }) else { continue }
-        emit(.columnDefaultChanged(table.id, column: place + 1, expression: text))
-      }
-    }
   }
 
   mutating func dropTypes(_ ids: [ObjectID], _ isCascade: Bool) throws(Rejection) {

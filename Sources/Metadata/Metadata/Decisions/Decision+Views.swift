@@ -4,6 +4,11 @@ extension Decision {
   mutating func createView(_ draft: ViewDraft, _ orReplace: Bool) throws(Rejection) {
     let existing = image.relation(named: draft.name, in: draft.schemaID)
     if orReplace, let existing {
+      // A draft without columns is the new text of a materialized view, whose tables have changed their names.
+      if draft.columns.isEmpty, var view = image.materializedViews[existing.id] {
+        view.query = draft.query
+        return emit(.materializedView(.created(view)))
+      }
       guard case .view(let old) = existing else {
         throw Rejection(.wrongObjectType, "\"\(draft.name)\" is not a view")
       }

@@ -40,5 +40,8 @@ extension Image {
     schemas[schema.id] = schema
     schemaNames[schema.key] = schema.id
     touch(schema.id, recordIndex)
+    // A type is shown with the name of its schema.
+    guard old.name != schema.name else { return }
+    for type in types.values where type.schemaID == schema.id { describe(type.id) }
   }
 }

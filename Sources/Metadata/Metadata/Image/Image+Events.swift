@@ -90,7 +90,7 @@ extension Image {
     for view in changed(materializedViews, older.materializedViews) {
       events.append(
         .materializedView(
-          older.materializedViews[view.tableID] == nil
+          older.materializedViews[view.tableID]?.query != view.query
             ? .created(view)
             : .refreshed(tableID: view.tableID, isPopulated: view.isPopulated, asOf: view.refreshedIndex)))
     }

@@ -47,7 +47,7 @@ extension Image {
   }
 
   /// Makes a type's definition known to the types and columns that use it.
-  private mutating func describe(_ id: ObjectID) {
+  mutating func describe(_ id: ObjectID) {
     var pending = [id]
     var changed: Set<UInt32> = []
     while let next = pending.popLast() {

@@ -117,7 +117,10 @@ extension Analyzer {
     }
     guard let found = try findRelation(name) else { throw noRelation(name) }
     if viewDepth == 0, case .relation(let relation) = found {
-      references.append(Reference(id: relation.id, location: name.location, hasAlias: alias != nil))
+      references.append(
+        Reference(
+          id: relation.id, location: name.location, hasAlias: alias != nil,
+          namesColumns: alias?.columnNames.isEmpty == false))
     }
     let id: Int
     switch found {

@@ -4,7 +4,7 @@ import SQLTypes
 
 // The catalog keeps definitions as text, which every session reads again. So the literals whose meaning depends on the
 // session are rewritten before they are stored: times in ISO form with their offsets, relations and types with their
-// schemas.
+// schemas. Labels of enums get a cast, by which a rename finds them.
 extension Planner {
   /// An expression over a table's columns with such literals rewritten.
   ///
@@ -49,8 +49,10 @@ extension Planner {
           continue
         }
         var replacement = ExpressionText.literal(text)
-        let (end, cast) = (location + token.count, "::regclass")
-        if uses[0].type.oid == SQLType.regclass.oid, !bytes[end...].starts(with: cast.utf8) { replacement += cast }
+        let end = location + token.count
+        if let cast = markingCast(uses[0].type, analyzer), !bytes[end...].starts(with: cast.utf8) {
+          replacement += cast
+        }
         bytes.replaceSubrange(location..<end, with: replacement.utf8)
       }
       if bytes == former { break }
@@ -77,7 +79,18 @@ extension Planner {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  /// The text that means the literal's value in every session; nil if the literal does so already.
+  /// The cast that marks a literal which holds names; nil for other types.
+  private func markingCast(_ type: SQLType, _ analyzer: Analyzer) -> String? {
+    guard type.holdsLabels, let element = (type.elementType ?? type).entry else {
+      return type.oid == SQLType.regclass.oid ? "::regclass" : nil
+    }
+    // The search path may hide a type of the schema `public`.
+    let isPublic = element.displayName == quoteIdentifier(element.name)
+    let isHidden = isPublic && (try? analyzer.type(TypeName(name: [element.name])))?.oid != element.oid
+    return (isHidden ? "::public." : "::") + type.displayName
+  }
+
+  /// The text that means the literal's value in every session; nil if the literal needs no change.
   private func storedText(of literal: Analyzer.Literal, _ analyzer: Analyzer) -> String? {
     if literal.type.oid == SQLType.regclass.oid {
       guard case .constant(.integer(let oid), _)? = try? analyzer.registeredConstant(literal.text, .regclass, at: -1),
@@ -85,6 +98,7 @@ extension Planner {
       else { return nil }
       return qualifiedName(Analyzer.Reference(id: id, location: -1, hasAlias: true)) ?? quoteIdentifier(relation.name)
     }
+    if literal.type.holdsLabels { return literal.text }
     guard literal.type.isTemporal, let context = analyzer.conversion,
       let value = try? TypeInput.parse(literal.text, as: literal.type, context: context)
     else { return nil }
@@ -99,4 +113,9 @@ extension Analyzer {
     var type: SQLType
     var location: SourceLocation
   }
+}
+
+extension SQLType {
+  /// Whether it is an enum, or an array of one.
+  fileprivate var holdsLabels: Bool { definition?.enumeration != nil }
 }

@@ -8,7 +8,8 @@ enum ExpressionText {
   static func text(_ expression: Expression) throws(SQLError) -> String {
     switch expression {
     case .column(let name, let isStar, _):
-      return (name.map(quoteIdentifier) + (isStar ? ["*"] : [])).joined(separator: ".")
+      // There is only one table, whose name may change.
+      return isStar ? (name.map(quoteIdentifier) + ["*"]).joined(separator: ".") : quoteIdentifier(name.last ?? "")
     case .constant(let constant, _): return text(constant)
     case .parameter(let number, _): return "$\(number)"
     case .cast(let value, let type, _): return try cast(value, type)

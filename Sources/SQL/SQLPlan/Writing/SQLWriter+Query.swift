@@ -310,8 +310,11 @@ extension SQLWriter {
     guard let expression else { return missing }
     let text = try self.expression(expression)
     if case .constant = expression { return text }
-    return "(CASE WHEN \(text) < 0 THEN pg_raise('\(state)', '\(clause) must not be negative') "
-      + "ELSE coalesce(\(text), \(missing)) END)"
+    let count = expression.isVolatile ? "n" : text
+    let checked: SQLText =
+      "(CASE WHEN \(count) < 0 THEN pg_raise('\(state)', '\(clause) must not be negative') "
+      + "ELSE coalesce(\(count), \(missing)) END)"
+    return expression.isVolatile ? "(SELECT \(checked) FROM (SELECT \(text) AS n))" : checked
   }
 }
 

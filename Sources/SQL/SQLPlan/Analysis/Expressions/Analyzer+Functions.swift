@@ -222,8 +222,10 @@ extension Analyzer {
       all = candidates(catalog.prefixOperators(named: symbol), count: 1)
       types = [right]
     }
-    // varchar has no operators of its own and uses those of text.
-    types = types.map { $0.oid == SQLType.varchar.oid ? .text : $0 }
+    // varchar has no operators of its own. It uses those of text, or those of char(n) if it is compared with one.
+    let isPadded =
+      types.contains { $0.oid == SQLType.bpchar.oid } && ["=", "<>", "<", "<=", ">", ">="].contains(symbol)
+    types = types.map { $0.oid != SQLType.varchar.oid ? $0 : isPadded ? .bpchar : .text }
     switch choose(all, types) {
     case .one(let candidate): return candidate
     case .none: throw noOperator(symbol, left, right, at: location)

@@ -48,7 +48,9 @@ extension Analyzer {
       return nil
     }
     let isBuiltIn = SQLType.named(last)?.isOfExtension == false
-    for schema in name.name.count > 1 ? [name.name[name.name.count - 2]] : effectiveSearchPath {
+    // Stored expressions leave out the schema `public`.
+    let path = effectiveSearchPath + (text == nil || viewDepth > 0 ? ["public"] : [])
+    for schema in name.name.count > 1 ? [name.name[name.name.count - 2]] : path {
       if schema == "pg_catalog", isBuiltIn { return nil }
       guard let found = userType(last, in: schema) else { continue }
       guard name.modifiers.isEmpty else {
