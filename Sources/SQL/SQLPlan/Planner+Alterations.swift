@@ -33,7 +33,7 @@ extension Planner {
           let new = quoteIdentifier(column.new)
           return column.old == column.new ? new : "\(new) AS \(quoteIdentifier(column.old))"
         }
-        text = "(SELECT \(list.joined(separator: ", ")) FROM \(text))"
+        text = "(SELECT \(list.isEmpty ? "1" : list.joined(separator: ", ")) FROM \(text))"
       }
       if !place.hasAlias { text += " AS \(quoteIdentifier(old.name))" }
       return text
@@ -145,8 +145,7 @@ package struct QueryMeaning: Equatable {
 
   /// Whether the query may depend on a table's column with this attribute number.
   package func needs(_ attribute: Int, of table: ObjectID) -> Bool {
-    let read = access.filter { $0.relation == table }.flatMap(\.columns.keys)
-    return read.isEmpty || read.contains(attribute) || positional.contains(table)
+    positional.contains(table) || access.contains { $0.relation == table && $0.columns[attribute] != nil }
   }
 }
 

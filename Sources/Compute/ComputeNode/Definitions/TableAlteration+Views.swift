@@ -35,7 +35,7 @@ extension TableAlteration {
       return (table.columns[place].name, new.columns[position - 1].name)
     }
     let query = try planner.query(of: view, writtenFor: before, columns: [table.id: names])
-    guard !names.isEmpty, planner.columns(ofQuery: query) == meaning.columns else {
+    guard planner.columns(ofQuery: query) == meaning.columns else {
       guard isCascade else { throw blocked(by: "\(isMaterialized ? "materialized " : "")view \(view.name)", table) }
       return try add(
         isMaterialized ? .materializedView(.drop([view.id], isCascade: true)) : .dropViews([view.id], isCascade: true))
