@@ -40,7 +40,7 @@ TRIGGER_COMPUTES = " /* a trigger computes a column */"
 FIRST_EXTENSION_TYPE = 14000
 SUCCESS = r"^(?!\w+: )"
 POSTGRESQL_BAD_ROW = r"^(2[123]...): "
-MYSQL_BAD_ROW = r"^(1048|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|1916|3140|4025): "
+MYSQL_BAD_ROW = r"^(1048|1054|1062|1138|1263|1264|1265|1292|1364|1366|1406|1451|1452|1690|1916|3140|4025): "
 POSTGRESQL_BAD_DEFINITION = r"^(2[23B]...|42...|0A000): "
 # Not a syntax error, an unknown error, a lock's timeout or a deadlock.
 MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
@@ -85,12 +85,13 @@ DIFFERENCES = [
     Exclusion(
         "PostgreSQL cannot read a zone's former abbreviation, which it has printed itself",
         "^ALTER .* TYPE ", r'^22007: .* [A-Z]{3,4}( BC)?"'),
-    Exclusion("PostgreSQL cannot check a foreign key over arrays of some types", reference="^42883: .* anyarray pg_catalog.="),
+    Exclusion("PostgreSQL cannot check a foreign key over arrays of some types", reference="^42883: .* (anyarray pg_catalog.=|pg_catalog.= anyarray)"),
     Exclusion("mysql.md, foreign keys: checked at the end of the statement", r"\), \(.* ON DUPLICATE KEY", "^1451: ", SUCCESS),
     Exclusion(
         "MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", SUCCESS, "^1364: "),
     Exclusion("MariaDB has no result for DELETE … RETURNING if no row can match", "^DELETE .* RETURNING", "^0 rows", r"\[\]$"),
-    Exclusion("sql.md: a constant in a branch of MERGE that no row takes", "^MERGE ", "^22...: ", SUCCESS),
+    Exclusion("sql.md: a constant that does not fit, and that no row gets", "^MERGE ", "^22...: ", SUCCESS),
+    Exclusion("the same in an UPDATE", "^UPDATE ", "^(22...|23514): ", "^UPDATE 0"),
     Exclusion(
         "mysql.md, Comparisons: a text that is no number", "", "^1292: Truncated incorrect (DOUBLE|DECIMAL|INTEGER)", SUCCESS),
     Exclusion("mysql.md, accepted: a check that compares a text with bytes that are none", "^ALTER ", "^1300: ", SUCCESS),
@@ -100,7 +101,7 @@ DIFFERENCES = [
         "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
     Exclusion(
-        "mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1832|1833|1901|1903): ", SUCCESS),
+        "mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1832|1833|1846|1901|1903): ", SUCCESS),
     Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
@@ -126,9 +127,9 @@ def refuses_default(family: str, is_required: bool) -> bool:
     return family == "enum" and is_required
 
 
-def orders_differently(texts: Iterable[str]) -> bool:
-    """mysql.md, collations: the order of control characters in `_ci`. Lives compare such texts only for equality."""
-    return any(re.search(r"[\x00-\x1f]|\\0", text) for text in texts)
+def orders_differently(family: str, is_folded: bool, texts: Iterable[str]) -> bool:
+    """mysql.md: the order of uuid, and of control characters in `_ci` collations. Lives compare those only for equality."""
+    return family == "uuid" or is_folded and any(re.search(r"[\x00-\x1f]|\\0", text) for text in texts)
 
 
 def loadable(dump: bytes) -> bytes:

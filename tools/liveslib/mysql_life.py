@@ -85,7 +85,7 @@ class MySQLLife(Life):
 
     def can_order(self, table: Table, column: Column, sql: str) -> bool:
         is_folded = column.type.family == "text" and not column.type.name.endswith(mysql_types.BINARY)
-        return not is_folded or not exclusions.orders_differently([sql, *self.stored(table, column.name)])
+        return not exclusions.orders_differently(column.type.family, is_folded, [sql, *self.stored(table, column.name)])
 
     def settings(self) -> Iterator[str]:
         yield f"SET time_zone = '{self.chance.choice(ZONES)}'"

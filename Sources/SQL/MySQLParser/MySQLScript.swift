@@ -106,12 +106,29 @@ package struct MySQLScript: Sendable {
     guard let all = try? outer.all(), let source = all.last(where: { $0.kind == .string }) else { return stored }
     var lexer = MySQLLexer(source.content, mode: [])
     guard var tokens = try? lexer.all() else { return stored }
-    for (place, token) in tokens.enumerated().dropLast() where tokens[place + 1].key != "(" {
+    for (place, token) in tokens.enumerated().dropLast() where mayBeColumn(at: place, in: tokens) {
       guard (token.kind == .quotedName ? token.text : token.key).lowercased() == column.lowercased() else { continue }
       (tokens[place].kind, tokens[place].content) = (.quotedName, all[all.count - 2].content)
     }
     return outer.text(0..<source.start) + MySQLQuoting.name(lexer.requoted(tokens.dropLast(), quote: "`"), quote: "'")
       + outer.text(source.end..<stored.utf8.count)
+  }
+
+  /// False for the names of functions, tables and types, and for units: `INTERVAL 1 day`, `EXTRACT(year FROM …)`.
+  private static func mayBeColumn(at place: Int, in tokens: [Token]) -> Bool {
+    let next = tokens[place + 1]
+    guard next.key != "(", next.key != "." else { return false }
+    guard tokens[place].kind == .word else { return true }
+    guard next.kind != .string else { return false }
+    guard place > 0 else { return true }
+    let (previous, earlier) = (tokens[place - 1], place > 1 ? tokens[place - 2].key : "")
+    switch previous.kind {
+    case .word: return previous.key != "as" && earlier != "interval"
+    case .symbol:
+      return previous.key == "("
+        ? !["extract", "timestampadd", "timestampdiff"].contains(earlier) : previous.key != ")"
+    default: return false
+    }
   }
 }
 

@@ -121,6 +121,7 @@ ALTER TABLE gauge ADD above int unsigned AS (level + 1) STORED
 ALTER TABLE gauge ADD token char(36) DEFAULT (uuid())
 SELECT id, above, seen FROM gauge
 ALTER TABLE gauge DROP above
+ALTER TABLE gauge ADD checked datetime NOT NULL -- differs: error number
 ALTER TABLE gauge MODIFY level int NOT NULL -- differs: error number
 SET @former = @@sql_mode
 SET sql_mode = ''
@@ -130,3 +131,10 @@ ALTER TABLE gauge DROP PRIMARY KEY, ADD PRIMARY KEY (id, label)
 SET sql_mode = @former
 SELECT id, level, label, kind, day, seen FROM gauge
 DROP TABLE gauge
+CREATE TABLE season (day date, year int, CHECK (extract(year FROM day) = year), CHECK (day + INTERVAL year day > DATE '2000-01-01'))
+ALTER TABLE season RENAME COLUMN year TO number
+ALTER TABLE season RENAME COLUMN day TO begins
+CREATE TABLE next_season LIKE season
+INSERT INTO next_season VALUES ('2020-01-01', 2020)
+INSERT INTO next_season VALUES ('2020-01-01', 2021)
+DROP TABLE season, next_season

@@ -193,8 +193,6 @@ extension TableAlteration {
   }
 
   func check(_ rule: RowRule, in rows: String) async throws(SQLError) {
-    let schema = after.schemas[table.schemaID]?.name
-    let detail = ViolationDetail(table: table, image: after, context: session.conversionContext)
     switch rule {
     case .foreignKey(let name): try await checkForeignKey(name, in: rows)
     case .notNull(let column):
@@ -208,18 +206,9 @@ extension TableAlteration {
       if let row = try await firstRow(sql) { throw checkError(name, of: table, row) }
     case .unique(let id):
       guard let index = after.indexes[id] else { return }
-      let names = index.parts.map { part in
-        part.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.columns[part.column - 1].name)
-      }
-      let list = names.joined(separator: ", ")
-      let partial = index.options.condition.map { ["(\($0.expression))"] } ?? []
-      let condition = (names.map(NullTest.isNotNull) + partial).joined(separator: " AND ")
-      let sql = "SELECT \(list) FROM \(rows) WHERE \(condition) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
-      guard let row = try await firstRow(sql) else { return }
-      throw SQLError(
-        .uniqueViolation, "could not create unique index \"\(index.name)\"",
-        detail: "\(detail.key(index.parts, row)) is duplicated.", schema: schema,
-        table: table.name, constraint: index.name)
+      let search = DuplicateSearch(table: table, parts: index.parts, condition: index.options.condition?.expression)
+      guard let key = try await firstRow(search.query(in: rows)) else { return }
+      throw search.error(key, index: index.name, after, session.conversionContext)
     }
   }
 }

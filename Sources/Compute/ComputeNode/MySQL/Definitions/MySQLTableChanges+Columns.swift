@@ -27,8 +27,11 @@ extension MySQLTableChanges {
     if case .after(let other)? = column.position { _ = try self.column(other) }
     var declaration = try await definitions.declaration(of: column)
     var actions: [AlterTableAction] = []
-    // Rows that are there get zero or the empty text.
-    if declaration.constraints.map(\.kind) == [.notNull], let text = implicitDefault(column.type) {
+    // Rows that are there get zero or the empty text, unless the mode refuses that value.
+    let refusesZero =
+      [.date, .datetime, .timestamp].contains(column.type.name)
+      && definitions.backend.variables.mode.isSuperset(of: [.strict, .noZeroDate])
+    if declaration.constraints.map(\.kind) == [.notNull], !refusesZero, let text = implicitDefault(column.type) {
       declaration.constraints.append(ConstraintDeclaration(kind: .defaultValue(.string(text))))
       actions = [.setDefault(column.name, nil)]
     }
