@@ -28,9 +28,11 @@ class Exclusion:
 # sql.md: char(n) has no padding for LIKE, nor in an array.
 ONE_CHARACTER = "{c}::text LIKE '_'"
 WITHOUT_ARRAYS = ["character(4)"]
+# sql.md: nor beside a value of another length.
+WITHOUT_COALESCE = ["character(4)"]
 # sql.md: 1.0 and 1.00 differ within a composite value or a range. Their numbers have one text each.
 FIELD_NUMBERS = ("0.5", "2.5", "-1.5", "1e-20", "1e30", "9007199254740993", "NaN", "Infinity", "-Infinity")
-RANGE_NUMBERS = ("-Infinity", "-0.5", "1.0", "2.50", "1e30")
+RANGE_NUMBERS = ("-Infinity", "-0.5", "1.5", "2.50", "1e30")
 # sql.md: another hash function moves other rows between partitions, which fires other triggers. Such tables get none.
 HASHED = "SELECT 1 FROM pg_partitioned_table WHERE partrelid = '{table}'::regclass AND partstrat = 'h'"
 # Ends a statement that assigns a column of a unique key.
@@ -55,8 +57,7 @@ REFUSALS = [
         "sql.md, Foreign keys: between types that are stored differently",
         kunlog="^(0A000|42804|1105): foreign key .* (be implemented|different types)"),
     Exclusion("mysql.md, refused: a change of a partition key", kunlog="^1105: cannot (alter|drop) column .* of the partition key"),
-    Exclusion(
-        "mysql.md, refused: an upsert that moves a row", "ON DUPLICATE KEY", kunlog="^1235: this statement cannot move a row"),
+    Exclusion("sql.md and mysql.md, refused: some moves between partitions", kunlog="^(0A000|1235): this statement cannot move"),
     Exclusion("sql.md, Types: the cast from macaddr8 to macaddr", "macaddr", kunlog=r"^(42846|42804): .*type macaddr(\b|$)"),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
@@ -81,7 +82,7 @@ DIFFERENCES = [
     Exclusion("the same, in Kunlog's order of rows", re.escape(TRIGGER_COMPUTES), SUCCESS, "^23505: "),
     Exclusion(
         "sql.md: an UPDATE tests a NOT VALID check only if it assigns one of its columns",
-        r"UPDATE ", '^23514: .*"unchecked', SUCCESS),
+        r"\bUPDATE ", '^23514: .*"unchecked', SUCCESS),
     Exclusion(
         "PostgreSQL cannot read a zone's former abbreviation, which it has printed itself",
         "^ALTER .* TYPE ", r'^22007: .* [A-Z]{3,4}( BC)?"'),
@@ -99,6 +100,12 @@ DIFFERENCES = [
     Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", SUCCESS, "^(1048|1138): "),
     Exclusion(
         "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),
+    Exclusion("sql.md: ALTER TABLE while checks of foreign keys wait", reference="^55006: .*pending trigger events"),
+    Exclusion("sql.md: another type for an array column with a check", "^ALTER .* TYPE ", r"^42883: operator .*\[\]", SUCCESS),
+    Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),
+    Exclusion("mysql.md, accepted: SET c = DEFAULT without a default", " = DEFAULT", "^1364: ", SUCCESS),
+    Exclusion("mysql.md: a constant that does not fit, and that no row gets", "^UPDATE ", "^(0|some) rows", MYSQL_BAD_ROW),
+    Exclusion("mysql.md, refused: MODIFY of a text to bit", r"^ALTER .* bit\(", SUCCESS, "^1406: "),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
     Exclusion(
         "mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1832|1833|1846|1901|1903): ", SUCCESS),
@@ -132,6 +139,11 @@ def orders_differently(family: str, is_folded: bool, texts: Iterable[str]) -> bo
     return family == "uuid" or is_folded and any(re.search(r"[\x00-\x1f]|\\0", text) for text in texts)
 
 
+def ignores_differently(family: str, is_required: bool) -> bool:
+    """mysql.md, json: it is a type, so there is no check for INSERT IGNORE to fail. Lives leave that out."""
+    return family == "json" and is_required
+
+
 def loadable(dump: bytes) -> bytes:
     """backup.md: pg_dump adds primary keys last, and a mirror table needs its key first. So it is loaded as a plain table."""
     return dump.replace(b"\nWITH (shard='all');", b";")
@@ -152,7 +164,9 @@ def comparable(step: Step, answer: Answer) -> Answer:
     # sql.md: the types of extensions are built in, so they have no user's object id.
     answer = replace(answer, types=[FIRST_USER_TYPE if type_ >= FIRST_EXTENSION_TYPE else type_ for type_ in answer.types])
     # mysql.md, affected rows: a row that gets its own key again may count as changed.
-    if step.sql.endswith(ASSIGNS_KEY) and answer.tag.endswith(" rows"):
+    # MariaDB may also count a row to which an upsert gives NULL again.
+    may_count_more = step.sql.endswith(ASSIGNS_KEY) or "NULL" in step.sql and " ON DUPLICATE KEY " in step.sql
+    if may_count_more and answer.tag.endswith(" rows"):
         answer = replace(answer, tag="some rows")
     # mysql.md, AUTO_INCREMENT: values have gaps, as those of sequences have. So only their presence counts.
     if answer.rows is None or COUNTER not in answer.names:

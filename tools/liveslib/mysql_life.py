@@ -135,7 +135,8 @@ class MySQLLife(Life):
             yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}"
 
     def insert_ignore(self, table: Table) -> Iterator[str]:
-        yield f"INSERT IGNORE INTO {table.name} {self.new_rows(table, stored=0.4)[1]}"
+        if not any(exclusions.ignores_differently(column.type.family, column.is_required) for column in table.columns):
+            yield f"INSERT IGNORE INTO {table.name} {self.new_rows(table, stored=0.4)[1]}"
 
     def insert_counter(self, table: Table) -> Iterator[str]:
         """Gives the counter a value that AUTO_INCREMENT would hand out soon."""

@@ -144,10 +144,11 @@ package struct ColumnFit: Sendable {
   }
 
   private func text(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> String {
+    var text = source.text(context)
     if source.type.base == .bytea, String(validating: source.bytes(context), as: UTF8.self) == nil {
       try refuse(.invalidTextRepresentation, "Incorrect string value: bytes that are not UTF-8")
+      text = Self.repaired(source.bytes(context))
     }
-    var text = source.text(context)
     if type.name == .char { text = CharacterLength.trimmingTrailingBlanks(text) }
     guard var room = type.maximumLength, text.utf8.count > room else { return text }
     let countsBytes = type.name != .char && type.name != .varchar
@@ -159,6 +160,17 @@ package struct ColumnFit: Sendable {
       try refuse(.stringDataRightTruncation, "Data too long")
     }
     return type.name == .char ? CharacterLength.trimmingTrailingBlanks(String(kept)) : String(kept)
+  }
+
+  /// The text with a question mark for each byte that begins no character.
+  private static func repaired(_ bytes: [UInt8]) -> String {
+    var (text, rest) = ("", bytes[...])
+    while !rest.isEmpty {
+      let character = (1...4).lazy.compactMap { String(validating: rest.prefix($0), as: UTF8.self) }.first
+      text += character ?? "?"
+      rest = rest.dropFirst(character?.utf8.count ?? 1)
+    }
+    return text
   }
 
   private func bytes(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> [UInt8] {

@@ -327,7 +327,9 @@ struct InsertPlanner {
     if let autoIncrement, autoIncrement.check != nil {
       places[autoIncrement.column] = checkedPlace(of: autoIncrement.column, places)
     }
-    let verb: SQLText = statement.replaces && statement.onConflict == nil ? "REPLACE" : "INSERT"
+    let replaces = statement.replaces && statement.onConflict == nil
+    if replaces { places = refusingNull(places) }
+    let verb: SQLText = replaces ? "REPLACE" : "INSERT"
     var text: SQLText =
       "\(verb) INTO \(slot: .table(0)) (\(names.joined(separator: ", "))) VALUES (\(places.joined(separator: ", ")))"
     var arbiter: InsertArbiter.Key?

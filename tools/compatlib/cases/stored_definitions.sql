@@ -116,3 +116,8 @@ INSERT INTO absence VALUES (3, '(5,0)', 1, '6 days');
 ALTER TYPE span RENAME ATTRIBUTE zone TO area;
 DROP TABLE absence;
 DROP TYPE span;
+-- A key that is declared twice is one constraint.
+CREATE TABLE badge (id int PRIMARY KEY, codes uuid[] DEFAULT ARRAY['00000000-0000-0000-0000-000000000001', '00000000-0000-0000-0000-000000000002']::uuid[], CONSTRAINT one_badge UNIQUE (id));
+SELECT conname, contype FROM pg_constraint WHERE conrelid = 'badge'::regclass;
+INSERT INTO badge VALUES (1) RETURNING codes::name;
+DROP TABLE badge;

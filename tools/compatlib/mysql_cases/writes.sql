@@ -107,3 +107,9 @@ CREATE TABLE stamped (id int PRIMARY KEY, a int, at timestamp NOT NULL DEFAULT C
 INSERT INTO stamped VALUES (1, 1, '2001-01-01'), (2, 2, '2001-01-01'), (3, 1, DEFAULT)
 UPDATE stamped SET a = 1
 SELECT id, at > NOW() - INTERVAL 1 HOUR, MICROSECOND(at) FROM stamped
+CREATE TABLE sticker (id int PRIMARY KEY)
+ALTER TABLE sticker ADD size int NOT NULL DEFAULT 3, ADD tag uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000001', ADD word varchar(9)
+REPLACE INTO sticker (id, size) VALUES (1, NULL)
+INSERT IGNORE INTO sticker (id, tag, word) VALUES (2, '0', x'61e282ffc3a9')
+SELECT id, size, concat(tag), word FROM sticker
+DROP TABLE sticker

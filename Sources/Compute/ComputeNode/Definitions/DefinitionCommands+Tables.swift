@@ -42,6 +42,7 @@ extension DefinitionCommands {
     }
     try refuseLetterCaseOnly(draft)
     for constraint in statement.constraints { try apply(constraint, to: &draft) }
+    if session.mysql == nil { draft.keys = Self.merged(draft.keys) }
     try refuseIntervalKey(draft, parent: parent)
     try refuseArrayKey(draft, parent: parent)
     try addChecks(statement, parent: parent, to: &draft, text: text)
@@ -101,6 +102,19 @@ extension DefinitionCommands {
     if statement.onCommit != .preserveRows, !statement.isTemporary {
       throw SQLError(.invalidTableDefinition, "ON COMMIT can only be used on temporary tables")
     }
+  }
+
+  /// As in PostgreSQL, a unique constraint that repeats another key gives it its name, if that has none, and goes.
+  private static func merged(_ keys: [KeyDraft]) -> [KeyDraft] {
+    var kept = keys.filter { $0.kind == .primaryKey }
+    for key in keys where key.kind != .primaryKey {
+      if let place = kept.firstIndex(where: { $0.columns == key.columns }) {
+        kept[place].name = kept[place].name ?? key.name
+      } else {
+        kept.append(key)
+      }
+    }
+    return kept.count == keys.count ? keys : kept
   }
 
   /// A tablet's primary key compares the bytes of intervals, so one month and thirty days would differ.

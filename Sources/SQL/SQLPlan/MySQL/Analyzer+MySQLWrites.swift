@@ -18,7 +18,8 @@ extension Analyzer {
     let replacesNull = column.isNotNull && column.sequenceID == nil && mode.isDisjoint(with: [.strict, .refusesNull])
     if replacesNull, value.isNullLiteral { return implicitDefault(index, seen) }
     let fitting = try fitted(value, to: index, of: seen, mode)
-    guard replacesNull, !value.relations.isEmpty else { return fitting }
+    // A text that is no uuid becomes NULL.
+    guard replacesNull, !value.relations.isEmpty || column.type == .uuid else { return fitting }
     return .coalesce([fitting, implicitDefault(index, seen)], fitting.type)
   }
 
@@ -73,7 +74,7 @@ extension Analyzer {
   private func implicitDefault(_ index: Int, _ seen: MySQLTable) -> TypedExpression {
     let type = seen.table.columns[index].type
     return .constant(
-      MySQLValue.Kind(type) == .other
+      MySQLValue.Kind(type) == .other && seen.declared(index) == nil
         ? .null : ColumnFit(seen.type(index), column: "", isStrict: false).implicitDefault, type)
   }
 

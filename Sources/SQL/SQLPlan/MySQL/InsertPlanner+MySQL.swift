@@ -36,6 +36,16 @@ extension InsertPlanner {
     return "(CASE WHEN \(isTaken) THEN \(refusal) ELSE \(places[column]) END)"
   }
 
+  /// The values for REPLACE. In place of a forbidden NULL, SQLite would store what older rows have in an added column.
+  func refusingNull(_ places: [SQLText]) -> [SQLText] {
+    zip(table.columns, places).map { column, place in
+      guard column.isNotNull else { return place }
+      let state = SQLText(value: .text(SQLState.notNullViolation.rawValue))
+      let message = SQLText(value: .text("Column '\(column.name)' cannot be null"))
+      return "coalesce(\(place), pg_raise(\(state), \(message)))"
+    }
+  }
+
   /// ON DUPLICATE KEY UPDATE for a table with several unique keys. SQLite tries the clauses in their order, so the row
   /// that is updated is the one that MySQL finds first. The last clause takes the remaining keys.
   func clauses(forEachKey action: SQLText) -> SQLText {

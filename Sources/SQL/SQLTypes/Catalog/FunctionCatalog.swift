@@ -79,9 +79,11 @@ package struct FunctionCatalog: Sendable {
         implementation: .inline("pg_in(\(target.argument), $1, -1)"), isBinaryCoercible: false)
     }
     if target.category == .string, source.category != .pseudo {
+      let text = "pg_out(\(source.argument), $1, -1)"
       return CastSignature(
         source: source, target: target, context: .assignment,
-        implementation: .inline("pg_out(\(source.argument), $1, -1)"), isBinaryCoercible: false)
+        implementation: .inline(target.oid == SQLType.name.oid ? "pg_cast_text_name(\(text))" : text),
+        isBinaryCoercible: false)
     }
     if source.category == .array, target.category == .array, let from = source.elementType, let to = target.elementType
     {

@@ -8,6 +8,8 @@
 extension String {
   /// Whether both have the same bytes.
   @inlinable package static func == (left: String, right: String) -> Bool {
+    // Copies of one text, and equal short texts, have the same representation.
+    if left._isIdentical(to: right) { return true }
     var (left, right) = (left, right)
     return left.utf8.count == right.utf8.count && left.withUTF8 { a in right.withUTF8 { b in haveSameBytes(a, b) } }
   }
