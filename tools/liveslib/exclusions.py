@@ -28,8 +28,8 @@ class Exclusion:
 # sql.md: char(n) has no padding for LIKE, nor in an array.
 ONE_CHARACTER = "{c}::text LIKE '_'"
 WITHOUT_ARRAYS = ["character(4)"]
-# sql.md: nor beside a value of another length.
-WITHOUT_COALESCE = ["character(4)"]
+# sql.md: nor beside a value of another length. mysql.md: a uuid beside a text gives a text.
+WITHOUT_COALESCE = ["character(4)", "uuid"]
 # sql.md: 1.0 and 1.00 differ within a composite value or a range. Their numbers have one text each.
 FIELD_NUMBERS = ("0.5", "2.5", "-1.5", "1e-20", "1e30", "9007199254740993", "NaN", "Infinity", "-Infinity")
 RANGE_NUMBERS = ("-Infinity", "-0.5", "1.5", "2.50", "1e30")
@@ -100,6 +100,7 @@ DIFFERENCES = [
     Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", SUCCESS, "^(1048|1138): "),
     Exclusion(
         "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),
+    Exclusion("sql.md: and by the lock on a row to which a new row refers", "", SUCCESS, '^23514: .*"unchecked'),
     Exclusion("sql.md: ALTER TABLE while checks of foreign keys wait", reference="^55006: .*pending trigger events"),
     Exclusion("sql.md: another type for an array column with a check", "^ALTER .* TYPE ", r"^42883: operator .*\[\]", SUCCESS),
     Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),
@@ -108,7 +109,7 @@ DIFFERENCES = [
     Exclusion("mysql.md, refused: MODIFY of a text to bit", r"^ALTER .* bit\(", SUCCESS, "^1406: "),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
     Exclusion(
-        "mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1832|1833|1846|1901|1903): ", SUCCESS),
+        "mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1830|1832|1833|1846|1901|1903): ", SUCCESS),
     Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
@@ -122,6 +123,11 @@ def replaces_differently(table: str, parents: set[str | None]) -> bool:
 def is_beyond_timestamps(value: str) -> bool:
     """mysql.md, accepted: a timestamp before 1970 or after 2038. Lives make none."""
     return bool(re.match(r"\d{4}-", value)) and not 1970 < int(value[:4]) < 2038
+
+
+def is_lost_in_dump(type_name: str, is_in_key: bool) -> bool:
+    """A dump has six digits of a float, also MariaDB's, so keys may become equal. Lives convert no key to float."""
+    return type_name == "float" and is_in_key
 
 
 def stores_now_for_null(family: str, is_required: bool) -> bool:

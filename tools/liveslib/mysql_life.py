@@ -215,6 +215,8 @@ class MySQLLife(Life):
         new = Column(old.name, self.converted_type(old), is_required=old.is_required != self.happens(0.15))
         if new.type.family == "timestamp" and any(map(exclusions.is_beyond_timestamps, self.stored(table, old.name))):
             return
+        if exclusions.is_lost_in_dump(new.type.name, any(old.name in key for key in table.keys)):
+            return
         verb = f"CHANGE {old.name} {self.new_column(table).name}" if self.happens(0.2) else f"MODIFY {old.name}"
         yield f"ALTER TABLE {table.name} {verb} {self.attributes(Table(''), new, 0.2)}{self.position(table, old)}"
 

@@ -41,6 +41,18 @@ SELECT * FROM score WHERE points <= '9';
 -- Arrays and composite values compare their parts by the same rules.
 CREATE TYPE load AS (kilos weight, label citext);
 SELECT '(9,a)'::load < '(10,a)'::load, '(9,a)'::load < '(9,B)'::load, 'A'::citext = ANY ('{a}'::citext[]);
-DROP TABLE office, parcel, call, filter, score;
+SELECT '::1'::inet::citext::text, true::citext::text;
+-- Bounds are printed so that a dump loads.
+CREATE TABLE vote (yes boolean) PARTITION BY LIST (yes);
+CREATE TABLE vote_rest PARTITION OF vote DEFAULT;
+CREATE TABLE vote_no PARTITION OF vote FOR VALUES IN (false);
+CREATE TABLE ratio (value float8) PARTITION BY LIST (value);
+CREATE TABLE ratio_odd PARTITION OF ratio FOR VALUES IN ('NaN', '-Infinity');
+SELECT pg_get_expr(relpartbound, oid) FROM pg_class WHERE relname IN ('vote_no', 'ratio_odd');
+CREATE TABLE freight (what load) PARTITION BY LIST (what);
+CREATE TABLE freight_small (what load);
+INSERT INTO freight_small VALUES ('(2,b)');
+ALTER TABLE freight ATTACH PARTITION freight_small FOR VALUES IN ('(1,a)', '(2,b)');
+DROP TABLE office, parcel, call, filter, score, vote, ratio, freight;
 DROP TYPE load, weight;
 DROP EXTENSION citext;

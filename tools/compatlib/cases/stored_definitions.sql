@@ -121,3 +121,22 @@ CREATE TABLE badge (id int PRIMARY KEY, codes uuid[] DEFAULT ARRAY['00000000-000
 SELECT conname, contype FROM pg_constraint WHERE conrelid = 'badge'::regclass;
 INSERT INTO badge VALUES (1) RETURNING codes::name;
 DROP TABLE badge;
+-- An index whose expression fails for a row is not created, and the table goes on taking writes.
+CREATE TABLE reading (id int PRIMARY KEY, data jsonb, level numeric DEFAULT 1000, host inet);
+INSERT INTO reading VALUES (1, '{"n": "many"}', 1, '::1');
+CREATE INDEX ON reading (((data ->> 'n')::int));
+CREATE INDEX ON reading (id) WHERE (data ->> 'n')::int > 0;
+CREATE INDEX ON reading (((data ->> 'n')::int)) WHERE id > 1;
+INSERT INTO reading VALUES (2, '{"n": 2}', 2);
+-- A check stays NOT VALID until it is validated, so that a dump adds it after the rows.
+ALTER TABLE reading ADD CONSTRAINT high CHECK (level > 1) NOT VALID;
+ALTER TABLE reading RENAME CONSTRAINT high TO raised;
+ALTER TABLE reading VALIDATE CONSTRAINT raised;
+SELECT convalidated, pg_get_constraintdef(oid) LIKE '% NOT VALID' FROM pg_constraint WHERE conrelid = 'reading'::regclass AND contype = 'c';
+SELECT reloptions FROM pg_class WHERE relname = 'reading';
+DELETE FROM reading WHERE id = 1;
+ALTER TABLE reading VALIDATE CONSTRAINT raised;
+SELECT convalidated, pg_get_constraintdef(oid) LIKE '% NOT VALID' FROM pg_constraint WHERE conrelid = 'reading'::regclass AND contype = 'c';
+ALTER TABLE reading ALTER level TYPE numeric(2);
+INSERT INTO reading (id) VALUES (3);
+DROP TABLE reading;

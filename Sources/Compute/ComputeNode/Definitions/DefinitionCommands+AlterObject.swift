@@ -30,7 +30,10 @@ extension DefinitionCommands {
     switch statement.change {
     case .columnName(let column, let newName): try await renameColumn(column, newName, of: relation, text, scope)
     case .constraintName(let constraint, let newName):
-      try await session.append([.alterTable(relation.id, [.renameConstraint(constraint, to: newName)])])
+      let isValid = session.image.option(OptionName.notValid + constraint, of: relation.id) == nil
+      try await session.append(
+        [.alterTable(relation.id, [.renameConstraint(constraint, to: newName)])]
+          + session.image.marking(check: newName, of: relation.id, isValid: isValid))
     case .name(let newName): try await change(relation, .name(newName))
     case .schema(let schema):
       try await change(

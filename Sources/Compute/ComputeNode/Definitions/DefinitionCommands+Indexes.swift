@@ -43,7 +43,7 @@ extension DefinitionCommands {
     }
     let draft = IndexDraft(
       name: statement.name, tableID: table.id, parts: parts, isUnique: statement.isUnique, options: options)
-    if statement.isUnique { try await checkUniqueness(draft, in: table, scope) }
+    try await checkRows(for: draft, in: table, scope)
     do {
       try await build(draft, on: table, text: text, scope)
     } catch {

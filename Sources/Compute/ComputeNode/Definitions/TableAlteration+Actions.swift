@@ -74,6 +74,7 @@ extension TableAlteration {
         throw SQLError(.undefinedObject, "constraint \"\(name)\" of relation \"\(table.name)\" does not exist")
       }
       if table.checks.contains(where: { $0.name == name }) { require(.check(name), isNew: false) }
+      for command in after.marking(check: name, of: id, isValid: true) { try add(command) }
       if let key = table.foreignKeys.first(where: { $0.name == name }) { try await validateForeignKey(key) }
     case .attachPartition(let name, let bound): try await attachPartition(name, bound)
     case .attachIndex: throw SQLError(.wrongObjectType, "\"\(table.name)\" is not an index")

@@ -133,7 +133,7 @@ extension DefinitionCommands {
       return found.rowCount > 0 ? Array(found[0]).first?.integerValue : nil
     }
     var undo = SchemaChangeUndo()
-    for case .indexCreated(let index) in events where index.isUnique && index.tableID == table.id {
+    for case .indexCreated(let index) in events where draft.mayRefuseRows && index.tableID == table.id {
       undo.indexes = [index.name]
     }
     let run = SchemaChangeRun(session, table.id, text: text, scope)
@@ -142,7 +142,7 @@ extension DefinitionCommands {
     do {
       run.learn(try await session.append(run.recording([command])))
       // Rows may have come since the first look.
-      if draft.isUnique { try await checkUniqueness(draft, in: table, scope) }
+      try await checkRows(for: draft, in: table, scope)
       try await run.complete([])
     } catch {
       await run.fail(error.message)

@@ -26,8 +26,9 @@ extension TableAlteration {
           CheckDraft(
             name: constraint.name, column: check.column, expression: check.expression,
             storageExpression: check.storageExpression)))
-      guard !constraint.isNotValid, let added = table.checks.first(where: { !known.contains($0.name) }) else { return }
-      require(.check(added.name))
+      guard let added = table.checks.first(where: { !known.contains($0.name) }) else { return }
+      for command in after.marking(check: added.name, of: id, isValid: !constraint.isNotValid) { try add(command) }
+      if !constraint.isNotValid { require(.check(added.name)) }
     case .primaryKey(let columns): try await addKey(.primaryKey, constraint.name, columns)
     case .unique(let columns): try await addKey(.unique, constraint.name, columns)
     case .foreignKey(let key): try await addForeignKey(key, constraint)
@@ -206,10 +207,18 @@ extension TableAlteration {
       if let row = try await firstRow(sql) { throw checkError(name, of: table, row) }
     case .unique(let id):
       guard let index = after.indexes[id] else { return }
-      let search = DuplicateSearch(table: table, parts: index.parts, condition: index.options.condition?.expression)
-      guard let key = try await firstRow(search.query(in: rows)) else { return }
-      throw search.error(key, index: index.name, after, session.conversionContext)
+      let trial = IndexTrial(table: table, parts: index.parts, condition: index.options.condition?.expression)
+      guard let key = try await firstRow(trial.duplicate(in: rows)) else { return }
+      throw trial.error(key, index: index.name, after, session.conversionContext)
     }
+  }
+}
+
+extension Image {
+  /// The commands that record whether all rows satisfy a check. A dump must add one that is NOT VALID after the rows.
+  func marking(check name: String, of table: ObjectID, isValid: Bool) -> [Command] {
+    guard featureLevel >= FeatureLevel.routines else { return [] }
+    return setting(OptionName.notValid + name, of: table, to: isValid ? nil : "true")
   }
 }
 

@@ -105,6 +105,8 @@ extension TableAlteration {
       let text = try planner.normalizedDefault(expression, column: old.name, type: type, text: written)
       if old.sequenceID == nil, text != written { try add(.setDefault(old.name, expression: text)) }
     } catch {
+      // As in PostgreSQL, a default that does not fit is an error only when it is used.
+      if !old.isGenerated, error.sqlState.rawValue.hasPrefix("22") { return }
       guard error.sqlState == .datatypeMismatch else { throw error }
       let subject = old.isGenerated ? "generation expression" : "default"
       throw SQLError(
@@ -186,10 +188,8 @@ extension TableAlteration {
       if let row = try await firstRow(sql) { throw checkError(check.name, of: member, row) }
     }
     for index in indexesWithExpressions(of: member) {
-      let counts = ["*"] + index.parts.compactMap { $0.expression.map { "(\($0.expression))" } }
-      let list = counts.map { "count(\($0))" }.joined(separator: ", ")
-      let condition = index.options.condition?.expression ?? "true"
-      _ = try await firstRow("SELECT \(list) FROM \(rows(of: member)) WHERE (\(condition))")
+      let trial = IndexTrial(table: member, parts: index.parts, condition: index.options.condition?.expression)
+      _ = try await firstRow(trial.evaluation(in: rows(of: member)))
     }
   }
 

@@ -95,6 +95,8 @@ package enum OptionName {
   package static let setting = "set "
   /// Followed by the name of a view's column.
   package static let columnDefault = "default "
+  /// Followed by the name of a table's check that was added as NOT VALID, and has not been validated since.
+  package static let notValid = "not valid "
 }
 
 /// Both the command and its event (attachment.proto).

@@ -53,6 +53,7 @@ extension CatalogView {
           oid: Self.checkOID(table, position), name: check.name, schema: table.schemaID.rawValue, kind: "c",
           table: table.id.rawValue, columns: columns(of: check, table))
         row["conbin"] = .text(check.expression)
+        row["convalidated"] = .boolean(isValidated(check, of: table))
         rows.append(row)
       }
     }
@@ -94,7 +95,13 @@ extension CatalogView {
     guard let (table, check) = check(ofConstraint: oid) else {
       return domainCheck(oid, isPretty: isPretty) ?? foreignKeyDefinition(oid)
     }
-    return "CHECK (\(condition(check.expression, of: table, isPretty: isPretty)))"
+    let text = "CHECK (\(condition(check.expression, of: table, isPretty: isPretty)))"
+    return isValidated(check, of: table) ? text : text + " NOT VALID"
+  }
+
+  private func isValidated(_ check: CheckDefinition, of table: TableDefinition) -> Bool {
+    guard image.option(OptionName.notValid + check.name, of: table.id) == nil else { return false }
+    return table.partition.flatMap { image.tables[$0.parentID] }.map { isValidated(check, of: $0) } ?? true
   }
 
   /// The index of a primary key or unique constraint.
@@ -215,9 +222,11 @@ extension CatalogView {
   func boundLiteral(_ value: StoredValue, _ type: SQLType?) -> String {
     guard !value.isNull else { return "NULL" }
     let type = type ?? .text
+    guard type.oid != SQLType.bool.oid else { return value == .boolean(false) ? "false" : "true" }
     let text = self.text(of: value, type)
-    return TypeTable.entry(oid: type.oid)?.category == .numeric || type.oid == SQLType.bool.oid
-      ? text : Self.literal(text)
+    // NaN and Infinity need quotes.
+    let isNumber = TypeTable.entry(oid: type.oid)?.category == .numeric && text.last?.isNumber == true
+    return isNumber ? text : Self.literal(text)
   }
 }
 

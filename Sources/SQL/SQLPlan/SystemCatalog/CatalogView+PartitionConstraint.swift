@@ -47,9 +47,11 @@ extension CatalogView {
 
   private func listConditions(_ values: [StoredValue], _ name: String, _ type: SQLType) -> [String] {
     let constants = values.filter { !$0.isNull }.map { constant($0, type) }
+    // ANY cannot compare composite values.
     let isOneOf =
-      constants.count == 1
-      ? "(\(name) = \(constants[0]))" : "(\(name) = ANY (ARRAY[\(constants.joined(separator: ", "))]))"
+      constants.count == 1 || type.composite != nil
+      ? joined(constants.map { "(\(name) = \($0))" }, by: "OR")
+      : "(\(name) = ANY (ARRAY[\(constants.joined(separator: ", "))]))"
     guard constants.count < values.count else { return ["(\(name) IS NOT NULL)", isOneOf] }
     return [constants.isEmpty ? "(\(name) IS NULL)" : "((\(name) IS NULL) OR \(isOneOf))"]
   }
@@ -74,8 +76,8 @@ extension CatalogView {
     return alternatives.count == 1 ? alternatives[0] : "(\(alternatives.joined(separator: " OR ")))"
   }
 
-  private func joined(_ conditions: [String]) -> String {
-    conditions.count == 1 ? conditions[0] : "(\(conditions.joined(separator: " AND ")))"
+  private func joined(_ conditions: [String], by word: String = "AND") -> String {
+    conditions.count == 1 ? conditions[0] : "(\(conditions.joined(separator: " \(word) ")))"
   }
 
   /// A value as printed in an expression: `1`, `'a'::text`.

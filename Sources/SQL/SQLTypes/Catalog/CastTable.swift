@@ -132,6 +132,8 @@ enum CastTable {
     inet text assignment pg_inet_text
     inet varchar assignment pg_inet_text
     inet bpchar assignment pg_inet_text
+    inet citext assignment pg_inet_text
+    bool citext assignment pg_out(16, $1, -1)
     cidr text assignment pg_inet_text
     macaddr macaddr8 implicit (substr($1, 1, 3) || x'fffe' || substr($1, 4))
     json jsonb assignment pg_in(3802, $1, -1)
