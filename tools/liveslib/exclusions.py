@@ -101,6 +101,7 @@ DIFFERENCES = [
     Exclusion(
         "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),
     Exclusion("sql.md: and by the lock on a row to which a new row refers", "", SUCCESS, '^23514: .*"unchecked'),
+    Exclusion("sql.md: with another hash function, other upserts would move a row", reference="^0A000: invalid ON UPDATE spec"),
     Exclusion("sql.md: ALTER TABLE while checks of foreign keys wait", reference="^55006: .*pending trigger events"),
     Exclusion("sql.md: another type for an array column with a check", "^ALTER .* TYPE ", r"^42883: operator .*\[\]", SUCCESS),
     Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),

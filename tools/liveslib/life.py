@@ -262,8 +262,8 @@ class Life(ABC):
 
     def expression(self, table: Table, column: Column, keeps_type: bool = False) -> tuple[str, Type]:
         """An immutable expression of the column, and its type."""
-        choices = [*self.expressions.get(column.type.family, [])]
-        choices += [] if column.type.name in WITHOUT_COALESCE else [("coalesce({c}, {v})", None)]
+        general = "({c})" if column.type.name in WITHOUT_COALESCE else "coalesce({c}, {v})"
+        choices = [*self.expressions.get(column.type.family, []), (general, None)]
         template, type_name = self.chance.choice([choice for choice in choices if not (keeps_type and choice[1])])
         return self.fill(template, table, column), self.type_named(type_name) if type_name else column.type
 

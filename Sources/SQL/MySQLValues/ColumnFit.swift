@@ -87,6 +87,8 @@ package struct ColumnFit: Sendable {
     var source = source
     let kind = MySQLValue.Kind(source.type)
     if type.name == .bit, !kind.isNumber { source = MySQLValue(.blob(source.bytes(context)), .hexadecimalLiteral) }
+    // A float is rounded to the even integer; a decimal and a text are rounded away from zero.
+    if case .real(let real) = source.value { source = MySQLValue(.real(real.rounded(.toNearestOrEven)), .float8) }
     var whole =
       kind == .integer ? source.value.integerValue : try number(source, context).rounded(toScale: 0).int64Value
     if type.name == .year, let year = whole, (1..<1901).contains(year) {

@@ -39,3 +39,7 @@ UPDATE ledger SET raw = 'é', name = 'é' WHERE id = 1
 UPDATE ledger SET raw = _binary 'é' WHERE id = 2
 SET NAMES utf8mb4
 SELECT HEX(raw), HEX(name) FROM ledger
+CREATE TABLE halves (id int PRIMARY KEY, whole int, single float)
+INSERT INTO halves VALUES (1, 2.5e0, -2.5), (2, 2.5, 3.5), (3, '2.5', 0.5), (4, 3.5e0, 1e10)
+ALTER TABLE halves MODIFY single bigint
+SELECT * FROM halves
