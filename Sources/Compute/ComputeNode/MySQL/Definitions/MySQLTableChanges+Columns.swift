@@ -35,17 +35,15 @@ extension MySQLTableChanges {
       declaration.constraints.append(ConstraintDeclaration(kind: .defaultValue(.string(text))))
       actions = [.setDefault(column.name, nil)]
     }
-    func record() async throws(SQLError) {
-      try await keepCheck(named: column.name)
-      try await alter([.addColumn(declaration, ifNotExists: false)] + actions)
-      try await note(column)
+    try await keepCheck(named: column.name)
+    // Generated values for existing rows must fit the declared type, so that is recorded first.
+    let option = MySQLTable.columnOption(table.attributeCount + 1)
+    if column.generation != nil { try await setOptions([option: column.type.encoded]) }
+    do { try await alter([.addColumn(declaration, ifNotExists: false)] + actions) } catch {
+      if column.generation != nil { try? await setOptions([option: nil]) }
+      throw error
     }
-    guard column.generation != nil else { return try await record() }
-    // The values for existing rows must fit the declared type, so that is recorded first.
-    try await session.atomically { () throws(SQLError) in
-      try await setOptions([MySQLTable.columnOption(table.attributeCount + 1): column.type.encoded])
-      try await record()
-    }
+    try await note(column)
   }
 
   func change(_ index: Int, to written: MySQLDefinition.Column) async throws(SQLError) {
