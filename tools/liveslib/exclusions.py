@@ -86,7 +86,9 @@ DIFFERENCES = [
     Exclusion(
         "PostgreSQL cannot read a zone's former abbreviation, which it has printed itself",
         "^ALTER .* TYPE ", r'^22007: .* [A-Z]{3,4}( BC)?"'),
-    Exclusion("PostgreSQL cannot check a foreign key over arrays of some types", reference="^42883: .* (anyarray pg_catalog.=|pg_catalog.= anyarray)"),
+    Exclusion(
+        "PostgreSQL cannot check a foreign key over arrays of some types",
+        reference="^42883: .* (anyarray pg_catalog.=|pg_catalog.= anyarray)"),
     Exclusion("mysql.md, foreign keys: checked at the end of the statement", r"\), \(.* ON DUPLICATE KEY", "^1451: ", SUCCESS),
     Exclusion(
         "MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", SUCCESS, "^1364: "),
@@ -110,7 +112,8 @@ DIFFERENCES = [
     Exclusion("mysql.md, refused: MODIFY of a text to bit", r"^ALTER .* bit\(", SUCCESS, "^1406: "),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
     Exclusion(
-        "mysql.md, accepted: what only MariaDB refuses", "^(CREATE|ALTER) ", "^(1071|1075|1170|1830|1832|1833|1846|1901|1903): ", SUCCESS),
+        "mysql.md, accepted: what only MariaDB refuses",
+        "^(CREATE|ALTER) ", "^(1071|1075|1170|1830|1832|1833|1846|1901|1903): ", SUCCESS),
     Exclusion("mysql.md, json: it is a type, so even a value that is not stored must be valid", kunlog="^4025: Invalid JSON"),
     Exclusion("mysql.md, IGNORE: foreign keys and checks still fail", "^INSERT IGNORE", kunlog="^(1452|4025): "),
 ]
