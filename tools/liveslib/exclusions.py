@@ -102,13 +102,17 @@ DIFFERENCES = [
     Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", SUCCESS, "^(1048|1138): "),
     Exclusion(
         "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),
-    Exclusion("sql.md: and by the lock on a row to which a new row refers", "", SUCCESS, '^23514: .*"unchecked'),
+    Exclusion(
+        "sql.md: a row that refers to an older one may fail by that one's NOT VALID check",
+        "", SUCCESS, '^23514: .*"unchecked'),
     Exclusion("sql.md: with another hash function, other upserts would move a row", reference="^0A000: invalid ON UPDATE spec"),
     Exclusion("sql.md: ALTER TABLE while checks of foreign keys wait", reference="^55006: .*pending trigger events"),
     Exclusion("sql.md: another type for an array column with a check", "^ALTER .* TYPE ", r"^42883: operator .*\[\]", SUCCESS),
     Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),
     Exclusion("mysql.md, accepted: SET c = DEFAULT without a default", " = DEFAULT", "^1364: ", SUCCESS),
-    Exclusion("mysql.md: a constant that does not fit, and that no row gets", "^UPDATE ", "^(0|some) rows", MYSQL_BAD_ROW),
+    Exclusion(
+        "mysql.md: a constant that does not fit, and that no row gets",
+        "^UPDATE ", "^(0|some) rows", "^(1264|1265|1292|1366|1406): "),
     Exclusion("mysql.md, refused: MODIFY of a text to bit", r"^ALTER .* bit\(", SUCCESS, "^1406: "),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
     Exclusion(

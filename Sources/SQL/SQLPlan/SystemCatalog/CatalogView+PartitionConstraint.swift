@@ -11,8 +11,7 @@ extension CatalogView {
       conditions = boundConditions(membership.bound, parent, table) + conditions
       current = parent
     }
-    guard conditions.count > 1 else { return conditions.first }
-    return "(\(conditions.joined(separator: " AND ")))"
+    return conditions.isEmpty ? nil : joined(conditions)
   }
 
   private func boundConditions(
@@ -37,11 +36,10 @@ extension CatalogView {
       let others = image.partitions(of: parent.id).filter { $0.id != table.id }
       let taken = others.compactMap { other -> String? in
         guard let bound = other.partition?.bound else { return nil }
-        let conditions = boundConditions(bound, parent, other)
-        return conditions.count == 1 ? conditions[0] : "(\(conditions.joined(separator: " AND ")))"
+        return joined(boundConditions(bound, parent, other))
       }
       guard !taken.isEmpty else { return [] }
-      return ["(NOT \(taken.count == 1 ? taken[0] : "(\(taken.joined(separator: " OR ")))"))"]
+      return ["(NOT \(joined(taken, by: "OR")))"]
     }
   }
 
@@ -72,8 +70,7 @@ extension CatalogView {
       alternatives.append(joined(equal + ["(\(names[index]) \(sign) \(text))"]))
       equal.append("(\(names[index]) = \(text))")
     }
-    guard !alternatives.isEmpty else { return nil }
-    return alternatives.count == 1 ? alternatives[0] : "(\(alternatives.joined(separator: " OR ")))"
+    return alternatives.isEmpty ? nil : joined(alternatives, by: "OR")
   }
 
   private func joined(_ conditions: [String], by word: String = "AND") -> String {
