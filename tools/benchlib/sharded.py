@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import pwd
+import random
 import shutil
 import signal
 import socket
@@ -129,7 +130,9 @@ class Spider(MySQLProtocol):
 
 def consecutive_ports(count):
     """The first of so many free ports in a row, below those that the kernel gives to clients."""
-    for first in range(20_000, 30_000, 50):
+    # In a random order: they are free until the caller uses them, and another tool may be looking too.
+    places = range(20_000, 30_000, 50)
+    for first in random.sample(places, len(places)):
         with contextlib.ExitStack() as stack:
             try:
                 for port in range(first, first + count):

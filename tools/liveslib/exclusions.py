@@ -25,8 +25,7 @@ class Exclusion:
         return all(re.search(pattern, text, re.DOTALL) for pattern, text in texts)
 
 
-# sql.md: char(n) has no padding for LIKE, nor in an array.
-ONE_CHARACTER = "{c}::text LIKE '_'"
+# sql.md: char(n) has no padding in an array.
 WITHOUT_ARRAYS = ["character(4)"]
 # sql.md: nor beside a value of another length. mysql.md: a uuid beside a text gives a text.
 WITHOUT_COALESCE = ["character(4)", "uuid"]
@@ -98,7 +97,10 @@ DIFFERENCES = [
     Exclusion(
         "mysql.md, Comparisons: a text that is no number", "", "^1292: Truncated incorrect (DOUBLE|DECIMAL|INTEGER)", SUCCESS),
     Exclusion("mysql.md, accepted: a check that compares a text with bytes that are none", "^ALTER ", "^1300: ", SUCCESS),
-    Exclusion("mysql.md, accepted: dropping the index of a foreign key", " DROP (INDEX|PRIMARY)", "^1553: ", SUCCESS),
+    Exclusion(
+        "mysql.md, accepted: dropping the index of a foreign key, and MODIFY of its column",
+        " (DROP INDEX|DROP PRIMARY|MODIFY|CHANGE) ", "^1553: ", SUCCESS),
+    Exclusion("mysql.md, accepted: dropping a generated column with its check", " DROP COLUMN ", "^1054: .*'CHECK'", SUCCESS),
     Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", SUCCESS, "^(1048|1138): "),
     Exclusion(
         "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),

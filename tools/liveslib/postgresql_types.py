@@ -3,7 +3,7 @@
 import random
 from dataclasses import replace
 
-from .exclusions import FIELD_NUMBERS, ONE_CHARACTER, RANGE_NUMBERS, WITHOUT_ARRAYS
+from .exclusions import FIELD_NUMBERS, RANGE_NUMBERS, WITHOUT_ARRAYS
 from .values import DOCUMENTS, Type, Values, days, hexadecimal, integers, mixed, moments, one_of, texts, times, uuids
 
 LABELS = ["low", "\u00e9", "e\u0301", "it's", "'\u0301", "High"]
@@ -141,7 +141,7 @@ EXPRESSIONS: dict[str, list[tuple[str, str | None]]] = {
 }
 # Conditions beside the comparisons. None of them can fail, because servers may skip rows or evaluate them in any order.
 CONDITIONS = {
-    "text": ["strpos({c}::text, {v}) > 0", "{c} LIKE 'e%'", ONE_CHARACTER, "lower({c}) = lower({v})"],
+    "text": ["strpos({c}::text, {v}) > 0", "{c} LIKE 'e%'", "{c} LIKE '_'", "lower({c}) = lower({v})"],
     "boolean": ["{c}", "NOT {c}"],
     "jsonb": ["{c} @> {v}", "{c} ? '\u00e9'"],
     "range": ["{c} && {v}", "{c} @> {v}"],

@@ -197,7 +197,8 @@ class MySQLServer(Server):
                 if not cursor.with_rows:
                     # For a definition, MariaDB counts the rows that it copies.
                     return Answer(f"{cursor.rowcount} rows" if step.is_write else "ok")
-                rows = [tuple(self.text(value) for value in row) for row in cursor.fetchall()]
+                # The driver's fetchall waits for ever after an error behind a binary row.
+                rows = [tuple(self.text(value) for value in row) for row in iter(cursor.fetchone, None)]
                 return Answer(names=list(cursor.column_names), rows=rows)
         except mysql.connector.Error as error:
             is_late = isinstance(error, mysql.connector.errors.ReadTimeoutError)

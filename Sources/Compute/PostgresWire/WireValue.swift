@@ -12,6 +12,9 @@ package enum WireValue {
   ) throws(SQLError) {
     switch value {
     case .text(let text) where !type.hasContextualText: bytes.append(contentsOf: text.utf8)
+    case .text(let text) where type.oid == SQLType.bpchar.oid:
+      bytes.append(contentsOf: text.utf8)
+      bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: CharacterLength.padding(of: text, to: type)))
     case .integer(let integer) where isInteger(type): appendDigits(integer, to: &bytes)
     default:
       guard let text = TypeOutput.text(value, as: type, context: context) else { return }

@@ -87,19 +87,15 @@ extension Planner {
   }
 
   /// The names and types that a view's query gives; nil where it cannot be read any more.
-  package func columns(ofQuery query: String) -> [ViewDefinition.Column]? {
-    guard case .select(let select)? = try? parse(query).first?.statement else { return nil }
-    return try? view(select, columnNames: [], text: query).columns
-  }
+  package func columns(ofQuery query: String) -> [ViewDefinition.Column]? { meaning(ofQuery: query)?.columns }
 
   /// What a view's query gives and reads; nil if it cannot be analysed. A new column that takes the place of another one
   /// in the query, or joins by its name, changes what it reads.
   package func meaning(ofQuery query: String) -> QueryMeaning? {
-    guard let columns = columns(ofQuery: query), case .select(let select)? = try? parse(query).first?.statement else {
-      return nil
-    }
     let analyzer = Analyzer(planner: self, text: query)
-    guard (try? analyzer.analyzeQuery(select, parent: Scope(parent: nil))) != nil else { return nil }
+    guard case .select(let select)? = try? parse(query).first?.statement,
+      let columns = try? viewColumns(select, names: [], analyzer)
+    else { return nil }
     return QueryMeaning(
       columns: columns, access: analyzer.dependencies.access.filter { $0.viewOwner == nil },
       positional: Set(analyzer.references.filter(\.namesColumns).map(\.id)))

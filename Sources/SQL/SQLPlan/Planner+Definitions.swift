@@ -124,6 +124,16 @@ extension Planner {
     _ select: SelectStatement, columnNames: [String], text: String
   ) throws(SQLError) -> (columns: [ViewDefinition.Column], dependencies: [ObjectID]) {
     let analyzer = Analyzer(planner: self, text: text)
+    let columns = try viewColumns(select, names: columnNames, analyzer)
+    let tables = analyzer.dependencies.tables.keys.filter { !isPartitionOf($0, analyzer.dependencies) }
+    let all = Set(tables).union(analyzer.dependencies.views.keys).union(analyzer.dependencies.sequences)
+    return (columns, all.union(analyzer.dependencies.called).sorted())
+  }
+
+  /// Analyses and plans a view's query. The analyzer then knows what it reads.
+  func viewColumns(
+    _ select: SelectStatement, names columnNames: [String], _ analyzer: Analyzer
+  ) throws(SQLError) -> [ViewDefinition.Column] {
     let query = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1")
@@ -140,9 +150,7 @@ extension Planner {
       columns.append(ViewDefinition.Column(name: name, type: column.type))
     }
     _ = try QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query).plan()
-    let tables = analyzer.dependencies.tables.keys.filter { !isPartitionOf($0, analyzer.dependencies) }
-    let all = Set(tables).union(analyzer.dependencies.views.keys).union(analyzer.dependencies.sequences)
-    return (columns, all.union(analyzer.dependencies.called).sorted())
+    return columns
   }
 
   /// Partitions that are read because their parent is named: the view depends only on the parent.

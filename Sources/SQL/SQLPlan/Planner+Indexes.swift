@@ -42,7 +42,7 @@ extension Planner {
     }
     return IndexExpression(
       expression: CatalogView.withoutParentheses(try analyzer.storedText(expression, on: table)),
-      storageExpression: (place == .key ? writer.key(storage, typed.type) : storage).plain, type: typed.type)
+      storageExpression: (place == .key ? writer.indexKey(storage, typed.type) : storage).plain, type: typed.type)
   }
 }
 

@@ -22,7 +22,7 @@ package final class SessionContext {
   /// The result of `version()`.
   package var version = "PostgreSQL 15.0 (Kunlog)"
   /// The session's other settings, for `current_setting`, by lower-case name.
-  package var settings: [String: String] = [:]
+  package var settings: [ExactText: String] = [:]
   /// Called when `set_config` changes a setting, with name, value, and whether it is for the transaction only.
   package var onSetConfig: ((String, String, Bool) throws -> Void)?
   /// Keys of rows that a query leaves out because others have locked them, by tablet.
@@ -34,6 +34,9 @@ package final class SessionContext {
 
   /// Whether functions that may take long fail, see `SQLiteDatabase.briefly`.
   var isBrief = false
+
+  /// Whether the statement that runs a function has been interrupted.
+  var isInterrupted: @Sendable () -> Bool = { false }
 
   /// The sessions to return to, and the last recorded one that was read: see `RecordedSessionFunctions`.
   var outerSessions: [State] = []
@@ -56,7 +59,8 @@ package final class SessionContext {
   func regularExpression(_ pattern: String, flags: String = "") throws(SQLError) -> RegularExpression {
     let key = "\(flags)/\(pattern)"
     if let known = regularExpressions[key] { return known }
-    let expression = try RegularExpression(pattern, flags: flags)
+    var expression = try RegularExpression(pattern, flags: flags)
+    expression.isStopped = isInterrupted
     if regularExpressions.count >= 50 { regularExpressions.removeAll() }
     regularExpressions[key] = expression
     return expression

@@ -140,3 +140,12 @@ SELECT convalidated, pg_get_constraintdef(oid) LIKE '% NOT VALID' FROM pg_constr
 ALTER TABLE reading ALTER level TYPE numeric(2);
 INSERT INTO reading (id) VALUES (3);
 DROP TABLE reading;
+-- A view that writes schema.table.column follows its table and its schema.
+CREATE SCHEMA depot;
+CREATE TABLE depot.shelf (id int PRIMARY KEY);
+INSERT INTO depot.shelf VALUES (1);
+CREATE VIEW shelves AS SELECT depot.shelf.id FROM depot.shelf;
+ALTER TABLE depot.shelf RENAME TO rack;
+ALTER SCHEMA depot RENAME TO store;
+SELECT * FROM shelves;
+DROP SCHEMA store CASCADE;

@@ -47,3 +47,6 @@ INSERT INTO padded VALUES ('ab'), ('c');
 SELECT code, code = 'ab  '::varchar, 'c '::varchar <= code, code = 'ab  '::text FROM padded;
 SELECT code FROM padded WHERE code = 'ab  '::varchar;
 DROP TABLE padded;
+SET app."é" = 'composed';
+SET app.U&"e\0301" = 'combined';
+SELECT current_setting('app.é'), current_setting(U&'app.e\0301');

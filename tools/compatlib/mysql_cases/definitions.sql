@@ -138,3 +138,10 @@ CREATE TABLE next_season LIKE season
 INSERT INTO next_season VALUES ('2020-01-01', 2020)
 INSERT INTO next_season VALUES ('2020-01-01', 2021)
 DROP TABLE season, next_season
+-- A check of one column goes with it; one that names another column too must be dropped first.
+CREATE TABLE span (id int PRIMARY KEY, low int, high int, step int, CONSTRAINT rising CHECK (low < high), CONSTRAINT moving CHECK (step > 0));
+ALTER TABLE span DROP COLUMN step;
+ALTER TABLE span DROP COLUMN high;
+INSERT INTO span VALUES (1, 2, 1);
+ALTER TABLE span DROP COLUMN high, DROP CONSTRAINT rising;
+DROP TABLE span;

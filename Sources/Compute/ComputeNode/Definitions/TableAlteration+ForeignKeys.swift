@@ -36,7 +36,7 @@ extension TableAlteration {
     guard let other = after.tables[key.referencedTableID] else { return }
     let name = key.name
     let detail = ViolationDetail(table: table, image: after, context: session.conversionContext)
-    let columns = key.columns.map { TabletSchema.quoted(table.columns[$0 - 1].name) }
+    let columns = key.operands(in: table, referringTo: other)
     let places = key.columns.indices
     let list = zip(columns, places).map { "\($0) AS k\($1)" }.joined(separator: ", ")
     let source = "(SELECT \(list) FROM \(rows)) AS referencing"

@@ -4,13 +4,13 @@ import SQLTypes
 /// manual, SET).
 struct SessionSettings {
   /// Values set by SET, by lower-case name.
-  private var values: [String: String] = [:]
+  private var values: [ExactText: String] = [:]
   /// Defaults from the startup packet, to which RESET returns.
-  private var defaults: [String: String] = [:]
+  private var defaults: [ExactText: String] = [:]
   /// Values set by SET LOCAL.
-  private var local: [String: String] = [:]
+  private var local: [ExactText: String] = [:]
   /// `values` before the transaction's first SET.
-  private var saved: [String: String]?
+  private var saved: [ExactText: String]?
 
   /// The running functions that have an owner or settings of their own, with the values of SET LOCAL before them.
   private var functions: [(definer: String?, former: [(name: String, value: String?)])] = []
@@ -107,8 +107,8 @@ struct SessionSettings {
   /// RESET ALL.
   mutating func resetAll(isInTransaction: Bool) {
     if isInTransaction, saved == nil { saved = values }
-    values = values.filter { Self.identity.contains($0.key) }
-    local = local.filter { Self.identity.contains($0.key) }
+    values = values.filter { Self.identity.contains($0.key.text) }
+    local = local.filter { Self.identity.contains($0.key.text) }
   }
 
   /// Sets a default of this session: from the startup packet, or fixed, such as its user.
@@ -138,9 +138,12 @@ struct SessionSettings {
     return true
   }
 
+  private static let standards = Dictionary(
+    uniqueKeysWithValues: SettingTable.definitions.map { (ExactText($0.key), $0.value.standard) })
+
   /// All values by lower-case name, for `pg_settings` and `current_setting`.
-  var all: [String: String] {
-    var result = SettingTable.definitions.mapValues(\.standard)
+  var all: [ExactText: String] {
+    var result = Self.standards
     result.merge(defaults) { _, new in new }
     result.merge(values) { _, new in new }
     result.merge(local) { _, new in new }

@@ -2,7 +2,7 @@ import SQLTypes
 
 extension ValueFormats {
   /// - Parameter settings: values by lower-case name.
-  init(_ settings: [String: String]) {
+  init(_ settings: [ExactText: String]) {
     self.init()
     func value(_ name: String) -> String {
       guard let value = settings[name], value != SettingTable.definitions[name]?.standard else { return "" }

@@ -122,7 +122,7 @@ struct ForeignKeyChecks {
   ) async throws(SQLError) -> [[StoredValue]] {
     guard !keys.isEmpty, let table = session.image.tables[reference.tableID] else { return [] }
     try await lockSnapshot(of: table)
-    let names = names(reference.key.columns, of: table)
+    let names = operands(reference.key, of: table)
     var found: [[StoredValue]] = []
     for part in KeyCondition.parts(keys) {
       let condition = KeyCondition(names, keys: part)
@@ -159,7 +159,7 @@ struct ForeignKeyChecks {
       if let key = try await used(old, reference, scope).first { throw stillReferenced(key, reference) }
     case .cascade where isDelete:
       for part in KeyCondition.parts(old) {
-        let condition = KeyCondition(names(key.columns, of: table), keys: part)
+        let condition = KeyCondition(operands(key, of: table), keys: part)
         try await change("DELETE FROM \(text(of: table)) WHERE \(condition.sql)", condition.values, scope)
       }
     case .cascade: try await cascade(changes, key, table, scope)
@@ -175,7 +175,7 @@ struct ForeignKeyChecks {
     let columns = isDelete && !key.setColumns.isEmpty ? key.setColumns : key.columns
     let assignments = names(columns, of: table).map { "\($0) = \(value)" }.joined(separator: ", ")
     for part in KeyCondition.parts(old) {
-      let condition = KeyCondition(names(key.columns, of: table), keys: part)
+      let condition = KeyCondition(operands(key, of: table), keys: part)
       try await change(
         "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values, scope)
     }
@@ -192,7 +192,7 @@ struct ForeignKeyChecks {
     let types = names.map { _ in UInt32(0) } + key.referencedColumns.map { other.columns[$0 - 1].type.oid }
     for change in changes {
       guard let new = change.new else { continue }
-      let condition = KeyCondition(names, keys: [change.old])
+      let condition = KeyCondition(operands(key, of: table), keys: [change.old])
       try await self.change(
         "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values + new, types: types,
         scope)
@@ -221,6 +221,11 @@ struct ForeignKeyChecks {
 
   private func names(_ columns: [Int], of table: TableDefinition) -> [String] {
     columns.map { TabletSchema.quoted(table.columns[$0 - 1].name) }
+  }
+
+  private func operands(_ key: ForeignKeyDefinition, of table: TableDefinition) -> [String] {
+    session.image.tables[key.referencedTableID].map { key.operands(in: table, referringTo: $0) }
+      ?? names(key.columns, of: table)
   }
 
   private func shown(_ key: [StoredValue], _ columns: [Int], of table: TableDefinition) -> String {
@@ -252,6 +257,19 @@ struct ForeignKeyChecks {
     return violation(
       "insert or update on table \"\(table)\" violates foreign key constraint \"\(reference.key.name)\"",
       detail: "MATCH FULL does not allow mixing of null and nonnull key values.", reference)
+  }
+}
+
+extension ForeignKeyDefinition {
+  /// Its columns as SQL that compares them as the referenced columns are compared: with or without letter case.
+  func operands(in table: TableDefinition, referringTo other: TableDefinition) -> [String] {
+    zip(columns, referencedColumns).map { own, referenced in
+      let (name, isFolded) = (
+        TabletSchema.quoted(table.columns[own - 1].name), other.columns[referenced - 1].type.isFolded
+      )
+      guard table.columns[own - 1].type.isFolded != isFolded else { return name }
+      return "(\(name) COLLATE \(TabletSchema.quoted((isFolded ? TextCollation.folded : .binary).name)))"
+    }
   }
 }
 

@@ -102,8 +102,10 @@ extension Analyzer {
     }
     for (place, name) in names.enumerated() { columns[place].name = name }
     if let alias { aliases[id] = alias.name }
+    // A view's text gives a renamed table its former name as an alias, and may still name the former schema before it.
     return Scope.Item(
-      name: alias?.name ?? name, schema: schema, columns: columns, visibleColumns: columns, isScalar: isScalar)
+      name: alias?.name ?? name, schema: alias == nil ? schema : nil, columns: columns, visibleColumns: columns,
+      isScalar: isScalar)
   }
 
   private func table(

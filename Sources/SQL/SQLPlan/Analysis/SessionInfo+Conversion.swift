@@ -33,6 +33,16 @@ extension SQLType {
     return definition?.parts.contains { $0.hasPart(where: test) } ?? false
   }
 
+  /// The collation with which GROUP BY, DISTINCT and UNION find equal values; nil if their bytes tell.
+  var equalityCollation: String? {
+    guard isArray || composite != nil else { return sqliteCollation }
+    // After ADD ATTRIBUTE, older values of a composite type have fewer fields.
+    let hasSeveralForms = hasPart {
+      $0.sqliteCollation != nil || $0.sqliteKeyFunction != nil || $0.composite != nil && $0.oid != SQLType.record.oid
+    }
+    return hasSeveralForms ? sqliteOrderCollation : nil
+  }
+
   /// Whether the meaning of its texts depends on TimeZone, DateStyle, IntervalStyle or the clock.
   var isTemporal: Bool { hasPart { $0.category == .dateTime || $0.category == .timespan } }
 }

@@ -42,7 +42,7 @@ package struct SessionInfo: Sendable, Hashable {
   /// The session's time zone, as set by `SET timezone`.
   package var timeZone: String
   /// Settings by lower-case name, for `pg_settings` and `current_setting`.
-  package var settings: [String: String]
+  package var settings: [ExactText: String]
   /// For a statement within a routine.
   package var variables: RoutineVariables?
   /// For what the compute node itself asks, for foreign keys and the like.
@@ -53,7 +53,7 @@ package struct SessionInfo: Sendable, Hashable {
   package var transactionMicroseconds: Int64 = 0
   package init(
     user: String, database: String, searchPath: [String] = ["$user", "public"], processID: Int32 = 0,
-    timeZone: String = "UTC", settings: [String: String] = [:]
+    timeZone: String = "UTC", settings: [ExactText: String] = [:]
   ) {
     self.user = user
     self.database = database

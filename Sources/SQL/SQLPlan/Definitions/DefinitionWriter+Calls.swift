@@ -40,7 +40,7 @@ extension DefinitionWriter {
     case .prefixOperator where call.arguments.count == 1:
       open()
       text += call.signature.name + " "
-      try operand(call.arguments[0], .other)
+      try operand(withoutDomain(call.arguments[0]), .other)
       return close()
     default: break
     }
@@ -62,7 +62,10 @@ extension DefinitionWriter {
       text += "EXTRACT(\(field) FROM "
       try write(call.arguments[1])
       text += ")"
-    default: try self.call(CatalogView.quote(call.signature.name), call.arguments)
+    default:
+      let takesAnyType = call.signature.argumentTypes.contains { $0.category == .pseudo }
+      try self.call(
+        CatalogView.quote(call.signature.name), takesAnyType ? call.arguments : call.arguments.map(withoutDomain))
     }
   }
 
@@ -108,6 +111,15 @@ extension DefinitionWriter {
       [SQLType.date.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid],
     ]
     return families.contains { $0.contains(call.type.oid) && $0.contains(source.type.oid) } ? source : value
+  }
+
+  /// A column of a domain with the cast to its base type, which stays when the column gets another type.
+  func withoutDomain(_ value: TypedExpression) -> TypedExpression {
+    guard case .column(let relation, let index, let type) = value,
+      case .table(let table) = analyzer.rangeTable[relation].source, table.columns.indices.contains(index),
+      table.columns[index].type.oid != type.oid
+    else { return value }
+    return analyzer.retyped(value, type.base)
   }
 
   mutating func aggregate(_ call: TypedExpression.AggregateCall) throws(SQLError) {

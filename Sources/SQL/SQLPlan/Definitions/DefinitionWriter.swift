@@ -79,12 +79,12 @@ struct DefinitionWriter {
       if isNegated { close() }
     case .nullIf(let left, let right, _): try call("NULLIF", [left, right])
     case .caseWhen(let branches, let otherwise, let type): try caseWhen(branches, otherwise, type)
-    case .coalesce(let items, _): try call("COALESCE", items)
+    case .coalesce(let items, _): try call("COALESCE", items.map(withoutDomain))
     case .extreme(let isGreatest, let items, _): try call(isGreatest ? "GREATEST" : "LEAST", items)
     case .inList(let value, let items, let isNegated): try membership(value, items, isNegated: isNegated)
     case .quantified(let signature, let isAll, let value, let array):
       open()
-      try operand(value, .other)
+      try operand(withoutDomain(value), .other)
       text += " \(signature.name) \(isAll ? "ALL" : "ANY") ("
       try operand(array, .other)
       text += ")"
@@ -139,9 +139,9 @@ struct DefinitionWriter {
 
   mutating func binary(_ left: TypedExpression, _ name: String, _ right: TypedExpression) throws(SQLError) {
     open()
-    try operand(withoutPromotion(left), .infix(name, isLeft: true))
+    try operand(withoutDomain(withoutPromotion(left)), .infix(name, isLeft: true))
     text += " \(name) "
-    try operand(withoutPromotion(right), .infix(name, isLeft: false))
+    try operand(withoutDomain(withoutPromotion(right)), .infix(name, isLeft: false))
     close()
   }
 
@@ -181,7 +181,7 @@ struct DefinitionWriter {
       try operand(value, .other)
       text += isPretty ? "::text" : ")::text"
     } else {
-      try operand(value, .other)
+      try operand(withoutDomain(value), .other)
     }
     text += isNegated ? " <> ALL (" : " = ANY ("
     text += isVarchar && !isPretty ? "(ARRAY[" : "ARRAY["

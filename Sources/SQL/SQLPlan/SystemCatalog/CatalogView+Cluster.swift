@@ -113,7 +113,7 @@ extension CatalogView {
   func settings() -> [CatalogRow] {
     session.settings.sorted { $0.key < $1.key }.map {
       [
-        "name": .text($0.key), "setting": .text($0.value), "category": .text("Session"), "context": .text("user"),
+        "name": .text($0.key.text), "setting": .text($0.value), "category": .text("Session"), "context": .text("user"),
         "vartype": .text("string"), "source": .text("session"), "reset_val": .text($0.value),
         "boot_val": .text($0.value),
       ]

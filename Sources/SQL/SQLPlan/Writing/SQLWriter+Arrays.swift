@@ -41,7 +41,7 @@ extension SQLWriter {
   mutating func quantified(
     _ signature: FunctionSignature, _ isAll: Bool, _ value: TypedExpression, _ array: TypedExpression
   ) throws(SQLError) -> SQLText {
-    let left = try expression(value)
+    let left = padded(try expression(value), value.type, for: signature)
     let type = array.type.elementType ?? .text
     let isVolatile = (value.isVolatile || array.isVolatile) && comparesByFunction(signature, value)
     if isVolatile || inlinesConstants && (value.type.collation?.locale == nil || isNative(signature)) {

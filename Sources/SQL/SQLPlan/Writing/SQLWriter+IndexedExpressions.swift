@@ -13,7 +13,7 @@ extension SQLWriter {
   func definitionText(_ expression: TypedExpression, of relation: Int, isKey: Bool = true) -> SQLText? {
     var writer = SQLWriter(definitionOver: rangeTable, relation)
     guard let text = try? writer.expression(expression), writer.parameters.isEmpty else { return nil }
-    return isKey ? writer.key(text, expression.type) : text
+    return isKey ? writer.indexKey(text, expression.type) : text
   }
 
   /// The expression with its constants, if an index's definition contains it; else nil.
@@ -32,7 +32,7 @@ extension SQLWriter {
     }
     guard let text = definitionText(whole, of: relation, isKey: false) else { return nil }
     let isDefined =
-      indexes.expressions.contains(key(text, whole.type).plain)
+      indexes.expressions.contains(indexKey(text, whole.type).plain)
       || indexes.conditions.contains { $0.contains(text.plain) }
     guard isDefined else { return nil }
     inlinesConstants = true

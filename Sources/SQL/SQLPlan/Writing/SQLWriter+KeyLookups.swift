@@ -130,7 +130,7 @@ extension SQLWriter {
       !all.isEmpty, tables[relation]?.slot != nil,
       let text = definitionText(value.unwrapped, of: relation, isKey: false)
     else { return nil }
-    return all.first { $0.value == text.plain || $0.value == key(text, value.type).plain }.map { (relation, $0) }
+    return all.first { $0.value == text.plain || $0.value == indexKey(text, value.type).plain }.map { (relation, $0) }
   }
 
   // MARK: The key table

@@ -282,7 +282,7 @@ extension SQLWriter {
   private mutating func operand(_ query: Query, isLeft: Bool) throws(SQLError) -> SQLText {
     let hasTail = !query.orderBy.isEmpty || query.limit != nil || query.offset != nil || !query.commonTables.isEmpty
     // The left operand decides the collation. A recursive one on the right must not be a subquery.
-    let isCollated = isLeft && query.columns.contains { $0.type.sqliteCollation != nil }
+    let isCollated = isLeft && query.columns.contains { $0.type.equalityCollation != nil }
     if !hasTail, !isCollated {
       if case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin) {
         if case .on = select.distinct {} else { return try self.query(query) }
@@ -290,7 +290,7 @@ extension SQLWriter {
       if case .setOperation = query.body, isLeft { return try self.query(query) }
     }
     let list: [SQLText] = query.columns.enumerated().map { index, column in
-      column.type.sqliteCollation == nil ? "c\(index + 1)" : "\(key("c\(index + 1)", column.type)) AS c\(index + 1)"
+      column.type.equalityCollation == nil ? "c\(index + 1)" : "\(key("c\(index + 1)", column.type)) AS c\(index + 1)"
     }
     return "SELECT \(list.joined(separator: ", ")) FROM (\(try self.query(query)))"
   }

@@ -166,8 +166,8 @@ struct SQLWriter {
       return "pg_in(\(type.stored.oid), pg_array_get(\(try self.expression(array)), \(try self.expression(index))), -1)"
     case .row(let items): return try record(items)
     case .collate(let value, let collation):
-      // A folded column brings its collation along.
-      return value.type.isFolded && collation != .folded
+      // A folded column brings its collation along, also through a cast.
+      return collation != .folded && value.contains { $0.type.isFolded }
         ? "(\(try self.expression(value)) COLLATE BINARY)" : try self.expression(value)
     case .nextValue(let id, _): return "pg_nextval(\(id))"
     }
@@ -233,7 +233,8 @@ struct SQLWriter {
     if place == .storage, PlannerFunctions.isComputeNodeOnly(call) {
       return parameter(.expression(try localExpression(.call(call), isStable: call.signature.volatility != .volatile)))
     }
-    return call.signature.implementation.sql(arguments: try list(call.arguments), types: call.argumentTypes)
+    let arguments = try arguments(call.arguments, of: call.signature)
+    return call.signature.implementation.sql(arguments: arguments, types: call.argumentTypes)
   }
 
   /// The expression for the compute node to evaluate; it must not depend on rows.
@@ -262,6 +263,11 @@ struct SQLWriter {
 
   /// The SQL with the collation or key function that makes SQLite compare values of this type as PostgreSQL does.
   func key(_ text: SQLText, _ type: SQLType) -> SQLText {
+    type.equalityCollation.map { "\(text) COLLATE \(trusted: $0)" } ?? indexKey(text, type)
+  }
+
+  /// The same as indexes have it. They compare arrays and composite values by their bytes.
+  func indexKey(_ text: SQLText, _ type: SQLType) -> SQLText {
     if let function = type.sqliteKeyFunction { return "\(trusted: function)(\(text))" }
     if let collation = type.sqliteCollation { return "\(text) COLLATE \(trusted: collation)" }
     return text
@@ -378,7 +384,7 @@ struct SQLWriter {
     }
     var pairs: [SQLText] = []
     for (index, (test, signature)) in zip(tests, operators).enumerated() {
-      let arguments = [try expression(test), "s.c\(index + 1)"]
+      let arguments = [padded(try expression(test), test.type, for: signature), "s.c\(index + 1)"]
       pairs.append(
         signature.implementation.sql(arguments: arguments, types: [test.type, query.columns[index].type]))
     }
@@ -401,7 +407,7 @@ struct SQLWriter {
         .featureNotSupported, "aggregates with different ORDER BY in one query are not supported",
         hint: "Aggregate over a subquery with that ORDER BY.")
     }
-    var arguments = try list(call.arguments)
+    var arguments = try arguments(call.arguments, of: call.signature)
     var text: SQLText
     if call.isDistinct, let first = call.arguments.first {
       guard first.type.sqliteKeyFunction == nil || call.signature.name == "count" else {
@@ -422,7 +428,7 @@ struct SQLWriter {
 
   private mutating func window(_ call: TypedExpression.WindowCall) throws(SQLError) -> SQLText {
     var text = call.signature.implementation.sql(
-      arguments: try list(call.arguments), types: call.arguments.map(\.type))
+      arguments: try arguments(call.arguments, of: call.signature), types: call.arguments.map(\.type))
     if let filter = call.filter { text += " FILTER (WHERE \(try expression(filter)))" }
     var pieces: [SQLText] = []
     if !call.partitionBy.isEmpty {

@@ -32,7 +32,8 @@ enum ComparisonOperators {
     for name in operators {
       for (left, right) in native { all.append(comparison(name, left, right, "($1 \(name) $2)")) }
       for (left, right, first, second) in mixedDates {
-        all.append(comparison(name, left, right, "(\(first) \(name) \(second))", stable: true))
+        let hasZone = left == .timestamptz || right == .timestamptz
+        all.append(comparison(name, left, right, "(\(first) \(name) \(second))", stable: hasZone))
       }
       // The scales of the bounds come last and do not matter.
       all.append(comparison(name, .numrange, .numrange, "(pg_numrange_key($1) \(name) pg_numrange_key($2))"))

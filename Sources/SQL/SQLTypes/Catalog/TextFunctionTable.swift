@@ -12,6 +12,7 @@ enum TextFunctionTable {
     character_length text => int4 pg_length
     character_length bpchar => int4 pg_length
     octet_length text => int4 pg_octet_length
+    octet_length bpchar => int4 pg_octet_length
     octet_length bytea => int4 length
     bit_length text => int4 (8 * pg_octet_length($1))
     bit_length bytea => int4 (8 * length($1))

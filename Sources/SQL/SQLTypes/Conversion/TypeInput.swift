@@ -156,9 +156,13 @@ package enum CharacterLength {
 
   /// A `char(n)` with its trailing blanks, as sent to clients.
   package static func padded(_ text: String, to type: SQLType) -> String {
-    guard type.oid == SQLType.bpchar.oid, let length = type.characterLength else { return text }
-    let missing = length - text.unicodeScalars.count
-    return missing > 0 ? text + String(repeating: " ", count: missing) : text
+    text + String(repeating: " ", count: padding(of: text, to: type))
+  }
+
+  /// The number of trailing blanks that a stored `char(n)` lacks; 0 for other types.
+  package static func padding(of text: String, to type: SQLType) -> Int {
+    guard type.oid == SQLType.bpchar.oid, let length = type.characterLength else { return 0 }
+    return max(0, length - TextFunctions.length(text))
   }
 
   /// The text without trailing blanks.

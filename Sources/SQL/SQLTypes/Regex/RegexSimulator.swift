@@ -56,7 +56,7 @@ struct RegexSimulator {
       }
       if let found = best, !program.prefersLongest { next.removeAll { $0.start >= found.start } }
       current = next
-      if position >= text.count { break }
+      if position >= text.count || text.endsSearch(at: position) { break }
       position += 1
     }
     guard let best else { return nil }
@@ -70,7 +70,10 @@ struct RegexSimulator {
 
   /// Whether the program matches text that ends exactly at a position (lookbehind), from any start.
   private mutating func matchesBackwards(endingAt end: Int) -> Bool {
-    for start in stride(from: end, through: 0, by: -1) where matches(from: start, to: end) { return true }
+    for start in stride(from: end, through: 0, by: -1) {
+      if text.endsSearch(at: start) { return false }
+      if matches(from: start, to: end) { return true }
+    }
     return false
   }
 
@@ -95,7 +98,7 @@ struct RegexSimulator {
         }
       }
       if let end, position >= end { return false }
-      if position >= text.count { return false }
+      if position >= text.count || text.endsSearch(at: position) { return false }
       current = next
       position += 1
     }

@@ -7,7 +7,11 @@ package enum TextFunctions {
   static let tooLarge = SQLError(.programLimitExceeded, "requested length too large")
 
   /// The number of characters.
-  package static func length(_ text: String) -> Int { text.unicodeScalars.count }
+  package static func length(_ text: String) -> Int {
+    var text = text
+    // All bytes but those that continue a character. Without branches, the compiler counts many at once.
+    return text.withUTF8 { $0.reduce(0) { $0 &+ ($1 & 0xC0 == 0x80 ? 0 : 1) } }
+  }
 
   /// Converts to lower case, character by character.
   package static func lower(_ text: String) -> String { map(text) { $0.properties.lowercaseMapping } }

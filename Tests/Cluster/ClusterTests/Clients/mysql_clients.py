@@ -247,6 +247,29 @@ def referring_column() -> None:
     ask(session, "DROP TABLE crate, bay")
 
 
+def references_between_collations() -> None:
+    """The referenced column says whether letter case counts. MariaDB refuses such foreign keys."""
+    session, exact = connect(), "COLLATE utf8mb4_bin"
+    for number, (referenced, referring, others) in enumerate([(exact, "", ["A"]), ("", exact, [])]):
+        parent, child = f"code{number}", f"coded{number}"
+        ask(session, f"CREATE TABLE {parent} (c varchar(5) {referenced} PRIMARY KEY) SHARD = 1")
+        ask(session, f"CREATE TABLE {child} (id int PRIMARY KEY, c varchar(5) {referring}) SHARD = 2")
+        ask(session, f"INSERT IGNORE INTO {parent} VALUES ('a'), ('A'), ('b'), ('c')")
+        ask(session, f"INSERT INTO {child} VALUES (1, 'a'), (2, 'A'), (3, 'B')")
+        key = f"ALTER TABLE {child} ADD FOREIGN KEY (c) REFERENCES {parent} (c) ON DELETE CASCADE"
+        if others:
+            with fails(1452):
+                ask(session, key)
+            ask(session, f"UPDATE {child} SET c = 'b' WHERE id = 3")
+        ask(session, key)
+        with fails(1451):
+            ask(session, f"UPDATE {parent} SET c = 'x' WHERE c = 'b'")
+        ask(session, f"DELETE FROM {parent} WHERE c IN ('b', 'c')")
+        ask(session, f"DELETE FROM {parent} WHERE c = 'a'")
+        same([value for value, in ask(session, f"SELECT c FROM {child}")], others)
+        ask(session, f"DROP TABLE {child}, {parent}")
+
+
 def packets() -> None:
     command = ["mariadb", "--no-defaults", "-h127.0.0.1", f"-P{PORT + 3}", "-uabc", "-pabc", "-CN", "--delimiter=$"]
     same(subprocess.check_output([*command, "-e", "USE public$ SELECT 1; DO 2; SELECT database()"]), b"1\npublic\n")
@@ -295,6 +318,6 @@ def reflection() -> None:
 
 
 for check in (both_protocols, logins, grants, texts, counters, taken_ids, binary_parameters, definitions, referring_column,
-              packets, bad_input, reflection):
+              references_between_collations, packets, bad_input, reflection):
     check()
     print(check.__name__, flush=True)

@@ -194,6 +194,12 @@ extension MySQLTableChanges {
       throw SQLError(
         mysql: 1828, "Cannot drop column '\(name)': the foreign key '\(key.name)' needs it; drop that first")
     }
+    for check in table.checks where !seen.isColumnCheck(check.name) {
+      let text = CheckText(check.expression)
+      let named = table.columns.map(\.name).filter { text.names($0) }
+      guard named.count > 1, named.contains(table.columns[index].name) else { continue }
+      throw SQLError(mysql: 1054, "Cannot drop column '\(name)': the check '\(check.name)' needs it; drop that first")
+    }
     let (before, indexes) = (table, seen.indexes.filter { $0.definition.parts.contains { $0.column == index + 1 } })
     let remaining = indexes.filter { $0.definition.parts.count > 1 }
     if let unique = remaining.first(where: \.definition.isUnique) {

@@ -1,0 +1,23 @@
+import SQLTypes
+
+// A `char(n)` is stored without its trailing blanks, which a cast to text drops too. Some functions see them.
+extension SQLWriter {
+  private static let seeingPadding: Set<String> = [
+    "~~", "!~~", "~~*", "!~~*", "~", "!~", "~*", "!~*", "octet_length", "concat", "concat_ws", "format", "to_json",
+    "to_jsonb", "json_build_object", "jsonb_build_object", "json_build_array", "jsonb_build_array", "json_agg",
+    "jsonb_agg", "json_object_agg", "jsonb_object_agg",
+  ]
+
+  /// The arguments of a function, an operator or an aggregate.
+  mutating func arguments(_ values: [TypedExpression], of signature: FunctionSignature) throws(SQLError) -> [SQLText] {
+    zip(try list(values), values).map { padded($0, $1.type, for: signature) }
+  }
+
+  func padded(_ text: SQLText, _ type: SQLType, for signature: FunctionSignature) -> SQLText {
+    guard type.oid == SQLType.bpchar.oid, let length = type.characterLength,
+      Self.seeingPadding.contains(signature.name),
+      signature.argumentTypes.contains(where: { $0.oid == type.oid || $0.category == .pseudo })
+    else { return text }
+    return "pg_rpad(\(text), \(length))"
+  }
+}

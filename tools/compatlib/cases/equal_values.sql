@@ -1,0 +1,45 @@
+-- Values that have several texts, and the blanks of char(n).
+CREATE TYPE weight AS (amount numeric, unit text);
+CREATE TABLE parcel (id int PRIMARY KEY, sizes numeric[], spans interval[], notes jsonb[], w weight);
+INSERT INTO parcel VALUES (1, '{1.0,2}', '{1 day}', '{1.0}', '(1.0,kg)'), (2, '{1.00,2.0}', '{24:00}', '{1}', '(1,kg)'), (3, '{3}', '{1:00}', '{2}', '(1,g)'), (4, NULL, NULL, NULL, NULL);
+SELECT count(*) FROM parcel GROUP BY sizes;
+SELECT count(*) FROM parcel GROUP BY spans;
+SELECT count(*) FROM parcel GROUP BY notes;
+SELECT count(*) FROM parcel GROUP BY w;
+SELECT count(DISTINCT sizes), count(DISTINCT w), count(DISTINCT (sizes[1], 1)) FROM parcel;
+SELECT count(*) FROM (SELECT DISTINCT sizes FROM parcel) s;
+SELECT count(*) FROM (SELECT DISTINCT ON (w) id FROM parcel) s;
+SELECT count(*) FROM (SELECT w FROM parcel WHERE id = 1 UNION SELECT w FROM parcel WHERE id = 2) s;
+SELECT count(*) FROM (SELECT sizes FROM parcel WHERE id = 1 INTERSECT SELECT sizes FROM parcel WHERE id = 2) s;
+SELECT count(*) FROM (SELECT sizes FROM parcel EXCEPT ALL SELECT '{1,2}') s;
+SELECT id, count(*) OVER (PARTITION BY w) FROM parcel ORDER BY id;
+SELECT id FROM parcel WHERE sizes IN ('{1,2}', '{4}') ORDER BY id;
+SELECT id FROM parcel WHERE sizes IN (SELECT sizes FROM parcel WHERE id = 1) ORDER BY id;
+ALTER TYPE weight ADD ATTRIBUTE checked boolean;
+INSERT INTO parcel (id, w) VALUES (5, '(1,g,)');
+SELECT count(*) FROM parcel GROUP BY w;
+DROP TABLE parcel;
+DROP TYPE weight;
+
+CREATE TABLE label (id int PRIMARY KEY, code char(4) CHECK (code LIKE '____'));
+INSERT INTO label VALUES (1, 'é'), (2, 'abcd'), (3, NULL), (4, '');
+SELECT concat(code, '|'), concat_ws('-', code, code), format('%s|%L', code, code), code || '|', octet_length(code), length(code) FROM label ORDER BY id;
+SELECT to_json(code), to_jsonb(code), json_build_object('c', code), jsonb_build_array(code) FROM label ORDER BY id;
+SELECT jsonb_agg(code ORDER BY id), jsonb_object_agg(id, code) FROM label;
+SELECT code LIKE 'é', code LIKE 'é   ', code ILIKE 'É%', code ~ 'é$', code::text LIKE 'é', 'é' LIKE code FROM label ORDER BY id;
+SELECT id FROM label WHERE code LIKE ANY (ARRAY['é _%', 'x']);
+SELECT id FROM label WHERE code SIMILAR TO 'é +';
+
+-- Definitions keep the casts that a domain or a former type gave them.
+CREATE DOMAIN pieces AS bigint;
+CREATE TABLE lot (id int PRIMARY KEY, n pieces CONSTRAINT not_eleven CHECK (n <> 11), due timestamp);
+CREATE INDEX lot_weekly ON lot ((n % 7)) WHERE due = '-infinity';
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 'not_eleven' AND conrelid = 'lot'::regclass;
+INSERT INTO lot VALUES (1, 9, '-infinity');
+ALTER TABLE lot ALTER n TYPE text;
+ALTER TABLE lot ALTER due TYPE date;
+INSERT INTO lot VALUES (2, '011', '-infinity');
+INSERT INTO lot VALUES (3, 'many', '-infinity');
+SELECT * FROM lot WHERE due = '-infinity';
+DROP TABLE lot;
+DROP DOMAIN pieces;
