@@ -8,7 +8,6 @@ package enum PostgresFunctions {
     for aggregate in aggregates + DistinctAggregates.aggregates { try database.register(aggregate, context: context) }
     for collation in collations { try database.register(collation) }
     NeededCollations.install(on: database)
-    context.isInterrupted = database.interruptionTest
   }
 
   static let scalars: [ScalarFunction] =

@@ -110,14 +110,6 @@ package final class SQLiteDatabase {
   /// Interrupts statements from other threads.
   package var interrupt: SQLiteInterrupt { SQLiteInterrupt(handle) }
 
-  /// Tells a function of this connection whether its statement has been interrupted.
-  var interruptionTest: @Sendable () -> Bool {
-    // Not the handle: that keeps the functions, and so this closure.
-    nonisolated(unsafe) let pointer = handle.pointer
-    // sqlite3_is_interrupted needs version 3.41. The parser looks at the same flag at each blank.
-    return { sqlite3_exec(pointer, " ", nil, nil, nil) == SQLITE_INTERRUPT }
-  }
-
   /// Runs statements separated by semicolons, without parameters; rows are ignored.
   package func execute(_ sql: String) throws(SQLiteError) {
     let result = sqlite3_exec(handle.pointer, sql, nil, nil, nil)

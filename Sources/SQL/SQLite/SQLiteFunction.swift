@@ -79,6 +79,23 @@ package final class ScalarFunction: Sendable {
     self.body = body
     isBrief = Self.briefPrefixes.contains(where: name.hasPrefix)
   }
+
+  /// With smaller arguments, no function computes for long.
+  private static let watchedBytes = 512
+
+  /// SQLite looks for an interrupt only between calls, and one call may take hours.
+  fileprivate func call(
+    _ arguments: SQLiteArguments, _ session: SessionContext, in context: OpaquePointer?
+  ) throws(SQLError) -> StoredValue {
+    // The others may start tasks on the event loop, which must not inherit the test.
+    guard isDeterministic, !isBrief, arguments.lengthBytes >= Self.watchedBytes else {
+      return try body(arguments, session)
+    }
+    let database = sqlite3_context_db_handle(context)
+    // sqlite3_is_interrupted needs version 3.41. The parser looks at the same flag at each blank.
+    let isInterrupted = { sqlite3_exec(database, " ", nil, nil, nil) == SQLITE_INTERRUPT }
+    return try Interruption.watching(isInterrupted) { () throws(SQLError) in try body(arguments, session) }
+  }
 }
 
 /// The running state of an aggregate over one group or window frame.
@@ -169,7 +186,7 @@ extension SQLiteDatabase {
         do throws(SQLError) {
           // A function copies its arguments, and its result is seldom much larger.
           if let budget = MemoryBudget.current, !budget.isSmall { try budget.require(3 * arguments.lengthBytes) }
-          try registered.function.body(arguments, registered.context).setResult(of: context!)
+          try registered.function.call(arguments, registered.context, in: context).setResult(of: context!)
         } catch {
           fail(context, error)
         }

@@ -35,9 +35,6 @@ package final class SessionContext {
   /// Whether functions that may take long fail, see `SQLiteDatabase.briefly`.
   var isBrief = false
 
-  /// Whether the statement that runs a function has been interrupted.
-  var isInterrupted: @Sendable () -> Bool = { false }
-
   /// The sessions to return to, and the last recorded one that was read: see `RecordedSessionFunctions`.
   var outerSessions: [State] = []
   var lastRecorded: (text: String, state: State)?
@@ -59,8 +56,7 @@ package final class SessionContext {
   func regularExpression(_ pattern: String, flags: String = "") throws(SQLError) -> RegularExpression {
     let key = "\(flags)/\(pattern)"
     if let known = regularExpressions[key] { return known }
-    var expression = try RegularExpression(pattern, flags: flags)
-    expression.isStopped = isInterrupted
+    let expression = try RegularExpression(pattern, flags: flags)
     if regularExpressions.count >= 50 { regularExpressions.removeAll() }
     regularExpressions[key] = expression
     return expression

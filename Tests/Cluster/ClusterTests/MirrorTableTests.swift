@@ -46,7 +46,9 @@ extension RealProcesses {
         "\(refused.errors)")
     }
 
-    @Test("A shard that is drained loses its copies while they are written: what is left is alike, and nothing fails")
+    @Test(
+      "A shard that is drained loses its copies while they are written: what is left is alike, and nothing fails", .long
+    )
     func removedShard() throws {
       let cluster = try Cluster(nodePort: 18401, postgresPort: 15841)
       let data = ["--data", cluster.data]

@@ -33,7 +33,9 @@ extension RealProcesses {
       }
     }
 
-    @Test("The manager, the source's leader and the target's leader die while tables move: all ends, nothing is lost")
+    @Test(
+      "The manager, the source's leader and the target's leader die while tables move: all ends, nothing is lost", .long
+    )
     func kills() throws {
       let cluster = try Cluster(nodePort: 17401, postgresPort: 15541)
       let report = try Moving.load(cluster, connections: 6, kills: true) {
@@ -72,7 +74,7 @@ extension RealProcesses {
       try Moving.expectNoOrphans(cluster)
     }
 
-    @Test("A shard is added to a running cluster, takes tables under load, and is there after a restart")
+    @Test("A shard is added to a running cluster, takes tables under load, and is there after a restart", .long)
     func newShard() throws {
       let cluster = try Cluster(nodePort: 17601, postgresPort: 15561)
       let report = try Moving.load(cluster, connections: 4) {

@@ -48,7 +48,8 @@ extension RealProcesses {
     }
 
     @Test(
-      "A replica comes in under load, the leader dies and is taken out, another dies: nothing is lost, replicas are alike"
+      "A replica comes in under load, the leader dies and is taken out, another dies: nothing is lost, replicas are alike",
+      .long
     )
     func growth() throws {
       let cluster = try Cluster(nodePort: 18101, postgresPort: 15611)

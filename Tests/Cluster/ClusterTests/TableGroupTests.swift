@@ -42,7 +42,7 @@ extension RealProcesses {
       #expect(try cluster.kunlog(["table", "list"] + data).contains("together"))
     }
 
-    @Test("A move of a group of which one part is called off leaves the group together")
+    @Test("A move of a group of which one part is called off leaves the group together", .long)
     func calledOff() throws {
       let cluster = try Cluster(nodePort: 18201, postgresPort: 15821)
       let data = ["--data", cluster.data]

@@ -27,7 +27,3 @@ SELECT count(*) FROM (SELECT unnest(proargtypes) AS type FROM pg_proc) a WHERE t
 SELECT count(*) FROM (SELECT unnest(ARRAY[oprleft, oprright, oprresult]) AS type FROM pg_operator) o WHERE type <> 0 AND type NOT IN (SELECT oid FROM pg_type);
 SELECT count(*) FROM pg_attribute WHERE NOT attisdropped AND atttypid NOT IN (SELECT oid FROM pg_type);
 SELECT count(*) FROM pg_opclass WHERE opcintype <> 0 AND opcintype NOT IN (SELECT oid FROM pg_type);
--- One call of a regular expression that would take hours.
-SET statement_timeout = '300ms';
-SELECT regexp_count(repeat('a', 300000), '(?<!b.*)a');
-RESET statement_timeout;

@@ -33,10 +33,10 @@ extension JSONValue {
     switch (self, other) {
     case (.object(let members), .object(let wanted)):
       return wanted.allSatisfy { wish in
-        members.contains { $0.key == wish.key && $0.value.containsNested(wish.value) }
+        !Interruption.isRequested && members.contains { $0.key == wish.key && $0.value.containsNested(wish.value) }
       }
     case (.array(let elements), .array(let wanted)):
-      return wanted.allSatisfy { wish in elements.contains { $0.containsNested(wish) } }
+      return wanted.allSatisfy { wish in !Interruption.isRequested && elements.contains { $0.containsNested(wish) } }
     case (.array, _), (.object, _), (_, .array), (_, .object): return false
     default: return compare(other) == 0
     }

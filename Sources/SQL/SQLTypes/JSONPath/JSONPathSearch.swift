@@ -51,7 +51,7 @@ package final class JSONPathSearch {
 
   private func count() throws {
     steps += 1
-    guard steps < Self.maximumSteps else {
+    guard steps < Self.maximumSteps, !Interruption.isRequested else {
       throw SQLError(.programLimitExceeded, "the jsonpath needs more than \(Self.maximumSteps) steps")
     }
   }

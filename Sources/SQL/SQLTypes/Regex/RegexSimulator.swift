@@ -56,7 +56,7 @@ struct RegexSimulator {
       }
       if let found = best, !program.prefersLongest { next.removeAll { $0.start >= found.start } }
       current = next
-      if position >= text.count || text.endsSearch(at: position) { break }
+      if position >= text.count || Interruption.isRequested { break }
       position += 1
     }
     guard let best else { return nil }
@@ -71,7 +71,7 @@ struct RegexSimulator {
   /// Whether the program matches text that ends exactly at a position (lookbehind), from any start.
   private mutating func matchesBackwards(endingAt end: Int) -> Bool {
     for start in stride(from: end, through: 0, by: -1) {
-      if text.endsSearch(at: start) { return false }
+      if Interruption.isRequested { return false }
       if matches(from: start, to: end) { return true }
     }
     return false
@@ -98,7 +98,7 @@ struct RegexSimulator {
         }
       }
       if let end, position >= end { return false }
-      if position >= text.count || text.endsSearch(at: position) { return false }
+      if position >= text.count || Interruption.isRequested { return false }
       current = next
       position += 1
     }

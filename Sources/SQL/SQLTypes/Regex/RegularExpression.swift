@@ -2,8 +2,6 @@
 /// text's length times the expression's. With back references it backtracks instead, with a limit on steps.
 package struct RegularExpression: Sendable {
   let program: RegexProgram
-  /// Asked now and then during a search in a long text, which fails with 57014 if the answer is true.
-  package var isStopped: @Sendable () -> Bool = { false }
 
   /// Compiles an expression.
   /// - Parameter flags: PostgreSQL's letters; `g` is handled by the caller.
@@ -32,21 +30,12 @@ package struct RegularExpression: Sendable {
   /// The leftmost match at or after a position, as ranges of characters: the whole, then each group (nil if not part of
   /// it). Of several matches there it is the longest, unless the expression prefers the shortest.
   package func find(in text: RegexText, from start: Int, wantsGroups: Bool = true) throws(SQLError) -> [Range<Int>?]? {
-    var text = text
-    text.isStopped = isStopped
-    let found: [Range<Int>?]?
     if program.hasBackReferences {
       var matcher = RegexBacktracker(program, text)
-      found = try matcher.find(from: start)
-    } else {
-      var matcher = RegexSimulator(program, text, capturing: wantsGroups)
-      found = matcher.find(from: start, anchored: false)
+      return try matcher.find(from: start)
     }
-    // What a search has found that gave up means nothing.
-    guard text.count < RegexText.stride || !isStopped() else {
-      throw SQLError(.queryCanceled, "canceling statement due to user request")
-    }
-    return found
+    var matcher = RegexSimulator(program, text, capturing: wantsGroups)
+    return matcher.find(from: start, anchored: false)
   }
 
   /// All non-overlapping matches, from the left.
@@ -54,7 +43,7 @@ package struct RegularExpression: Sendable {
     var found: [[Range<Int>?]] = []
     var position = start
     while position <= text.count, found.count < limit, let match = try find(in: text, from: position) {
-      guard let whole = match[0] else { break }
+      guard let whole = match[0], !Interruption.isRequested else { break }
       found.append(match)
       position = whole.isEmpty ? whole.upperBound + 1 : whole.upperBound
     }
@@ -133,20 +122,13 @@ package struct RegularExpression: Sendable {
 
 /// A text as an array of characters, for matching.
 package struct RegexText: Sendable {
-  /// After so many characters a search asks whether it is stopped.
-  fileprivate static let stride = 256
-
   let scalars: [Unicode.Scalar]
-  fileprivate var isStopped: @Sendable () -> Bool = { false }
 
   /// From a string.
   package init(_ text: String) { scalars = Array(text.unicodeScalars) }
 
   /// The number of characters.
   package var count: Int { scalars.count }
-
-  /// Whether a search should give up at this position.
-  func endsSearch(at position: Int) -> Bool { position > 0 && position.isMultiple(of: Self.stride) && isStopped() }
 
   /// A part as a string.
   package func string(_ range: Range<Int>) -> String { String(String.UnicodeScalarView(scalars[range])) }

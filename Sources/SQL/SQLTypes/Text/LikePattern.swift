@@ -60,7 +60,8 @@ package struct LikePattern: Sendable {
           }
         }
       }
-      guard let last = retry else { return false }
+      // Only long partial matches make the search slow.
+      guard let last = retry, part - last.part < 16 || !Interruption.isRequested else { return false }
       part = last.part
       position = scalars.index(after: last.position)
       retry = (part, position)

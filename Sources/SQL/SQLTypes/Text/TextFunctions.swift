@@ -80,6 +80,8 @@ package enum TextFunctions {
         var index = 1
         while index < needle.count, bytes[offset + index] == needle[index] { index += 1 }
         if index == needle.count { return offset }
+        // Only long partial matches make the search slow.
+        if index >= 16, Interruption.isRequested { return nil }
       }
       offset += 1
     }

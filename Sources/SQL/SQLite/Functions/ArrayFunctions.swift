@@ -37,7 +37,8 @@ enum ArrayFunctions {
   }
 
   private static func contains(_ values: [StoredValue], _ value: StoredValue, _ type: SQLType) -> Bool {
-    !value.isNull && values.contains { !$0.isNull && ValueOrder.compare($0, value, as: type) == 0 }
+    !value.isNull && !Interruption.isRequested
+      && values.contains { !$0.isNull && ValueOrder.compare($0, value, as: type) == 0 }
   }
 
   private static let sets: [ScalarFunction] = [
