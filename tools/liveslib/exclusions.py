@@ -36,6 +36,11 @@ RANGE_NUMBERS = ("-Infinity", "-0.5", "1.5", "2.50", "1e30")
 HASHED = "SELECT 1 FROM pg_partitioned_table WHERE partrelid = '{table}'::regclass AND partstrat = 'h'"
 # Ends a statement that assigns a column of a unique key.
 ASSIGNS_KEY = " /* assigns a key */"
+# Ends an upsert that assigns a column which holds NULL, or may get it.
+MAY_KEEP_NULL = " /* may keep NULL */"
+# mysql.md, generated columns: MariaDB computes all again in each UPDATE and ALTER, and then refuses values that IGNORE or a
+# lax mode has let in. So this share of lives has lax writes, and only the others have generated columns.
+LAX_LIVES = 0.4
 # Ends a write of a table whose trigger computes a column from its former value.
 TRIGGER_COMPUTES = " /* a trigger computes a column */"
 FIRST_EXTENSION_TYPE = 14000
@@ -57,6 +62,7 @@ REFUSALS = [
         kunlog="^(0A000|42804|1105): foreign key .* (be implemented|different types)"),
     Exclusion("mysql.md, refused: a change of a partition key", kunlog="^1105: cannot (alter|drop) column .* of the partition key"),
     Exclusion("sql.md and mysql.md, refused: some moves between partitions", kunlog="^(0A000|1235): this statement cannot move"),
+    Exclusion("mysql.md, refused: dropping a referenced key", " DROP (INDEX|PRIMARY)", kunlog="^1451: cannot drop .* depends on"),
     Exclusion("sql.md, Types: the cast from macaddr8 to macaddr", "macaddr", kunlog=r"^(42846|42804): .*type macaddr(\b|$)"),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
@@ -81,7 +87,7 @@ DIFFERENCES = [
     Exclusion("the same, in Kunlog's order of rows", re.escape(TRIGGER_COMPUTES), SUCCESS, "^23505: "),
     Exclusion(
         "sql.md: an UPDATE tests a NOT VALID check only if it assigns one of its columns",
-        r"\bUPDATE ", '^23514: .*"unchecked', SUCCESS),
+        r"\b(UPDATE|DELETE) ", '^23514: .*"unchecked', SUCCESS),
     Exclusion(
         "PostgreSQL cannot read a zone's former abbreviation, which it has printed itself",
         "^ALTER .* TYPE ", r'^22007: .* [A-Z]{3,4}( BC)?"'),
@@ -108,6 +114,7 @@ DIFFERENCES = [
         "sql.md: a row that refers to an older one may fail by that one's NOT VALID check",
         "", SUCCESS, '^23514: .*"unchecked'),
     Exclusion("sql.md: with another hash function, other upserts would move a row", reference="^0A000: invalid ON UPDATE spec"),
+    Exclusion("sql.md: a BEFORE trigger may choose another partition", reference="^0A000: moving row .* during a BEFORE"),
     Exclusion("sql.md: ALTER TABLE while checks of foreign keys wait", reference="^55006: .*pending trigger events"),
     Exclusion("sql.md: another type for an array column with a check", "^ALTER .* TYPE ", r"^42883: operator .*\[\]", SUCCESS),
     Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),
@@ -125,6 +132,11 @@ DIFFERENCES = [
 ]
 
 
+def without_letter_case(template: str, type_name: str) -> str:
+    """sql.md, Collations: `upper` and `lower` ignore the collation, which is "C" for a name. Lives give them no names."""
+    return re.sub(r"\b(lower|upper)\(", "(", template) if type_name == "name" else template
+
+
 def replaces_differently(table: str, parents: set[str | None]) -> bool:
     """mysql.md, REPLACE: it updates a row to which foreign keys refer, so nothing cascades. Lives leave that out."""
     return table in parents
@@ -140,9 +152,19 @@ def is_lost_in_dump(type_name: str, is_in_key: bool) -> bool:
     return type_name == "float" and is_in_key
 
 
+def loses_digits_as_default(type_name: str) -> bool:
+    """MariaDB rounds the default of a float to six digits when it alters the table. Lives give it a small integer."""
+    return type_name == "float"
+
+
 def stores_now_for_null(family: str, is_required: bool) -> bool:
     """mysql.md: NULL for a NOT NULL timestamp. Lives write none."""
     return family == "timestamp" and is_required
+
+
+def checks_by_zone(family: str) -> bool:
+    """mysql.md, checks: MariaDB tests old rows again in each session's zone. Lives compare no timestamp in a check."""
+    return family == "timestamp"
 
 
 def refuses_default(family: str, is_required: bool) -> bool:
@@ -181,7 +203,7 @@ def comparable(step: Step, answer: Answer) -> Answer:
     answer = replace(answer, types=[FIRST_USER_TYPE if type_ >= FIRST_EXTENSION_TYPE else type_ for type_ in answer.types])
     # mysql.md, affected rows: a row that gets its own key again may count as changed.
     # MariaDB may also count a row to which an upsert gives NULL again.
-    may_count_more = step.sql.endswith(ASSIGNS_KEY) or "NULL" in step.sql and " ON DUPLICATE KEY " in step.sql
+    may_count_more = step.sql.endswith((ASSIGNS_KEY, MAY_KEEP_NULL))
     if may_count_more and answer.tag.endswith(" rows"):
         answer = replace(answer, tag="some rows")
     # mysql.md, AUTO_INCREMENT: values have gaps, as those of sequences have. So only their presence counts.

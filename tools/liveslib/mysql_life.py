@@ -7,7 +7,7 @@ from compatlib.mysql import SQL_MODE
 
 from . import exclusions, mysql_types
 from .life import Action, Column, Life, Table
-from .servers import COUNTER
+from .servers import COUNTER, Server
 from .steps import Step
 from .values import Type
 
@@ -32,6 +32,10 @@ class MySQLLife(Life):
     expressions = mysql_types.EXPRESSIONS
     conditions = mysql_types.CONDITIONS
     conversions = mysql_types.CONVERSIONS
+
+    def __init__(self, seed: str, reference: Server) -> None:
+        super().__init__(seed, reference)
+        self.is_lax = self.happens(exclusions.LAX_LIVES)
 
     def quote(self, name: str) -> str:
         return name if re.fullmatch(r"c\d+", name) else f"`{name}`"
@@ -87,15 +91,18 @@ class MySQLLife(Life):
         is_folded = column.type.family == "text" and not column.type.name.endswith(mysql_types.BINARY)
         return not exclusions.orders_differently(column.type.family, is_folded, [sql, *self.stored(table, column.name)])
 
+    def check(self, table: Table, column: Column) -> str:
+        return f"{column.name} IS NOT NULL" if exclusions.checks_by_zone(column.type.family) else super().check(table, column)
+
     def settings(self) -> Iterator[str]:
         yield f"SET time_zone = '{self.chance.choice(ZONES)}'"
-        if self.happens(0.1):
+        if self.is_lax and self.happens(0.3):
             yield f"SET sql_mode = '{self.chance.choice([SQL_MODE, 'NO_ENGINE_SUBSTITUTION'])}'"
 
     def writes(self) -> dict[Action, float]:
         return {
-            self.insert: 16, self.update: 20, self.delete: 4, self.upsert: 7, self.replace: 3, self.insert_ignore: 2,
-            self.insert_counter: 2}
+            self.insert: 16, self.update: 20, self.delete: 4, self.upsert: 7, self.replace: 3, self.insert_counter: 2,
+            self.insert_ignore: 5 * self.is_lax}
 
     def definitions(self) -> dict[Action, float]:
         return {
@@ -124,11 +131,16 @@ class MySQLLife(Life):
         yield self.marked(table, f"UPDATE {table.name} SET {changes}{self.where(table)}", changes)
 
     def upsert(self, table: Table) -> Iterator[str]:
+        assigned = self.some(table.writable, 2)
         changes = ", ".join(
             f"{column.name} = VALUES({column.name})" if self.happens(0.6) else self.assignment(table, column)
-            for column in self.some(table.writable, 2))
-        rows = self.new_rows(table, stored=0.5)[1]
-        yield self.marked(table, f"INSERT INTO {table.name} {rows} ON DUPLICATE KEY UPDATE {changes}", changes)
+            for column in assigned)
+        given, rows = self.new_rows(table, stored=0.5)
+        # With several rows, a later one may meet an earlier one's NULL.
+        may_get_null = "), (" in rows and ("NULL" in rows + changes or any(column not in given for column in assigned))
+        has_null = may_get_null or any(row[column.name] is None for column in assigned for row in self.rows(table))
+        sql = f"INSERT INTO {table.name} {rows} ON DUPLICATE KEY UPDATE {changes}"
+        yield self.marked(table, sql, changes) + exclusions.MAY_KEEP_NULL * has_null
 
     def replace(self, table: Table) -> Iterator[str]:
         if not exclusions.replaces_differently(table.name, {row[3] for row in self.ask(KEYS)}):
@@ -151,14 +163,18 @@ class MySQLLife(Life):
     def indexable(self, table: Table) -> list[Column]:
         return [column for column in table.ordered if column.type.name not in ("text", "blob")]
 
+    def default(self, table: Table, column: Column) -> str:
+        is_small = exclusions.loses_digits_as_default(column.type.name)
+        return mysql_types.SMALL(self.chance) if is_small else self.value(table, column)
+
     def attributes(self, table: Table, column: Column, has_default: float) -> str:
         """The type and what follows it. MariaDB's first timestamp column needs NULL to be an ordinary one."""
         text = column.type.name + (" NOT NULL" if column.is_required else " NULL" if column.type.family == "timestamp" else "")
-        return text + (f" DEFAULT {self.value(table, column)}" if self.happens(has_default) else "")
+        return text + (f" DEFAULT {self.default(table, column)}" if self.happens(has_default) else "")
 
     def define_column(self, table: Table, has_default: float) -> tuple[Column, str]:
         """A new column, and its definition."""
-        if table.writable and self.happens(0.12):
+        if table.writable and not self.is_lax and self.happens(0.2):
             expression, type_ = self.expression(table, self.chance.choice(table.writable))
             column = self.new_column(table, type_)
             column.is_generated = True
@@ -233,7 +249,7 @@ class MySQLLife(Life):
 
     def change_default(self, table: Table) -> Iterator[str]:
         column = self.chance.choice(table.writable)
-        change = f"SET DEFAULT {self.value(table, column)}" if self.happens(0.7) else "DROP DEFAULT"
+        change = f"SET DEFAULT {self.default(table, column)}" if self.happens(0.7) else "DROP DEFAULT"
         yield f"ALTER TABLE {table.name} ALTER {column.name} {change}"
 
     def add_constraint(self, table: Table) -> Iterator[str]:

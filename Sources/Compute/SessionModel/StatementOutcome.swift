@@ -1,7 +1,7 @@
 /// What a statement has done. Each protocol has its own words for it.
 package enum StatementOutcome: Sendable, Equatable {
   case selected(rows: Int)
-  /// `firstID` is the first value that a sequence returned during the statement.
+  /// `firstID` is the first value of AUTO_INCREMENT that the statement generated.
   case inserted(rows: Int, firstID: Int64? = nil)
   case updated(rows: Int)
   case deleted(rows: Int)

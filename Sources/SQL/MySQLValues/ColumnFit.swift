@@ -158,7 +158,8 @@ package struct ColumnFit: Sendable {
       room -= countsBytes ? UTF8.width($0) : 1
       return room >= 0
     }
-    if text.unicodeScalars[kept.endIndex...].contains(where: { $0 != " " }) {
+    // Blanks, tabs and line ends are cut without an error.
+    if text.unicodeScalars[kept.endIndex...].contains(where: { $0 != " " && !(9...13).contains($0.value) }) {
       try refuse(.stringDataRightTruncation, "Data too long")
     }
     return type.name == .char ? CharacterLength.trimmingTrailingBlanks(String(kept)) : String(kept)

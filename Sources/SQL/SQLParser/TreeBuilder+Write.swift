@@ -85,7 +85,10 @@ extension TreeBuilder {
         continue
       }
       if multiple.integer("colno") <= 1 {
-        result.append(Assignment(targets: [target], value: try required(multiple["source"])))
+        var source = try required(multiple["source"])
+        // `(a) = ROW(1)` assigns 1, but `a = ROW(1)` assigns the row.
+        if multiple.integer("ncolumns") == 1, case .row(let items, _) = source, items.count == 1 { source = items[0] }
+        result.append(Assignment(targets: [target], value: source))
       } else if !result.isEmpty {
         result[result.count - 1].targets.append(target)
       }

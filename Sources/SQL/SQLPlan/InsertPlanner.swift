@@ -114,6 +114,8 @@ struct InsertPlanner {
     for index in table.columns.indices where !given.prefix(width).contains(index) {
       defaults[index] = try analyzer.defaultValue(index, of: table)
     }
+    // The keys of an upsert's rows are compared with each other before they reach a tablet.
+    let compared = rows.count > 1 && statement.onConflict != nil && statement.mysql == nil ? uniqueColumns : []
     for row in rows {
       guard row.count == width else {
         if statement.mysql != nil { try checkCount(row.count, extra: -1) }
@@ -132,7 +134,7 @@ struct InsertPlanner {
       }
       var parameters: [PlanParameter] = []
       for (index, item) in typed.enumerated() {
-        if let bare = unfitted(item, index) {
+        if !compared.contains(index), let bare = unfitted(item, index) {
           parameters.append(bare)
         } else if let parameter = try analyzer.rowParameter(item) {
           parameters.append(parameter)
@@ -150,12 +152,20 @@ struct InsertPlanner {
         outputRelation: -1), slots: table.columns.indices.map { .source($0) })
   }
 
+  /// The columns that unique indexes may read, as indexes from 0.
+  private var uniqueColumns: Set<Int> {
+    let parts = analyzer.planner.image.indexes(of: table.id).filter(\.isUnique).flatMap(\.parts)
+    return parts.contains { $0.expression != nil } ? Set(table.columns.indices) : Set(parts.map { $0.column - 1 })
+  }
+
   /// $n for a `varchar(n)` or the like: the tablet checks the length, so rows need no SQLite on the compute node.
   private func unfitted(_ value: TypedExpression, _ index: Int) -> PlanParameter? {
     guard !isRowwise, case .call(let call) = value, call.arguments.count == 3,
       !analyzer.partitionColumns(table).contains(index),
       case .sqlite(let name) = call.signature.implementation,
       name == analyzer.catalog.modifierCoercion(of: table.columns[index].type),
+      // An explicit cast cuts what an assignment refuses, and may have another limit.
+      call.type.modifier == table.columns[index].type.modifier, call.arguments[2] == .constant(.integer(0), .int4),
       case .parameter(let number, _) = call.arguments[0]
     else { return nil }
     fittedAtTablet.indexes.insert(index)
@@ -356,9 +366,7 @@ struct InsertPlanner {
     (plan.checks, plan.numbersRows) = (checks, numbersRows)
     plan.isPlain = statement.onConflict == nil && !statement.replaces
     plan.autoIncrement = autoIncrement
-    plan.template.counting = statement.mysql.map {
-      RowCounting(changed: 2, unchanged: statement.replaces || $0.contains(.foundRows) ? 1 : 0)
-    }
+    plan.template.counting = statement.counting
     return (plan, columns)
   }
 
@@ -435,11 +443,14 @@ struct InsertPlanner {
       filter = try analyzer.coerceToBoolean(
         analyzer.analyze(condition, updateScope), clause: "ON CONFLICT WHERE", at: analyzer.location(condition))
     }
-    let referenced = Set(
-      analyzer.planner.image.references(to: table.id).flatMap(\.key.referencedColumns).map { $0 - 1 })
+    let references = analyzer.planner.image.references(to: table.id).map(\.key)
+    let referenced = Set(references.flatMap(\.referencedColumns).map { $0 - 1 })
+    func changeOfKey(_ column: Int) -> SQLError {
+      analyzer.unsupported(
+        "ON CONFLICT that changes column \"\(table.columns[column].name)\", to which a foreign key refers")
+    }
     if let key = values.first(where: { referenced.contains($0.column) && !staysAsItWas($0.column, $0.value) }) {
-      throw analyzer.unsupported(
-        "ON CONFLICT that changes column \"\(table.columns[key.column].name)\", to which a foreign key refers")
+      throw changeOfKey(key.column)
     }
     guard analyzer.staysAtTablet(values.map(\.value) + [filter].compactMap { $0 }) else {
       throw analyzer.unsupported("a subquery or a function of the catalog in ON CONFLICT DO UPDATE")
@@ -455,7 +466,14 @@ struct InsertPlanner {
     updated.tables[excluded] = .excluded
     var sets: [SQLText] = []
     for (column, value) in values {
-      sets.append("\(name: table.columns[column].name) = \(try updated.expression(value))")
+      var new = try updated.expression(value)
+      // An equal key may have another text, as 1.0 and 1.00 have. ON UPDATE would then write the referring rows.
+      let keys = references.filter { $0.referencedColumns.contains(column + 1) }
+      if keys.contains(where: { ![.noAction, .restrict].contains($0.options.onUpdate) }) {
+        let (old, message) = (try updated.column(id, column), SQLText(value: .text(changeOfKey(column).message)))
+        new = "(CASE WHEN \(old) COLLATE BINARY IS \(new) THEN \(old) ELSE pg_raise('0A000', \(message)) END)"
+      }
+      sets.append("\(name: table.columns[column].name) = \(new)")
     }
     let action: SQLText = " DO UPDATE SET " + sets.joined(separator: ", ")
     text = index == nil ? clauses(forEachKey: action) : text + action
@@ -496,8 +514,10 @@ struct InsertPlanner {
       let predicate = try condition.map { (condition) throws(SQLError) in try translated(condition, .condition) }
       found = indexes.first { index in
         Set(index.parts.filter { $0.expression == nil }.map(\.column)) == columns
-          && Set(texts: index.parts.compactMap { $0.expression?.storageExpression }) == keys
-          && (index.options.condition == nil || index.options.condition?.storageExpression == predicate)
+          && Set(texts: index.parts.compactMap { $0.expression.map { translated($0, .key, among: keys) } }) == keys
+          && index.options.condition.map {
+            translated($0, .condition, among: Set(texts: [predicate ?? ""])) == predicate
+          } != false
       }
       guard found != nil else {
         throw analyzer.failure(
@@ -508,6 +528,14 @@ struct InsertPlanner {
     guard let found else { return nil }
     analyzer.dependencies.indexes[found.id] = found
     return found
+  }
+
+  /// An earlier version may have stored another translation than this one makes.
+  private func translated(_ stored: IndexExpression, _ place: Planner.IndexPlace, among wanted: Set<ExactText>)
+    -> String
+  {
+    guard !wanted.contains(stored.storageExpression) else { return stored.storageExpression }
+    return (try? translated(analyzer.parseExpression(stored.expression), place)) ?? stored.storageExpression
   }
 
   private func translated(_ expression: Expression, _ place: Planner.IndexPlace) throws(SQLError) -> String {

@@ -144,12 +144,8 @@ struct ModifyPlanner {
       relation: access(condition?.conjuncts ?? []), template: writer.template(text, columnCount: returnedCount),
       isKeyed: givesKey)
     plan.checks = checks
-    plan.template.counting = counting
+    plan.template.counting = analyzer.updateCounting
     return plan
-  }
-
-  private var counting: RowCounting? {
-    analyzer.mysql?.contains(.foundRows) == false ? RowCounting(changed: 1, unchanged: 0) : nil
   }
 
   /// Whether the condition fixes every column of the primary key.
@@ -226,7 +222,7 @@ struct ModifyPlanner {
       template: try changeByKey(row: row, keys: keys, witnesses: witnesses, others: others),
       move: movesRows ? try move(row: row, keys: keys, witnesses: witnesses, others: others) : nil)
     keyed.checks = checks
-    keyed.template.counting = counting
+    keyed.template.counting = analyzer.updateCounting
     return keyed
   }
 

@@ -84,6 +84,8 @@ package struct LocalExpression: Sendable, Hashable {
   package var parameters: [PlanParameter]
   /// False if it calls a volatile function: it is then evaluated separately for each place and row.
   package var isStable: Bool
+  /// Whether it must be evaluated before a later `nextval` of its statement.
+  package var mayUseSequence = false
   package init(sql: String, parameters: [PlanParameter], isStable: Bool) {
     self.sql = sql
     self.parameters = parameters

@@ -64,7 +64,7 @@ extension SQLType {
   package static let orderedArrays: [SQLType] = [
     .boolArray, .byteaArray, .nameArray, .int2Array, .int4Array, .int8Array, .textArray, .bpcharArray, .varcharArray,
     .float4Array, .float8Array, .oidArray, .timestampArray, .dateArray, .timeArray, .timestamptzArray, .intervalArray,
-    .numericArray, .uuidArray, .jsonbArray, .timetzArray,
+    .numericArray, .uuidArray, .jsonbArray, .timetzArray, .citextArray,
   ]
 
   private static let arrayCollations = Dictionary(

@@ -168,6 +168,8 @@ extension SQLType {
   package static let anynonarray = SQLType(oid: 2776)
   /// The type `citext`, which the extension of that name makes known. PostgreSQL gives it another oid in each database.
   package static let citext = SQLType(oid: 14001)
+  /// The type `citext[]`.
+  package static let citextArray = SQLType(oid: 14002)
   /// The type `hstore`, as `citext`.
   package static let hstore = SQLType(oid: 14003)
   /// Whether the type, or that of its elements, is known only after CREATE EXTENSION.

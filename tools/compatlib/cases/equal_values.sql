@@ -6,7 +6,7 @@ SELECT count(*) FROM parcel GROUP BY sizes;
 SELECT count(*) FROM parcel GROUP BY spans;
 SELECT count(*) FROM parcel GROUP BY notes;
 SELECT count(*) FROM parcel GROUP BY w;
-SELECT count(DISTINCT sizes), count(DISTINCT w), count(DISTINCT (sizes[1], 1)) FROM parcel;
+SELECT count(DISTINCT sizes), count(DISTINCT w), cardinality(array_agg(DISTINCT w)), count(DISTINCT (sizes[1], 1)) FROM parcel;
 SELECT count(*) FROM (SELECT DISTINCT sizes FROM parcel) s;
 SELECT count(*) FROM (SELECT DISTINCT ON (w) id FROM parcel) s;
 SELECT count(*) FROM (SELECT w FROM parcel WHERE id = 1 UNION SELECT w FROM parcel WHERE id = 2) s;
@@ -43,3 +43,16 @@ INSERT INTO lot VALUES (3, 'many', '-infinity');
 SELECT * FROM lot WHERE due = '-infinity';
 DROP TABLE lot;
 DROP DOMAIN pieces;
+
+-- A citext that becomes a text has letter case again.
+CREATE EXTENSION IF NOT EXISTS citext;
+CREATE TABLE nick (id int PRIMARY KEY, name citext, exact text, aliases citext[], span numrange);
+INSERT INTO nick VALUES (1, 'a', 'A', '{a}', '[1.0,2)'), (2, 'A', 'A', '{A}', '[1.00,2)'), (3, 'B', 'b', '{B}', '[3,4)');
+SELECT id, name::text = 'a', name = exact, name::text IN ('a', 'b'), exact::citext = name, span IN ('[1,2)', 'empty') FROM nick ORDER BY id;
+SELECT id FROM nick ORDER BY name::text;
+SELECT count(DISTINCT name::text), count(DISTINCT name), count(DISTINCT aliases), max(name::text) FROM nick;
+SELECT name::text[] FROM (SELECT aliases AS name FROM nick) s ORDER BY 1;
+CREATE UNIQUE INDEX nick_exact ON nick (id, (name::text));
+INSERT INTO nick (id, name) VALUES (1, 'a') ON CONFLICT (id, (name::text)) DO UPDATE SET exact = 'again' RETURNING exact;
+DROP TABLE nick;
+DROP EXTENSION citext;

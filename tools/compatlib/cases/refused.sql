@@ -26,3 +26,8 @@ DROP TABLE x29;
 DROP TYPE x28;
 DROP VIEW v;
 DROP TABLE t;
+CREATE TABLE price (amount numeric PRIMARY KEY);
+CREATE TABLE priced (id int PRIMARY KEY, amount numeric REFERENCES price ON UPDATE CASCADE);
+INSERT INTO price VALUES (1.0);
+INSERT INTO price VALUES (1.0) ON CONFLICT (amount) DO UPDATE SET amount = excluded.amount;
+INSERT INTO price VALUES (1.00) ON CONFLICT (amount) DO UPDATE SET amount = excluded.amount;

@@ -113,3 +113,14 @@ REPLACE INTO sticker (id, size) VALUES (1, NULL)
 INSERT IGNORE INTO sticker (id, tag, word) VALUES (2, '0', x'61e282ffc3a9')
 SELECT id, size, concat(tag), word FROM sticker
 DROP TABLE sticker
+-- Only AUTO_INCREMENT gives the insert id. Line ends beyond a column's length are cut.
+CREATE SEQUENCE batch START WITH 500;
+CREATE TABLE tagged (id int AUTO_INCREMENT PRIMARY KEY, batch bigint, tag varchar(3));
+INSERT INTO tagged (batch, tag) VALUES (-NEXTVAL(batch), 'abc\t\r\n');
+SELECT LAST_INSERT_ID(), tagged.* FROM tagged;
+-- A row that stays as it was counts alike when the statement runs row by row.
+CREATE TABLE spread (k varchar(9) PRIMARY KEY, n int) PARTITION BY KEY (k) PARTITIONS 2;
+SET @former_mode = @@sql_mode, sql_mode = '';
+REPLACE INTO spread VALUES ('a', 1), ('a', 1);
+REPLACE INTO spread VALUES ('a', 2);
+SET sql_mode = @former_mode;

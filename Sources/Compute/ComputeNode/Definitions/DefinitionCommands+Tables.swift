@@ -492,7 +492,7 @@ extension SQLType {
   /// in a key.
   var hasSeveralForms: Bool {
     guard let elementType else { return false }
-    return [SQLType.numeric, .jsonb, .interval, .float4, .float8].contains { $0.oid == elementType.stored.oid }
+    return [SQLType.numeric, .jsonb, .interval, .float4, .float8, .citext].contains { $0.oid == elementType.stored.oid }
   }
 }
 

@@ -18,6 +18,15 @@ struct ExpressionEvaluation {
     var places: [(place: Int, scalar: Int)] = []
     var stable: [LocalScalar: Int] = [:]
     var demand = sequenceDemand(parameters)
+    var usesSequence = false
+    func evaluateScalars() async throws(SQLError) {
+      let evaluated = scalars
+      let results = try await session.inScope { (scope) throws(SQLError) in
+        try await session.services.local.evaluate(evaluated, context: session.localContext, scope: scope)
+      }
+      for (place, scalar) in places { values[place] = results[scalar] }
+      (scalars, places, stable, usesSequence) = ([], [], [:], false)
+    }
     for (place, parameter) in parameters.enumerated() {
       switch parameter {
       case .constant(let value): values[place] = value
@@ -26,6 +35,7 @@ struct ExpressionEvaluation {
       case .mysqlCall(let name, let arguments):
         values[place] = try MySQLFunction.call(name, await evaluate(arguments), session.conversionContext)
       case .nextValue(let id):
+        if usesSequence { try await evaluateScalars() }
         values[place] = .integer(try await nextValue(id, demand: demand[id] ?? 1))
         demand[id, default: 1] -= 1
       case .expression(let expression):
@@ -38,14 +48,10 @@ struct ExpressionEvaluation {
         if expression.isStable { stable[scalar] = scalars.count }
         places.append((place, scalars.count))
         scalars.append(scalar)
+        if expression.mayUseSequence { usesSequence = true }
       }
     }
-    guard !scalars.isEmpty else { return values }
-    let evaluated = scalars
-    let results = try await session.inScope { (scope) throws(SQLError) in
-      try await session.services.local.evaluate(evaluated, context: session.localContext, scope: scope)
-    }
-    for (place, scalar) in places { values[place] = results[scalar] }
+    if !scalars.isEmpty { try await evaluateScalars() }
     return values
   }
 

@@ -6,7 +6,7 @@ struct SessionSequences {
   private(set) var values: [ObjectID: Int64] = [:]
   /// The sequence that nextval used last, for lastval.
   private(set) var last: ObjectID?
-  /// The first value of the running statement.
+  /// The first value of AUTO_INCREMENT that the running statement has generated.
   var firstOfStatement: Int64?
   /// The last value that the running statement has named for an AUTO_INCREMENT column.
   var givenInStatement: Int64?
@@ -15,7 +15,6 @@ struct SessionSequences {
   mutating func gave(_ value: Int64, _ id: ObjectID) {
     values[id] = value
     last = id
-    if firstOfStatement == nil { firstOfStatement = value }
   }
 
   /// Records a setval, which affects currval but not lastval.

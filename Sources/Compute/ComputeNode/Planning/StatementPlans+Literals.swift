@@ -57,6 +57,8 @@ extension StatementPlans {
   private func isShareable(_ literals: LiteralText, _ types: [SQLType]) -> Bool {
     guard types.count == literals.literals.count else { return false }
     return zip(literals.literals, types).allSatisfy { literal, type in
+      // For a column of type `interval hour`, '1' is an hour. A parameter would be a second.
+      if (type.elementType ?? type).stored.oid == SQLType.interval.oid { return false }
       guard literal.isNumber else { return type.oid != SQLType.unknown.oid }
       switch type.oid {
       case SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.numeric.oid: return true

@@ -120,8 +120,6 @@ extension RowwiseWrite {
       guard session.mysql != nil || found.old.map(upserted.contains) != true else {
         throw SQLError(.cardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time")
       }
-      // MySQL counts an updated row twice.
-      if session.mysql != nil { outcome.affected += 1 }
       return try await apply(found.event.isEmpty ? [] : [found])
     }
     throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")

@@ -155,7 +155,10 @@ final class RowwiseWrite {
   func record(_ changes: [Change]) async throws {
     guard !changes.isEmpty else { return }
     try await check(.written, changes)
-    outcome.affected += changes.count
+    for change in changes {
+      let counting = change.event == .update ? plan.counting : nil
+      outcome.affected += counting.map { Int(change.old == change.new ? $0.unchanged : $0.changed) } ?? 1
+    }
     for change in changes where transitions != nil || plan.returning != nil || plan.conflict != nil {
       try keep(change)
       if let old = change.old { transitions?[change.event, default: ([], [])].old.append(old) }

@@ -37,6 +37,7 @@ extension WriteExecution {
         guard let value = sequences.cached(id) else { break }
         rows[place][column] = .integer(value)
         session.sequences.gave(value, id)
+        if session.sequences.firstOfStatement == nil { session.sequences.firstOfStatement = value }
         if automatic.check != nil { session.mysql?.generatedValues.insert(value) }
       }
     }

@@ -177,7 +177,7 @@ struct WritesInWith {
       let schema = schemaID.flatMap { image.schemas[$0]?.name } ?? "pg_catalog"
       let typeName = TypeName(name: [schema, name], arrayDimensions: type.isArray ? 1 : 0)
       let literal = TypeOutput.text(value, as: type.base, context: .standard).map { Constant.string($0) } ?? .null
-      return .cast(.constant(literal, location: -1), typeName, location: -1)
+      return .cast(.constant(literal, location: -1), typeName, location: -1).assigned(to: type)
     }
     guard rows.rowCount > 0, !columns.isEmpty else {
       var core = SelectCore(targets: [])

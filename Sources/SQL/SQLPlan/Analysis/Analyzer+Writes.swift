@@ -69,8 +69,9 @@ extension Analyzer {
     guard !readsTables else { return nil }
     var writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [:])
     let sql = try writer.expression(value)
-    return .expression(
-      LocalExpression(sql: sql.plain, parameters: writer.parameters(of: sql), isStable: !value.isVolatile))
+    var local = LocalExpression(sql: sql.plain, parameters: writer.parameters(of: sql), isStable: !value.isVolatile)
+    local.mayUseSequence = value.usesSequence || value.callsRoutine && value.isVolatile
+    return .expression(local)
   }
 
   /// The sequence if the value is its next value, and the cast to the column's type cannot fail.
@@ -78,7 +79,7 @@ extension Analyzer {
     switch value {
     case .nextValue(let id, _): return ObjectID(rawValue: id)
     case .call(let call):
-      guard call.arguments.count == 1, case .nextValue(let id, _) = call.arguments[0],
+      guard call.isCast, case .nextValue(let id, _) = call.arguments[0],
         let sequence = planner.image.sequences[ObjectID(rawValue: id)]
       else { return nil }
       let limits: [UInt32: ClosedRange<Int64>] = [
@@ -177,8 +178,6 @@ extension Analyzer {
           throw failure(
             .syntaxError, "number of columns does not match number of values", at: item.targets[0].location)
         }
-      } else if case .row(let parts, _) = item.value, parts.count == 1, !item.targets.isEmpty {
-        sources = parts
       }
       for (place, (target, source)) in zip(item.targets, sources).enumerated() {
         let index = try targetColumn(target, table)

@@ -78,8 +78,8 @@ extension DefinitionWriter {
 
   /// The operand of a cast; nil for other functions.
   func castSource(_ call: TypedExpression.Call) -> TypedExpression? {
+    if call.isCast { return call.arguments[0] }
     guard call.signature.kind == .function, call.signature.name == call.type.entry?.name else { return nil }
-    if call.arguments.count == 1 { return call.arguments[0] }
     // A change of length or precision, perhaps of a value that was cast before.
     guard call.arguments.count == 3, call.type.modifier >= 0 else { return nil }
     if case .call(let inner) = call.arguments[0], let source = castSource(inner), inner.type.oid == call.type.oid {

@@ -167,6 +167,14 @@ extension Analyzer {
 }
 
 extension Expression {
+  /// The value with the type's modifier and collation.
+  package func assigned(to type: SQLType) -> Expression {
+    guard type.modifier >= 0 || type.collation != nil else { return self }
+    let numbers = [Int64(type.oid), Int64(type.modifier), Int64(type.collation?.oid ?? 0)]
+    let arguments = [self] + numbers.map { Expression.constant(.integer($0), location: -1) }
+    return .function(FunctionCall(name: Analyzer.assignmentFunction, arguments: arguments))
+  }
+
   /// `USING a::text` for a change to `text` is `a`.
   fileprivate func withoutCast(to type: SQLType, _ analyzer: Analyzer) -> Expression {
     guard case .cast(let value, let name, _) = self, (try? analyzer.type(name)) == type else { return self }

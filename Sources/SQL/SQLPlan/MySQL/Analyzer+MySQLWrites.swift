@@ -140,3 +140,17 @@ extension Analyzer {
     return arguments.count == call.arguments.count - 1 ? .mysqlCall(call.signature.name, arguments) : nil
   }
 }
+
+extension Analyzer {
+  /// MySQL's UPDATE counts only the rows that it changes, unless the client has asked for those that it finds.
+  var updateCounting: RowCounting? {
+    mysql?.contains(.foundRows) == false ? RowCounting(changed: 1, unchanged: 0) : nil
+  }
+}
+
+extension InsertStatement {
+  /// MySQL counts a row twice that an upsert changes.
+  var counting: RowCounting? {
+    mysql.map { RowCounting(changed: 2, unchanged: replaces || $0.contains(.foundRows) ? 1 : 0) }
+  }
+}

@@ -53,6 +53,8 @@ package struct RowwisePlan: Sendable {
   package var changes: [Trigger.Kind: KeyedModifyPlan] = [:]
   package var checks: [Check] = []
   package var returning: Returning?
+  /// How updated rows count; nil: once.
+  package var counting: RowCounting?
 
   package var search: Search? { if case .search(let search) = source { search } else { conflict?.search } }
   package var events: [Trigger.Kind] {

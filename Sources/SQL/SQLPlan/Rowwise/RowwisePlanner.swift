@@ -45,14 +45,16 @@ final class RowwisePlanner {
 
   static func plan(_ statement: Statement, _ analyzer: Analyzer) throws(SQLError) -> (RowwisePlan, [Query.Column]) {
     let planner: RowwisePlanner
-    let plan: RowwisePlan
+    var plan: RowwisePlan
     switch statement {
     case .insert(let insert):
       planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
       plan = try planner.plan(insert)
+      plan.counting = insert.counting
     case .update(let update):
       planner = try RowwisePlanner(update.table, alias: update.alias, update.with, .update, analyzer)
       plan = try planner.plan(update.assignments, update.from, update.condition, update.returning, update.mysql)
+      plan.counting = analyzer.updateCounting
     case .delete(let delete):
       planner = try RowwisePlanner(delete.table, alias: delete.alias, delete.with, .delete, analyzer)
       plan = try planner.plan(nil, delete.using, delete.condition, delete.returning, delete.mysql)

@@ -42,7 +42,7 @@ extension TypedExpression {
   ]
 
   /// Whether its value depends on how often a sequence was advanced.
-  fileprivate var usesSequence: Bool {
+  var usesSequence: Bool {
     contains(intoQueries: false) { part in
       switch part {
       case .nextValue: true

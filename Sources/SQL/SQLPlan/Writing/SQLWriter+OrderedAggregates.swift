@@ -48,7 +48,8 @@ extension SQLWriter {
       key.map({ $0.expression.unwrapped == first.unwrapped && $0.nullsFirst == $0.isDescending }) ?? true
     else { throw SQLError(.featureNotSupported, "DISTINCT in \(call.signature.name) is not supported here") }
     let isDescending = key?.isDescending == true ? 1 : 0
-    return "\(trusted: name)(\(first.type.stored.oid), \(arguments.joined(separator: ", ")), \(isDescending))"
+    let type = first.type.composite == nil ? String(first.type.stored.oid) : first.type.argument
+    return "\(trusted: name)(\(trusted: type), \(arguments.joined(separator: ", ")), \(isDescending))"
   }
 }
 

@@ -1,4 +1,6 @@
 /// The casts of `pg_cast` between supported types. `=` marks the binary-coercible ones.
+///
+/// A text from a `citext` is computed, because SQLite would go on comparing the bare column without letter case.
 enum CastTable {
   static let casts = """
     int8 int2 assignment pg_to_int2
@@ -121,8 +123,8 @@ enum CastTable {
     pg_node_tree text implicit =
     int2vector int2[] implicit pg_vector_to_array
     oidvector oid[] implicit pg_vector_to_array
-    citext text implicit =
-    citext varchar implicit =
+    citext text implicit ($1 || '')
+    citext varchar implicit ($1 || '')
     citext bpchar assignment pg_rtrim_blanks
     text citext assignment =
     varchar citext assignment =
@@ -135,7 +137,7 @@ enum CastTable {
     inet citext assignment pg_inet_text
     bool citext assignment pg_out(16, $1, -1)
     cidr text assignment pg_inet_text
-    macaddr macaddr8 implicit (substr($1, 1, 3) || x'fffe' || substr($1, 4))
+    macaddr macaddr8 implicit CAST(substr($1, 1, 3) || x'fffe' || substr($1, 4) AS BLOB)
     json jsonb assignment pg_in(3802, $1, -1)
     jsonb json assignment $1
     jsonb bool explicit pg_jsonb_to_bool

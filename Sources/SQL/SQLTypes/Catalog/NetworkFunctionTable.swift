@@ -15,8 +15,8 @@ enum NetworkFunctionTable {
     set_masklen cidr int4 => cidr pg_cidr_set_masklen
     inet_same_family inet inet => bool (pg_inet_family($1) = pg_inet_family($2))
     inet_merge inet inet => cidr pg_inet_merge
-    trunc macaddr => macaddr (substr($1, 1, 3) || x'000000')
-    trunc macaddr8 => macaddr8 (substr($1, 1, 3) || x'0000000000')
+    trunc macaddr => macaddr CAST(substr($1, 1, 3) || x'000000' AS BLOB)
+    trunc macaddr8 => macaddr8 CAST(substr($1, 1, 3) || x'0000000000' AS BLOB)
     """
 
   static let operators = """

@@ -107,6 +107,6 @@ import Testing
     guard case .done(let outcome) = result else {
       throw SQLError(.internalError, "INSERT without RETURNING has no rows")
     }
-    #expect(outcome == .inserted(rows: 2, firstID: 2))
+    #expect(outcome == .inserted(rows: 2))
   }
 }

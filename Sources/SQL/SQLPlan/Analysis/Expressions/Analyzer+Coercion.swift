@@ -115,7 +115,7 @@ extension Analyzer {
   }
 
   /// Casts that depend on the session's time zone, its styles or the catalog are stable, all others immutable.
-  private func castVolatility(_ source: SQLType, _ target: SQLType) -> Volatility {
+  func castVolatility(_ source: SQLType, _ target: SQLType) -> Volatility {
     let zoned = [SQLType.timestamptz.oid]
     if [source, target].contains(where: { $0.hasPart { zoned.contains($0.oid) } }) { return .stable }
     if source.oid == SQLType.time.oid, target.oid == SQLType.timetz.oid { return .stable }
@@ -255,7 +255,10 @@ extension Analyzer {
   func coerceToCommon(
     _ expression: TypedExpression, _ type: SQLType, context: String, at location: SourceLocation
   ) throws(SQLError) -> TypedExpression {
-    if mysql != nil { return try converted(expression, to: type) }
+    if mysql != nil {
+      let value = try converted(expression, to: type)
+      return expression.type.isFolded && type.category == .string && !type.isFolded ? .collate(value, .binary) : value
+    }
     guard canCoerce(expression.type, type, .implicit) else {
       throw failure(
         .cannotCoerce,

@@ -138,7 +138,7 @@ extension Analyzer {
     let target = try type(typeName)
     if case .array(let items, let arrayLocation) = value, let element = target.withoutDomain.elementType {
       let array = try array(items, of: element.base, target.withoutDomain.base, scope, at: arrayLocation)
-      return target.elementType == nil ? try cast(array, to: target, at: location) : array
+      return target.elementType == nil || target.modifier >= 0 ? try cast(array, to: target, at: location) : array
     }
     let operand = try analyze(value, scope)
     if operand.type.oid == SQLType.unknown.oid {
@@ -260,7 +260,7 @@ extension Analyzer {
     let operand = try analyze(value, scope)
     let typed = try all(items, scope)
     if mysql == nil, operand.type.composite == nil,
-      let type = try? commonType([operand] + typed, context: "IN", at: location),
+      let type = try? commonType([operand] + typed, context: "IN", at: location), type.oid != SQLType.numrange.oid,
       canCoerce(operand.type, type, .implicit), typed.allSatisfy({ canCoerce($0.type, type, .implicit) })
     {
       _ = try operatorCandidate("=", type, type, at: location)

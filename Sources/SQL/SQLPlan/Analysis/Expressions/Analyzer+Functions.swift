@@ -165,7 +165,14 @@ extension Analyzer {
     } else if isElementPolymorphic(result) {
       result = element ?? coerced.first?.type.base ?? .text
     }
-    return TypedExpression.Call(signature: candidate.signature, arguments: coerced, type: result)
+    var signature = candidate.signature
+    // `id || '-'` is as immutable as the cast of `id` to text.
+    if signature.name == "||", signature.argumentTypes.contains(.anynonarray),
+      coerced.allSatisfy({ castVolatility($0.type, .text) == .immutable })
+    {
+      signature.volatility = .immutable
+    }
+    return TypedExpression.Call(signature: signature, arguments: coerced, type: result)
   }
 
   // MARK: - Operators

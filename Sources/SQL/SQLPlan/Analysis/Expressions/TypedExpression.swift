@@ -183,3 +183,10 @@ indirect enum FromNode: Hashable {
   case relation(Int)
   case join(JoinedTable.Kind, FromNode, FromNode, condition: TypedExpression?)
 }
+
+extension TypedExpression.Call {
+  /// Whether it converts its only argument to another type.
+  var isCast: Bool {
+    signature.kind == .function && signature.name == type.entry?.name && arguments.count == 1 && !isRoutine
+  }
+}
