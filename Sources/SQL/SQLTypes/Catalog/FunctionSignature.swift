@@ -78,7 +78,7 @@ package final class FunctionSignature: Sendable, Hashable {
   /// Whether the result is NULL without a call if any argument is NULL.
   package let isStrict: Bool
   /// Whether calls can be folded.
-  package var volatility: Volatility
+  package let volatility: Volatility
   /// How to write it in SQLite's SQL.
   package let implementation: FunctionImplementation
   /// How to compute an aggregate in parts, if possible.

@@ -170,7 +170,9 @@ extension Analyzer {
     if signature.name == "||", signature.argumentTypes.contains(.anynonarray),
       coerced.allSatisfy({ castVolatility($0.type, .text) == .immutable })
     {
-      signature.volatility = .immutable
+      signature = FunctionSignature(
+        kind: signature.kind, name: signature.name, argumentTypes: signature.argumentTypes, resultType: result,
+        implementation: signature.implementation)
     }
     return TypedExpression.Call(signature: signature, arguments: coerced, type: result)
   }
