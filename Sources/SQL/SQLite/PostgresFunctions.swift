@@ -8,6 +8,7 @@ package enum PostgresFunctions {
     for aggregate in aggregates + DistinctAggregates.aggregates { try database.register(aggregate, context: context) }
     for collation in collations { try database.register(collation) }
     NeededCollations.install(on: database)
+    context.connection = database
   }
 
   static let scalars: [ScalarFunction] =

@@ -35,6 +35,9 @@ package final class SessionContext {
   /// Whether functions that may take long fail, see `SQLiteDatabase.briefly`.
   var isBrief = false
 
+  /// For functions that run SQL themselves.
+  weak var connection: SQLiteDatabase?
+
   /// The sessions to return to, and the last recorded one that was read: see `RecordedSessionFunctions`.
   var outerSessions: [State] = []
   var lastRecorded: (text: String, state: State)?

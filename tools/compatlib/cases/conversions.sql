@@ -111,3 +111,20 @@ SELECT * FROM staffed;
 DROP TABLE handle, shift CASCADE;
 DROP DOMAIN brief, given;
 DROP TYPE moment;
+
+-- An array's elements are cast like single values.
+CREATE TYPE grade AS ENUM ('low', 'high');
+CREATE TABLE listed (id int PRIMARY KEY, grades grade[], hosts inet[], floats float8[], flags bool[], times text[]);
+INSERT INTO listed VALUES (1, '{high,NULL}', '{10.1.2.3/8,::1}', '{{2.5},{3.5}}', '{t,f}', '{"02/01/2020 10:00"}');
+SELECT grades::text[], hosts::text[], hosts::cidr[], floats::int[], flags::int[], flags::text[] FROM listed;
+SELECT times::grade[] FROM listed;
+SET TimeZone = 'Asia/Kathmandu';
+SET DateStyle = 'ISO, DMY';
+ALTER TABLE listed ALTER grades TYPE text[], ALTER hosts TYPE varchar(20)[], ALTER times TYPE timestamptz[] USING times::timestamptz[];
+RESET TimeZone;
+RESET DateStyle;
+SELECT * FROM listed;
+ALTER TABLE listed ALTER grades TYPE grade[] USING grades::grade[];
+SELECT grades, grades[1] > 'low' FROM listed;
+DROP TABLE listed;
+DROP TYPE grade;

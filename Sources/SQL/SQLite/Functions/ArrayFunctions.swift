@@ -137,25 +137,23 @@ enum ArrayFunctions {
     return array.texts[place]
   }
 
-  /// Converts a value through its text, with the rounding and checks of the input functions. Numbers are converted
-  /// through numeric.
+  /// Gives each element to the cast that a single value would get. That is SQL, so the connection runs it.
   private static func convert(
     _ literal: ArrayText.Elements, _ from: SQLType, _ to: SQLType, _ context: SessionContext
   ) throws(SQLError) -> ArrayText.Elements {
+    guard let cast = FunctionCatalog.standard.cast(from: from, to: to), let database = context.connection else {
+      throw SQLError(.cannotCoerce, "cannot cast type \(from.displayName) to \(to.displayName)")
+    }
     let storing = context.elements
-    let isWhole = from.category == .numeric && [SQLType.int2, .int4, .int8].contains(to.base)
-    // Use the session's time zone for types that depend on it.
-    let isMoment = from.category == .dateTime
+    let statement: SQLiteStatement
+    do { statement = try database.prepare("SELECT " + cast.implementation.sql(arguments: ["?1"], types: [from])) } catch {
+      throw error.sqlError
+    }
     return try literal.mapped { text throws(SQLError) in
-      var source = text
-      if isWhole { source = try NumericValue(parsing: text).rounded(toScale: 0).text }
-      if from == .bool { source = text == "t" ? "true" : "false" }
-      if isMoment {
-        let value = try TypeInput.parse(text, as: from, context: storing)
-        source = TypeOutput.text(value, as: from, context: context.conversion) ?? text
-      }
-      let value = try TypeInput.parse(source, as: to, context: isMoment ? context.conversion : storing)
-      return TypeOutput.text(value, as: to, context: storing)
+      let value = try TypeInput.parse(text, as: from, context: storing)
+      do throws(SQLiteError) {
+        return TypeOutput.text(try statement.all([value])[0][0], as: to, context: storing)
+      } catch { throw error.sqlError }
     }
   }
 
