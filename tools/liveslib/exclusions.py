@@ -93,7 +93,7 @@ DIFFERENCES = [
         "^ALTER .* TYPE ", r'^22007: .* [A-Z]{3,4}( BC)?"'),
     Exclusion(
         "PostgreSQL cannot check a foreign key over arrays of some types",
-        reference="^42883: .* (anyarray pg_catalog.=|pg_catalog.= anyarray)"),
+        reference='^(42883: .* (anyarray pg_catalog.=|pg_catalog.= anyarray)|42804: .* of "anyarray" argument)'),
     Exclusion("mysql.md, foreign keys: checked at the end of the statement", r"\), \(.* ON DUPLICATE KEY", "^1451: ", SUCCESS),
     Exclusion(
         "MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", SUCCESS, "^1364: "),
@@ -148,7 +148,7 @@ def is_beyond_timestamps(value: str) -> bool:
 
 
 def is_lost_in_dump(type_name: str, is_in_key: bool) -> bool:
-    """A dump has six digits of a float, also MariaDB's, so keys may become equal. Lives convert no key to float."""
+    """A dump has six digits of a float, also MariaDB's, so keys may become equal. Lives put no float into a key."""
     return type_name == "float" and is_in_key
 
 
@@ -178,7 +178,7 @@ def orders_differently(family: str, is_folded: bool, texts: Iterable[str]) -> bo
 
 
 def ignores_differently(family: str, is_required: bool) -> bool:
-    """mysql.md, json: it is a type, so there is no check for INSERT IGNORE to fail. Lives leave that out."""
+    """mysql.md, json: it is a type, so there is no check for a lax write to fail. Lax lives have no such column."""
     return family == "json" and is_required
 
 

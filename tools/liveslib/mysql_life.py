@@ -147,8 +147,7 @@ class MySQLLife(Life):
             yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}"
 
     def insert_ignore(self, table: Table) -> Iterator[str]:
-        if not any(exclusions.ignores_differently(column.type.family, column.is_required) for column in table.columns):
-            yield f"INSERT IGNORE INTO {table.name} {self.new_rows(table, stored=0.4)[1]}"
+        yield f"INSERT IGNORE INTO {table.name} {self.new_rows(table, stored=0.4)[1]}"
 
     def insert_counter(self, table: Table) -> Iterator[str]:
         """Gives the counter a value that AUTO_INCREMENT would hand out soon."""
@@ -161,7 +160,9 @@ class MySQLLife(Life):
     # Definitions.
 
     def indexable(self, table: Table) -> list[Column]:
-        return [column for column in table.ordered if column.type.name not in ("text", "blob")]
+        return [
+            column for column in table.ordered
+            if column.type.name not in ("text", "blob") and not exclusions.is_lost_in_dump(column.type.name, is_in_key=True)]
 
     def default(self, table: Table, column: Column) -> str:
         is_small = exclusions.loses_digits_as_default(column.type.name)
@@ -169,6 +170,8 @@ class MySQLLife(Life):
 
     def attributes(self, table: Table, column: Column, has_default: float) -> str:
         """The type and what follows it. MariaDB's first timestamp column needs NULL to be an ordinary one."""
+        if self.is_lax and exclusions.ignores_differently(column.type.family, column.is_required):
+            column.is_required = False
         text = column.type.name + (" NOT NULL" if column.is_required else " NULL" if column.type.family == "timestamp" else "")
         return text + (f" DEFAULT {self.default(table, column)}" if self.happens(has_default) else "")
 

@@ -327,7 +327,8 @@ struct InsertPlanner {
         let read = analyzer.column(index, of: id)
         let value =
           try column.type.withoutDomain != column.type || column.type.hasConstraints
-          ? analyzer.coerce(read, to: column.type, .assignment) : analyzer.withinDeclared(read, index, table)
+          ? analyzer.coerce(read, to: column.type, .assignment)
+          : analyzer.withinDeclared(read, index, table, statement.mysql?.contains(.strict) == false ? [] : .strict)
         if value != read { places[index] = try generatedPlace(value, places, id, writer) }
       }
     }

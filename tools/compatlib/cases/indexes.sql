@@ -58,3 +58,14 @@ SELECT indexname FROM pg_indexes WHERE tablename LIKE 'whole%' ORDER BY indexnam
 INSERT INTO whole VALUES (1, 2);
 SELECT id FROM whole WHERE n = 1 ORDER BY id;
 DROP TABLE whole;
+
+-- A dump names a partition's indexes as they were called before a column's rename.
+CREATE TABLE reading (id int, taken int) PARTITION BY RANGE (id);
+CREATE TABLE reading_1 PARTITION OF reading DEFAULT;
+CREATE INDEX reading_taken ON ONLY reading (taken);
+CREATE INDEX reading_1_seen_idx ON reading_1 (taken);
+CREATE INDEX reading_1_other ON reading_1 (id, taken);
+ALTER INDEX reading_taken ATTACH PARTITION reading_1_other;
+ALTER INDEX reading_taken ATTACH PARTITION reading_1_seen_idx;
+SELECT indexname FROM pg_indexes WHERE tablename = 'reading_1' ORDER BY 1;
+DROP TABLE reading;

@@ -45,3 +45,5 @@ UPDATE card SET long = short;
 SELECT *, trunc(short), trunc(long), long = '08:00:2b:ff:fe:01:02:03' FROM card;
 ALTER TABLE card RENAME slot TO place;
 ALTER TABLE card ALTER place TYPE text;
+ALTER TABLE card ALTER place TYPE bigint;
+UPDATE card SET place = 9007199254740993;

@@ -123,4 +123,6 @@ CREATE TABLE spread (k varchar(9) PRIMARY KEY, n int) PARTITION BY KEY (k) PARTI
 SET @former_mode = @@sql_mode, sql_mode = '';
 REPLACE INTO spread VALUES ('a', 1), ('a', 1);
 REPLACE INTO spread VALUES ('a', 2);
+CREATE TABLE graded (g enum('low') PRIMARY KEY) PARTITION BY KEY (g) PARTITIONS 2;
+REPLACE INTO graded VALUES ('none');
 SET sql_mode = @former_mode;

@@ -15,7 +15,7 @@ extension DefinitionCommands {
       session.report(.skipped(.undefinedTable, "relation \"\(statement.name.name)\" does not exist, skipping"))
       return
     }
-    if case .attachIndex(let part)? = statement.actions.first { return try attachIndex(part, to: statement.name) }
+    if case .attachIndex(let part)? = statement.actions.first { return try await attachIndex(part, to: statement.name) }
     let table = try session.catalog.table(statement.name, text: text)
     try session.catalog.checkOwner(of: .table(table))
     guard !statement.actions.isEmpty else { return try await alterOptions(of: table, statement, text: text) }
@@ -319,17 +319,27 @@ final class TableAlteration {
 }
 
 extension DefinitionCommands {
-  /// ALTER INDEX … ATTACH PARTITION. The indexes of partitions come from that of the partitioned table, so there is
-  /// nothing to do for those that a dump attaches.
-  private func attachIndex(_ part: RelationName, to whole: RelationName) throws(SQLError) {
+  /// ALTER INDEX … ATTACH PARTITION. A partition has its index from the partitioned table already. If a dump knows it by
+  /// another name, as after the rename of a column, the dump has made a second one: the inherited one takes its place.
+  private func attachIndex(_ part: RelationName, to whole: RelationName) async throws(SQLError) {
     guard case .index(let index) = try session.catalog.relation(part),
       case .index(let parent) = try session.catalog.relation(whole)
     else { throw SQLError(.wrongObjectType, "\"\(part.name)\" is not an index") }
-    guard index.parentID == parent.id else {
+    guard let inherited = session.image.indexes(of: index.tableID).first(where: { $0.parentID == parent.id }),
+      inherited.parts == index.parts, inherited.isUnique == index.isUnique, inherited.options == index.options
+    else {
       throw SQLError(
-        .featureNotSupported, "attaching index \"\(index.name)\" to \"\(parent.name)\" is not supported",
-        hint: "Create the index on the partitioned table: its partitions get theirs from it.")
+        .invalidObjectDefinition, "cannot attach index \"\(index.name)\" as a partition of index \"\(parent.name)\"",
+        detail: "It is no index of a partition, or the definitions differ.")
     }
+    // Indexes with the same definition may have got each other's names.
+    guard index.parentID == nil else { return }
+    try session.catalog.checkOwner(of: .index(index))
+    try session.catalog.checkOwner(of: .index(parent))
+    let removal: Command =
+      index.constraint == nil
+      ? .dropIndexes([index.id], isCascade: false) : .alterTable(index.tableID, [.dropConstraint(index.name)])
+    try await session.append([removal, .alterObject(inherited.id, .name(index.name))])
   }
 }
 

@@ -181,7 +181,7 @@ struct DefinitionWriter {
       try operand(value, .other)
       text += isPretty ? "::text" : ")::text"
     } else {
-      try operand(withoutDomain(withoutPromotion(value)), .other)
+      try operand(withoutDomain(value), .other)
     }
     text += isNegated ? " <> ALL (" : " = ANY ("
     text += isVarchar && !isPretty ? "(ARRAY[" : "ARRAY["

@@ -39,14 +39,14 @@ extension Analyzer {
   }
 
   /// PostgreSQL's dialect keeps to the limits of UNSIGNED, ENUM and the like too.
-  func withinDeclared(_ value: TypedExpression, _ index: Int, _ table: TableDefinition) throws(SQLError)
-    -> TypedExpression
-  {
+  func withinDeclared(
+    _ value: TypedExpression, _ index: Int, _ table: TableDefinition, _ mode: MySQLMode = .strict
+  ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
     guard let declared = MySQLTable(table, planner.image).declared(index),
       !declared.contains(MySQLType(showing: column.type))
     else { return value }
-    return try fitted(value, declared, column.type, column: column.name, .strict)
+    return try fitted(value, declared, column.type, column: column.name, mode)
   }
 
   func fitted(_ value: TypedExpression, _ type: MySQLType, _ stored: SQLType, column: String, _ mode: MySQLMode)

@@ -146,7 +146,8 @@ enum ArrayFunctions {
     }
     let storing = context.elements
     let statement: SQLiteStatement
-    do { statement = try database.prepare("SELECT " + cast.implementation.sql(arguments: ["?1"], types: [from])) } catch {
+    do { statement = try database.prepare("SELECT " + cast.implementation.sql(arguments: ["?1"], types: [from])) } catch
+    {
       throw error.sqlError
     }
     return try literal.mapped { text throws(SQLError) in

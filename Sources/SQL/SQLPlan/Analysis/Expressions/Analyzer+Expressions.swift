@@ -264,7 +264,9 @@ extension Analyzer {
       canCoerce(operand.type, type, .implicit), typed.allSatisfy({ canCoerce($0.type, type, .implicit) })
     {
       _ = try operatorCandidate("=", type, type, at: location)
-      let left = try coerce(operand, to: type, .implicit, at: location)
+      // Integers compare as they are. A cast would stay in a check when its column gets another type.
+      let areIntegers = [operand.type, type].allSatisfy { [.int2, .int4, .int8].contains($0) }
+      let left = areIntegers ? operand : try coerce(operand, to: type, .implicit, at: location)
       var list: [TypedExpression] = []
       for (item, source) in zip(typed, items) {
         list.append(try coerce(item, to: type, .implicit, at: self.location(source, location)))
