@@ -256,8 +256,8 @@ let package = Package(
       .executableTarget(
         name: "kunlog",
         dependencies: [
-          "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "EventLoop", "Metadata",
-          "MetadataAudit",
+          "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "COpenSSL", "EventLoop",
+          "Metadata", "MetadataAudit",
           "MetadataClient",
           "MetadataLog", "MetadataRPC", "MetadataService", "MetadataWire", "Metrics", "Monitoring", "PostgresWire",
           "ProtocolEtcd",

@@ -2,6 +2,7 @@ import Logging
 import Monitoring
 import BinaryCoding
 import ArgumentParser
+import COpenSSL
 import EventLoop
 import Glibc
 import Metadata
@@ -34,6 +35,8 @@ struct Kunlog: AsyncParsableCommand {
     ])
 
   static func main() async {
+    // Otherwise `exit` frees OpenSSL's locks while other threads still use them.
+    OPENSSL_init_crypto(UInt64(OPENSSL_INIT_NO_ATEXIT), nil)
     // Set before there is another thread: see `SHA256.accelerated`.
     SHA256.accelerated = OpenSSLDigest.sha256
     CRC32C.accelerated = HardwareChecksum.crc32c

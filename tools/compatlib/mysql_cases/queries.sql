@@ -77,7 +77,7 @@ SELECT * FROM paid WHERE `the level` = 'HIGH'
 CREATE OR REPLACE VIEW paid (who) AS SELECT name FROM person LIMIT 0
 SELECT * FROM paid
 CREATE VIEW teams AS SELECT * FROM team
-UPDATE teams SET Name = Name -- differs: not supported
+UPDATE teams SET Name = Name
 DROP VIEW paid, teams
 DROP VIEW paid
 SET sql_mode = 'ONLY_FULL_GROUP_BY'
