@@ -9,6 +9,7 @@ from compatlib.connection import Answer
 
 from .servers import COUNTER
 from .steps import Step
+from .values import Type
 
 
 @dataclass(frozen=True)
@@ -43,6 +44,8 @@ MAY_KEEP_NULL = " /* may keep NULL */"
 LAX_LIVES = 0.4
 # Ends a write of a table whose trigger computes a column from its former value.
 TRIGGER_COMPUTES = " /* a trigger computes a column */"
+# sql.md: PostgreSQL reads the literals of a function once in a session. So triggers with literals have their own settings.
+TRIGGER_SETTINGS = "SET TimeZone = 'Asia/Tokyo' SET DateStyle = 'ISO, DMY' SET IntervalStyle = 'postgres' "
 FIRST_EXTENSION_TYPE = 14000
 SUCCESS = r"^(?!\w+: )"
 POSTGRESQL_BAD_ROW = r"^(2[123]...): "
@@ -63,7 +66,6 @@ REFUSALS = [
     Exclusion("mysql.md, refused: a change of a partition key", kunlog="^1105: cannot (alter|drop) column .* of the partition key"),
     Exclusion("sql.md and mysql.md, refused: some moves between partitions", kunlog="^(0A000|1235): this statement cannot move"),
     Exclusion("mysql.md, refused: dropping a referenced key", " DROP (INDEX|PRIMARY)", kunlog="^1451: cannot drop .* depends on"),
-    Exclusion("sql.md, Types: the cast from macaddr8 to macaddr", "macaddr", kunlog=r"^(42846|42804): .*type macaddr(\b|$)"),
     Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
         "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
@@ -79,6 +81,7 @@ DIFFERENCES = [
     Exclusion(
         "sql.md: a definition with several faults may report another one",
         "^(CREATE|ALTER) ", POSTGRESQL_BAD_DEFINITION, POSTGRESQL_BAD_DEFINITION),
+    Exclusion("the same for a literal that cannot be read and a missing operator", "", "^42(883|804): ", "^22...: "),
     Exclusion("the same in MySQL's dialect", "^(CREATE|ALTER) ", MYSQL_BAD_DEFINITION, MYSQL_BAD_DEFINITION),
     Exclusion(
         "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
@@ -98,7 +101,8 @@ DIFFERENCES = [
     Exclusion(
         "MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", SUCCESS, "^1364: "),
     Exclusion("MariaDB has no result for DELETE … RETURNING if no row can match", "^DELETE .* RETURNING", "^0 rows", r"\[\]$"),
-    Exclusion("sql.md: a constant that does not fit, and that no row gets", "^MERGE ", "^22...: ", SUCCESS),
+    Exclusion("sql.md: a constant that does not fit, and that no row gets", "^MERGE ", "^(22...: |23514: .* domain )", SUCCESS),
+    Exclusion("the same in an upsert", r" DO UPDATE SET .* = '", "^(22001: |22003: |23514: .* domain )", SUCCESS),
     Exclusion("the same in an UPDATE", "^UPDATE ", "^(22...|23514): ", "^UPDATE 0"),
     Exclusion(
         "mysql.md, Comparisons: a text that is no number", "", "^1292: Truncated incorrect (DOUBLE|DECIMAL|INTEGER)", SUCCESS),
@@ -119,11 +123,8 @@ DIFFERENCES = [
     Exclusion("sql.md: another type for an array column with a check", "^ALTER .* TYPE ", r"^42883: operator .*\[\]", SUCCESS),
     Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),
     Exclusion("mysql.md, accepted: SET c = DEFAULT without a default", " = DEFAULT", "^1364: ", SUCCESS),
-    Exclusion(
-        "mysql.md: a constant that does not fit, and that no row gets",
-        "^UPDATE ", "^(0|some) rows", "^(1264|1265|1292|1366|1406): "),
     Exclusion("mysql.md, refused: MODIFY of a text to bit", r"^ALTER .* bit\(", SUCCESS, "^1406: "),
-    Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^XX000: "),
+    Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^(XX000: |42804: attribute .* wrong type)"),
     Exclusion(
         "mysql.md, accepted: what only MariaDB refuses",
         "^(CREATE|ALTER) ", "^(1071|1075|1170|1830|1832|1833|1846|1901|1903): ", SUCCESS),
@@ -135,6 +136,21 @@ DIFFERENCES = [
 def without_letter_case(template: str, type_name: str) -> str:
     """sql.md, Collations: `upper` and `lower` ignore the collation, which is "C" for a name. Lives give them no names."""
     return re.sub(r"\b(lower|upper)\(", "(", template) if type_name == "name" else template
+
+
+def converts_generated(family: str) -> bool:
+    """A converted value may differ from its expression's, and PostgreSQL computes it again in some writes but not in others."""
+    return family in ("integer", "text")
+
+
+def as_default(value: str) -> str:
+    """sql.md: -0 is stored as 0. A default of -0 would still become the text -0 after ALTER TYPE."""
+    return value.replace("'-0e0'", "'0e0'")
+
+
+def converts_differently(old: Type, new: Type) -> bool:
+    """mysql.md, bit: MODIFY to `text` gives digits. Lives leave that out."""
+    return old.family == "bit" and new.name == "text"
 
 
 def replaces_differently(table: str, parents: set[str | None]) -> bool:

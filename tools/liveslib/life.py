@@ -10,7 +10,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from .exclusions import WITHOUT_COALESCE
+from .exclusions import WITHOUT_COALESCE, converts_differently
 from .servers import COUNTER, Server
 from .steps import Sending, Step
 from .values import TWINS, Type
@@ -200,6 +200,8 @@ class Life(ABC):
         if family == "text" and column.name in self.themes:
             return self.themes[column.name]
         target = self.any_type(self.chance.choice([family, "text", *self.conversions.get(family, [])]))
+        if converts_differently(column.type, target):
+            return column.type
         if target.family == "text" and family != "text":
             self.themes[column.name] = column.type
         return target

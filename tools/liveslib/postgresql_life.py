@@ -159,7 +159,7 @@ class PostgreSQLLife(Life):
         column = self.new_column(table)
         text = f"{column.name} {column.type.name}"
         if self.happens(has_default):
-            text += f" DEFAULT {self.value(table, column)}" + (" NOT NULL" if self.happens(0.2) else "")
+            text += f" DEFAULT {exclusions.as_default(self.value(table, column))}" + (" NOT NULL" if self.happens(0.2) else "")
         if self.happens(0.12):
             text += f" CONSTRAINT {self.new_name('k')} CHECK ({self.check(table, column)})"
         return column, text
@@ -221,7 +221,8 @@ class PostgreSQLLife(Life):
 
     def change_type(self, table: Table) -> Iterator[str]:
         changes = []
-        for column in self.some(self.changeable(table), self.chance.choice([1, 1, 2])):
+        columns = [one for one in self.changeable(table) if not one.is_generated or exclusions.converts_generated(one.type.family)]
+        for column in self.some(columns, self.chance.choice([1, 1, 2])):
             target = self.converted_type(column)
             using = self.chance.choice(["", f" USING {column.name}::{target.name}"])
             if column.type.family in ("text", "array", "range") and target.family != "text":
@@ -248,7 +249,7 @@ class PostgreSQLLife(Life):
 
     def change_column(self, table: Table) -> Iterator[str]:
         column = self.chance.choice(table.writable)
-        default = f"SET DEFAULT {self.value(table, column)}"
+        default = f"SET DEFAULT {exclusions.as_default(self.value(table, column))}"
         change = self.chance.choice([default, default, "DROP DEFAULT", "SET NOT NULL", "DROP NOT NULL"])
         yield f"ALTER TABLE {table.name} ALTER {column.name} {change}"
 
@@ -309,5 +310,6 @@ class PostgreSQLLife(Life):
             body = self.chance.choice([
                 f"{field.name} := {self.expression(table, field, keeps_type=True)[0]}; RETURN new;",
                 f"IF {field.name} IS NULL THEN RETURN NULL; END IF; RETURN new;"])
-        yield f"CREATE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN {body} END $$"
+        settings = exclusions.TRIGGER_SETTINGS if "BEFORE" in moment and "'" in body and column.type.family != "text" else ""
+        yield f"CREATE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql {settings}AS $$ BEGIN {body} END $$"
         yield f"CREATE TRIGGER {name} {moment} ON {table.name} FOR EACH ROW EXECUTE FUNCTION {name}()"

@@ -400,7 +400,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     }
     for (ticket, wait) in waits {
       guard let id = wait.owner.transaction else { continue }
-      all[id, default: Holding()].wait = (wait.tablet, blockers(of: ticket).compactMap(\.transaction), wait.since)
+      all[id, default: Holding()].wait = (wait.tablet, blockers(of: ticket).compactMap { $0.transaction }, wait.since)
     }
     return all
   }
@@ -418,8 +418,8 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
   private func blockers(
     of strength: RowLockStrength, _ owner: Owner, _ row: RowLock, ahead: ArraySlice<Ticket>
   ) -> [Owner] {
-    let holders = row.holders.filter { $0.owner != owner && $0.strength.conflicts(with: strength) }.map(\.owner)
-    return holders + ahead.map { waits[$0]! }.filter { $0.row!.strength.conflicts(with: strength) }.map(\.owner)
+    let holders = row.holders.filter { $0.owner != owner && $0.strength.conflicts(with: strength) }.map { $0.owner }
+    return holders + ahead.map { waits[$0]! }.filter { $0.row!.strength.conflicts(with: strength) }.map { $0.owner }
   }
 
   /// Whether waiting for these owners would close a cycle.

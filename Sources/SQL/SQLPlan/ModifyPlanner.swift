@@ -107,7 +107,7 @@ struct ModifyPlanner {
       if shiftsKeys, table.partitioning == nil { plan.reinsertion = try reinsertion.byKey() }
       return .modify(plan)
     }
-    return .modifyByKey(try (shiftsKeys && !table.isMirror ? reinsertion : self).byKey())
+    return .modifyByKey(try (shiftsKeys ? reinsertion : self).byKey())
   }
 
   private var reinsertion: ModifyPlanner {

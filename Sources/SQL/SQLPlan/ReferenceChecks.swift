@@ -114,7 +114,7 @@ package struct KeyLookup: Sendable {
     columnCount = table.columns.count
     isNumeric = table.columns.map { $0.type.oid == SQLType.numeric.oid }
     tree = PartitionTree(table.id, image: image)
-    template = Self.template(table, columns.map { TabletSchema.quoted(table.columns[$0].name) }, image: image, purpose)
+    template = Self.template(table, columns.map { table.columns[$0].name }, image: image, purpose)
   }
 
   /// The text that locks rows by these columns and returns their values.
@@ -124,7 +124,11 @@ package struct KeyLookup: Sendable {
     // Writing a value to its own place locks the row and changes nothing. Indexed columns cost more.
     let indexed = Set(image.indexes(of: table.id).flatMap(\.parts).map { $0.column - 1 })
     let touched = TabletSchema.quoted(table.columns[table.columns.indices.first { !indexed.contains($0) } ?? 0].name)
-    let tests = names.enumerated().map { "\($1) = ?\($0 + 1)" }.joined(separator: " AND ")
+    let tests = names.enumerated().map { place, name in
+      let function = table.columnNumber(name).flatMap { table.columns[$0 - 1].type.sqliteKeyFunction }
+      return [TabletSchema.quoted(name), "?\(place + 1)"].map { side in function.map { "\($0)(\(side))" } ?? side }
+        .joined(separator: " = ")
+    }.joined(separator: " AND ")
     let values = names.indices.map { "?\($0 + 1)" }.joined(separator: ", ")
     let update = " SET \(touched) = \(touched) WHERE \(tests)"
     let parts: [SQLTemplate.Part]

@@ -54,5 +54,21 @@ SELECT count(DISTINCT name::text), count(DISTINCT name), count(DISTINCT aliases)
 SELECT name::text[] FROM (SELECT aliases AS name FROM nick) s ORDER BY 1;
 CREATE UNIQUE INDEX nick_exact ON nick (id, (name::text));
 INSERT INTO nick (id, name) VALUES (1, 'a') ON CONFLICT (id, (name::text)) DO UPDATE SET exact = 'again' RETURNING exact;
+ALTER TABLE nick ADD COLUMN short citext DEFAULT 'Ab';
+ALTER TABLE nick ALTER short TYPE name;
+UPDATE nick SET name = short RETURNING name::text, short = 'ab';
 DROP TABLE nick;
 DROP EXTENSION citext;
+
+-- Intervals are equal by their lengths, also in DISTINCT and in the checks of foreign keys.
+CREATE TABLE term (span interval UNIQUE);
+CREATE TABLE loan (id int PRIMARY KEY, span interval REFERENCES term (span), kind text);
+INSERT INTO term VALUES ('1 day'), ('2 days'), ('3 days');
+INSERT INTO loan VALUES (1, '1 day', 'a'), (2, '24:00', 'a'), (3, '2 days', 'b'), (4, NULL, 'a'), (5, NULL, 'a'), (6, '48:00', 'a');
+INSERT INTO loan VALUES (7, '5 days'), (8, '6 days');
+DELETE FROM term;
+SELECT count(*) FROM (SELECT DISTINCT span FROM loan) s;
+SELECT justify_hours(span), kind FROM (SELECT DISTINCT span, kind, kind FROM loan ORDER BY span DESC, 2 LIMIT 3) s (span, kind, again) ORDER BY 1, 2;
+SELECT DISTINCT kind, span FROM loan WHERE id IN (1, 3, 4, 5) ORDER BY span NULLS FIRST;
+SELECT DISTINCT justify_hours(max(span)) FROM loan GROUP BY id ORDER BY 1;
+SELECT DISTINCT interval '1 day' FROM loan;

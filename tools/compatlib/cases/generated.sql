@@ -19,3 +19,13 @@ ALTER TABLE gen ALTER COLUMN g DROP EXPRESSION;
 UPDATE gen SET g = 1 WHERE id = 1;
 SELECT id, g FROM gen ORDER BY id;
 SELECT attname, attgenerated FROM pg_attribute WHERE attrelid = 'gen'::regclass AND attnum > 0 ORDER BY attnum;
+-- An UPDATE that runs row by row leaves generated values alone unless it assigns their sources.
+CREATE TABLE priced (id int PRIMARY KEY, net numeric, shown numeric(6,2) GENERATED ALWAYS AS (net) STORED, note text);
+INSERT INTO priced VALUES (1, 1), (2, 2), (3, 3);
+ALTER TABLE priced ALTER shown TYPE text;
+CREATE FUNCTION priced_seen() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NULL; END $$;
+CREATE TRIGGER seen AFTER UPDATE ON priced FOR EACH ROW EXECUTE FUNCTION priced_seen();
+UPDATE priced SET note = 'x';
+UPDATE priced SET net = 5 WHERE id = 2;
+SELECT * FROM priced ORDER BY id;
+DROP FUNCTION priced_seen CASCADE;

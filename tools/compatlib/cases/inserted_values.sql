@@ -47,3 +47,5 @@ ALTER TABLE card RENAME slot TO place;
 ALTER TABLE card ALTER place TYPE text;
 ALTER TABLE card ALTER place TYPE bigint;
 UPDATE card SET place = 9007199254740993;
+UPDATE card SET short = long RETURNING short;
+SELECT '08:00:2b:01:02:03:04:05'::macaddr8::macaddr;

@@ -13,7 +13,7 @@ CREATE TABLE x27 (a xml);
 SELECT count(*) FROM t TABLESAMPLE bernoulli (100) REPEATABLE (1);
 SELECT id FROM t ORDER BY id FOR UPDATE SKIP LOCKED;
 SELECT to_json(t) FROM t;
-SELECT DISTINCT interval '1 day' FROM t;
+SELECT interval '1 day' UNION SELECT interval '24:00';
 SELECT (ARRAY[1, 2, 3])[2:3];
 SELECT B'101';
 SELECT to_tsvector('simple', 'a b');

@@ -55,3 +55,17 @@ DROP TABLE row_people, row_pets, row_parts;
 DROP TYPE row_ordered;
 DROP TYPE row_span, row_mood;
 DROP DOMAIN row_count;
+-- A row beside a subquery: NULL without a row, an error with several.
+CREATE TABLE spot (id int PRIMARY KEY, x int, tag text, size numeric(4,1), seen date);
+INSERT INTO spot VALUES (1, 1, 'a', 1, '2024-01-01'), (2, 1, 'b', 2, NULL), (3, 2, NULL, 3, '2024-01-03');
+SELECT (1, 'a') = (SELECT x, tag FROM spot WHERE id = 1), (1, 'a') = (SELECT x, tag FROM spot WHERE id = 9), (1, 'a') < (SELECT x, tag FROM spot WHERE id = 2);
+SELECT (1, 'a') = (SELECT x, tag FROM spot);
+SELECT (1, 2) = (SELECT 1);
+SELECT id FROM spot WHERE (x, id) > (SELECT x, id FROM spot ORDER BY id LIMIT 1) ORDER BY id;
+SELECT id FROM spot a WHERE (size, id) = (SELECT size, id FROM spot b WHERE b.x = a.x ORDER BY id DESC LIMIT 1) ORDER BY id;
+SELECT id FROM spot a WHERE (x, id) <> (SELECT min(x), max(id) FROM spot b WHERE b.x = a.x) ORDER BY id;
+UPDATE spot a SET (tag, size, seen) = (SELECT tag, size, seen FROM spot b WHERE b.id < a.id ORDER BY id DESC LIMIT 1);
+SELECT * FROM spot ORDER BY id;
+CREATE VIEW last_spot AS SELECT id FROM spot WHERE (x, id) = (SELECT x, id FROM spot ORDER BY id DESC LIMIT 1);
+SELECT * FROM last_spot;
+DROP VIEW last_spot;

@@ -149,3 +149,10 @@ ALTER TABLE depot.shelf RENAME TO rack;
 ALTER SCHEMA depot RENAME TO store;
 SELECT * FROM shelves;
 DROP SCHEMA store CASCADE;
+-- Indexes keep the casts of operators that have no form for two widths. ON CONFLICT finds a converted constant.
+CREATE TABLE dial (id int PRIMARY KEY, step smallint, level numeric);
+CREATE INDEX dial_step ON dial ((step % 7));
+CREATE UNIQUE INDEX dial_level ON dial (id, (level + '-Infinity'));
+SELECT pg_get_indexdef('dial_step'::regclass, 1, false);
+ALTER TABLE dial ALTER step TYPE real, ALTER level TYPE double precision;
+INSERT INTO dial VALUES (1, 8.4, 1) ON CONFLICT (id, (level + '-Infinity')) DO NOTHING;

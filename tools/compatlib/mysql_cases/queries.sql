@@ -92,3 +92,10 @@ SELECT * FROM JSON_TABLE('[1]', '$[*]' COLUMNS (a int PATH '$')) j -- differs: n
 WITH RECURSIVE r AS (SELECT id, name FROM person WHERE id = 1 UNION SELECT p.id, p.name FROM person p JOIN r ON p.id = r.id + 1) SELECT * FROM r
 SET sql_select_limit = 2
 SELECT id FROM person WHERE id > 1 ORDER BY id
+-- A row beside a subquery.
+CREATE TABLE spot (id int PRIMARY KEY, tag varchar(5), size decimal(4,1));
+INSERT INTO spot VALUES (1, 'a', 1), (2, 'B', 2);
+SELECT id FROM spot WHERE (id, tag) = (SELECT 2, 'b');
+SELECT id FROM spot WHERE (size, upper(tag)) = (SELECT size, tag FROM spot ORDER BY id LIMIT 1);
+SELECT id FROM spot WHERE (id, tag) > (SELECT min(id), min(tag) FROM spot);
+SELECT id FROM spot WHERE (id, tag) = (SELECT id, tag FROM spot);

@@ -126,3 +126,11 @@ REPLACE INTO spread VALUES ('a', 2);
 CREATE TABLE graded (g enum('low') PRIMARY KEY) PARTITION BY KEY (g) PARTITIONS 2;
 REPLACE INTO graded VALUES ('none');
 SET sql_mode = @former_mode;
+-- A value of SET that does not fit is an error only if a row gets it.
+CREATE TABLE capped (id int PRIMARY KEY, n tinyint unsigned, tag varchar(2));
+INSERT INTO capped VALUES (1, 1, 'a') ON DUPLICATE KEY UPDATE n = -1;
+INSERT INTO capped VALUES (1, 1, 'a') ON DUPLICATE KEY UPDATE n = -1;
+UPDATE capped SET n = 256, tag = 'long' WHERE id = 2;
+UPDATE capped SET id = 'x' WHERE n = 2;
+UPDATE capped SET n = 256 WHERE id = 1;
+SELECT * FROM capped;

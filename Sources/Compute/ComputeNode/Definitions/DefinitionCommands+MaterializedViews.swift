@@ -56,7 +56,7 @@ extension DefinitionCommands {
   }
 
   func noteRefresh(of id: ObjectID, isFilled: Bool) async throws(SQLError) {
-    let index = session.services.metadata.image.index
+    let index = session.services.metadata.imageIndex
     try await session.append([.materializedView(.refresh(id, isPopulated: isFilled, asOf: index))])
   }
 }

@@ -9,6 +9,9 @@ package protocol MetadataAccess: AnyObject {
   /// The local copy of the metadata.
   var image: Image { get }
 
+  /// `image.index`, without a copy of the image.
+  var imageIndex: UInt64 { get }
+
   /// Index of the last local record that affects tables, tablets or routes. Requests to shards carry it. Shards need
   /// not wait for other records, such as reserved sequence values.
   var schemaIndex: UInt64 { get }

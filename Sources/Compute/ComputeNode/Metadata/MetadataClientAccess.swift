@@ -17,6 +17,7 @@ final class MetadataClientAccess: MetadataAccess {
   }
 
   var image: Image { client.image }
+  var imageIndex: UInt64 { client.image.index }
 
   private func changed(_ change: MetadataClient.Change) {
     if change.record == nil || change.events.contains(where: \.concernsTablets) { schemaIndex = change.after.index }

@@ -185,7 +185,7 @@ struct StatementPlans {
     guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath,
       analyzed.dependencies.user ?? session.user == session.user
     else { return nil }
-    let index = session.hasOwnCatalog ? nil : session.services.metadata.image.index
+    let index = session.hasOwnCatalog ? nil : session.services.metadata.imageIndex
     guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
     command.validAtIndex = index
     return analyzed

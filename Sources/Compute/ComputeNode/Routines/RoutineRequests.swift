@@ -45,7 +45,7 @@ struct RoutineRequests {
       transaction.canRestart = false
       transaction.setSavepoint(
         "\(Self.savepointPrefix)\(transaction.savepoints.count + 1)", settings: session.settings,
-        metadataIndex: session.services.metadata.image.index)
+        metadataIndex: session.services.metadata.imageIndex)
       return RoutineAnswer(count: transaction.savepoints.count)
     case .endSavepoint(let number, let keeps):
       if !keeps { _ = try await session.transactions.rollBack(toSavepoint: "\(Self.savepointPrefix)\(number)") }

@@ -21,7 +21,14 @@ final class ComputeSession: SessionBackend {
   /// The role in whose name statements run: see SET ROLE.
   private(set) var user: String
   private(set) var roleID: ObjectID
-  var isSuperuser: Bool { services.metadata.image.roles[roleID]?.isSuperuser == true }
+  var isSuperuser: Bool {
+    let index = services.metadata.imageIndex
+    if knownSuperuser.index != index || knownSuperuser.role != roleID {
+      knownSuperuser = (index, roleID, services.metadata.image.roles[roleID]?.isSuperuser == true)
+    }
+    return knownSuperuser.value
+  }
+  private var knownSuperuser: (index: UInt64, role: ObjectID?, value: Bool) = (0, nil, false)
   /// The running statement writes rows that the role may not read, so errors must not show them.
   var hidesRows = false
   /// What a role may do with the relations that the session has used, at one index of the metadata.
@@ -397,7 +404,7 @@ extension ComputeSession {
   }
 
   var conversionContext: ConversionContext {
-    let index = services.metadata.image.index
+    let index = services.metadata.imageIndex
     if let cachedConversion, cachedConversion.index == index, !hasOwnCatalog {
       var context = cachedConversion.context
       context.transactionTimestamp = transactionMicroseconds
@@ -442,7 +449,7 @@ extension ComputeSession {
   }
 
   /// Changes when `localContext` does.
-  var stamp: UInt64 { settingsVersion &+ services.metadata.image.index &+ UInt64(transaction?.number ?? 0) }
+  var stamp: UInt64 { settingsVersion &+ services.metadata.imageIndex &+ UInt64(transaction?.number ?? 0) }
 
   /// How long the client may be silent now, and the error when that time is over.
   var idleLimit: (milliseconds: Int, error: SQLError)? {

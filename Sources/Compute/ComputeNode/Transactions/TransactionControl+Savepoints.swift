@@ -8,7 +8,7 @@ import SessionModel
 extension TransactionControl {
   func setSavepoint(_ name: String) throws(SQLError) -> String {
     try block("SAVEPOINT").setSavepoint(
-      name, settings: session.settings, metadataIndex: session.services.metadata.image.index)
+      name, settings: session.settings, metadataIndex: session.services.metadata.imageIndex)
     return "SAVEPOINT"
   }
 

@@ -152,14 +152,14 @@ struct ForeignKeyChecks {
     guard let table = session.image.tables[reference.tableID], let isDelete = changes.first.map({ $0.new == nil })
     else { return }
     let old = changes.map(\.old)
-    let key = reference.key
+    let (key, operands) = (reference.key, operands(reference.key, of: table))
     switch action(reference, isDelete: isDelete) {
     case .noAction: return
     case .restrict:
       if let key = try await used(old, reference, scope).first { throw stillReferenced(key, reference) }
     case .cascade where isDelete:
       for part in KeyCondition.parts(old) {
-        let condition = KeyCondition(operands(key, of: table), keys: part)
+        let condition = KeyCondition(operands, keys: part)
         try await change("DELETE FROM \(text(of: table)) WHERE \(condition.sql)", condition.values, scope)
       }
     case .cascade: try await cascade(changes, key, table, scope)
@@ -174,8 +174,9 @@ struct ForeignKeyChecks {
   ) async throws(SQLError) {
     let columns = isDelete && !key.setColumns.isEmpty ? key.setColumns : key.columns
     let assignments = names(columns, of: table).map { "\($0) = \(value)" }.joined(separator: ", ")
+    let operands = operands(key, of: table)
     for part in KeyCondition.parts(old) {
-      let condition = KeyCondition(operands(key, of: table), keys: part)
+      let condition = KeyCondition(operands, keys: part)
       try await change(
         "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values, scope)
     }
@@ -190,9 +191,10 @@ struct ForeignKeyChecks {
     let assignments = names.enumerated().map { "\($1) = $\(names.count + $0 + 1)" }.joined(separator: ", ")
     // New values have the types of the referenced columns, whose range may be larger.
     let types = names.map { _ in UInt32(0) } + key.referencedColumns.map { other.columns[$0 - 1].type.oid }
+    let operands = operands(key, of: table)
     for change in changes {
       guard let new = change.new else { continue }
-      let condition = KeyCondition(operands(key, of: table), keys: [change.old])
+      let condition = KeyCondition(operands, keys: [change.old])
       try await self.change(
         "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values + new, types: types,
         scope)

@@ -175,32 +175,32 @@ struct WriteExecution {
           staying.append(row)
         }
       }
-      let change = try await with(fragment, staying)
-      changes.fragments += fragment.forAllCopies.map { WriteFragment(fragment: $0, rows: change.rows) }
+      changes.fragments += try await with(fragment, staying)
       if !leaving.isEmpty, let removal = plan.removal(tabletID: tablet, parameters: parameters) {
-        changes.removals.append(try await with(removal, leaving))
+        changes.removals += try await with(removal, leaving)
       }
     }
     for target in arriving.keys.sorted(by: { $0.tabletID < $1.tabletID }) {
       guard let arrival = plan.arrival(target, parameters: parameters) else { continue }
-      var insertion = try await with(arrival, arriving[target] ?? [])
-      insertion.isInsert = true
-      changes.fragments.append(insertion)
+      changes.fragments += try await with(arrival, arriving[target] ?? [], isInsert: true)
     }
     return changes
   }
 
-  /// A fragment with its rows, each followed by the values that the fragment itself needs.
-  private func with(_ fragment: Fragment, _ rows: [[StoredValue]]) async throws(SQLError) -> WriteFragment {
+  /// The fragment for each copy of its tablet, with these rows. Each row is followed by the fragment's own values.
+  private func with(
+    _ fragment: Fragment, _ rows: [[StoredValue]], isInsert: Bool = false
+  ) async throws(SQLError) -> [WriteFragment] {
     let common = try await session.expressions.evaluate(fragment.parameters)
-    return WriteFragment(fragment: fragment, rows: common.isEmpty ? rows : rows.map { $0 + common })
+    let rows = common.isEmpty ? rows : rows.map { $0 + common }
+    return fragment.forAllCopies.map { WriteFragment(fragment: $0, rows: rows, isInsert: isInsert) }
   }
 
   /// Removes rows from tablets before they are inserted into others. They are counted only at the insertion.
   private func remove(_ fragments: [WriteFragment], _ scope: StatementScope) async throws(AttemptFailure) {
     guard !fragments.isEmpty else { return }
     let gone = try await send(fragments, columnCount: 0, scope, mayCommit: false)
-    guard gone.affected == fragments.reduce(0, { $0 + $1.rows.count }) else {
+    guard gone.affected == fragments.reduce(0, { $0 + ($1.fragment.isCopy ? 0 : $1.rows.count) }) else {
       throw .failed(
         SQLError(.serializationFailure, "could not serialize access due to concurrent update"))
     }

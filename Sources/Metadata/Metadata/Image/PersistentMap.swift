@@ -21,11 +21,15 @@ package struct PersistentMap<Key: PersistentKey, Value: Sendable & Equatable>: S
 
   package var count: Int { tree.count }
   package var isEmpty: Bool { tree.isEmpty }
-  package var keys: some Collection<Key> { lazy.map(\.key) }
-  package var values: some Collection<Value> { lazy.map(\.value) }
+  // Closures, because a generic key path is built anew at each call.
+  package var keys: some Collection<Key> { lazy.map { $0.key } }
+  package var values: some Collection<Value> { lazy.map { $0.value } }
 
   package subscript(key: Key) -> Value? {
-    @inline(never) get { tree[key.stored].map { $0.entry(Entry.self).value } }
+    @inline(never) get {
+      guard let slot = tree[key.stored] else { return nil }
+      return slot.entry(Entry.self).value
+    }
     @inline(never) set { tree[key.stored] = newValue.map { MapSlot(Entry(key, $0)) } }
   }
 

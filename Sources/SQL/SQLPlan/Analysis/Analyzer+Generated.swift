@@ -36,14 +36,18 @@ extension Analyzer {
     else { return }
     let assigned = values
     for (index, value) in try generatedValues(table, of: relation) {
-      var isChanged = assigned[index] != nil
-      value.visit { if case .column(relation, let source, _) = $0, assigned[source] != nil { isChanged = true } }
-      if isChanged { values[index] = value.replacingColumns(of: relation, assigned) }
+      guard assigned[index] != nil || value.reads(Array(assigned.keys), of: relation) else { continue }
+      values[index] = value.replacingColumns(of: relation, assigned)
     }
   }
 }
 
 extension TypedExpression {
+  /// Whether it reads one of these columns of a relation.
+  func reads(_ columns: [Int], of relation: Int) -> Bool {
+    contains { if case .column(relation, let index, _) = $0 { columns.contains(index) } else { false } }
+  }
+
   /// The same over other values of a relation's columns, where these are given.
   func replacingColumns(of relation: Int, _ values: [Int: TypedExpression]) -> TypedExpression {
     if case .column(relation, let index, _) = self { return values[index] ?? self }

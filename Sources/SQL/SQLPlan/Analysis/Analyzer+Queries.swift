@@ -172,7 +172,11 @@ extension Analyzer {
     for index in columns.indices {
       columns[index].tableOID = 0
       columns[index].columnNumber = 0
-      if !isAll { try checkEquality(types[index]) }
+      guard !isAll else { continue }
+      try checkEquality(types[index])
+      if types[index].sqliteKeyFunction != nil {
+        throw unsupported("\(name) over type interval", hint: "Use SELECT DISTINCT over UNION ALL, or EXISTS.")
+      }
     }
     var query = Query(
       body: .setOperation(operation, isAll: isAll, left: first, right: second), columns: columns,
@@ -195,13 +199,10 @@ extension Analyzer {
     }
   }
 
-  /// 42883 for types without equality; 0A000 if equal values can differ in form.
+  /// 42883 for types without equality.
   func checkEquality(_ type: SQLType) throws(SQLError) {
     if mysql == nil, type.oid == SQLType.json.oid {
       throw failure(.undefinedFunction, "could not identify an equality operator for type json")
-    }
-    if type.oid == SQLType.interval.oid {
-      throw unsupported("a set operation or DISTINCT over type interval", hint: "UNION ALL is supported.")
     }
   }
 

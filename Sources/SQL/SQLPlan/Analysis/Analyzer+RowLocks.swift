@@ -76,7 +76,7 @@ extension Analyzer {
     return RowLocks.Target(
       relation: id, strength: strength, tabletColumn: tabletColumn, keyColumns: keyColumns,
       lookup: KeyLookup.template(
-        table, (key ?? [ModifyPlanner.rowColumn]).map(TabletSchema.quoted), image: planner.image))
+        table, key ?? [ModifyPlanner.rowColumn], image: planner.image))
   }
 
   /// Given a tablet and a key: whether no other transaction has locked the row.

@@ -165,9 +165,8 @@ extension Analyzer {
         switch item.value {
         case .row(let parts, _): sources = parts
         case .subquery(let subquery) where subquery.kind == .scalar:
-          let query = try analyzeQuery(subquery.query, parent: scope)
-          sources = query.columns.indices.map { Self.column($0, of: subquery, count: query.columns.count) }
-          if query.isVolatile(rangeTable) { fields = self.fields(of: onlyRow(of: query)) }
+          fields = try self.fields(ofOnlyRow: subquery, scope)
+          sources = fields?.map { _ in item.value } ?? []
         default:
           throw failure(
             .featureNotSupported,
@@ -202,28 +201,6 @@ extension Analyzer {
       values[index] = try coerce(value, to: table.columns[index].type, .assignment)
     }
     return values
-  }
-
-  /// The row of a volatile subquery as one value, so that all its columns come from one run.
-  private func onlyRow(of query: Query) -> TypedExpression {
-    let id = rangeTable.add(query, name: "source")
-    let row = TypedExpression.row(query.columns.indices.map { column($0, of: id) })
-    return .subquery(
-      TypedSubquery(kind: .scalar, query: Query(Select(targets: [row], from: [.relation(id)])), isVolatile: true))
-  }
-
-  /// One column of a subquery with several columns.
-  private static func column(_ index: Int, of subquery: Subquery, count: Int) -> Expression {
-    let names = (1...count).map { "c\($0)" }
-    let value = Expression.column([names[index]], isStar: false, location: subquery.location)
-    var core = SelectCore(targets: [SelectTarget(expression: value, location: subquery.location)])
-    core.from = [
-      .subquery(
-        subquery.query, isLateral: false, alias: TableAlias(name: "source", columnNames: names),
-        location: subquery.location)
-    ]
-    return .subquery(
-      Subquery(kind: .scalar, query: SelectStatement(body: .select(core)), location: subquery.location))
   }
 
   func assignedValue(

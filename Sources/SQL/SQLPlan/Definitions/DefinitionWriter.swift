@@ -138,10 +138,12 @@ struct DefinitionWriter {
   }
 
   mutating func binary(_ left: TypedExpression, _ name: String, _ right: TypedExpression) throws(SQLError) {
+    // These have no forms for operands of two widths, so PostgreSQL shows their casts.
+    let keepsCasts = ["%", "^", "&", "|", "#", "<<", ">>"].contains(name)
     open()
-    try operand(withoutDomain(withoutPromotion(left)), .infix(name, isLeft: true))
+    try operand(withoutDomain(keepsCasts ? left : withoutPromotion(left)), .infix(name, isLeft: true))
     text += " \(name) "
-    try operand(withoutDomain(withoutPromotion(right)), .infix(name, isLeft: false))
+    try operand(withoutDomain(keepsCasts ? right : withoutPromotion(right)), .infix(name, isLeft: false))
     close()
   }
 

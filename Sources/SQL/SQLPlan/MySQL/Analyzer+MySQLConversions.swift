@@ -32,7 +32,10 @@ extension Analyzer {
       ["from_unixtime", "convert_tz"].contains(name) || type.base == .timestamptz
       || arguments.first.map { $0.type.base == .timestamptz || $0.kind == .time } == true
     if values.count == arguments.count, !readsSession {
-      return .constant(try MySQLFunction.call(name, values, .standard), type)
+      do { return .constant(try MySQLFunction.call(name, values, .standard), type) } catch {
+        // A value of SET is an error only if a row gets it.
+        guard clause == .updateSource else { throw error }
+      }
     }
     return call(name, [.text(name)] + arguments, type, name == "_fit" ? .mysqlBrief : .mysqlCall)
   }

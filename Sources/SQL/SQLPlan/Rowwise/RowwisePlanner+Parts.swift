@@ -148,9 +148,11 @@ extension RowwisePlanner {
       let isOpen = ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.contains {
         $0.trigger?.kind.contains([.before, .row, .update]) == true
       }
-      let assigned = row.indices.filter { index in
-        isOpen || generated[index] != nil
-          || search.actions.contains { $0.event == .update && $0.columns.contains(table.columns[index].name) }
+      let named = row.indices.filter { index in
+        isOpen || search.actions.contains { $0.event == .update && $0.columns.contains(table.columns[index].name) }
+      }
+      let assigned = row.indices.filter {
+        named.contains($0) || generated[$0]?.reads(named, of: target.relation) == true
       }
       var overNew = writer
       overNew.inlinesConstants = true

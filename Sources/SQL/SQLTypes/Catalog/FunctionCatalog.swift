@@ -74,8 +74,10 @@ package struct FunctionCatalog: Sendable {
   private func conversionThroughText(from source: SQLType, to target: SQLType) -> CastSignature? {
     let fromString = source.category == .string || source.oid == SQLType.unknown.oid
     if fromString, target.category != .pseudo {
+      let context: CastContext =
+        source.oid == SQLType.unknown.oid ? .implicit : target.category == .string ? .assignment : .explicit
       return CastSignature(
-        source: source, target: target, context: source.oid == SQLType.unknown.oid ? .implicit : .explicit,
+        source: source, target: target, context: context,
         implementation: .inline("pg_in(\(target.argument), $1, -1)"), isBinaryCoercible: false)
     }
     if target.category == .string, source.category != .pseudo {

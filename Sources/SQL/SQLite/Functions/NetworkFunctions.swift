@@ -38,6 +38,15 @@ enum NetworkFunctions {
       return .text(
         address.bytes.prefix(count).map { String($0) }.joined(separator: ".") + "/\(address.prefixLength)")
     },
+    ScalarFunction("pg_macaddr8_to_macaddr", 1) { a, _ throws(SQLError) in
+      let bytes = a.blob(0)
+      guard bytes.count == 8, bytes[3...4] == [0xff, 0xfe] else {
+        throw SQLError(
+          .numericValueOutOfRange, "macaddr8 data out of range to convert to macaddr",
+          hint: "The fourth and fifth byte must be FF and FE.")
+      }
+      return .blob(Array(bytes[..<3] + bytes[5...]))
+    },
     ScalarFunction("pg_inet_set_masklen", 2) { a, _ throws(SQLError) in try withLength(a).stored },
     ScalarFunction("pg_cidr_set_masklen", 2) { a, _ throws(SQLError) in try withLength(a).network.stored },
     ScalarFunction("pg_inet_merge", 2) { a, _ throws(SQLError) in

@@ -51,7 +51,19 @@ class Load:
                 first, min(first + 500, self.options.rows) - 1)
         for number in range(self.options.connections):
             await connection.execute("INSERT INTO mirror (id, client) VALUES ($1, -2)", f"counter-{number}")
+        await self.shift_keys(connection)
         await connection.close()
+
+    async def shift_keys(self, connection):
+        """Keys must be unique only at the end of an UPDATE, in every copy."""
+        await connection.execute("CREATE TABLE ranks (place int PRIMARY KEY) WITH (shard = all)")
+        await connection.execute("INSERT INTO ranks VALUES (1), (2), (3)")
+        moved = await connection.fetch("UPDATE ranks SET place = place + 1 RETURNING place")
+        copies = [
+            await connection.fetch(f"SELECT place FROM ranks, {anchor} WHERE client = 0") for anchor in ("anchor_1", "anchor_2")]
+        if any(sorted(row[0] for row in rows) != [2, 3, 4] for rows in (moved, *copies)):
+            self.violations.append(f"shifted keys: {moved}, then {copies}")
+        await connection.execute("DROP TABLE ranks")
 
     async def both_tables(self, connection, name, number):
         while True:

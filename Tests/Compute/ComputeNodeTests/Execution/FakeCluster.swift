@@ -14,6 +14,7 @@ import SessionModel
 final class FakeMetadata: MetadataAccess {
   private(set) var image = Image()
   private(set) var appended: [[Command]] = []
+  var imageIndex: UInt64 { image.index }
   var schemaIndex: UInt64 { image.index }
   /// What the log has decided of each transaction before it is asked.
   var standingDecision: TransactionOutcome?

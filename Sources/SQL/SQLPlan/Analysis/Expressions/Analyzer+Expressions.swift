@@ -154,10 +154,8 @@ extension Analyzer {
   ) throws(SQLError) -> TypedExpression {
     // `(a, b) = (SELECT x, y …)`.
     if case .row(let items, _)? = left, case .subquery(let subquery) = right, subquery.kind == .scalar {
-      let compared = Subquery(
-        kind: .any(test: .row(items, location: location), operatorName: name), query: subquery.query,
-        location: subquery.location)
-      return try self.subquery(compared, scope)
+      let (row, fields) = (try row(items, scope), try fields(ofOnlyRow: subquery, scope))
+      return try operatorCall(name, row, .row(fields), at: location)
     }
     let leftTyped: TypedExpression?
     if let left { leftTyped = try analyze(left, scope) } else { leftTyped = nil }

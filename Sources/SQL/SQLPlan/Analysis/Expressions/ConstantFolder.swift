@@ -54,7 +54,7 @@ enum ConstantFolder {
     case (.integer(let integer), SQLType.numeric.oid) where isInteger(source): return .text(String(integer))
     case (.integer(let integer), SQLType.float8.oid) where isInteger(source): return .real(Double(integer))
     case (.text(let text), SQLType.float8.oid) where source.oid == SQLType.numeric.oid:
-      return Double(text).flatMap { $0.isFinite && !$0.isZero ? .real($0) : nil }
+      return try? TypeInput.parse(text, as: .float8, context: .standard)
     default: return nil
     }
   }
