@@ -7,6 +7,7 @@ is 0 without a finding, 1 with one, and 2 if the check could not run. docs/lives
 import argparse
 import contextlib
 import itertools
+import signal
 import sys
 import tempfile
 import time
@@ -192,6 +193,8 @@ class Check:
 def main() -> int:
     given = parse()
     check = None
+    # So that `kill` and `timeout` also stop the servers.
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     try:
         with servers(given) as (pair, cluster):
             check = Check(given, pair, cluster)

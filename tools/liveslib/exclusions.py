@@ -35,7 +35,7 @@ FIELD_NUMBERS = ("0.5", "2.5", "-1.5", "1e-20", "1e30", "9007199254740993", "NaN
 RANGE_NUMBERS = ("-Infinity", "-0.5", "1.5", "2.50", "1e30")
 # sql.md: another hash function moves other rows between partitions, which fires other triggers. Such tables get none.
 HASHED = "SELECT 1 FROM pg_partitioned_table WHERE partrelid = '{table}'::regclass AND partstrat = 'h'"
-# Ends a statement that assigns a column of a unique key.
+# Ends a statement that assigns a column of a unique key. MariaDB's REPLACE counts otherwise if a key has a `text` or `blob`.
 ASSIGNS_KEY = " /* assigns a key */"
 # Ends an upsert that assigns a column which holds NULL, or may get it.
 MAY_KEEP_NULL = " /* may keep NULL */"
@@ -44,6 +44,8 @@ MAY_KEEP_NULL = " /* may keep NULL */"
 LAX_LIVES = 0.4
 # Ends a write of a table whose trigger computes a column from its former value.
 TRIGGER_COMPUTES = " /* a trigger computes a column */"
+# Ends a MODIFY from a float or double to a bigint.
+FLOAT_TO_BIGINT = " /* float to bigint */"
 # sql.md: PostgreSQL reads the literals of a function once in a session. So triggers with literals have their own settings.
 TRIGGER_SETTINGS = "SET TimeZone = 'Asia/Tokyo' SET DateStyle = 'ISO, DMY' SET IntervalStyle = 'postgres' "
 FIRST_EXTENSION_TYPE = 14000
@@ -102,7 +104,7 @@ DIFFERENCES = [
         "MariaDB wants no value for a column that ON DUPLICATE KEY UPDATE assigns", "ON DUPLICATE KEY", SUCCESS, "^1364: "),
     Exclusion("MariaDB has no result for DELETE … RETURNING if no row can match", "^DELETE .* RETURNING", "^0 rows", r"\[\]$"),
     Exclusion("sql.md: a constant that does not fit, and that no row gets", "^MERGE ", "^(22...: |23514: .* domain )", SUCCESS),
-    Exclusion("the same in an upsert", r" DO UPDATE SET .* = '", "^(22001: |22003: |23514: .* domain )", SUCCESS),
+    Exclusion("the same in an upsert", r" DO UPDATE SET .* = ['\d]", "^(22001: |22003: |23514: .* domain )", SUCCESS),
     Exclusion("the same in an UPDATE", "^UPDATE ", "^(22...|23514): ", "^UPDATE 0"),
     Exclusion(
         "mysql.md, Comparisons: a text that is no number", "", "^1292: Truncated incorrect (DOUBLE|DECIMAL|INTEGER)", SUCCESS),
@@ -123,7 +125,8 @@ DIFFERENCES = [
     Exclusion("sql.md: another type for an array column with a check", "^ALTER .* TYPE ", r"^42883: operator .*\[\]", SUCCESS),
     Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),
     Exclusion("mysql.md, accepted: SET c = DEFAULT without a default", " = DEFAULT", "^1364: ", SUCCESS),
-    Exclusion("mysql.md, refused: MODIFY of a text to bit", r"^ALTER .* bit\(", SUCCESS, "^1406: "),
+    Exclusion("MariaDB makes the largest bigint of a larger float", re.escape(FLOAT_TO_BIGINT), SUCCESS, "^1264: "),
+    Exclusion("mysql.md, checks: MariaDB's ALTER refuses zero dates that are there", "^ALTER ", "^1292: .* '0000-00-00", SUCCESS),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^(XX000: |42804: attribute .* wrong type)"),
     Exclusion(
         "mysql.md, accepted: what only MariaDB refuses",
@@ -189,13 +192,23 @@ def refuses_default(family: str, is_required: bool) -> bool:
 
 
 def orders_differently(family: str, is_folded: bool, texts: Iterable[str]) -> bool:
-    """mysql.md: the order of uuid, and of control characters in `_ci` collations. Lives compare those only for equality."""
-    return family == "uuid" or is_folded and any(re.search(r"[\x00-\x1f]|\\0", text) for text in texts)
+    """mysql.md: the order of uuid, and of control characters and U+FFFF in `_ci` collations. Lives test only equality."""
+    return family == "uuid" or is_folded and any(re.search(r"[\x00-\x1f\uffff]|\\0", text) for text in texts)
 
 
 def ignores_differently(family: str, is_required: bool) -> bool:
-    """mysql.md, json: it is a type, so there is no check for a lax write to fail. Lax lives have no such column."""
+    """mysql.md, json: it is a type, so MariaDB's empty text cannot replace NULL. Lax lives and ADD COLUMN leave that out."""
     return family == "json" and is_required
+
+
+def prunes_wrongly(is_partitioned: bool, condition: str) -> bool:
+    """After IS NULL has pruned all partitions, MariaDB's next UPDATE of the table finds no rows. Lives leave that out."""
+    return is_partitioned and condition.endswith(" IS NULL")
+
+
+def leaves_orphans(parents: Iterable[object]) -> bool:
+    """A trigger that skips rows also skips the actions of foreign keys. Tables that have one get no such trigger."""
+    return any(parents)
 
 
 def loadable(dump: bytes) -> bytes:

@@ -91,6 +91,11 @@ class MySQLLife(Life):
         is_folded = column.type.family == "text" and not column.type.name.endswith(mysql_types.BINARY)
         return not exclusions.orders_differently(column.type.family, is_folded, [sql, *self.stored(table, column.name)])
 
+    def condition(self, table: Table, column: Column | None = None) -> str:
+        column = column or self.chance.choice(table.columns)
+        text = super().condition(table, column)
+        return f"{column.name} IS NOT NULL" if exclusions.prunes_wrongly(table.is_partitioned and column.is_required, text) else text
+
     def check(self, table: Table, column: Column) -> str:
         return f"{column.name} IS NOT NULL" if exclusions.checks_by_zone(column.type.family) else super().check(table, column)
 
@@ -144,7 +149,9 @@ class MySQLLife(Life):
 
     def replace(self, table: Table) -> Iterator[str]:
         if not exclusions.replaces_differently(table.name, {row[3] for row in self.ask(KEYS)}):
-            yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}"
+            has_long_key = any(
+                column.type.name in ("text", "blob") and column.name in key for key in table.keys for column in table.columns)
+            yield f"REPLACE INTO {table.name} {self.new_rows(table, stored=0.5)[1]}{exclusions.ASSIGNS_KEY * has_long_key}"
 
     def insert_ignore(self, table: Table) -> Iterator[str]:
         yield f"INSERT IGNORE INTO {table.name} {self.new_rows(table, stored=0.4)[1]}"
@@ -184,6 +191,8 @@ class MySQLLife(Life):
             return column, f"{column.name} {type_.name} AS ({expression}) STORED"
         column = self.new_column(table)
         column.is_required = self.happens(0.15)
+        if table.name in self.tables and exclusions.ignores_differently(column.type.family, column.is_required):
+            column.is_required = False
         check = f" CHECK ({self.check(table, column)})" if self.happens(0.08) else ""
         return column, f"{column.name} {self.attributes(table, column, has_default)}{check}"
 
@@ -237,7 +246,8 @@ class MySQLLife(Life):
         if exclusions.is_lost_in_dump(new.type.name, any(old.name in key for key in table.keys)):
             return
         verb = f"CHANGE {old.name} {self.new_column(table).name}" if self.happens(0.2) else f"MODIFY {old.name}"
-        yield f"ALTER TABLE {table.name} {verb} {self.attributes(Table(''), new, 0.2)}{self.position(table, old)}"
+        mark = exclusions.FLOAT_TO_BIGINT * (old.type.family == "float" and new.type.name.startswith("bigint"))
+        yield f"ALTER TABLE {table.name} {verb} {self.attributes(Table(''), new, 0.2)}{self.position(table, old)}{mark}"
 
     def drop_column(self, table: Table) -> Iterator[str]:
         if len(table.writable) > 2:

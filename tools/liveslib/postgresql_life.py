@@ -307,9 +307,9 @@ class PostgreSQLLife(Life):
         else:
             self.pinned.add(column.name)
             moment = "BEFORE " + self.chance.choice(["INSERT", "UPDATE", "INSERT OR UPDATE"])
-            body = self.chance.choice([
-                f"{field.name} := {self.expression(table, field, keeps_type=True)[0]}; RETURN new;",
-                f"IF {field.name} IS NULL THEN RETURN NULL; END IF; RETURN new;"])
+            body = f"{field.name} := {self.expression(table, field, keeps_type=True)[0]}; RETURN new;"
+            if self.happens(0.5) and not exclusions.leaves_orphans(one.parent for one in table.columns):
+                body = f"IF {field.name} IS NULL THEN RETURN NULL; END IF; RETURN new;"
         settings = exclusions.TRIGGER_SETTINGS if "BEFORE" in moment and "'" in body and column.type.family != "text" else ""
         yield f"CREATE FUNCTION {name}() RETURNS trigger LANGUAGE plpgsql {settings}AS $$ BEGIN {body} END $$"
         yield f"CREATE TRIGGER {name} {moment} ON {table.name} FOR EACH ROW EXECUTE FUNCTION {name}()"

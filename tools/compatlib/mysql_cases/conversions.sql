@@ -43,3 +43,10 @@ CREATE TABLE halves (id int PRIMARY KEY, whole int, single float)
 INSERT INTO halves VALUES (1, 2.5e0, -2.5), (2, 2.5, 3.5), (3, '2.5', 0.5), (4, 3.5e0, 1e10)
 ALTER TABLE halves MODIFY single bigint
 SELECT * FROM halves
+-- Years and ZEROFILL keep their zeros in texts. MODIFY to bit reads a text as a number.
+CREATE TABLE filled (id int PRIMARY KEY, n int(4) ZEROFILL, y year, tag varchar(9), flags varchar(3));
+INSERT INTO filled VALUES (1, 5, 0, NULL, '7'), (2, 123456, 2024, NULL, '200'), (3, NULL, NULL, NULL, NULL);
+SELECT id, concat(n, '/', y), length(n), n LIKE '000%', n + 1, n = '5', coalesce(n, 'none') FROM filled ORDER BY id;
+UPDATE filled SET tag = n;
+ALTER TABLE filled MODIFY y varchar(4), MODIFY flags bit(8), MODIFY n varchar(9);
+SELECT id, n, tag, y, flags + 0 FROM filled ORDER BY id;

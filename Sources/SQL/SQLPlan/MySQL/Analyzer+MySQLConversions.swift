@@ -19,6 +19,7 @@ extension Analyzer {
     if kind == .other { return try cast(source == .unknown ? value : converted(value, to: .text), to: target, at: -1) }
     if value.kind == .other { return try converted(cast(value, to: .text, at: -1), to: target) }
     if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
+    if kind == .text || kind == .bytes, let text = try zeroFilled(value) { return try converted(text, to: target) }
     if value.kind == kind, kind == .text || kind == .bytes || target == .int8 || target == .float8 {
       return try collated(retyped(value, target.with(collation: target.collation ?? source.collation)))
     }
@@ -63,6 +64,16 @@ extension Analyzer {
   func labelNumber(_ value: TypedExpression) throws(SQLError) -> TypedExpression? {
     guard value.kind == .text, let type = declaredType(of: value), !type.labels.isEmpty else { return nil }
     return try apply("_label_number", [value, .text(type.encoded)], .int8)
+  }
+
+  /// A column of YEAR or with ZEROFILL as the text that results show.
+  func zeroFilled(_ value: TypedExpression) throws(SQLError) -> TypedExpression? {
+    guard value.kind.isNumber, let type = declaredType(of: value), type.isZeroFilled || type.name == .year,
+      let width = type.width
+    else { return nil }
+    let digits = try apply("_convert", [value] + value.type.literals + SQLType.text.literals, .text)
+    let zeros = TypedExpression.text(String(repeating: "0", count: width))
+    return call("zerofill", [digits, zeros], .text, .inline("(substr($2, length($1) + 1) || $1)"))
   }
 
   /// The value as a bigint, a decimal or a double.

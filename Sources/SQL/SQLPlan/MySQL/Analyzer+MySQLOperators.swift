@@ -56,8 +56,10 @@ extension Analyzer {
         let type = others[0].literal?.textValue.flatMap(MySQLType.init(encoded:))
       else { throw noFunction(call, others.map(\.type)) }
       let mode = MySQLMode(rawValue: UInt16(clamping: others[2].literal?.integerValue ?? 0))
-      return try fitted(
-        analyze(call.arguments[0], scope), type, type.stored, column: others[1].literal?.textValue ?? "", mode)
+      var value = try analyze(call.arguments[0], scope)
+      // MODIFY keeps leading zeros, unlike an assignment.
+      if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try zeroFilled(value) ?? value }
+      return try fitted(value, type, type.stored, column: others[1].literal?.textValue ?? "", mode)
     }
   }
 

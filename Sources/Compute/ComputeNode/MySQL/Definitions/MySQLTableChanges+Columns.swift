@@ -125,11 +125,15 @@ extension MySQLTableChanges {
     let isWider =
       type.contains(seen.type(index)) && MySQLValue.Kind(old.type) == MySQLValue.Kind(stored) && old.type != .bool
     if isWider, !replacingNull, old.type == stored, old.type.collation == stored.collation { return [] }
-    let arguments: [Expression] = [
-      .column([old.name], isStar: false, location: -1), .string(type.encoded), .string(old.name),
-      .integer(Int(definitions.backend.variables.mode.rawValue)),
-    ]
-    var value = Expression.function(FunctionCall(name: ["mysql", "fitted"], arguments: arguments))
+    func fitted(_ value: Expression, to type: MySQLType) -> Expression {
+      let mode = Expression.integer(Int(definitions.backend.variables.mode.rawValue))
+      let arguments = [value, .string(type.encoded), .string(old.name), mode]
+      return .function(FunctionCall(name: ["mysql", "fitted"], arguments: arguments))
+    }
+    var value = Expression.column([old.name], isStar: false, location: -1)
+    // INSERT takes a text's bytes for the bits, but MODIFY reads it as a number.
+    if type.name == .bit, MySQLValue.Kind(old.type) == .text { value = fitted(value, to: MySQLType(.bigint)) }
+    value = fitted(value, to: type)
     // MariaDB gives a timestamp the present time; MySQL 8 and Kunlog refuse its NULL.
     if replacingNull, type.name != .timestamp, let text = type.name == .enumeration ? "" : implicitDefault(type) {
       value = .coalesce([value, .string(text)], location: -1)

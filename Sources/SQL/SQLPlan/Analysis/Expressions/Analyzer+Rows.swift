@@ -114,31 +114,16 @@ extension Analyzer {
   /// The columns of a subquery that may have one row at most; nulls if it has none.
   func fields(ofOnlyRow subquery: Subquery, _ scope: Scope) throws(SQLError) -> [TypedExpression] {
     let query = try analyzeQuery(subquery.query, parent: scope)
-    guard query.isVolatile(rangeTable) || query.limit != nil else {
-      return try query.columns.indices.map { index throws(SQLError) in
-        try analyze(Self.column(index, of: subquery, count: query.columns.count), scope)
-      }
-    }
-    // A second run could give another row, so all columns come from one value.
+    // Subqueries for single columns could each find another row, if the query is volatile or has a LIMIT.
     let id = rangeTable.add(query, name: "source")
     let row = TypedExpression.row(query.columns.indices.map { column($0, of: id) })
     let whole = TypedSubquery(
-      kind: .scalar, query: Query(Select(targets: [row], from: [.relation(id)])), isVolatile: true)
-    return fields(of: .subquery(whole)) ?? []
-  }
-
-  /// One column of a subquery with several columns.
-  private static func column(_ index: Int, of subquery: Subquery, count: Int) -> Expression {
-    let names = (1...count).map { "c\($0)" }
-    let value = Expression.column([names[index]], isStar: false, location: subquery.location)
-    var core = SelectCore(targets: [SelectTarget(expression: value, location: subquery.location)])
-    core.from = [
-      .subquery(
-        subquery.query, isLateral: false, alias: TableAlias(name: "source", columnNames: names),
-        location: subquery.location)
-    ]
-    return .subquery(
-      Subquery(kind: .scalar, query: SelectStatement(body: .select(core)), location: subquery.location))
+      kind: .scalar, query: Query(Select(targets: [row], from: [.relation(id)])),
+      isVolatile: query.isVolatile(rangeTable))
+    let fields = fields(of: .subquery(whole)) ?? []
+    guard !whole.isVolatile else { return fields }
+    // SQLite computes a subquery once if it can, but a function of it for each row.
+    return fields.map { .subquery(TypedSubquery(kind: .scalar, query: Query(Select(targets: [$0], from: [])))) }
   }
 
   // MARK: Comparisons
