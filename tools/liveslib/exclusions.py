@@ -126,7 +126,7 @@ DIFFERENCES = [
     Exclusion("mysql.md, unsigned: arithmetic on a parameter that is sent as unsigned", "", "^1690: BIGINT UNSIGNED", SUCCESS),
     Exclusion("mysql.md, accepted: SET c = DEFAULT without a default", " = DEFAULT", "^1364: ", SUCCESS),
     Exclusion("MariaDB makes the largest bigint of a larger float", re.escape(FLOAT_TO_BIGINT), SUCCESS, "^1264: "),
-    Exclusion("mysql.md, checks: MariaDB's ALTER refuses zero dates that are there", "^ALTER ", "^1292: .* '0000-00-00", SUCCESS),
+    Exclusion("mysql.md, checks: MariaDB's ALTER refuses stored zero dates", "^ALTER ", "^1292: .* '0000-00-00", SUCCESS),
     Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^(XX000: |42804: attribute .* wrong type)"),
     Exclusion(
         "mysql.md, accepted: what only MariaDB refuses",
@@ -201,9 +201,9 @@ def ignores_differently(family: str, is_required: bool) -> bool:
     return family == "json" and is_required
 
 
-def prunes_wrongly(is_partitioned: bool, condition: str) -> bool:
+def prunes_wrongly(condition: str, is_required: bool) -> bool:
     """After IS NULL has pruned all partitions, MariaDB's next UPDATE of the table finds no rows. Lives leave that out."""
-    return is_partitioned and condition.endswith(" IS NULL")
+    return is_required and condition.endswith(" IS NULL")
 
 
 def leaves_orphans(parents: Iterable[object]) -> bool:

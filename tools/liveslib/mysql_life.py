@@ -94,7 +94,8 @@ class MySQLLife(Life):
     def condition(self, table: Table, column: Column | None = None) -> str:
         column = column or self.chance.choice(table.columns)
         text = super().condition(table, column)
-        return f"{column.name} IS NOT NULL" if exclusions.prunes_wrongly(table.is_partitioned and column.is_required, text) else text
+        is_left_out = table.is_partitioned and exclusions.prunes_wrongly(text, column.is_required)
+        return f"{column.name} IS NOT NULL" if is_left_out else text
 
     def check(self, table: Table, column: Column) -> str:
         return f"{column.name} IS NOT NULL" if exclusions.checks_by_zone(column.type.family) else super().check(table, column)
