@@ -44,6 +44,9 @@ MAY_KEEP_NULL = " /* may keep NULL */"
 LAX_LIVES = 0.4
 # Ends a write of a table whose trigger computes a column from its former value.
 TRIGGER_COMPUTES = " /* a trigger computes a column */"
+# Ends an UPDATE of a table with another trigger.
+HAS_TRIGGER = " /* has a trigger */"
+TRIGGERS = "SELECT 1 FROM pg_trigger WHERE tgrelid = '{table}'::regclass AND NOT tgisinternal"
 # Ends a MODIFY from a float or double to a bigint.
 FLOAT_TO_BIGINT = " /* float to bigint */"
 # sql.md: PostgreSQL reads the literals of a function once in a session. So triggers with literals have their own settings.
@@ -88,6 +91,9 @@ DIFFERENCES = [
     Exclusion(
         "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
         r"^(UPDATE|MERGE) .*SET (.*, )?(\S+) = [^,]*\3", "^(23505|1062): ", SUCCESS),
+    Exclusion(
+        "sql.md: but row by row, in Kunlog's order, with MERGE or a trigger",
+        rf"(?=^MERGE |.*{re.escape(HAS_TRIGGER)})^.*SET (.*, )?(\S+) = [^,]*\2", SUCCESS, "^23505: "),
     Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), "^23505: ", SUCCESS),
     Exclusion("the same, in Kunlog's order of rows", re.escape(TRIGGER_COMPUTES), SUCCESS, "^23505: "),
     Exclusion(
@@ -113,6 +119,7 @@ DIFFERENCES = [
         "mysql.md, accepted: dropping the index of a foreign key, and MODIFY of its column",
         " (DROP INDEX|DROP PRIMARY|MODIFY|CHANGE) ", "^1553: ", SUCCESS),
     Exclusion("mysql.md, accepted: dropping a generated column with its check", " DROP COLUMN ", "^1054: .*'CHECK'", SUCCESS),
+    Exclusion("mysql.md, refused: a new NOT NULL date without a default", r"ADD COLUMN .* date\S* NOT NULL", SUCCESS, "^1048: "),
     Exclusion("mysql.md: NULL for a NOT NULL timestamp", "^ALTER .* timestamp", SUCCESS, "^(1048|1138): "),
     Exclusion(
         "MariaDB does not test the check of a new column on the rows that are there", "ADD COLUMN .* CHECK", SUCCESS, "^4025: "),

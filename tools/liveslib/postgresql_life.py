@@ -100,7 +100,9 @@ class PostgreSQLLife(Life):
     # Writes.
 
     def mark(self, table: Table) -> str:
-        return exclusions.TRIGGER_COMPUTES if any(column.name in self.pinned for column in table.columns) else ""
+        if any(column.name in self.pinned for column in table.columns):
+            return exclusions.TRIGGER_COMPUTES
+        return exclusions.HAS_TRIGGER if self.ask(exclusions.TRIGGERS.format(table=table.name)) else ""
 
     def update(self, table: Table) -> Iterator[str]:
         yield f"UPDATE {table.name} SET {self.assignments(table)}{self.where(table)}{self.returning()}{self.mark(table)}"
