@@ -62,6 +62,7 @@ MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
 # Kunlog refuses these, so the reference server does not get them, and the life goes on.
 REFUSALS = [
     Exclusion("sql.md, ALTER TABLE: another type for a column that a generated one uses", kunlog="^(0A000|1235): .*used by a gen"),
+    Exclusion("sql.md: a default that is too long", "^ALTER .* SET DEFAULT ", kunlog="^22001: "),
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
     Exclusion(
         "mysql.md, character sets: a definition cannot hold a zero byte", r"^(CREATE|ALTER) .*\\0", kunlog="^(1067|1105|1235): "),
@@ -211,6 +212,11 @@ def ignores_differently(family: str, is_required: bool) -> bool:
 def prunes_wrongly(condition: str, is_required: bool) -> bool:
     """After IS NULL has pruned all partitions, MariaDB's next UPDATE of the table finds no rows. Lives leave that out."""
     return is_required and condition.endswith(" IS NULL")
+
+
+def may_be_dropped_early(keys: list[list[str]]) -> bool:
+    """sql.md: of two equal keys, a foreign key keeps neither from being dropped. Lives drop no constraint of such a table."""
+    return len({frozenset(key) for key in keys}) < len(keys)
 
 
 def leaves_orphans(parents: Iterable[object]) -> bool:

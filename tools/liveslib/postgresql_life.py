@@ -273,7 +273,7 @@ class PostgreSQLLife(Life):
             yield f"ALTER TABLE {table.name} VALIDATE CONSTRAINT {name}"
 
     def drop_constraint(self, table: Table) -> Iterator[str]:
-        if table.constraints:
+        if table.constraints and not exclusions.may_be_dropped_early(table.keys):
             yield f"ALTER TABLE {table.name} DROP CONSTRAINT {self.chance.choice(table.constraints)}"
 
     def create_index(self, table: Table) -> Iterator[str]:
