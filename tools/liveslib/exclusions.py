@@ -135,7 +135,7 @@ DIFFERENCES = [
     Exclusion("mysql.md, accepted: SET c = DEFAULT without a default", " = DEFAULT", "^1364: ", SUCCESS),
     Exclusion("MariaDB makes the largest bigint of a larger float", re.escape(FLOAT_TO_BIGINT), SUCCESS, "^1264: "),
     Exclusion("mysql.md, checks: MariaDB's ALTER refuses stored zero dates", "^ALTER ", "^1292: .* '0000-00-00", SUCCESS),
-    Exclusion("an internal error of PostgreSQL is no answer to compare with", reference="^(XX000: |42804: attribute .* wrong type)"),
+    Exclusion("an internal error of PostgreSQL is no answer", reference="^(XX000: |42804: attribute .* wrong type)"),
     Exclusion(
         "mysql.md, accepted: what only MariaDB refuses",
         "^(CREATE|ALTER) ", "^(1071|1075|1170|1830|1832|1833|1846|1901|1903): ", SUCCESS),
