@@ -57,11 +57,11 @@ let package = Package(
   name: "kunlog",
   products: [.executable(name: "kunlog", targets: ["kunlog"])],
   dependencies: [
-    .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0"),
-    .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-    .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-    .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-    .package(url: "https://github.com/LebJe/TOMLKit", from: "0.6.0"),
+    .package(url: "https://github.com/apple/swift-protobuf", .upToNextMinor(from: "1.39.0")),
+    .package(url: "https://github.com/apple/swift-argument-parser", .upToNextMinor(from: "1.8.2")),
+    .package(url: "https://github.com/apple/swift-log", .upToNextMinor(from: "1.16.2")),
+    .package(url: "https://github.com/apple/swift-collections", .upToNextMinor(from: "1.6.0")),
+    .package(url: "https://github.com/LebJe/TOMLKit", .upToNextMinor(from: "0.6.0")),
   ],
   targets: [
     area(
@@ -73,7 +73,6 @@ let package = Package(
         target("ProtocolGRPC", [protobuf], unoptimized),
         target("Metrics"),
         target("Monitoring", ["EventLoop", "Metrics", logging]),
-        target("AccessControl", ["EventLoop", "Metadata", "RPC", logging]),
         .systemLibrary(name: "CLibUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         .target(name: "CBuild", cSettings: [.define("KUNLOG_COMMIT", to: "\"\(commit)\"")]),
@@ -98,13 +97,6 @@ let package = Package(
             "Raft", "ReplicaCore", "SegmentedLog", "LogStore", "EventLoop", "Metrics", "RPC", "ProtocolRaft", protobuf,
             logging,
           ]),
-        target(
-          "ReplicationGroup",
-          [
-            "MetadataRPC",
-            "AccessControl", "EventLoop", "Metadata", "MetadataWire", "ProtocolMetadata", "RPC", "Raft", "Replica",
-            "SQLTypes", "SegmentedLog", logging,
-          ]),
         target("ProtocolRaft", [protobuf]),
         tests("LogStoreTests", ["EventLoop", "LogStore", "Raft", "SegmentedLog"]),
         tests("RaftTests", ["Raft"], resources: [.copy("Traces")]),
@@ -113,6 +105,13 @@ let package = Package(
           "ReplicaTests",
           ["EventLoop", "LogStore", "ReplicaCore", "SegmentedLog", "Raft", "Replica", "RPC", "ProtocolRaft"]),
         tests("SegmentedLogTests", ["Raft", "SegmentedLog"]),
+      ]),
+    area(
+      "Values",
+      [
+        target("SQLTypes", ["BinaryCoding"]),
+        target("MySQLValues", ["BinaryCoding", "SQLTypes"]),
+        tests("SQLTypesTests", ["SQLTypes"]),
       ]),
     area(
       "Metadata",
@@ -132,6 +131,14 @@ let package = Package(
             "ReplicationGroup", "SegmentedLog", "LogStore", "EventLoop", "RPC", "SQLTypes", logging,
           ]),
         target("MetadataWire", ["BinaryCoding", "Metadata", "ProtocolMetadata", "SQLTypes", hashTrees, protobuf]),
+        target("AccessControl", ["EventLoop", "Metadata", "RPC", logging]),
+        target(
+          "ReplicationGroup",
+          [
+            "MetadataRPC",
+            "AccessControl", "EventLoop", "Metadata", "MetadataWire", "ProtocolMetadata", "RPC", "Raft", "Replica",
+            "SQLTypes", "SegmentedLog", logging,
+          ]),
         target("MetadataRPC", ["ProtocolMetadata", "RPC"]),
         target("ProtocolMetadata", [protobuf]),
         target("ProtocolEtcd", [protobuf]),
@@ -156,10 +163,8 @@ let package = Package(
     area(
       "SQL",
       [
-        target("SQLTypes", ["BinaryCoding"]),
         target("SQLTree", ["SQLTypes"]),
         target("SQLParser", ["SQLTree", "SQLTypes", "CPgQuery"]),
-        target("MySQLValues", ["BinaryCoding", "SQLTypes"]),
         target("MySQLParser", ["MySQLValues", "SQLTree", "SQLTypes"]),
         target("SQLPlan", ["MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"]),
         target("SQLite", ["MySQLValues", "SQLTypes", "CICU", "CSQLite"]),
@@ -170,7 +175,6 @@ let package = Package(
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         tests("SQLParserTests", ["SQLParser"]),
         tests("SQLPlanTests", ["Metadata", "MySQLValues", "SQLParser", "SQLPlan", "SQLTypes", "SQLite", hashTrees]),
-        tests("SQLTypesTests", ["SQLTypes"]),
         tests("SQLiteTests", ["SQLite", "SQLTypes"]),
       ]),
     area(
@@ -236,7 +240,6 @@ let package = Package(
             "ProtocolStorage",
             logging,
           ], unoptimized),
-        target("Coordination", ["Metadata", "SQLTypes"]),
         target(
           "Backup",
           [
@@ -247,9 +250,10 @@ let package = Package(
         target("ProtocolOperations", [protobuf], unoptimized),
         tests("ClusterTests", ["kunlog"], exclude: ["Clients", "Clusters", "Releases"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
-        tests("CoordinationTests", ["Coordination", "Metadata", "SQLTypes"]),
       ]),
     [
+      target("Coordination", ["Metadata", "SQLTypes"]),
+      tests("CoordinationTests", ["Coordination", "Metadata", "SQLTypes"]),
       target(
         "Simulator",
         ["Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes", hashTrees]),
