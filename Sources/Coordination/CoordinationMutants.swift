@@ -1,4 +1,4 @@
-/// Deliberate bugs in the state machines of transactions, to prove that the simulator finds them (docs/simulator.md). None
+/// Deliberate bugs in the state machines of transactions, to prove that the simulator finds them (docs/testing/simulator.md). None
 /// in production.
 package struct CoordinationMutants: OptionSet, Sendable {
   package let rawValue: UInt32

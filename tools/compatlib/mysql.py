@@ -1,7 +1,7 @@
 """Compares the answers through MySQL's protocol with MariaDB's: columns, rows, counts, insert ids, error numbers.
 
 Each file of mysql_cases has a statement per line and runs in an empty database. `-- differs: why` ends the line of a known
-difference; docs/mysql.md names them all. Queries run a second time as prepared statements, in the binary protocol.
+difference; docs/reference/mysql.md names them all. Queries run a second time as prepared statements, in the binary protocol.
 What dump.sql leaves in MariaDB goes to Kunlog and back by mysqldump.
 """
 

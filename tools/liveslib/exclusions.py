@@ -72,7 +72,7 @@ REFUSALS = [
     Exclusion("mysql.md, refused: a change of a partition key", kunlog="^1105: cannot (alter|drop) column .* of the partition key"),
     Exclusion("sql.md and mysql.md, refused: some moves between partitions", kunlog="^(0A000|1235): this statement cannot move"),
     Exclusion("mysql.md, refused: dropping a referenced key", " DROP (INDEX|PRIMARY)", kunlog="^1451: cannot drop .* depends on"),
-    Exclusion("scale-out.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
+    Exclusion("placement.md: a mirror table has a primary key", kunlog="^0A000: mirror tables without a primary key"),
     Exclusion(
         "sql.md, Types: keys of types with several texts for one value; arrays as partition keys",
         kunlog="^0A000: .*(keys of|unique indexes over) type"),

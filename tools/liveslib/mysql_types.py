@@ -1,4 +1,4 @@
-"""The types that docs/mysql.md lists, with their values and expressions. Names are as information_schema gives them."""
+"""The types that docs/reference/mysql.md lists, with their values and expressions. Names are as information_schema gives them."""
 
 import random
 

@@ -1,4 +1,4 @@
-"""The types that docs/sql.md lists, with their values and expressions. Names are as format_type() gives them."""
+"""The types that docs/reference/sql.md lists, with their values and expressions. Names are as format_type() gives them."""
 
 import random
 from dataclasses import replace

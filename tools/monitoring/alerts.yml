@@ -251,4 +251,4 @@ groups:
         labels: {severity: page}
         annotations:
           summary: The replicas of a tablet differ, and were not repaired
-          action: kunlog shard verify shows what each holds; see docs/repair.md.
+          action: kunlog shard verify shows what each holds; see docs/guides/repair.md.

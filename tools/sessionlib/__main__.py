@@ -1,7 +1,7 @@
 """Random transactions by real SQL through many sessions, while processes of the cluster are killed; every answer is checked.
 
 Starts a quick start of its own in --data, and ends with status 0 where all was right, with 1 and the history around the fault where
-something was not. docs/sessions.md tells how to read that.
+something was not. docs/testing/sessions.md tells how to read that.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
 /// Deliberate bugs that the simulator can inject into the replica's core, to prove that it would find them
-/// (docs/simulator.md). None in production.
+/// (docs/testing/simulator.md). None in production.
 package struct ReplicaMutants: OptionSet, Sendable {
   package let rawValue: UInt32
   package init(rawValue: UInt32) { self.rawValue = rawValue }

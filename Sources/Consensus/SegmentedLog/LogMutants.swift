@@ -1,4 +1,4 @@
-/// Deliberate bugs of the log, to prove that the simulator finds them (docs/simulator.md). None in production.
+/// Deliberate bugs of the log, to prove that the simulator finds them (docs/testing/simulator.md). None in production.
 package struct LogMutants: OptionSet, Sendable {
   package let rawValue: UInt32
   package init(rawValue: UInt32) { self.rawValue = rawValue }

@@ -1,4 +1,4 @@
-/// Deliberate bugs that the simulator can enable in this module, to prove that it finds them (docs/simulator.md).
+/// Deliberate bugs that the simulator can enable in this module, to prove that it finds them (docs/testing/simulator.md).
 package struct MetadataMutants: OptionSet, Sendable {
   package let rawValue: UInt32
   package init(rawValue: UInt32) { self.rawValue = rawValue }

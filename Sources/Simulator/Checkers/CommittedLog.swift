@@ -1,7 +1,7 @@
 import Metadata
 import Raft
 
-/// The agreed history: the committed entries and the records among them, as they became known (docs/simulator.md, 2, 4,
+/// The agreed history: the committed entries and the records among them, as they became known (docs/testing/simulator.md, 2, 4,
 /// 7 and 8). All operations take constant time.
 struct CommittedLog {
   /// A record of the committed log.

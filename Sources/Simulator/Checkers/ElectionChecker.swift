@@ -1,6 +1,6 @@
 import Raft
 
-/// Checks that each term has at most one leader (docs/simulator.md, 1).
+/// Checks that each term has at most one leader (docs/testing/simulator.md, 1).
 struct ElectionChecker {
   // The leader's id by term. Terms rise in small steps.
   private var leaders: [MemberID] = []

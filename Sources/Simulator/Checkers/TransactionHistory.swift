@@ -1,7 +1,7 @@
 import Coordination
 import Metadata
 
-/// What transactions did, what their clients were told, and their outcome on each shard (docs/simulator.md, 13).
+/// What transactions did, what their clients were told, and their outcome on each shard (docs/testing/simulator.md, 13).
 /// Checked during the run where possible, and as a whole at the end.
 struct TransactionHistory {
   enum Status {

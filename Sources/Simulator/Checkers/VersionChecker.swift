@@ -1,6 +1,6 @@
 import Metadata
 
-/// Checks that each request is applied once, and that each expected version has one winner (docs/simulator.md, 10).
+/// Checks that each request is applied once, and that each expected version has one winner (docs/testing/simulator.md, 10).
 struct VersionChecker {
   private struct Request {
     var expected: Client.Expected?

@@ -3,7 +3,7 @@ import MetadataLog
 import Raft
 import ReplicaCore
 
-/// The invariants of docs/simulator.md, checked whenever an event could break them. Each check takes constant time,
+/// The invariants of docs/testing/simulator.md, checked whenever an event could break them. Each check takes constant time,
 /// except at rare events.
 extension World {
   /// Checks a node's visible state after each of its events.
@@ -382,7 +382,7 @@ extension World {
     transactions?.checkEnd()
   }
 
-  /// A periodic check that nothing grows without bound (docs/simulator.md, 16).
+  /// A periodic check that nothing grows without bound (docs/testing/simulator.md, 16).
   func checkBounds() {
     for node in nodes where node.isAlive {
       if node.waiters.count > 5_000 { violated("16 bounded", "\(node.waiters.count) requests wait at node \(node.id)") }

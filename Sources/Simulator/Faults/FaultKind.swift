@@ -1,4 +1,4 @@
-/// The kinds of fault (docs/simulator.md). Each run uses a random subset, each with a random frequency.
+/// The kinds of fault (docs/testing/simulator.md). Each run uses a random subset, each with a random frequency.
 package enum FaultKind: UInt8, CaseIterable, Sendable {
   // Network: per message.
   case drop, duplicate, replay, delay

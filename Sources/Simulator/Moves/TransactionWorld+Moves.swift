@@ -1,7 +1,7 @@
 import Coordination
 import Metadata
 
-/// Moves tablets, pauses and reverses moves, injects faults at their steps, checks invariant 14 of docs/simulator.md.
+/// Moves tablets, pauses and reverses moves, injects faults at their steps, checks invariant 14 of docs/testing/simulator.md.
 extension TransactionWorld {
   // MARK: The operator
 

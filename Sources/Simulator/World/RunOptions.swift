@@ -35,7 +35,7 @@ package struct RunOptions: Sendable {
 package struct Violation: Sendable, Equatable, CustomStringConvertible {
   /// Virtual time, in microseconds.
   package var time: UInt64
-  /// The invariant, with its number in docs/simulator.md if it has one.
+  /// The invariant, with its number in docs/testing/simulator.md if it has one.
   package var invariant: String
   /// What was observed.
   package var text: String

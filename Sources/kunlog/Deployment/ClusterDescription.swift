@@ -2,7 +2,7 @@ import ArgumentParser
 import Metadata
 import TOMLKit
 
-/// What an operator wants: machines, and which of them run which nodes. docs/install.md has the file's format.
+/// What an operator wants: machines, and which of them run which nodes. docs/guides/install.md has the file's format.
 struct ClusterDescription {
   struct Shard {
     var machines: [String]

@@ -46,11 +46,12 @@ struct AccessPolicyTests {
     #expect(
       AccessPolicy.refusal(shard, compute)
         == "compute-1 (compute node 101) may not append CreateShard: that is for manager, admin and operator. "
-        + "Use a certificate or token of another role (docs/security.md; kunlog cert show FILE tells the role of one).")
+        + "Use a certificate or token of another role (docs/guides/security.md; kunlog cert show FILE tells the role of one)."
+    )
     #expect(
       AccessPolicy.refusal(node(1, .meta), reader)
         == "auditor (reader) may not append RegisterNode: that is for admin and operator (and, for its own node, meta, "
-        + "storage, compute and manager). Use a certificate or token of another role (docs/security.md; kunlog cert show "
+        + "storage, compute and manager). Use a certificate or token of another role (docs/guides/security.md; kunlog cert show "
         + "FILE tells the role of one).")
   }
 

@@ -133,7 +133,7 @@ struct MySQLVariables: Sendable {
     binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=1 innodb_file_per_table=ON
     """)
 
-  /// docs/mysql.md says which of them have an effect. Clients set the others as a matter of course.
+  /// docs/reference/mysql.md says which of them have an effect. Clients set the others as a matter of course.
   private static let defaults = table(
     """
     autocommit=ON big_tables=OFF character_set_client=utf8mb4 character_set_connection=utf8mb4 character_set_results=utf8mb4

@@ -29,7 +29,7 @@ struct AccessTokenCreate: AsyncParsableCommand {
   @Option(name: .long, help: "Whose it is: letters, digits, '.', '_' and '-', 64 at most.")
   var name: String
 
-  @Option(name: .long, help: "admin, operator or reader: see docs/security.md.")
+  @Option(name: .long, help: "admin, operator or reader: see docs/guides/security.md.")
   var role = "reader"
 
   @Option(name: .long, help: "How long it is good for: 90m, 12h, 30d, or never.")

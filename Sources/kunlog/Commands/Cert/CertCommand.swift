@@ -146,7 +146,7 @@ struct CertOperator: AsyncParsableCommand {
   @Option(name: .long, help: "Who it is: letters, digits, '.', '_' and '-', 64 at most.")
   var name: String
 
-  @Option(name: .long, help: "admin, operator or reader: see docs/security.md.")
+  @Option(name: .long, help: "admin, operator or reader: see docs/guides/security.md.")
   var role = "operator"
 
   func run() async throws {

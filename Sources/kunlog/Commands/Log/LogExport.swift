@@ -9,7 +9,7 @@ struct LogExport: AsyncParsableCommand {
     commandName: "export", abstract: "Write the history into an SQLite database or a file of JSON lines.",
     discussion: """
       A file that is there already is continued from its last record, once that is found to be a record of this log. Queries to \
-      begin with are in docs/audit.md.
+      begin with are in docs/guides/audit.md.
       """)
 
   @OptionGroup var cluster: ClusterOptions

@@ -13,7 +13,7 @@ struct MetaRestoreCommand: AsyncParsableCommand {
       The new group is another cluster with an id of its own: nodes of the old one are refused by it, and the log's first new \
       record says from which cluster, index and hash it comes. Where only a majority of the meta nodes is lost and one is left, \
       'kunlog meta recover' keeps more.
-      Rows are not in a backup: docs/audit.md says what becomes of storage nodes.
+      Rows are not in a backup: docs/guides/backup.md says what becomes of storage nodes.
       """)
 
   @Option(

@@ -14,7 +14,7 @@ enum QuickstartGreeting {
       layout.mysqlPort.map { "  mysql -h \(host) -P \($0) -u abc -pabc public" }
         ?? "  (MySQL's clients need a start with --mysql-port.)", at: 2)
     if let port = layout.metricsPort {
-      lines.append("  curl http://\(host):\(port)/metrics      # of meta-1; docs/monitoring.md")
+      lines.append("  curl http://\(host):\(port)/metrics      # of meta-1; docs/guides/monitoring.md")
     }
     lines.append(isDetached ? "  kunlog quickstart stop --data \(directory.path)" : "Ctrl-C stops everything.")
     return lines.joined(separator: "\n")

@@ -12,7 +12,7 @@ struct RebalanceCommand: AsyncParsableCommand {
       Counts the bytes of each table and partition, and its reads and writes, which are measured for a moment (--seconds). Nothing is \
       moved where no two shards differ by more than 30 % of the mean, or where no table is small enough to make them more even.
 
-      Tables go to shards of their class first (shard_class, cold_after; docs/scale-out.md), and are evened out among those.
+      Tables go to shards of their class first (shard_class, cold_after; docs/guides/placement.md), and are evened out among those.
 
       --automatic on lets the cluster's manager do it by itself, with averages over half a minute, some moves at a time \
       (--migrations).
@@ -40,7 +40,7 @@ struct RebalanceCommand: AsyncParsableCommand {
 
   enum Switch: String, ExpressibleByArgument { case on, off }
 
-  /// The highest copy rate of a move (docs/scale-out.md).
+  /// The highest copy rate of a move (docs/guides/scale-out.md).
   private static let bytesPerSecond = 48_000_000.0
   private static let movesShown = 40
 

@@ -1,4 +1,4 @@
-"""Follows docs/install.md on machines that are namespaces: machines.py KUNLOG, or (as root) machines.py PACKAGE.deb
+"""Follows docs/guides/install.md on machines that are namespaces: machines.py KUNLOG, or (as root) machines.py PACKAGE.deb
 
 With a program, the lines that install the package are left out. `ssh` is a script that enters a machine's namespaces.
 """
@@ -28,7 +28,7 @@ if os.getpid() != 1:
         )
 
 home = pathlib.Path.cwd()
-guide = (pathlib.Path(__file__).parents[4] / "docs/install.md").read_text()
+guide = (pathlib.Path(__file__).parents[4] / "docs/guides/install.md").read_text()
 description, first, replacement = re.findall(r"```\w+\n(.*?)```", guide, re.S)
 os.environ.update(HOME=str(home), PATH=f"{home}/bin:{os.environ['PATH']}:/usr/sbin:/sbin")
 os.environ.pop("KUNLOG_DATA", None)

@@ -8,7 +8,7 @@ Usage: moving.py --port PORT [--seconds 20] [--until-file FILE] [--connections 1
        [--partitions N] [--group]
 With --kills, statements may fail as they may when processes die (connection lost, 40001, 08xxx): they are tried again or counted as
 unknown. With --partitions N all tables begin on shard 1, and `moving` has N partitions; a transaction of several statements that is
-rolled back with 40001, as docs/scale-out.md says it may be, is repeated. With --group `moving` and `counter` are a table group. Prints one JSON line; exit status 1 where something does not hold.
+rolled back with 40001, as docs/guides/scale-out.md says it may be, is repeated. With --group `moving` and `counter` are a table group. Prints one JSON line; exit status 1 where something does not hold.
 """
 import argparse
 import asyncio
