@@ -164,9 +164,7 @@ extension SessionMachine {
       } catch {
         // Adds the parameter's number, which the type's own error does not know.
         var error = error
-        if error.sqlState == .invalidBinaryRepresentation, error.message == "incorrect binary data format" {
-          error.message += " in bind parameter \(index + 1)"
-        }
+        if error.cause == .malformedBinary { error.message += " in bind parameter \(index + 1)" }
         throw error
       }
     }

@@ -47,8 +47,9 @@ extension Rejection {
 
   /// Converts from protobuf.
   package init(wire: Kunlog_Metadata_V1_Rejected) {
+    // The message has no field for the cause.
     self.init(
       SQLState(rawValue: wire.sqlState), wire.message, detail: wire.detail.isEmpty ? nil : wire.detail,
-      hint: wire.hint.isEmpty ? nil : wire.hint)
+      hint: wire.hint.isEmpty ? nil : wire.hint, cause: wire.detail == Self.openDefinitions ? .openDefinitions : nil)
   }
 }

@@ -153,7 +153,7 @@ extension Analyzer {
   /// 42P18 if a parameter's type could not be inferred.
   func checkParameters() throws(SQLError) {
     for (index, type) in parameterTypes.enumerated() where type.oid == SQLType.unknown.oid {
-      throw failure(.indeterminateDatatype, "could not determine data type of parameter $\(index + 1)")
+      throw .untypedParameter(at: index)
     }
   }
 }

@@ -100,12 +100,9 @@ package struct KeyLookup: Sendable {
     case find
     /// Lock the row and return nothing.
     case lock
-    /// Fail with 23503 and `missingRow` if there is no row.
+    /// Fail with 23503 if there is no row. Clients never see that error.
     case require
   }
-
-  /// Clients never see this message.
-  package static let missingRow = "a referenced row is missing"
 
   /// nil if the table no longer exists.
   package init?(_ key: ForeignKeyDefinition, image: Image, _ purpose: Purpose = .find) {
@@ -138,7 +135,7 @@ package struct KeyLookup: Sendable {
     case .require:
       parts = [
         .text("SELECT CASE WHEN EXISTS (SELECT 1 FROM "), .table(0),
-        .text(" WHERE \(tests)) THEN 1 ELSE pg_raise('23503', '\(missingRow)') END"),
+        .text(" WHERE \(tests)) THEN 1 ELSE pg_raise('23503', 'a referenced row is missing') END"),
       ]
     }
     return SQLTemplate(parts: parts, parameters: [], columnCount: purpose == .find ? names.count : 0)

@@ -87,16 +87,17 @@ enum SQLErrorText {
 
   static func encode(_ error: SQLError) -> String {
     // A message may quote values that contain the mark. A zero byte would end the C string.
-    let fields = [error.sqlState.rawValue, error.message, error.detail ?? "", error.hint ?? ""]
+    let fields = [error.sqlState.rawValue, error.message, error.detail ?? "", error.hint ?? "", error.cause?.rawValue ?? ""]
     return fields.reduce(into: "") { $0 += mark + $1.replacing(mark, with: "").replacing("\0", with: "") }
   }
 
   static func decode(_ message: String) -> SQLError? {
     guard message.hasPrefix(mark) else { return nil }
     let fields = message.split(separator: mark, omittingEmptySubsequences: false).dropFirst().map(String.init)
-    guard fields.count == 4 else { return nil }
+    guard fields.count == 5 else { return nil }
     return SQLError(
       SQLState(rawValue: fields[0]), fields[1], detail: fields[2].isEmpty ? nil : fields[2],
-      hint: fields[3].isEmpty ? nil : fields[3])
+      hint: fields[3].isEmpty ? nil : fields[3]
+    ).caused(by: SQLError.Cause(rawValue: fields[4]))
   }
 }

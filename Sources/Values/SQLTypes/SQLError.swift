@@ -1,6 +1,16 @@
 /// An error as sent to a PostgreSQL client: SQLSTATE, message and the optional fields of an ErrorResponse
 /// (PostgreSQL 15 manual, 55.8).
 package struct SQLError: Error, Sendable, Hashable {
+  /// Identifies errors that the server reacts to and that share their SQLSTATE with others. Shards send the raw values.
+  package enum Cause: String, Sendable {
+    /// The transaction was rolled back because one of its tables moves. A retry can succeed.
+    case tableMoved = "table_moved"
+    /// Definitions of another open transaction are in the way. A retry can succeed once it has ended.
+    case openDefinitions = "open_definitions"
+    /// Bytes are not a value in a type's binary format.
+    case malformedBinary = "malformed_binary"
+  }
+
   private struct Fields: Hashable {
     var sqlState: SQLState
     var message: String
@@ -11,8 +21,12 @@ package struct SQLError: Error, Sendable, Hashable {
   /// The fields are behind one reference. Every `try` would otherwise have code that copies them all.
   private final class Box: Sendable {
     let fields: Fields
+    let cause: Cause?
+    let parameterIndex: Int?
 
-    init(_ fields: Fields) { self.fields = fields }
+    init(_ fields: Fields, cause: Cause? = nil, parameterIndex: Int? = nil) {
+      (self.fields, self.cause, self.parameterIndex) = (fields, cause, parameterIndex)
+    }
   }
 
   private var box: Box
@@ -20,9 +34,10 @@ package struct SQLError: Error, Sendable, Hashable {
   private mutating func change(_ body: (inout Fields) -> Void) {
     var fields = box.fields
     body(&fields)
-    box = Box(fields)
+    box = Box(fields, cause: cause, parameterIndex: parameterIndex)
   }
 
+  /// Errors are equal if clients see the same.
   package static func == (left: SQLError, right: SQLError) -> Bool { left.box.fields == right.box.fields }
   package func hash(into hasher: inout Hasher) { hasher.combine(box.fields) }
 
@@ -86,6 +101,10 @@ package struct SQLError: Error, Sendable, Hashable {
     get { box.fields.routine }
     set { change { $0.routine = newValue } }
   }
+  /// What the server decides by, instead of the message. Clients do not see it.
+  package var cause: Cause? { box.cause }
+  /// The index of the parameter whose type could not be inferred, from 0. Clients do not see it.
+  package var parameterIndex: Int? { box.parameterIndex }
 
   /// Makes an error from its code and message, with optional fields.
   @inline(never)
@@ -106,7 +125,22 @@ package struct SQLError: Error, Sendable, Hashable {
 
   /// A shard has rolled a transaction back because a move could not wait for it any longer.
   package static let heldMovingTable = SQLError(
-    .serializationFailure, "the transaction held a table that moves to another shard", hint: "Retry the transaction.")
+    .serializationFailure, "the transaction held a table that moves to another shard", hint: "Retry the transaction."
+  ).caused(by: .tableMoved)
+
+  /// 42P18: the type of the parameter with this index could not be inferred.
+  package static func untypedParameter(at index: Int) -> SQLError {
+    var error = SQLError(.indeterminateDatatype, "could not determine data type of parameter $\(index + 1)")
+    error.box = Box(error.box.fields, parameterIndex: index)
+    return error
+  }
+
+  /// The same error with this cause.
+  package func caused(by cause: Cause?) -> SQLError {
+    var copy = self
+    copy.box = Box(box.fields, cause: cause, parameterIndex: parameterIndex)
+    return copy
+  }
 
   /// The same error with a position, unless it already has one.
   package func at(_ position: Int?) -> SQLError {

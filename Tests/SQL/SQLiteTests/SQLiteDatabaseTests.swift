@@ -26,15 +26,16 @@ struct SQLiteDatabaseTests {
     #expect(missing?.sqlError.sqlState == .notNullViolation)
   }
 
-  @Test("a function's error arrives with its SQLSTATE")
+  @Test("a function's error arrives with its SQLSTATE and cause")
   func functionError() throws {
     let database = try SQLiteDatabase(.memory)
     let function = ScalarFunction("boom", 0) { _, _ throws(SQLError) in
-      throw SQLError(.divisionByZero, "division by zero", hint: "Do not.")
+      throw SQLError(.divisionByZero, "division by zero", hint: "Do not.").caused(by: .tableMoved)
     }
     try database.register(function, context: SessionContext())
     let error = #expect(throws: SQLiteError.self) { try database.query("SELECT boom()") }
     #expect(error?.sqlError == SQLError(.divisionByZero, "division by zero", hint: "Do not."))
+    #expect(error?.sqlError.cause == .tableMoved)
   }
 
   @Test("a progress handler ends a statement")

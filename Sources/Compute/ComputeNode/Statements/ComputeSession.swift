@@ -183,7 +183,7 @@ final class ComputeSession: SessionBackend {
         if !result.isUnderWay { finish(scope) }
         return result
       } catch {
-        guard repeats > 0, !routines.hasCommitted, error.message == SQLError.heldMovingTable.message else {
+        guard repeats > 0, !routines.hasCommitted, error.cause == .tableMoved else {
           finish(scope)
           throw shown(error, scope)
         }

@@ -52,7 +52,14 @@ enum StorageMessages {
   static func error(_ failure: Kunlog_Storage_V1_SQLFailure) -> SQLError {
     SQLError(
       SQLState(rawValue: failure.sqlState), failure.message, detail: failure.detail.isEmpty ? nil : failure.detail,
-      hint: failure.hint.isEmpty ? nil : failure.hint)
+      hint: failure.hint.isEmpty ? nil : failure.hint
+    ).caused(by: cause(of: failure))
+  }
+
+  private static func cause(of failure: Kunlog_Storage_V1_SQLFailure) -> SQLError.Cause? {
+    // Older storage nodes send no cause, only this message.
+    if failure.message == "the transaction held a table that moves to another shard" { return .tableMoved }
+    return SQLError.Cause(rawValue: failure.constraintKind)
   }
 
   static func failure(_ failure: Kunlog_Storage_V1_SQLFailure) -> ShardFailure {

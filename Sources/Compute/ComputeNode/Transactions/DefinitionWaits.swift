@@ -34,7 +34,7 @@ extension ComputeSession {
     do {
       return try await appendAtOnce(commands, preconditions: preconditions)
     } catch {
-      guard error.detail == Rejection.openDefinitions else { throw error }
+      guard error.cause == .openDefinitions else { throw error }
       let request = AppendRequest(principal: user, commands: commands)
       let image = services.metadata.image
       holder = image.transactions.definitions.keys.sorted().first { other in
@@ -58,7 +58,7 @@ extension ComputeSession {
       do {
         return try await statement()
       } catch {
-        guard error.detail == Rejection.openDefinitions, transaction?.definitionCount ?? 0 == count else { throw error }
+        guard error.cause == .openDefinitions, transaction?.definitionCount ?? 0 == count else { throw error }
         try await waitForHolder(scope, since: startedAt)
         transactions.beginImplicitly()
       }

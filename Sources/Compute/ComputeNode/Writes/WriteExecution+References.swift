@@ -24,7 +24,7 @@ extension WriteExecution {
       try await send(fragments + lookups, &outcome, scope, mayCommit: true)
     } catch {
       // The steps find out which key is missing, or find it with a transaction that has just committed.
-      guard case .failed(let failure) = error, failure.message == KeyLookup.missingRow else { throw error }
+      guard case .failed(let failure) = error, failure.sqlState == .foreignKeyViolation else { throw error }
       return nil
     }
     outcome.keys = nil

@@ -153,12 +153,9 @@ struct WritesInWith {
         }
         return analyzed
       } catch {
-        guard error.sqlState == .indeterminateDatatype, let number = error.message.split(separator: "$").last,
-          let index = Int(number), !foreign.contains(index - 1)
-        else { throw error }
-        foreign.insert(index - 1)
-        while tried.count < index { tried.append(0) }
-        tried[index - 1] = SQLType.text.oid
+        guard let index = error.parameterIndex, foreign.insert(index).inserted else { throw error }
+        while tried.count <= index { tried.append(0) }
+        tried[index] = SQLType.text.oid
       }
     }
   }

@@ -102,7 +102,7 @@ extension Decision {
       throw Rejection(
         .lockNotAvailable, "could not obtain lock on \(name.map { "\"\($0)\"" } ?? "object \(object)")",
         detail: Rejection.openDefinitions,
-        hint: "Repeat the statement once that transaction has ended.")
+        hint: "Repeat the statement once that transaction has ended.", cause: .openDefinitions)
     }
   }
 }
@@ -134,7 +134,7 @@ extension Command {
 }
 
 extension Rejection {
-  /// The detail of refusals that end with another transaction.
+  /// The detail of refusals that end with another transaction. Nodes recognize them by it, so it must not change.
   package static let openDefinitions = "Definitions of a transaction that has not ended yet concern it."
 }
 

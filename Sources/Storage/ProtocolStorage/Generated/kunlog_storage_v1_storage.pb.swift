@@ -668,7 +668,7 @@ package nonisolated struct Kunlog_Storage_V1_SQLFailure: Sendable {
 
   /// For constraint violations: the kind ("unique", "not_null", "check", "primary_key", "index"), the tablet, the
   /// columns or the constraint's name (for "index": the index's number) as the engine reports them, and the index of the
-  /// parameter row.
+  /// parameter row. Other errors may have their cause as the kind ("table_moved").
   package var constraintKind: String = String()
 
   package var tabletID: UInt64 = 0

@@ -13,6 +13,7 @@ enum Failures {
       $0.message = error.message
       $0.detail = error.detail ?? ""
       $0.hint = error.hint ?? ""
+      $0.constraintKind = error.cause?.rawValue ?? ""
       $0.transactionLost = isTransactionLost
     }
   }

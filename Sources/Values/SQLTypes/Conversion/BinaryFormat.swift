@@ -116,6 +116,7 @@ package enum BinaryFormat {
   }
 
   static let invalid = SQLError(.invalidBinaryRepresentation, "incorrect binary data format")
+    .caused(by: .malformedBinary)
 
   static func text(_ bytes: [UInt8]) throws(SQLError) -> String {
     guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
