@@ -41,27 +41,56 @@ package struct SQLiteError: Error, Sendable, Equatable, CustomStringConvertible 
   /// Whether a constraint is violated.
   package var isConstraintViolation: Bool { code == SQLITE_CONSTRAINT }
 
-  /// The error for a client. The caller should reword constraint violations, because it knows the names in the catalog.
-  package var sqlError: SQLError {
-    if let functionError { return functionError }
-    switch extendedCode {
-    case kunlogUniqueCode, kunlogPrimaryKeyCode, kunlogRowIDCode: return SQLError(.uniqueViolation, message)
-    case kunlogNotNullCode: return SQLError(.notNullViolation, message)
-    case kunlogCheckCode: return SQLError(.checkViolation, message)
-    case kunlogForeignKeyCode: return SQLError(.foreignKeyViolation, message)
-    default: break
+  /// The kinds of SQLite's constraints.
+  package enum Constraint: Sendable {
+    case check, foreignKey, notNull, primaryKey, unique
+  }
+
+  /// The kind of constraint that is violated; nil for other errors.
+  package var violatedConstraint: Constraint? {
+    guard isConstraintViolation else { return nil }
+    // Swift does not import the macros SQLITE_CONSTRAINT_… (sqlite3.h, "Extended Result Codes"). 10 is the rowid.
+    return switch extendedCode >> 8 {
+    case 1: .check
+    case 3: .foreignKey
+    case 5: .notNull
+    case 6, 10: .primaryKey
+    case 8: .unique
+    default: nil
     }
-    switch code {
-    case SQLITE_INTERRUPT: return SQLError(.queryCanceled, "canceling statement due to user request")
-    case SQLITE_FULL: return SQLError(.diskFull, message)
-    case SQLITE_NOMEM: return SQLError(.outOfMemory, "out of memory")
-    case SQLITE_BUSY, SQLITE_LOCKED: return SQLError(.lockNotAvailable, message)
-    case SQLITE_TOOBIG: return SQLError(.programLimitExceeded, "value is too large: \(message)")
-    case SQLITE_IOERR, SQLITE_CANTOPEN: return SQLError(.ioError, message)
-    case SQLITE_CORRUPT, SQLITE_NOTADB: return SQLError(.dataCorrupted, message)
-    case SQLITE_READONLY: return SQLError(.readOnlySQLTransaction, message)
-    case SQLITE_ERROR where isLimit: return SQLError(.statementTooComplex, "statement is too complex: \(message)")
-    default: return SQLError(.internalError, message)
+  }
+
+  /// The error for a client, if the database is a temporary one.
+  package var sqlError: SQLError { sqlError(in: "the temporary database") }
+
+  /// The error for a client. The caller should reword constraint violations, because it knows the names in the catalog.
+  ///
+  /// - Parameter database: what messages call the database, such as "the tablet".
+  package func sqlError(in database: String) -> SQLError {
+    if let functionError { return functionError }
+    switch violatedConstraint {
+    case .check: return SQLError(.checkViolation, message)
+    case .foreignKey: return SQLError(.foreignKeyViolation, message)
+    case .notNull: return SQLError(.notNullViolation, message)
+    case .primaryKey, .unique: return SQLError(.uniqueViolation, message)
+    case nil: break
+    }
+    return switch code {
+    case SQLITE_INTERRUPT: SQLError(.queryCanceled, "canceling statement due to user request")
+    case SQLITE_FULL: SQLError(.diskFull, "could not write to \(database): no space left on device")
+    case SQLITE_NOMEM: SQLError(.outOfMemory, "out of memory")
+    case SQLITE_TOOBIG:
+      SQLError(.programLimitExceeded, "a value or a statement is too large for \(database): \(message)")
+    case SQLITE_CORRUPT, SQLITE_NOTADB: SQLError(.dataCorrupted, "\(database)'s file is damaged: \(message)")
+    case SQLITE_IOERR, SQLITE_CANTOPEN, SQLITE_PERM:
+      SQLError(.ioError, "could not access \(database)'s file: \(message)")
+    case SQLITE_READONLY: SQLError(.readOnlySQLTransaction, "cannot write in a read-only transaction")
+    case SQLITE_BUSY, SQLITE_LOCKED, SQLITE_PROTOCOL:
+      SQLError(.lockNotAvailable, "could not lock \(database)'s file: \(message)")
+    case SQLITE_MISMATCH: SQLError(.datatypeMismatch, "the value does not fit the column: \(message)")
+    case SQLITE_ERROR where message == "integer overflow": SQLError(.numericValueOutOfRange, "bigint out of range")
+    case SQLITE_ERROR where isLimit: SQLError(.statementTooComplex, "statement is too complex: \(message)")
+    default: SQLError(.internalError, "\(database) cannot run the statement: \(message)")
     }
   }
 
@@ -72,14 +101,6 @@ package struct SQLiteError: Error, Sendable, Equatable, CustomStringConvertible 
   }
 }
 
-// Swift does not import the macros of the extended codes.
-private let kunlogUniqueCode = SQLITE_CONSTRAINT | 8 << 8
-private let kunlogPrimaryKeyCode = SQLITE_CONSTRAINT | 6 << 8
-private let kunlogRowIDCode = SQLITE_CONSTRAINT | 10 << 8
-private let kunlogNotNullCode = SQLITE_CONSTRAINT | 5 << 8
-private let kunlogCheckCode = SQLITE_CONSTRAINT | 1 << 8
-private let kunlogForeignKeyCode = SQLITE_CONSTRAINT | 3 << 8
-
 /// Encodes a function's error as text, because SQLite passes on only a message. The fields are separated by a control
 /// character that SQLite's own messages never contain.
 enum SQLErrorText {
@@ -87,7 +108,9 @@ enum SQLErrorText {
 
   static func encode(_ error: SQLError) -> String {
     // A message may quote values that contain the mark. A zero byte would end the C string.
-    let fields = [error.sqlState.rawValue, error.message, error.detail ?? "", error.hint ?? "", error.cause?.rawValue ?? ""]
+    let fields = [
+      error.sqlState.rawValue, error.message, error.detail ?? "", error.hint ?? "", error.cause?.rawValue ?? "",
+    ]
     return fields.reduce(into: "") { $0 += mark + $1.replacing(mark, with: "").replacing("\0", with: "") }
   }
 

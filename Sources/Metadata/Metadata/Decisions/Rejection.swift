@@ -4,7 +4,9 @@ import SQLTypes
 package struct Rejection: Error, Sendable, Hashable {
   package let sqlError: SQLError
 
-  package init(_ sqlState: SQLState, _ message: String, detail: String? = nil, hint: String? = nil, cause: SQLError.Cause? = nil) {
+  package init(
+    _ sqlState: SQLState, _ message: String, detail: String? = nil, hint: String? = nil, cause: SQLError.Cause? = nil
+  ) {
     sqlError = SQLError(sqlState, message, detail: detail, hint: hint).caused(by: cause)
   }
 

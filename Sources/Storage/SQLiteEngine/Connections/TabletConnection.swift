@@ -81,10 +81,10 @@ final class TabletConnection: @unchecked Sendable {
       database = try SQLiteDatabase(path.map { .file($0) } ?? .memory, options: options)
       functions = hasFunctions ? try TabletFunctions(database) : nil
     } catch {
-      throw EngineFailure(error: error.sqlError, tabletID: tablet)
+      throw EngineFailure(error, tablet: tablet)
     }
     do throws(SQLiteError) { try database.execute(Self.settings(purpose)) } catch {
-      throw SQLiteFailure.failure(error, tablet: tablet)
+      throw EngineFailure(error, tablet: tablet)
     }
     handle = database.pointer
     openDatabase = database
@@ -200,7 +200,7 @@ final class TabletConnection: @unchecked Sendable {
     _ database: SQLiteDatabase, _ tablet: TabletID, _ columns: TabletColumns
   ) throws(EngineFailure) -> RowLocking {
     do throws(SQLiteError) { return try RowLocking(database, tablet, columns) } catch {
-      throw SQLiteFailure.failure(error, tablet: tablet)
+      throw EngineFailure(error, tablet: tablet)
     }
   }
 
@@ -301,8 +301,7 @@ final class TabletConnection: @unchecked Sendable {
   /// Converts an error of this connection.
   private func failure(_ error: SQLiteError) -> EngineFailure {
     if let full = fullRecorderFailure { return full }
-    if let error = error.functionError { return EngineFailure(error: error, tabletID: tablet) }
-    return SQLiteFailure.failure(error, tablet: tablet)
+    return EngineFailure(error, tablet: tablet)
   }
 
   /// Set if the transaction has changed more than it may.
@@ -438,7 +437,7 @@ struct TabletColumns {
         "SELECT name, pk FROM pragma_table_info('\(TabletSchema.tableName(tablet))') ORDER BY cid"
       ).all()
     } catch {
-      throw SQLiteFailure.failure(error, tablet: tablet)
+      throw EngineFailure(error, tablet: tablet)
     }
     let names = rows.map { $0[0].textValue ?? "" }
     let key = rows.indices.filter { rows[$0][1].integerValue ?? 0 > 0 }
