@@ -121,7 +121,8 @@ let package = Package(
         target(
           "MetadataClient",
           ["MetadataRPC", "Metadata", "MetadataWire", "Metrics", "ProtocolMetadata", "EventLoop", "RPC", logging]),
-        target("MetadataLog", ["BinaryCoding", "Metadata", "MetadataWire", "SQLTypes"]),
+        target("MetadataDecisions", ["Metadata", "SQLTypes"], unoptimized),
+        target("MetadataLog", ["BinaryCoding", "Metadata", "MetadataDecisions", "MetadataWire", "SQLTypes"]),
         target(
           "MetadataService",
           [
@@ -156,9 +157,9 @@ let package = Package(
             "Simulator",
           ],
           exclude: ["Network"]),
-        tests("MetadataTests", ["Metadata", "MetadataWire", "ProtocolMetadata", protobuf]),
-        tests("MetadataAuditTests", ["Metadata", "MetadataAudit", "SQLTypes"]),
-        tests("MetadataLogTests", ["Metadata", "MetadataLog", "MetadataWire", "SQLTypes"]),
+        tests("MetadataTests", ["Metadata", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf]),
+        tests("MetadataAuditTests", ["Metadata", "MetadataAudit", "MetadataDecisions", "SQLTypes"]),
+        tests("MetadataLogTests", ["Metadata", "MetadataDecisions", "MetadataLog", "MetadataWire", "SQLTypes"]),
       ]),
     area(
       "SQL",
@@ -211,7 +212,8 @@ let package = Package(
         target(
           "ComputeNode",
           [
-            "AccessControl", "Coordination", "EventLoop", "Metadata", "MetadataClient", "Metrics", "PostgresWire",
+            "AccessControl", "Coordination", "EventLoop", "Metadata", "MetadataClient", "MetadataDecisions", "Metrics",
+            "PostgresWire",
             "ProtocolStorage", "RPC", "SessionModel", "StorageModel", "StorageWire",
             "SQLRoutines", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SQLite", "TabletSQL", "COpenSSL", "CZlib",
             "OperationsWire", "ProtocolOperations", "MySQLParser", "MySQLValues", "MySQLWire", logging,
@@ -222,7 +224,8 @@ let package = Package(
         tests(
           "ComputeNodeTests",
           [
-            "ComputeNode", "Coordination", "EventLoop", "Metadata", "MetadataClient", "PostgresWire", "SQLite",
+            "ComputeNode", "Coordination", "EventLoop", "Metadata", "MetadataClient", "MetadataDecisions",
+            "PostgresWire", "SQLite",
             "SQLParser",
             "SQLPlan",
             "SQLTree", "SQLTypes", "SessionModel", "TabletSQL",
@@ -253,7 +256,7 @@ let package = Package(
       ]),
     [
       target("Coordination", ["Metadata", "SQLTypes"]),
-      tests("CoordinationTests", ["Coordination", "Metadata", "SQLTypes"]),
+      tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes"]),
       target(
         "Simulator",
         ["Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes", hashTrees]),
@@ -262,7 +265,7 @@ let package = Package(
         dependencies: [
           "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "COpenSSL", "EventLoop",
           "Metadata", "MetadataAudit",
-          "MetadataClient",
+          "MetadataClient", "MetadataDecisions",
           "MetadataLog", "MetadataRPC", "MetadataService", "MetadataWire", "Metrics", "Monitoring", "PostgresWire",
           "ProtocolEtcd",
           "ProtocolMetadata",

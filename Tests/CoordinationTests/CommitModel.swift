@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import MetadataDecisions
 import SQLTypes
 
 /// A number after another, from a seed.
@@ -282,7 +283,9 @@ struct CommitModel {
         events: events, previousHash: image.hash, hash: .zero))
   }
 
-  private func decide(_ request: AppendRequest) -> Result<[Event], Rejection> { Metadata.decide(request, image) }
+  private func decide(_ request: AppendRequest) -> Result<[Event], Rejection> {
+    MetadataDecisions.decide(request, image)
+  }
 
   // MARK: Effects
 

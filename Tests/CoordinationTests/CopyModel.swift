@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import MetadataDecisions
 import SQLTypes
 
 /// A mirror table that is written and read while it gets copies and loses them: writers that change one copy after another and commit them

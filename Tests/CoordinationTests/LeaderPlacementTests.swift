@@ -1,5 +1,6 @@
 import Coordination
 import Metadata
+import MetadataDecisions
 import Testing
 
 @Suite struct LeaderPlacementTests {

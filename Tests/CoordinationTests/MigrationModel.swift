@@ -1,6 +1,7 @@
 // Long file: a model is one world, whose parts see each other.
 import Coordination
 import Metadata
+import MetadataDecisions
 import SQLTypes
 
 /// A tablet that moves from shard to shard while it is written and read: managers, both shards and the metadata log with its real

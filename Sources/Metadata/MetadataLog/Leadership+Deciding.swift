@@ -1,4 +1,5 @@
 import Metadata
+import MetadataDecisions
 import MetadataWire
 import SQLTypes
 
@@ -15,7 +16,7 @@ extension Leadership {
       case .forgotten: return .settle(.rejected(Leadership.forgotten(id)), settlement)
       }
     }
-    switch Metadata.decide(request, speculation, understanding: understands) {
+    switch MetadataDecisions.decide(request, speculation, understanding: understands) {
     case .failure(let rejection): return .settle(.rejected(rejection), settlement)
     case .success(let events) where events.isEmpty:
       // The first decision of a transaction is final: return it, as to a retry.

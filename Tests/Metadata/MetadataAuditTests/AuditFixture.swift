@@ -1,4 +1,5 @@
 import Metadata
+import MetadataDecisions
 import SQLTypes
 import Testing
 

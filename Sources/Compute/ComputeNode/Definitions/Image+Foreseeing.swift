@@ -1,4 +1,5 @@
 import Metadata
+import MetadataDecisions
 import SQLTypes
 
 extension Image {

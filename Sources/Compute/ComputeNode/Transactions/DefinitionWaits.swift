@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import MetadataDecisions
 import SQLTypes
 
 /// Which transaction blocks wait for the definitions of others. What concerns tables with rows waits for their locks

@@ -90,7 +90,7 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
   }
 
   /// The feature level from which it may be in the log.
-  var featureLevel: UInt32 {
+  package var featureLevel: UInt32 {
     switch self {
     case .object: FeatureLevel.coordination
     case .column, .contents, .closed, .new(.table, _), .new(.sequence, _): FeatureLevel.privileges
@@ -143,7 +143,7 @@ package struct PrivilegeGrant: Sendable, Hashable {
   }
 
   /// Whether one takes the other's place among the grants of an object.
-  func isSameEntry(as other: PrivilegeGrant) -> Bool {
+  package func isSameEntry(as other: PrivilegeGrant) -> Bool {
     grantee == other.grantee && scope == other.scope && grantor == other.grantor
   }
 

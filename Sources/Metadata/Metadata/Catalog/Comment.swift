@@ -19,7 +19,7 @@ package struct Comment: Sendable, Hashable {
   }
 
   /// Longest text.
-  static let maximumBytes = 65_536
+  package static let maximumBytes = 65_536
 }
 
 extension Image {
@@ -64,20 +64,5 @@ extension Comment.Subject {
     case .column(let number): (1, number, "")
     case .constraint(let name): (2, 0, name)
     }
-  }
-}
-
-extension Decision {
-  mutating func setComment(_ comment: Comment) throws(Rejection) {
-    guard image.exists(comment.objectID) else {
-      throw Rejection(.undefinedObject, "object with OID \(comment.objectID) does not exist")
-    }
-    guard (comment.text?.utf8.count ?? 0) <= Comment.maximumBytes else {
-      throw Rejection(.programLimitExceeded, "a comment has at most \(Comment.maximumBytes) bytes")
-    }
-    var comment = comment
-    // As in PostgreSQL, an empty text removes it.
-    if comment.text?.isEmpty == true { comment.text = nil }
-    if image.comment(on: comment.objectID, comment.subject) != comment.text { emit(.commentChanged(comment)) }
   }
 }

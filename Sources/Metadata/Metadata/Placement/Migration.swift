@@ -28,7 +28,9 @@ package enum MigrationPhase: String, Sendable, Hashable, CaseIterable {
   }
 
   /// The phases before the route changes, in order.
-  static let forward: [MigrationPhase] = [.planned, .snapshotTaken, .transferred, .loaded, .caughtUp, .writesCut]
+  package static let forward: [MigrationPhase] = [
+    .planned, .snapshotTaken, .transferred, .loaded, .caughtUp, .writesCut,
+  ]
 
   /// Before routing: it may be retried, and may fail.
   package var isForward: Bool { Self.forward.contains(self) }

@@ -9,7 +9,7 @@ package enum ShardClass {
 
   /// Whether a text is a valid class name: an identifier in lower case.
   package static func isName(_ text: String) -> Bool {
-    guard let first = text.utf8.first, text.utf8.count <= Decision.nameLengthLimit else { return false }
+    guard let first = text.utf8.first, text.utf8.count <= nameLengthLimit else { return false }
     let isLetter = { (byte: UInt8) in
       (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte) || byte == UInt8(ascii: "_")
     }

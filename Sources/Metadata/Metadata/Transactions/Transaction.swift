@@ -77,7 +77,7 @@ package struct OpenTransaction: Sendable, Hashable {
 
 extension AppendRequest {
   /// The transactions to decide, in the request's order.
-  var decidedTransactions: [GlobalTransactionID] {
+  package var decidedTransactions: [GlobalTransactionID] {
     commands.compactMap { command in
       if case .transaction(.decide(let id, _, _)) = command { id } else { nil }
     }

@@ -32,7 +32,7 @@ package struct TransactionDefinitions: Sendable, Hashable {
   }
 
   /// Keeps the definitions up to a record. Values that were taken from a sequence stay taken, as in PostgreSQL.
-  mutating func undo(after index: UInt64) {
+  package mutating func undo(after index: UInt64) {
     catalog = nil
     steps = steps.compactMap { step in
       guard step.index > index else { return step }
@@ -105,7 +105,7 @@ extension Image {
         apply(event, at: step.index)
         if let old, old.isUnique { redefine(old.tableID, index) }
       case .sequenceAltered(var sequence):
-        // Others take values meanwhile. One that begins again is a new sequence (`Decision.restart`).
+        // Others take values meanwhile. One that begins again is a new sequence (`SequenceDecider.restart`).
         if let counted = committed.sequences[sequence.id] {
           (sequence.lastReserved, sequence.resumesAt) = (counted.lastReserved, counted.resumesAt)
         }
@@ -217,7 +217,7 @@ extension Image {
   }
 
   /// The undecided transaction that has created the sequence.
-  func definer(ofSequence id: ObjectID) -> GlobalTransactionID? {
+  package func definer(ofSequence id: ObjectID) -> GlobalTransactionID? {
     transactions.definitions.first { _, definitions in
       definitions.steps.contains { step in
         step.events.contains { if case .sequenceCreated(let sequence) = $0 { sequence.id == id } else { false } }
@@ -347,7 +347,7 @@ extension TableDefinition {
 
 extension Command {
   /// The sequence from which it takes values, or whose next value it sets.
-  var countedSequence: ObjectID? {
+  package var countedSequence: ObjectID? {
     switch self {
     case .reserveSequence(let id, _), .setSequenceValue(let id, _, _): id
     default: nil
@@ -357,7 +357,7 @@ extension Command {
 
 extension AppendRequest {
   /// The transaction whose definitions it adds or decides.
-  var definingTransaction: GlobalTransactionID? {
+  package var definingTransaction: GlobalTransactionID? {
     switch commands.first {
     case .transaction(.addDefinitions(let id, _)), .transaction(.undoDefinitions(let id, _)),
       .transaction(.decide(let id, _, _)):
@@ -371,5 +371,12 @@ extension Event {
   /// The definitions that it adds to a transaction, else the event itself.
   package var parts: [Event] {
     if case .transaction(.definitionsAdded(_, let events)) = self { events } else { [self] }
+  }
+}
+
+extension [Event] {
+  /// The tables that they alter, at once or with the commit of a transaction.
+  package var alteredTables: [TableDefinition] {
+    flatMap(\.parts).compactMap { if case .tableAltered(let table, _) = $0 { table } else { nil } }
   }
 }

@@ -75,7 +75,7 @@ package struct CoordinatorHistory: Sendable, Hashable {
   }
 
   /// Whether resolving this transaction would create a new range.
-  func beginsRange(_ id: GlobalTransactionID) -> Bool {
+  package func beginsRange(_ id: GlobalTransactionID) -> Bool {
     var copy = self
     copy.resolved(id)
     return copy.ranges.count > ranges.count

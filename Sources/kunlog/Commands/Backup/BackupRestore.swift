@@ -2,6 +2,7 @@ import ArgumentParser
 import EventLoop
 import Metadata
 import MetadataAudit
+import MetadataDecisions
 import MetadataService
 import StorageNode
 

@@ -3,6 +3,7 @@ import Coordination
 import EventLoop
 import Metadata
 import MetadataClient
+import MetadataDecisions
 import PostgresWire
 import SQLPlan
 import SQLTree
@@ -33,7 +34,7 @@ final class FakeMetadata: MetadataAccess {
 
   func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
     appended.append(request.commands)
-    switch Metadata.decide(request, image) {
+    switch MetadataDecisions.decide(request, image) {
     case .failure(let rejection): throw rejection.sqlError
     case .success(let events):
       let index = image.index + 1

@@ -1,0 +1,171 @@
+import SQLTypes
+
+/// A request to the metadata log: `decide` turns it into events or a rejection, once.
+/// The decision allocates the ids of new objects; existing objects are referred to by id.
+package indirect enum Command: Sendable, Hashable {
+  // Cluster and nodes.
+  /// The first command; changes nothing if the same cluster exists.
+  case createCluster(ClusterDraft)
+  /// nil: reset to the default.
+  case setSetting(name: String, value: String?)
+  /// Changes nothing if the node is registered with the same values; updates a different address.
+  case registerNode(NodeDefinition)
+  case updateNodeAddress(NodeID, host: String, port: Int, postgresPort: Int?)
+  /// Refused while it is a replica of a shard.
+  case removeNode(NodeID)
+  /// A note for the history, at most `NoteTopic.maximumContentBytes`.
+  case recordNote(topic: String, content: [UInt8])
+  /// Allows events of newer levels in the log; nil: all that this program supports. Changes nothing if the cluster is
+  /// at that level or above.
+  case raiseFeatureLevel(UInt32?)
+
+  // Shards.
+  /// Changes nothing if the same shard exists.
+  case createShard(ShardDraft)
+  case addReplica(ShardID, NodeID)
+
+  // Schemas.
+  /// `databaseID` nil: the first database.
+  case createSchema(name: String, ownerID: ObjectID, databaseID: ObjectID? = nil)
+  case dropSchema(ObjectID, isCascade: Bool)
+
+  // Databases, temporary schemas and comments. Since feature level 4.
+  case createDatabase(name: String, ownerID: ObjectID)
+  /// With its schemas and all that they contain.
+  case dropDatabase(ObjectID)
+  /// Changes nothing if the session has one.
+  case createTemporarySchema(SessionReference, ownerID: ObjectID, databaseID: ObjectID)
+  case setComment(Comment)
+  case attachment(AttachmentChange)
+
+  // Tables.
+  case createTable(TableDraft)
+  /// Tables that are dropped together, with partitions, indexes and owned sequences.
+  case dropTables([ObjectID], isCascade: Bool)
+  case truncateTables([ObjectID], restartsSequences: Bool)
+  /// ALTER TABLE … SET (…), RESET (…). Shard class options change for the whole table group. Since feature level 3.
+  case setTableOptions(ObjectID, set: [String: String], reset: Set<String>)
+  /// ALTER TABLE: all of it, in order, or nothing. Since feature level 4, as the next one.
+  case alterTable(ObjectID, [TableAction])
+  /// RENAME TO, SET SCHEMA, OWNER TO of a relation or a schema.
+  case alterObject(ObjectID, ObjectChange)
+
+  // Indexes.
+  case createIndex(IndexDraft)
+  case dropIndexes([ObjectID], isCascade: Bool)
+
+  // Sequences.
+  case createSequence(SequenceDraft)
+  case alterSequence(ObjectID, SequenceOptions)
+  case dropSequences([ObjectID], isCascade: Bool)
+  /// Up to `count` values, fewer at the sequence's end; the event contains them.
+  case reserveSequence(ObjectID, count: Int64)
+  /// setval(sequence, value, isCalled).
+  case setSequenceValue(ObjectID, value: Int64, isCalled: Bool)
+
+  // Views.
+  case createView(ViewDraft, orReplace: Bool)
+  case dropViews([ObjectID], isCascade: Bool)
+
+  // Roles.
+  case createRole(RoleDraft)
+  case alterRole(ObjectID, RoleChange)
+  case dropRole(ObjectID)
+
+  // Since feature level 3.
+  case transaction(TransactionCommand)
+  case manager(ManagerCommand)
+  case migration(MigrationCommand)
+  case privilege(PrivilegeCommand)
+  case materializedView(MaterializedViewCommand)
+  case function(FunctionCommand)
+  /// Since feature level 4.
+  case type(TypeCommand)
+  case schemaChange(SchemaChangeCommand)
+  case shard(ShardCommand)
+  case node(NodeCommand)
+}
+
+extension Command {
+  /// The required feature level, and the name of the feature for a refusal; nil: any.
+  package var requirement: (level: UInt32, what: String)? {
+    switch self {
+    case .recordNote: (FeatureLevel.notes, "notes")
+    case .transaction(.addDefinitions), .transaction(.undoDefinitions):
+      (FeatureLevel.transactionalDefinitions, "definitions in transactions")
+    case .transaction: (FeatureLevel.coordination, "transactions over several shards")
+    case .manager: (FeatureLevel.coordination, "elections of managers")
+    case .migration: (FeatureLevel.coordination, "migrations")
+    case .privilege: (FeatureLevel.coordination, "privileges")
+    case .materializedView: (FeatureLevel.coordination, "materialized views")
+    case .attachment: (FeatureLevel.routines, "triggers, policies and such options")
+    case .function(.create(let function, _)) where !function.traits.isEmpty,
+      .function(.alter(let function)) where !function.traits.isEmpty:
+      (FeatureLevel.routines, "functions")
+    case .function: (FeatureLevel.coordination, "functions")
+    case .type: (FeatureLevel.userTypes, "types of users")
+    case .schemaChange(.plan(_, _, _, work: .none)), .schemaChange(.completeStep), .schemaChange(.fail):
+      (FeatureLevel.coordination, "schema changes in steps")
+    case .schemaChange: (FeatureLevel.alterations, "schema changes beside writers")
+    case .createDatabase, .dropDatabase, .createSchema(_, _, .some): (FeatureLevel.comments, "databases")
+    case .createTemporarySchema: (FeatureLevel.comments, "temporary objects")
+    case .setComment: (FeatureLevel.comments, "comments")
+    case .createIndex(let draft) where !draft.isPlain: (FeatureLevel.indexOptions, "indexes with such options")
+    case .setTableOptions: (FeatureLevel.shardClasses, "changes of a table's options")
+    case .alterTable, .alterObject: (FeatureLevel.alterations, "changes of definitions")
+    case .shard(.setClass): (FeatureLevel.shardClasses, "shard classes")
+    case .shard: (FeatureLevel.coordination, "draining and removing shards and their replicas")
+    case .node: (FeatureLevel.coordination, "marking and draining nodes")
+    default: nil
+    }
+  }
+}
+
+/// Commands that are accepted or refused together, with the context of the request: one record if accepted.
+package struct AppendRequest: Sendable, Hashable {
+  /// The requester: a role or a node.
+  package var principal: String
+  package var requestID: RequestID?
+  /// The record that caused the request.
+  package var cause: UInt64?
+  package var preconditions: [Precondition]
+  /// The epoch of the requesting manager: refused with 40001 once it has ended. nil: not a manager's request.
+  package var managerEpoch: UInt64?
+  package var commands: [Command]
+  package init(
+    principal: String, requestID: RequestID? = nil, cause: UInt64? = nil, preconditions: [Precondition] = [],
+    managerEpoch: UInt64? = nil, commands: [Command]
+  ) {
+    self.principal = principal
+    self.requestID = requestID
+    self.cause = cause
+    self.preconditions = preconditions
+    self.managerEpoch = managerEpoch
+    self.commands = commands
+  }
+}
+
+/// The expected version of an object: refused with 40001 if it has changed.
+package struct Precondition: Sendable, Hashable {
+  package var objectID: ObjectID
+  /// `Image.versions[objectID]`; 0: it must not exist.
+  package var version: UInt64
+  package init(objectID: ObjectID, version: UInt64) {
+    self.objectID = objectID
+    self.version = version
+  }
+}
+
+extension Command {
+  /// Whether it may be part of a transaction.
+  package var isDefinition: Bool {
+    switch self {
+    case .createSchema, .dropSchema, .createTable, .dropTables, .truncateTables, .setTableOptions, .alterTable,
+      .alterObject, .createIndex, .dropIndexes, .createSequence, .alterSequence, .dropSequences, .reserveSequence,
+      .setSequenceValue, .createView, .dropViews, .materializedView, .setComment, .type, .function, .attachment,
+      .schemaChange(.state), .privilege(.grant), .privilege(.revoke):
+      true
+    default: false
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import Metadata
+import SQLTypes
+
+/// Triggers, policies and options.
+struct AttachmentDecider {
+  let decision: Decision
+
+  init(_ decision: Decision) { self.decision = decision }
+
+  func decide(_ change: AttachmentChange) throws(Rejection) {
+    switch change {
+    case .set(let attachment): try attach(attachment)
+    case .drop(let id, let parent):
+      if decision.image.attachments[parent]?.contains(where: { $0.id == id }) == true {
+        decision.emit(.attachment(change))
+      }
+    }
+  }
+
+  private func attach(_ draft: Attachment) throws(Rejection) {
+    var attachment = draft
+    for event in decision.events where draft.parentID.rawValue == 0 {
+      if case .viewCreated(let view) = event { attachment.parentID = view.id }
+      if case .roleCreated(let role) = event { attachment.parentID = role.id }
+    }
+    let siblings = decision.image.attachments[attachment.parentID] ?? []
+    guard ([attachment.parentID] + draft.dependencies).allSatisfy(decision.image.exists),
+      draft.id.rawValue == 0 || siblings.contains(where: { $0.id == draft.id })
+    else {
+      throw Rejection(.undefinedObject, "an object that \(draft.kind) \"\(draft.name)\" needs does not exist any more")
+    }
+    guard (draft.option?.utf8.count ?? 0) + draft.name.utf8.count <= 8192, siblings.count < 1000 else {
+      throw Rejection(
+        .programLimitExceeded,
+        "an object has at most 1000 triggers, policies and options, and an option at most 8192 bytes")
+    }
+    if let known = decision.image.attachment(draft.kind, named: draft.name, of: attachment.parentID),
+      known.id != draft.id
+    {
+      guard draft.option != nil else {
+        throw Rejection(
+          .duplicateObject,
+          "\(draft.kind) \"\(draft.name)\" for relation \"\(decision.image.relation(draft.parentID)?.name ?? "")\" already exists"
+        )
+      }
+      attachment.id = known.id
+    }
+    if attachment.id.rawValue == 0 { attachment.id = decision.nextID }
+    if !siblings.contains(attachment) { decision.emit(.attachment(.set(attachment))) }
+  }
+
+  /// Refuses a change of a table after which a trigger or policy lacks a column.
+  func checkAttachments(of table: TableDefinition, _ transaction: GlobalTransactionID?) throws(Rejection) {
+    for attachment in (transaction.map(decision.image.including) ?? decision.image).attachments[table.id] ?? [] {
+      guard let column = attachment.columns.first(where: { table.columnNumber($0) == nil })
+      else { continue }
+      throw Rejection(
+        .dependentObjectsStillExist,
+        "cannot drop or rename column \(quotedIdentifier(column)) because \(decision.description(attachment)) depends on it",
+        hint: "Drop the \(attachment.kind), and create it again afterwards.")
+    }
+  }
+
+  /// Drops the functions, triggers and policies that need one of these objects, and the views that call one.
+  func dropRoutines(needing ids: Set<ObjectID>, _ subject: String, _ isCascade: Bool) throws(Rejection) {
+    let functions = decision.image.functions.values.filter { !ids.isDisjoint(with: $0.typeObjects) }.sorted {
+      $0.id < $1.id
+    }
+    let attachments = decision.image.allAttachments.filter {
+      !ids.contains($0.parentID) && !ids.isDisjoint(with: $0.dependencies)
+    }
+    let called = ids.filter { decision.image.functions[$0] != nil }
+    let readers =
+      called.isEmpty
+      ? []
+      : decision.image.views.values.map { ($0.id, $0.dependencies) }
+        + decision.image.materializedViews.values.map { ($0.tableID, $0.dependencies) }
+    let views = readers.filter { !called.isDisjoint(with: $0.1) }.map(\.0).sorted()
+    let names =
+      functions.map(decision.description) + attachments.map(decision.description)
+      + views.compactMap(decision.image.relation).map(decision.description)
+    guard isCascade || names.isEmpty else {
+      throw Rejection(
+        .dependentObjectsStillExist, "cannot drop \(subject) because other objects depend on it",
+        detail: names.map { "\($0) depends on \(subject)" }.joined(separator: "\n"), hint: Decision.cascadeHint)
+    }
+    for attachment in attachments { decision.emit(.attachment(.drop(attachment.id, parentID: attachment.parentID))) }
+    if !views.isEmpty { try DropDecider(decision).drop(views, true) }
+    try FunctionDecider(decision).dropFunctions(functions.map(\.id), true)
+  }
+}

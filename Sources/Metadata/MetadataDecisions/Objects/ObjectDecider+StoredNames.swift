@@ -1,0 +1,112 @@
+import Metadata
+import SQLTypes
+
+/// Stored definitions name relations in literals, such as `nextval('public.ticket'::regclass)`, types in casts, and
+/// labels of enums, such as `'paid'::stage`. All follow a rename.
+extension ObjectDecider {
+  /// Rewrites the literals and casts that name something whose name or schema has changed.
+  ///
+  /// - Parameter object: the relation, type or schema that was altered.
+  func followRenames(of object: ObjectID, since before: Image) throws(Rejection) {
+    let schemaID = before.relation(object)?.schemaID ?? before.types[object]?.schemaID ?? object
+    guard let database = before.containers(of: schemaID).last else { return }
+    let literals = renamedLiterals(in: schemaID, since: before)
+    let types = renamedTypes(in: schemaID, since: before)
+    let labels = renamedLabels(of: object, since: before)
+    guard !literals.isEmpty || !types.isEmpty || labels != nil else { return }
+    func renew(_ text: inout String) {
+      for (old, new) in literals { text = TextFunctions.replace(text, old, with: new) }
+      if let labels { text = replacingLabels(in: text, of: labels.type, by: labels.names) }
+      for (old, new) in types { text = replacingCasts(in: text, to: old, with: new) }
+    }
+    func renew(_ text: inout String?) { if text != nil { renew(&text!) } }
+    let image = decision.image
+    func isNear(_ id: ObjectID) -> Bool { image.containers(of: id).last == database }
+    for old in image.tables.values.sorted(by: { $0.id < $1.id }) where isNear(old.id) {
+      var table = old
+      for place in table.columns.indices { renew(&table.columns[place].defaultExpression) }
+      for place in table.checks.indices { renew(&table.checks[place].expression) }
+      if table != old { try decision.alter(old.id, changesTablets: false) { $0 = table } }
+      guard var view = image.materializedViews[old.id] else { continue }
+      renew(&view.query)
+      if view != image.materializedViews[old.id] { decision.emit(.materializedView(.created(view))) }
+    }
+    for var index in image.indexes.values.sorted(by: { $0.id < $1.id }) where isNear(index.tableID) {
+      for place in index.parts.indices where index.parts[place].expression != nil {
+        renew(&index.parts[place].expression!.expression)
+      }
+      if index.options.condition != nil { renew(&index.options.condition!.expression) }
+      if index != image.indexes[index.id] { decision.emit(.indexAltered(index)) }
+    }
+    for var view in image.views.values.sorted(by: { $0.id < $1.id }) where isNear(view.id) {
+      renew(&view.query)
+      if view != image.views[view.id] { decision.emit(.viewReplaced(view)) }
+    }
+    for var type in image.types.values.sorted(by: { $0.id < $1.id }) where isNear(type.id) {
+      guard case .domain(var domain) = type.kind else { continue }
+      renew(&domain.defaultExpression)
+      for place in domain.constraints.indices { renew(&domain.constraints[place].expression) }
+      type.kind = .domain(domain)
+      if type != image.types[type.id] { decision.emit(.type(.altered(type))) }
+    }
+    for var function in image.functions.values.sorted(by: { $0.id < $1.id }) where isNear(function.id) {
+      for place in function.arguments.indices { renew(&function.arguments[place].defaultExpression) }
+      if function != image.functions[function.id] { decision.emit(.function(.replaced(function))) }
+    }
+    for old in image.allAttachments where isNear(old.parentID) {
+      var attachment = old
+      switch old.content {
+      case .trigger(var trigger):
+        renew(&trigger.condition)
+        attachment.content = .trigger(trigger)
+      case .policy(var policy):
+        renew(&policy.condition)
+        renew(&policy.check)
+        attachment.content = .policy(policy)
+      case .option(var value):
+        if old.name.hasPrefix(OptionName.columnDefault) { renew(&value) }
+        attachment.content = .option(value)
+      }
+      if attachment != old { decision.emit(.attachment(.set(attachment))) }
+    }
+  }
+
+  /// The former and the present names of the types that were in a schema, where they differ.
+  private func renamedTypes(in schemaID: ObjectID, since before: Image) -> [(old: QualifiedType, new: QualifiedType)] {
+    let former = before.types.values.filter { $0.schemaID == schemaID }.sorted { $0.id < $1.id }
+    return former.compactMap { type in
+      guard let old = QualifiedType(type.id, in: before), let new = QualifiedType(type.id, in: decision.image) else {
+        return nil
+      }
+      return old.full == new.full ? nil : (old, new)
+    }
+  }
+
+  /// An enum's former name, and the present names of its labels by their former ones; nil if no label is renamed.
+  private func renamedLabels(of id: ObjectID, since before: Image) -> (type: QualifiedType, names: [ExactText: String])?
+  {
+    guard case .enumeration(let old)? = before.types[id]?.kind,
+      case .enumeration(let new)? = decision.image.types[id]?.kind
+    else { return nil }
+    var names: [ExactText: String] = [:]
+    for label in old { names[label.name] = new.first { $0.position == label.position && $0.name != label.name }?.name }
+    return names.isEmpty ? nil : QualifiedType(id, in: before).map { ($0, names) }
+  }
+
+  /// The former and the present literals of the relations that were in a schema, where they differ.
+  private func renamedLiterals(in schemaID: ObjectID, since before: Image) -> [(old: String, new: String)] {
+    func literal(_ id: ObjectID, in image: Image) -> String? {
+      guard let relation = image.relation(id), let schema = image.schemas[relation.schemaID] else { return nil }
+      let words = schema.session == nil ? [schema.name, relation.name] : [relation.name]
+      return quotedLiteral(words.map(TextFunctions.quoteIdentifier).joined(separator: ".")) + "::regclass"
+    }
+    let isSchemaRenamed = before.schemas[schemaID]?.name != decision.image.schemas[schemaID]?.name
+    let moved = before.relationNames.filter { key, id in
+      key.schemaID == schemaID && (isSchemaRenamed || decision.image.relationNames[key] != id)
+    }
+    return moved.map(\.value).sorted().compactMap { id in
+      guard let old = literal(id, in: before), let new = literal(id, in: decision.image) else { return nil }
+      return (old, new)
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import Metadata
+import SQLTypes
+
+/// What events change, and what must stay for them.
+struct DefinitionClaims {
+  struct Name: Hashable {
+    /// nil: a schema's name.
+    var schemaID: ObjectID?
+    var name: String
+  }
+
+  private(set) var changed: Set<ObjectID> = []
+  private(set) var needed: Set<ObjectID> = []
+  /// Names of new objects.
+  private(set) var names: Set<Name> = []
+
+  var isEmpty: Bool { changed.isEmpty && needed.isEmpty }
+
+  /// An object that one of them changes, and the other one changes or needs.
+  func conflict(with other: DefinitionClaims) -> ObjectID? {
+    changed.intersection(other.changed.union(other.needed)).union(needed.intersection(other.changed)).min()
+  }
+
+  mutating func add(_ events: [Event], _ image: Image) {
+    for event in events { add(event, image) }
+  }
+
+  private mutating func add(_ event: Event, _ image: Image) {
+    switch event {
+    case .schemaCreated(let schema), .schemaAltered(let schema):
+      changed.insert(schema.id)
+      if image.schemas[schema.id]?.name != schema.name { names.insert(Name(schemaID: nil, name: schema.name)) }
+    case .tableCreated(let table), .tableAltered(let table, _):
+      add(table.id, table.name, table.schemaID, table.ownerID, image)
+      if let parent = table.partition?.parentID { changed.insert(parent) }
+      needed.formUnion(table.foreignKeys.map(\.referencedTableID))
+      needed.formUnion(table.columns.compactMap { $0.type.definition.map { ObjectID(rawValue: $0.type.oid) } })
+    case .indexCreated(let index), .indexAltered(let index):
+      add(index.id, index.name, index.schemaID, nil, image)
+      changed.insert(index.tableID)
+    case .sequenceCreated(let sequence), .sequenceAltered(let sequence):
+      add(sequence.id, sequence.name, sequence.schemaID, sequence.ownerID, image)
+      if let table = sequence.ownerTableID { needed.insert(table) }
+    case .viewCreated(let view), .viewReplaced(let view):
+      add(view.id, view.name, view.schemaID, view.ownerID, image)
+      needed.formUnion(view.dependencies)
+    case .indexDropped(let id):
+      changed.insert(id)
+      if let table = image.indexes[id]?.tableID { changed.insert(table) }
+    case .schemaDropped(let id), .tableDropped(let id), .tableOptionsChanged(let id, _),
+      .columnDefaultChanged(let id, _, _), .sequenceDropped(let id), .viewDropped(let id), .roleDropped(let id):
+      changed.insert(id)
+    case .tabletCreated(let tablet): changed.insert(tablet.tableID)
+    case .tabletDropped(let id), .tabletCleared(let id, _): addTable(of: id, image)
+    case .migration(.planned(let plan)): addTable(of: plan.tabletID, image)
+    case .materializedView(.created(let view)): needed.formUnion(view.dependencies)
+    case .type(.created(let type)), .type(.altered(let type)):
+      changed.insert(type.id)
+      needed.insert(type.schemaID)
+      if image.type(named: type.name, in: type.schemaID)?.id != type.id {
+        names.insert(Name(schemaID: type.schemaID, name: type.name))
+      }
+    case .privilege(.changed(let grant)):
+      changed.insert(grant.objectID)
+      needed.formUnion([grant.grantee, grant.grantor, grant.scope.creator].compactMap { $0 })
+    case .function(.created(let function)), .function(.replaced(let function)):
+      add(function.id, function.signature, function.schemaID, function.ownerID, image)
+      needed.formUnion(function.typeObjects)
+    case .function(.dropped(let id)): changed.insert(id)
+    case .attachment(let change):
+      changed.insert(change.parentID)
+      if case .set(let attachment) = change { needed.formUnion(attachment.dependencies) }
+    case .type(let event): changed.insert(event.objectID)
+    default: break
+    }
+  }
+
+  private mutating func addTable(of tablet: TabletID, _ image: Image) {
+    if let table = image.tablets[tablet]?.tableID { changed.insert(table) }
+  }
+
+  private mutating func add(
+    _ id: ObjectID, _ name: String, _ schema: ObjectID, _ owner: ObjectID?, _ image: Image
+  ) {
+    changed.insert(id)
+    needed.insert(schema)
+    if let owner { needed.insert(owner) }
+    if let old = image.relation(id), old.name == name, old.schemaID == schema { return }
+    names.insert(Name(schemaID: schema, name: name))
+  }
+}
