@@ -26,6 +26,8 @@ package struct ObjectMatcher: Sendable {
   /// The lives to which an object belongs.
   private var members: [ObjectIdentity: [Int]] = [:]
   private var schemaNames: [ObjectID: String] = [:]
+  /// For each open transaction, the lives that its definitions concern, each with the last record that does.
+  private var pending: [GlobalTransactionID: [Int: UInt64]] = [:]
 
   /// - Parameters:
   ///   - image: the current one, or the one before the first record. An object with the name is a life, with all that
@@ -49,9 +51,26 @@ package struct ObjectMatcher: Sendable {
   package mutating func take(_ record: Record) -> [Touch] {
     var touches: [Touch] = []
     for (position, event) in record.events.enumerated() {
-      for life in learn(event) { touches.append(Touch(life: life, event: position)) }
+      var touched = learn(event)
+      if case .transaction(let step) = event { touched = follow(step, touching: touched, at: record.index) }
+      for life in touched { touches.append(Touch(life: life, event: position)) }
     }
     return touches
+  }
+
+  /// Adds the lives whose definitions the event rolls back. A commit repeats its definitions in its own record.
+  private mutating func follow(_ event: TransactionEvent, touching touched: [Int], at index: UInt64) -> [Int] {
+    var undone: [Int: UInt64] = [:]
+    switch event {
+    case .definitionsAdded(let id, _):
+      for life in touched { pending[id, default: [:]][life] = index }
+    case .definitionsUndone(let id, let savepoint):
+      undone = pending[id]?.filter { $0.value > savepoint } ?? [:]
+    case .decided(let id, let outcome, _):
+      if let lives = pending.removeValue(forKey: id), outcome == .abort { undone = lives }
+    case .resolved, .settled: break
+    }
+    return Set(touched).union(undone.keys).sorted()
   }
 
   /// Lives that the event concerns; also registers new objects.

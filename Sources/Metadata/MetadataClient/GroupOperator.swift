@@ -35,7 +35,7 @@ package struct GroupWords: Sendable {
       group: "shard \(id)", nodes: "storage nodes",
       start: { "kunlog storage --join --shard \(id) --node-id \($0) --listen \($1) …" },
       add: { "kunlog storage add --shard \(id) --member \($0)=HOST:PORT" }, moved: { _, _ in "" },
-      lost: "If the majority of a shard is lost permanently, acknowledged data is lost.")
+      lost: "Only if they are lost permanently: kunlog storage recover. It may lose acknowledged data.")
   }
 }
 
@@ -52,6 +52,8 @@ package final class GroupOperator {
 
   /// The interval between checks of the group.
   private static let pauseMilliseconds = 100
+  /// How long a node that was just started may take to answer.
+  private static let startNanoseconds: UInt64 = 10_000_000_000
 
   /// - Parameter onProgress: called for each completed step and each wait, once each.
   package init(
@@ -89,6 +91,7 @@ package final class GroupOperator {
 
   /// Returns once the node can become a voter.
   package func awaitCaughtUp(_ id: NodeID) async throws {
+    let startedAt = Loop.now
     while true {
       let membership = try await membership()
       guard let member = membership.member(id) else {
@@ -97,11 +100,13 @@ package final class GroupOperator {
       }
       if member.standing != .learner || member.isCaughtUp == true { return }
       let lag = membership.lastIndex - min(membership.lastIndex, member.matchIndex ?? 0)
-      report(
-        member.isAlive == true
-          ? "node \(id) is catching up: \(lag) of \(membership.lastIndex) entries left"
-          : "node \(id) does not answer at \(member.address); is it started? "
-            + "(\(words.start(id, member.address)))")
+      if member.isAlive == true {
+        report("node \(id) is catching up: \(lag) of \(membership.lastIndex) entries left")
+      } else if Loop.now - startedAt < Self.startNanoseconds {
+        report("waiting for node \(id) at \(member.address) to answer")
+      } else {
+        report("node \(id) does not answer at \(member.address); is it running? (\(words.start(id, member.address)))")
+      }
       try await pause("node \(id) catches up")
     }
   }

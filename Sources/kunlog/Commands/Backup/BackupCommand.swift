@@ -47,6 +47,12 @@ struct RepositoryOptions: ParsableArguments {
   func open() -> Repository { Repository(folder.map(FolderStore.init) ?? CommandStore(commands), jobs: jobs) }
 }
 
+/// Lets commands that need no cluster take the same `--data` as those that do.
+struct UnusedDataOption: ParsableArguments {
+  @Option(name: .long, help: "Accepted as by backup create, and ignored: this command reads only the backups.")
+  var data: String?
+}
+
 extension Repository {
   /// Never empty.
   func requireBackups() throws -> [Backup] {
@@ -148,6 +154,7 @@ struct BackupList: AsyncParsableCommand {
     commandName: "list", abstract: "Show the backups, and the moments that each can restore.")
 
   @OptionGroup var place: RepositoryOptions
+  @OptionGroup var unused: UnusedDataOption
   @Flag(name: .long, help: "One JSON document on standard output.")
   var json = false
 
@@ -187,6 +194,7 @@ struct BackupVerify: AsyncParsableCommand {
     commandName: "verify", abstract: "Read every piece of every backup and compare its checksum.")
 
   @OptionGroup var place: RepositoryOptions
+  @OptionGroup var unused: UnusedDataOption
 
   @LoopActor
   func run() async throws {

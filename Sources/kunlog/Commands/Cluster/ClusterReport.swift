@@ -87,14 +87,14 @@ struct ClusterReport: Codable, Sendable {
   /// The report with what follows from the nodes' answers.
   func judged() -> ClusterReport {
     var report = self
-    report.outages = shards.filter { $0.leader == nil }.map {
-      "Shard \($0.id) has no leader: start a majority of its replicas."
-    }
-    if metadataLeader == nil { report.outages.append("The meta nodes have no leader: start a majority of them.") }
+    report.outages = groups.filter { !$0.hasLeader }.map(\.outage)
     if !nodes.contains(where: { $0.role == "compute" && $0.state == "up" }) {
       report.outages.append("No compute node takes clients.")
     }
     report.warnings = absences + nodes.flatMap(\.warnings)
+    // A cluster in which no group has three members was made so on purpose.
+    let wanted = min(3, groups.map(\.members.count).max() ?? 0)
+    report.warnings += groups.filter { $0.members.count < wanted }.map(\.shortage)
     for shard in shards {
       let replicas = nodes.filter { $0.shard == shard.id }
       for table in Set(replicas.flatMap(\.setAside)).sorted() {
@@ -141,7 +141,7 @@ struct ClusterReport: Codable, Sendable {
     }
     for node in nodes {
       guard let failure = node.failure else { continue }
-      lines.append("\(node.name) has failed: \(failure)." + (node.advice.map { " \($0)" } ?? ""))
+      lines.append("\(node.name) has failed: \(failure)." + (advice(for: node).map { " \($0)" } ?? ""))
     }
     return (lines + outages + warnings).joined(separator: "\n")
   }
@@ -155,17 +155,6 @@ extension ClusterReport.Node {
   var stateText: String {
     let words = [state, failure == nil ? "" : "failed", drainSeconds == nil ? "" : "draining"].filter { !$0.isEmpty }
     return words.joined(separator: ", ")
-  }
-
-  /// What an operator can do about its failure.
-  var advice: String? {
-    switch role {
-    case "storage" where shard != nil:
-      "Start it, or, where its disk is lost: kunlog storage rebuild \(name)"
-    case "meta": "Start it, or put another one in its place: kunlog meta member replace \(id)"
-    case "compute": "Start it, or: kunlog compute remove \(name)"
-    default: nil
-    }
   }
 }
 

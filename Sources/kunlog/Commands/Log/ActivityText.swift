@@ -6,10 +6,12 @@ extension EventText {
   static func text(_ event: TransactionEvent) -> String {
     switch event {
     case .decided(let id, let outcome, let participants):
-      "\(id) \(outcome), shards \(participants.map(\.description).joined(separator: ", "))"
+      "\(id) \(outcome)"
+        + (participants.isEmpty ? "" : ", shards \(participants.map(\.description).joined(separator: ", "))")
     case .resolved(let id): "\(id)"
-    case .definitionsAdded(let id, let events): "\(id): \(events.map(\.kind).joined(separator: ", "))"
-    case .definitionsUndone(let id, let index): "\(id) after record \(index)"
+    case .definitionsAdded(let id, let events):
+      "\(id), in effect only if it commits: \(events.map(\.kind).joined(separator: ", "))"
+    case .definitionsUndone(let id, let index): "\(id) rolled back to its savepoint at record \(index)"
     case .settled(let before):
       "node \(before.coordinator): all before incarnation \(before.incarnation), sequence \(before.sequence)"
     }

@@ -5,6 +5,9 @@ struct ObjectNames {
   private let image: Image
   private var learned: [ObjectID: String] = [:]
   private var tables: [TabletID: ObjectID] = [:]
+  private var roles: [ObjectID: RoleDefinition] = [:]
+  /// By record: the roles that it alters, as they were before. An event has only the result.
+  private var formerRoles: [UInt64: [ObjectID: RoleDefinition]] = [:]
 
   init(_ image: Image) { self.image = image }
 
@@ -17,7 +20,13 @@ struct ObjectNames {
       case .indexCreated(let index): learned[index.id] = index.name
       case .sequenceCreated(let sequence): learned[sequence.id] = sequence.name
       case .viewCreated(let view): learned[view.id] = view.name
-      case .roleCreated(let role): learned[role.id] = role.name
+      case .roleCreated(let role): (learned[role.id], roles[role.id]) = (role.name, role)
+      case .roleAltered(let role):
+        let former = roles.updateValue(role, forKey: role.id)
+        if formerRoles[record.index]?[role.id] == nil {
+          formerRoles[record.index, default: [:]][role.id] =
+            former ?? (record.index > image.index ? image.role(role.id) : nil)
+        }
       case .function(.created(let function)): learned[function.id] = function.signature
       case .type(.created(let type)): learned[type.id] = type.name
       case .type(.extensionCreated(let installed)): learned[installed.id] = installed.name
@@ -26,6 +35,9 @@ struct ObjectNames {
       }
     }
   }
+
+  /// A role as it was before a record altered it; nil if the records read so far do not show that.
+  func role(_ id: ObjectID, before record: Record) -> RoleDefinition? { formerRoles[record.index]?[id] }
 
   /// `name (id)`, or just the id.
   subscript(id: ObjectID) -> String {

@@ -11,7 +11,7 @@ enum RecordText {
     let events = record.events.filter { $0.statement == nil }
     return
       ([head] + statements.map { "    \(text($0, at: record.timeMicroseconds))" }
-      + events.map { "    \(padded($0.kind)) \(EventText.text($0, names))" })
+      + events.map { "    \(padded($0.kind)) \(EventText.text($0, names))\(changes($0, in: record, names))" })
       .joined(separator: "\n")
   }
 
@@ -20,6 +20,18 @@ enum RecordText {
     let milliseconds = max(0, time - statement.startedMicroseconds) / 1000
     let text = statement.text.split(whereSeparator: \.isNewline).joined(separator: " ")
     return "\(text); took \(milliseconds) ms"
+  }
+
+  /// What an event has changed about a role, which the role's new definition alone does not show.
+  private static func changes(_ event: Event, in record: Record, _ names: ObjectNames) -> String {
+    guard case .roleAltered(let role) = event, let former = names.role(role.id, before: record) else { return "" }
+    var changes: [String] = []
+    if former.name != role.name { changes.append("renamed from \(former.name)") }
+    if former.verifier != role.verifier { changes.append(role.verifier == nil ? "password removed" : "new password") }
+    let (before, after) = (EventText.attributes(former), EventText.attributes(role))
+    changes += before.filter { !after.contains($0) }.map { "no longer \($0)" }
+    changes += after.filter { !before.contains($0) }.map { "now \($0)" }
+    return changes.isEmpty ? "" : ": " + changes.joined(separator: ", ")
   }
 
   private static func padded(_ kind: String) -> String {
@@ -94,12 +106,27 @@ enum EventText {
   }
 
   private static func text(_ role: RoleDefinition) -> String {
-    var words = ["\(role.name) (\(role.id))"]
+    (["\(role.name) (\(role.id))"] + attributes(role)).joined(separator: " ")
+  }
+
+  static func attributes(_ role: RoleDefinition) -> [String] {
+    var words: [String] = []
     if role.isSuperuser { words.append("superuser") }
     if role.canLogin { words.append("login") }
     if role.canCreateRole { words.append("createrole") }
     if role.canCreateDatabase { words.append("createdb") }
-    return words.joined(separator: " ")
+    if role.connectionLimit >= 0 { words.append("connection limit \(role.connectionLimit)") }
+    return words
+  }
+
+  /// An option's value; a time as the log's other times.
+  private static func value(of part: Attachment) -> String {
+    guard part.name == OptionName.validUntil, let time = part.option.flatMap({ Int64($0) }) else {
+      return part.option ?? ""
+    }
+    if time == .min { return "-infinity" }
+    let (sinceUnixEpoch, overflows) = time.addingReportingOverflow(CivilCalendar.unixEpochMicroseconds)
+    return overflows ? "infinity" : RecordTime.text(sinceUnixEpoch)
   }
 
   private static func catalogText(_ event: Event, _ names: ObjectNames) -> String {
@@ -107,7 +134,7 @@ enum EventText {
     case .databaseCreated(let database), .databaseAltered(let database): return "\(database.name) (\(database.id))"
     case .schemaCreated(let schema), .schemaAltered(let schema): return "\(schema.name) (\(schema.id))"
     case .attachment(.set(let part)):
-      return "\(names[part.parentID]): \(part.kind) \(part.name) (\(part.id)) \(part.option ?? "")"
+      return "\(names[part.parentID]): \(part.kind) \(part.name) (\(part.id)) \(value(of: part))"
     case .attachment(.drop(let id, let parent)): return "\(names[parent]): \(id)"
     case .commentChanged(let comment): return "\(names[comment.objectID]): \(comment.text ?? "(none)")"
     case .databaseDropped(let id), .schemaDropped(let id), .tableDropped(let id), .indexDropped(let id),

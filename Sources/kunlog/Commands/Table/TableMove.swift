@@ -80,15 +80,15 @@ struct TableMove: AsyncParsableCommand {
           + "kunlog shard undrain \(shard).")
     }
     let planned = try self.group.map { try plan($0, image, to: shard) } ?? plan(image, to: shard)
+    let usages = try ShardUsages(client, cluster)
+    defer { usages.close() }
+    try await usages.requireRoom(for: planned.map(\.tablet), at: shard)
+    let ids = try await ask(client, planned, shard)
     for move in planned {
       let verb = dryRun ? "would move" : "moves"
       print("\(verb) \(move.name) (tablet \(move.tablet.id)) from shard \(move.tablet.shardID) to shard \(shard)")
     }
-    let usages = try ShardUsages(client, cluster)
-    defer { usages.close() }
-    try await usages.requireRoom(for: planned.map(\.tablet), at: shard)
     guard !dryRun else { return }
-    let ids = try await ask(client, planned, shard)
     client.warnWithoutManager("the move starts once one runs")
     guard !noWait else { return }
     try await MigrationWatch(client, ids).untilEnded()
@@ -171,18 +171,24 @@ struct TableMove: AsyncParsableCommand {
     return try plan(places.flatMap(image.tablets), of: "table group \(group)", image, to: shard)
   }
 
-  /// Requests all moves in one record.
+  /// Requests all moves in one record. A dry run only checks that the log would accept them.
   @LoopActor
   private func ask(_ client: MetadataClient, _ planned: [Planned], _ shard: ShardID) async throws -> [MigrationID] {
+    let commands: [Command] = planned.map {
+      .migration(
+        .plan(
+          $0.tablet.id, target: shard, epoch: $0.tablet.epoch, maximumRetries: retries, reason: reason,
+          options: how.options))
+    }
     do throws(MetadataError) {
-      let result = try await client.append(
-        planned.map {
-          .migration(
-            .plan(
-              $0.tablet.id, target: shard, epoch: $0.tablet.epoch, maximumRetries: retries, reason: reason,
-              options: how.options))
-        })
-      return result.events.compactMap { if case .migration(.planned(let plan)) = $0 { plan.id } else { nil } }
+      let events: [Event]
+      if dryRun {
+        let request = AppendRequest(principal: "operator", commands: commands)
+        events = try decide(request, client.image).mapError(MetadataError.rejected).get()
+      } else {
+        events = try await client.append(commands).events
+      }
+      return events.compactMap { if case .migration(.planned(let plan)) = $0 { plan.id } else { nil } }
     } catch {
       throw CommandFailure(description: "Cannot start the move: \(error.forOperators)")
     }

@@ -1,0 +1,88 @@
+"""Commands say what has happened, and advise what works: advice.py KUNLOG DATA PORT. Damages its quick start."""
+
+import shutil
+import subprocess
+import sys
+
+from operating import connect, eventually, run
+
+kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
+CLUSTER = ("--data", data)
+
+
+def output(*words: str) -> str:
+    """What a command prints on both streams, however it ends."""
+    return subprocess.run(
+        [kunlog, *words, *CLUSTER], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=200, check=False
+    ).stdout
+
+
+def execute(*statements: str) -> None:
+    with connect(port) as db:
+        for statement in statements:
+            db.execute(statement)
+
+
+def rollbacks() -> None:
+    execute("create table kept (id int primary key)", "begin", "drop table kept", "rollback")
+    eventually("blame shows the abort", lambda: " abort" in output("log", "blame", "table", "kept"))
+    execute("begin", "savepoint s", "create index on kept (id)", "rollback to s", "commit")
+    run(kunlog, "log", "blame", "table", "kept", *CLUSTER, says="DefinitionsUndone")
+
+
+def roles() -> None:
+    changes = {
+        "password 'second'": "login: new password",
+        "password null": "login: password removed",
+        "connection limit 3": ": now connection limit 3",
+        "nologin": ": no longer login",
+        "valid until '2031-02-03 04:05:06+00'": ") 2031-02-03T04:05:06.000Z",
+        "valid until 'infinity'": ") infinity",
+    }
+    execute("create role bob login password 'first'", *(f"alter role bob {change}" for change in changes))
+    for text in changes.values():
+        run(kunlog, "log", "blame", "role", "bob", *CLUSTER, says=text)
+
+
+def refused_move() -> None:
+    execute(*(f"create table {name} (id int primary key) with (shard = 1, tablegroup = g)" for name in ("one", "other")))
+    for options in ((), ("--dry-run",)):
+        printed = run(kunlog, "table", "move", "one", "--to", 2, *options, *CLUSTER, status=1, says="rest of table group")
+        assert not printed, printed
+    run(kunlog, "table", "move", "--group", "g", "--to", 2, "--dry-run", *CLUSTER, says="would move public.other")
+
+
+def backups() -> None:
+    options = ("--folder", f"{data}/backups", *CLUSTER)
+    run(kunlog, "backup", "create", *options)
+    run(kunlog, "backup", "list", *options, says="indexes")
+    run(kunlog, "backup", "verify", *options, says="whole")
+
+
+def rebuild() -> None:
+    text = output("storage", "rebuild", "storage-2-3")
+    assert "is in the place of storage-2-3" in text and "?" not in text, text
+
+
+def few_replicas() -> None:
+    eventually("all is well", lambda: subprocess.call([kunlog, "cluster", "status", *CLUSTER], stdout=subprocess.DEVNULL) == 0)
+    for name, left in (("storage-2-2", "two replicas"), ("storage-2-1", "one replica")):
+        run(kunlog, "storage", "remove", name, *CLUSTER)
+        eventually("shard 2 has a leader", lambda: "no leader" not in output("cluster", "status"))
+        run(kunlog, "cluster", "status", *CLUSTER, status=2, says=f"Shard 2 has only {left}")
+
+
+def lost_majority() -> None:
+    run(kunlog, "cluster", "failures", "--mark-after", 2, *CLUSTER)
+    run(kunlog, "quickstart", "stop", *CLUSTER)
+    for name in ("storage-1-2", "storage-1-3"):
+        shutil.rmtree(f"{data}/{name}")
+    run(kunlog, "quickstart", "--detach", *CLUSTER)
+    eventually("a lost replica is marked", lambda: "storage-1-2 has failed" in output("cluster", "status"))
+    text = run(kunlog, "cluster", "status", *CLUSTER, status=3, says="stop storage-1-1 and run: kunlog storage recover")
+    assert "storage rebuild storage-1" not in text, text
+    run(kunlog, "storage", "rebuild", "storage-1-2", *CLUSTER, status=1, says="kunlog storage recover")
+
+
+for part in (rollbacks, roles, refused_move, backups, rebuild, few_replicas, lost_majority):
+    part()
