@@ -3,6 +3,7 @@ import EventLoop
 import Metadata
 import MetadataAudit
 import MetadataClient
+import MetadataDecisions
 
 /// `kunlog table move`.
 struct TableMove: AsyncParsableCommand {
