@@ -4,6 +4,7 @@ import SQLParser
 import SQLPlan
 import SQLTypes
 import SQLite
+import SystemCatalog
 
 /// Runs plans against a SQLite database per shard, as a compute node would: what the planner promises, in a few lines.
 final class SampleCluster {
@@ -101,7 +102,8 @@ final class SampleCluster {
       switch input.source {
       case .fragments(let fragments): rows = try fragments.flatMap { try fragment($0) }
       case .virtual(let relation, let columns, let key):
-        rows = relation.rows(view.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }, columns)
+        rows = view.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }.rows(
+          of: relation, columns: columns)
         loaded[index] = rows
       }
       let places = Array(repeating: "?", count: input.columnCount).joined(separator: ", ")

@@ -4,6 +4,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import SystemCatalog
 
 /// DROP.
 extension DefinitionCommands {
@@ -76,7 +77,7 @@ extension DefinitionCommands {
       ids.filter { session.image.sequences[$0] != nil }
         + session.image.sequences.values.filter { $0.ownerTableID.map(ids.contains) == true }.map(\.id))
     guard !sequences.isEmpty else { return }
-    for (user, id) in session.catalogView.relationsOfDomainsAndRoutines()
+    for (user, id) in CatalogDependencies(session.catalogView).relationsOfDomainsAndRoutines()
     where sequences.contains(id) && !statement.isCascade {
       let (image, name) = (session.image, session.image.sequences[id]?.name ?? "")
       let subject = image.types[user].map { "type \($0.name)" } ?? "function \(image.functions[user]?.signature ?? "")"

@@ -22,7 +22,7 @@ struct CatalogNames: Sendable {
     return context
   }
 
-  private var view: CatalogView { CatalogView(image: image, session: session, parse: Dialect.parseStored) }
+  private var names: SessionNames { SessionNames(image: image, session: session) }
 
   private var searchPath: [String] {
     let path = session.searchPath.map { $0 == "$user" ? session.user : $0 }
@@ -30,7 +30,7 @@ struct CatalogNames: Sendable {
   }
 
   private func relationOID(_ name: String, schema: String) -> UInt32? {
-    if let system = SystemCatalog.relation(schema: schema, name: name) { return system.oid }
+    if let system = SystemRelations.relation(schema: schema, name: name) { return system.oid }
     guard let schema = image.schema(named: schema) else { return nil }
     return image.relationNames[RelationKey(schemaID: schema.id, name: name)]?.rawValue
   }
@@ -39,7 +39,8 @@ struct CatalogNames: Sendable {
     if let oid = UInt32(text) { return oid }
     if text == "-" { return 0 }
     switch type.oid {
-    case SQLType.regproc.oid, SQLType.regprocedure.oid: return try FunctionNames.oid(text, as: type, view)
+    case SQLType.regproc.oid, SQLType.regprocedure.oid:
+      return try FunctionNames.oid(text, as: type, names, parse: Dialect.parseStored)
     case SQLType.regclass.oid:
       let parts = try RelationNames.parts(text)
       let name = parts[parts.count - 1]
@@ -57,7 +58,7 @@ struct CatalogNames: Sendable {
       if let role = image.role(named: name) { return role.id.rawValue }
       throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
     case SQLType.regtype.oid:
-      if let type = UserTypeNames.type(text, image, session) { return type.oid }
+      if let type = names.userType(named: text) { return type.oid }
       return try ConversionContext.noObject(type, text)
     default: return try ConversionContext.noObject(type, text)
     }
@@ -70,11 +71,11 @@ struct CatalogNames: Sendable {
       guard let (schema, name) = relationName(id) else { return nil }
       let visible = searchPath.lazy.compactMap { relationOID(name, schema: $0) }.first == oid
       return visible ? Self.quoted(name) : Self.quoted(schema) + "." + Self.quoted(name)
-    case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type, view)
+    case SQLType.regproc.oid, SQLType.regprocedure.oid: return FunctionNames.name(oid, as: type, names)
     case SQLType.regnamespace.oid: return image.schemas[id].map { Self.quoted($0.name) }
     case SQLType.regrole.oid: return image.role(id).map { Self.quoted($0.name) }
     case SQLType.regtype.oid where oid >= SQLType.firstUserOID || SQLType(oid: oid).isOfExtension:
-      return UserTypeNames.name(oid, image, session) ?? name(.regclass, oid)
+      return names.userTypeName(oid) ?? name(.regclass, oid)
     default: return ConversionContext.typeName(type, oid)
     }
   }
@@ -88,7 +89,7 @@ struct CatalogNames: Sendable {
     case .sequence(let sequence): (schemaID, name) = (sequence.schemaID, sequence.name)
     case .view(let view): (schemaID, name) = (view.schemaID, view.name)
     case nil:
-      return SystemCatalog.relation(oid: id.rawValue).map { ($0.schema, $0.name) }
+      return SystemRelations.relation(oid: id.rawValue).map { ($0.schema, $0.name) }
     }
     return (image.schemas[schemaID]?.name ?? "", name)
   }

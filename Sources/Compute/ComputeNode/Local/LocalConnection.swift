@@ -5,6 +5,7 @@ import SQLPlan
 import SQLTypes
 import SQLite
 import Synchronization
+import SystemCatalog
 
 /// Tells a blocking function (pg_sleep) to stop.
 final class InterruptFlag: Sendable {

@@ -4,6 +4,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 import SQLite
+import SystemCatalog
 
 /// The compute node's own SQLite. It evaluates scalar expressions, and queries that no shard can answer alone.
 @LoopActor

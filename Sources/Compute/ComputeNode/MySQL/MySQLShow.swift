@@ -7,6 +7,7 @@ import MySQLWire
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SystemCatalog
 
 /// SHOW and DESCRIBE. Most are queries of `information_schema`.
 @LoopActor
@@ -168,7 +169,7 @@ struct MySQLShow {
         [
           [
             .text(table.name),
-            .text(session.catalogView.mysqlDefinition(of: table, context: session.conversionContext)),
+            .text(MySQLDefinitionText(session.catalogView).createTable(of: table, context: session.conversionContext)),
           ]
         ])
     case .sequence(let sequence):

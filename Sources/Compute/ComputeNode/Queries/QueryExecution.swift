@@ -5,6 +5,7 @@ import SQLTree
 import SQLTypes
 import SessionModel
 import StorageModel
+import SystemCatalog
 
 /// Runs the plans of queries: on shards, or in the compute node's SQLite over rows from shards.
 @LoopActor
@@ -315,7 +316,7 @@ struct QueryExecution {
       let catalog = session.catalogView
       (pieces, few) = try await run.compute {
         let restricted = catalog.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }
-        let rows = relation.rows(restricted, columns)
+        let rows = restricted.rows(of: relation, columns: columns)
         return (Self.pieces(rows), rows.count <= Self.fewRows ? rows : nil)
       }
     }

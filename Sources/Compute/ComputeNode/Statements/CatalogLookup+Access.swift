@@ -44,8 +44,8 @@ extension CatalogLookup {
     for schema in dependencies.routineSchemas where !session.image.isOpen(schema) { try check(.usage, on: schema) }
     for access in dependencies.access {
       let role = access.viewOwner ?? session.roleID
-      if SystemCatalog.isRestricted(access.relation) {
-        guard SystemCatalog.opensRestricted(to: role, session.image) else { throw denial(access.relation) }
+      if SystemRelations.isRestricted(access.relation) {
+        guard SystemRelations.opensRestricted(to: role, session.image) else { throw denial(access.relation) }
         continue
       }
       let held =
@@ -128,7 +128,7 @@ extension CatalogLookup {
   func name(of id: ObjectID) -> String {
     let image = session.image
     let ofMember = image.relation(id)?.name ?? image.functions[id]?.name ?? image.types[id]?.name
-    if ofMember == nil, SystemCatalog.isRestricted(id), let system = SystemCatalog.relation(oid: id.rawValue) {
+    if ofMember == nil, SystemRelations.isRestricted(id), let system = SystemRelations.relation(oid: id.rawValue) {
       return system.name
     }
     return ofMember ?? image.schemas[id]?.name ?? image.databases[id]?.name ?? "\(id)"

@@ -6,6 +6,7 @@ import SQLTree
 import SQLTypes
 import SessionModel
 import StorageModel
+import SystemCatalog
 
 /// A client's session, independent of its protocol. It holds the state between statements and takes each statement from
 /// its text to its result. The work is done by types with one job each: `plans`, `queries`, `writes`, `definitions`,

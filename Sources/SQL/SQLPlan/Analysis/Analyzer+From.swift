@@ -144,7 +144,7 @@ extension Analyzer {
     }
     relations[id] = found.oid
     if case .relation(let relation) = found { guardAccess(to: id, relation.id, .select) }
-    if SystemCatalog.isRestricted(ObjectID(rawValue: found.oid)) {
+    if SystemRelations.isRestricted(ObjectID(rawValue: found.oid)) {
       guardAccess(to: id, ObjectID(rawValue: found.oid), .select)
     }
     return (id, try scopeItem(id, name.name, alias, schema: name.schema, at: name.location))
@@ -153,21 +153,13 @@ extension Analyzer {
   /// A sequence can be read as a table with one row.
   private func addSequence(_ sequence: SequenceDefinition) -> Int {
     dependencies.sequences.insert(sequence.id)
-    let id = sequence.id
     let relation = VirtualRelation(
-      schema: "", name: sequence.name, oid: id.rawValue,
+      schema: "", name: sequence.name, oid: sequence.id.rawValue,
       columns: [
         VirtualRelation.Column("last_value", .int8), VirtualRelation.Column("log_cnt", .int8),
         VirtualRelation.Column("is_called", .bool),
-      ] + (mysql == nil ? [] : [VirtualRelation.Column("next_not_cached_value", .int8)])
-    ) { catalog, columns in
-      guard let current = catalog.image.sequences[id] else { return [] }
-      let last = current.lastReserved ?? current.start
-      let row: [StoredValue] = [
-        .integer(last), .integer(0), .boolean(current.lastReserved != nil), .integer(current.nextUnreserved),
-      ]
-      return [columns.map { row[$0] }]
-    }
+      ] + (mysql == nil ? [] : [VirtualRelation.Column("next_not_cached_value", .int8)]),
+      content: .sequence)
     return rangeTable.add(
       RangeTable.Entry(
         name: sequence.name, columns: relation.columns.map { RangeTable.Column(name: $0.name, type: $0.type) },

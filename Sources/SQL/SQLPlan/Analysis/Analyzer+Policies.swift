@@ -101,14 +101,14 @@ extension TypedExpression {
 /// What decides which policies hold for a role.
 package struct RoleStanding: Sendable, Hashable {
   var roles: Set<ObjectID>
-  var bypasses: Bool
+  package var bypasses: Bool
 
-  init(_ role: ObjectID, _ image: Image) {
+  package init(_ role: ObjectID, _ image: Image) {
     roles = Set(image.inheritedRoles(of: role))
     bypasses = image.roles[role]?.isSuperuser == true || image.option(OptionName.bypassesRowSecurity, of: role) != nil
   }
 
-  func isBound(by table: TableDefinition, _ image: Image) -> Bool {
+  package func isBound(by table: TableDefinition, _ image: Image) -> Bool {
     !bypasses && (!roles.contains(table.ownerID) || image.option(OptionName.forcedRowSecurity, of: table.id) != nil)
   }
 }

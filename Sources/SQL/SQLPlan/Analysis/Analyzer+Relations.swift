@@ -44,7 +44,7 @@ extension Analyzer {
         if virtual.schema == "mysql" { dependencies.readsMySQLUsers = true }
         return .virtual(virtual)
       }
-      if let virtual = SystemCatalog.relation(schema: schema, name: name.name) { return .virtual(virtual) }
+      if let virtual = SystemRelations.relation(schema: schema, name: name.name) { return .virtual(virtual) }
       guard let definition = planner.image.schema(named: schema) else { continue }
       let key = RelationKey(schemaID: definition.id, name: name.name)
       let id = planner.image.relationNames[key]

@@ -11,25 +11,23 @@ package struct VirtualRelation: Sendable {
       self.type = type
     }
   }
+  /// Where the rows come from.
+  package enum Content: Sendable {
+    case catalog
+    case mysqlCatalog
+    /// One row with the state of the sequence that has the relation's oid.
+    case sequence
+    /// The executor gives them.
+    case given
+  }
   package var schema: String
   package var name: String
   /// The oid in `pg_class`; below `ObjectID.firstUser`.
   package var oid: UInt32
   package var columns: [Column]
+  package var content: Content
   /// Columns by whose values rows are found, by their indexes.
   var keys: [Int: CatalogKey] = [:]
-  /// Returns the values of the columns with the given indexes.
-  package var rows: @Sendable (CatalogView, [Int]) -> [[StoredValue]]
-  package init(
-    schema: String, name: String, oid: UInt32, columns: [Column],
-    rows: @escaping @Sendable (CatalogView, [Int]) -> [[StoredValue]]
-  ) {
-    self.schema = schema
-    self.name = name
-    self.oid = oid
-    self.columns = columns
-    self.rows = rows
-  }
 }
 
 /// Session data that analysis and the system catalog use.

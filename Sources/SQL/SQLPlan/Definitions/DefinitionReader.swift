@@ -5,22 +5,27 @@ import SQLTypes
 /// Resolves definitions that the catalog keeps as text, and words them for a session.
 ///
 /// A text is only shown if it reads back to the same definition; else the stored one is.
-struct DefinitionReader {
-  let catalog: CatalogView
+package struct DefinitionReader {
+  let names: SessionNames
+  let parse: Planner.Parse
+  package init(names: SessionNames, parse: @escaping Planner.Parse) {
+    self.names = names
+    self.parse = parse
+  }
 
   /// A view's query.
-  func query(_ view: ViewDefinition, isPretty: Bool) -> String? {
+  package func query(_ view: ViewDefinition, isPretty: Bool) -> String? {
     // Older views are stored with the names as they were typed.
-    let schema = catalog.image.schemas[view.schemaID]?.name
-    let path = catalog.session.searchPath + [schema, "public"].compactMap { $0 }
+    let schema = names.image.schemas[view.schemaID]?.name
+    let path = names.session.searchPath + [schema, "public"].compactMap { $0 }
     guard let (analyzer, query) = try? resolve(view.query, path), analyzer.dependencies.called.isEmpty else {
       return nil
     }
     for showsAllCasts in [false, true] {
-      var writer = DefinitionWriter(catalog: catalog, analyzer: analyzer, isPretty: isPretty)
+      var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty)
       writer.showsAllCasts = showsAllCasts
       guard (try? writer.query(query, names: view.columns.map(\.name))) != nil else { return nil }
-      if let (other, same) = try? resolve(writer.text, catalog.session.searchPath),
+      if let (other, same) = try? resolve(writer.text, names.session.searchPath),
         DefinitionShape(query, analyzer) == DefinitionShape(same, other)
       {
         return writer.text
@@ -30,25 +35,25 @@ struct DefinitionReader {
   }
 
   private func resolve(_ text: String, _ path: [String]) throws(SQLError) -> (Analyzer, Query) {
-    var session = catalog.session
+    var session = names.session
     session.searchPath = path
-    guard case .select(let select)? = try catalog.parse(text).first?.statement else {
+    guard case .select(let select)? = try parse(text).first?.statement else {
       throw DefinitionWriter.unwritable
     }
     let analyzer = Analyzer(
-      planner: Planner(image: catalog.image, session: session, parse: catalog.parse), text: nil)
+      planner: Planner(image: names.image, session: session, parse: parse), text: nil)
     return (analyzer, try analyzer.analyzeQuery(select, parent: Scope(parent: nil)))
   }
 
   /// An expression over a table's columns: a check, a key or the condition of an index.
-  struct Condition {
-    var text: String
+  package struct Condition {
+    package var text: String
     /// Whether it is the call of a function, which needs no parentheses as the key of an index.
-    var isCall: Bool
+    package var isCall: Bool
   }
 
   /// The columns that a condition reads, from 1, in the order of their first use.
-  func columns(of condition: String, _ table: TableDefinition) -> [Int] {
+  package func columns(of condition: String, _ table: TableDefinition) -> [Int] {
     var columns: [Int] = []
     (try? resolve(condition, of: table))?.typed.visit {
       if case .column(_, let index, _) = $0, !columns.contains(index + 1) { columns.append(index + 1) }
@@ -56,10 +61,10 @@ struct DefinitionReader {
     return columns
   }
 
-  func condition(_ text: String, of table: TableDefinition, isPretty: Bool) -> Condition? {
+  package func condition(_ text: String, of table: TableDefinition, isPretty: Bool) -> Condition? {
     guard let (analyzer, typed) = try? resolve(text, of: table) else { return nil }
     for (showsAllCasts, quotesNumbers) in [(false, false), (true, false), (true, true)] {
-      var writer = DefinitionWriter(catalog: catalog, analyzer: analyzer, isPretty: isPretty, namesTables: false)
+      var writer = DefinitionWriter(names: names, analyzer: analyzer, isPretty: isPretty, namesTables: false)
       (writer.showsAllCasts, writer.quotesNumbers) = (showsAllCasts, quotesNumbers)
       guard (try? writer.write(typed)) != nil else { break }
       if let same = try? resolve(writer.text, of: table).typed, same.flattened == typed.flattened {
@@ -73,7 +78,7 @@ struct DefinitionReader {
     _ text: String, of table: TableDefinition
   ) throws(SQLError) -> (analyzer: Analyzer, typed: TypedExpression) {
     let analyzer = Analyzer(
-      planner: Planner(image: catalog.image, session: catalog.session, parse: catalog.parse), text: nil)
+      planner: Planner(image: names.image, session: names.session, parse: parse), text: nil)
     analyzer.clause = .check
     let scope = Scope(parent: nil)
     _ = analyzer.addWritten(table, alias: nil, scope)

@@ -12,13 +12,13 @@ extension DefinitionWriter {
     let label = "::" + Self.name(of: type)
     guard !value.isNull else { return "NULL" + label }
     if type.oid == SQLType.regclass.oid, let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }) {
-      return CatalogView.literal(catalog.displayName(oid) ?? String(oid)) + label
+      return Quoting.literal(names.displayName(oid) ?? String(oid)) + label
     }
-    let text = catalog.text(of: value, type)
+    let text = names.text(of: value, type)
     switch type.oid {
     case SQLType.bool.oid: return text == "t" ? "true" : "false"
     case SQLType.int4.oid: return text.hasPrefix("-") ? "'\(text)'" + label : text
-    case _ where quotesNumbers: return CatalogView.literal(text) + label
+    case _ where quotesNumbers: return Quoting.literal(text) + label
     case SQLType.int2.oid, SQLType.int8.oid:
       guard let number = value.integerValue, Int32(exactly: number) != nil else { return "'\(text)'" + label }
       return text.hasPrefix("-") ? "'\(text)'::integer" : text
@@ -27,7 +27,7 @@ extension DefinitionWriter {
       return text.contains(".") && type.modifier < 0 ? text : enclosed(text) + label
     case SQLType.float4.oid, SQLType.float8.oid:
       return text.first.map { $0.isNumber } == true ? enclosed(text) + label : "'\(text)'" + label
-    default: return CatalogView.literal(text) + label
+    default: return Quoting.literal(text) + label
     }
   }
 
@@ -65,7 +65,7 @@ extension DefinitionWriter {
     default:
       let takesAnyType = call.signature.argumentTypes.contains { $0.category == .pseudo }
       try self.call(
-        CatalogView.quote(call.signature.name), takesAnyType ? call.arguments : call.arguments.map(withoutDomain))
+        Quoting.name(call.signature.name), takesAnyType ? call.arguments : call.arguments.map(withoutDomain))
     }
   }
 
@@ -92,7 +92,7 @@ extension DefinitionWriter {
     if case .constant(.text(let literal), let written) = value,
       written.oid == SQLType.text.oid || written.oid == type.oid
     {
-      text += CatalogView.literal(literal) + "::" + Self.name(of: type)
+      text += Quoting.literal(literal) + "::" + Self.name(of: type)
       return
     }
     open()
@@ -123,7 +123,7 @@ extension DefinitionWriter {
   }
 
   mutating func aggregate(_ call: TypedExpression.AggregateCall) throws(SQLError) {
-    text += CatalogView.quote(call.signature.name) + "(" + (call.isDistinct ? "DISTINCT " : "")
+    text += Quoting.name(call.signature.name) + "(" + (call.isDistinct ? "DISTINCT " : "")
     if call.isStar { text += "*" } else { try list(call.arguments) }
     if !call.orderBy.isEmpty {
       text += " ORDER BY "
@@ -141,7 +141,7 @@ extension DefinitionWriter {
   }
 
   mutating func window(_ call: TypedExpression.WindowCall) throws(SQLError) {
-    text += CatalogView.quote(call.signature.name) + "("
+    text += Quoting.name(call.signature.name) + "("
     if call.isStar { text += "*" } else { try list(call.arguments) }
     text += ")"
     try filter(call.filter)

@@ -40,9 +40,9 @@ extension DefinitionWriter {
     indentation += 8
     for (place, table) in tables.enumerated() {
       let known = analyzer.commonTables[table.id].columns.map(\.name)
-      text += (place > 0 ? ", " : "") + CatalogView.quote(table.name)
+      text += (place > 0 ? ", " : "") + Quoting.name(table.name)
       if known != table.query.columns.map(\.name) {
-        text += "(" + known.map(CatalogView.quote).joined(separator: ", ") + ")"
+        text += "(" + known.map(Quoting.name).joined(separator: ", ") + ")"
       }
       text += " AS ("
       line("", indentation)
@@ -77,7 +77,7 @@ extension DefinitionWriter {
         if case .column(let relation, let index, _) = target {
           own = writer.analyzer.rangeTable[relation].columns[index].name
         }
-        if name != own { writer.text += " AS " + CatalogView.quote(name) }
+        if name != own { writer.text += " AS " + Quoting.name(name) }
       }
     }
     for (place, node) in select.from.enumerated() {
@@ -148,11 +148,11 @@ extension DefinitionWriter {
     var isNamed = true
     switch entry.source {
     case .table, .virtual:
-      guard let oid = analyzer.relations[id], let name = catalog.displayName(oid) else { throw Self.unwritable }
+      guard let oid = analyzer.relations[id], let name = names.displayName(oid) else { throw Self.unwritable }
       text += name
     case .subquery(let query):
       if let oid = analyzer.relations[id] {
-        guard let name = catalog.displayName(oid) else { throw Self.unwritable }
+        guard let name = names.displayName(oid) else { throw Self.unwritable }
         text += name
       } else {
         text += "("
@@ -160,10 +160,10 @@ extension DefinitionWriter {
         text += ")"
         isNamed = false
       }
-    case .commonTable: text += CatalogView.quote(entry.name)
+    case .commonTable: text += Quoting.name(entry.name)
     default: throw Self.unwritable
     }
-    if let alias = analyzer.aliases[id] ?? (isNamed ? nil : entry.name) { text += " " + CatalogView.quote(alias) }
+    if let alias = analyzer.aliases[id] ?? (isNamed ? nil : entry.name) { text += " " + Quoting.name(alias) }
   }
 
   private mutating func values(_ rows: [[TypedExpression]]) throws(SQLError) {

@@ -14,7 +14,7 @@ struct DefinitionWriter {
     case other
   }
 
-  let catalog: CatalogView
+  let names: SessionNames
   let analyzer: Analyzer
   let isPretty: Bool
   /// Whether columns are written as `table.column`.
@@ -108,15 +108,15 @@ struct DefinitionWriter {
       text += " COLLATE \"\(collation.name)\""
       close()
     case .nextValue(let sequence, _):
-      text += "nextval(\(CatalogView.literal(catalog.displayName(sequence) ?? String(sequence)))::regclass)"
+      text += "nextval(\(Quoting.literal(names.displayName(sequence) ?? String(sequence)))::regclass)"
     }
   }
 
   private func column(_ relation: Int, _ index: Int) throws(SQLError) -> String {
     let entry = analyzer.rangeTable[relation]
     guard entry.columns.indices.contains(index) else { throw Self.unwritable }
-    let name = CatalogView.quote(entry.columns[index].name)
-    return namesTables ? "\(CatalogView.quote(analyzer.aliases[relation] ?? entry.name)).\(name)" : name
+    let name = Quoting.name(entry.columns[index].name)
+    return namesTables ? "\(Quoting.name(analyzer.aliases[relation] ?? entry.name)).\(name)" : name
   }
 
   private mutating func junction(

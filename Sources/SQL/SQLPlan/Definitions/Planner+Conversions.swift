@@ -80,7 +80,8 @@ extension Planner {
     guard !text.contains("mysql.expression(") else { return text }
     var standard = self
     for name in ["datestyle", "intervalstyle", "extra_float_digits"] { standard.session.settings[name] = nil }
-    return DefinitionReader(catalog: standard.catalog).condition(text, of: table, isPretty: false)?.text ?? text
+    return DefinitionReader(names: standard.names, parse: standard.parse).condition(text, of: table, isPretty: false)?
+      .text ?? text
   }
 
   /// SQL for an expression that is converted as in an assignment. Unlike a cast, that refuses texts that are too long.

@@ -28,13 +28,18 @@ package struct MySQLTable {
 
   package static func checkOption(_ name: String) -> String { TableDefinition.mysqlOptionPrefix + "check." + name }
 
+  /// A partition's name within its table.
+  package static func name(ofPartition partition: TableDefinition) -> String {
+    String(partition.name.split(separator: "#").last ?? "")
+  }
+
   package static func indexValue(name: String, isFulltext: Bool, lengths: [Int?]) -> String {
     ArrayText.text([name, isFulltext ? "fulltext" : "btree"] + lengths.map { $0.map(String.init) })
   }
 
   /// For a partition, the partitioned table.
   package private(set) var table: TableDefinition
-  let image: Image
+  package let image: Image
 
   package init(_ table: TableDefinition, _ image: Image) {
     (self.table, self.image) = (table, image)
@@ -141,4 +146,9 @@ extension Image {
   package func readsMySQLUsers(_ role: ObjectID) -> Bool {
     privileges(of: role, on: WellKnown.firstDatabase, scope: .contents).contains(.select)
   }
+}
+
+extension SequenceDefinition {
+  /// The first value that no compute node has taken.
+  package var nextUnreserved: Int64 { lastReserved.map { $0 &+ increment } ?? resumesAt }
 }

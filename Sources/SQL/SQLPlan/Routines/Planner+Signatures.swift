@@ -80,7 +80,7 @@ extension Planner {
   /// Throws 2BP01 if a default, generated column, check or index calls one of the functions.
   package func checkUnusedByTables(_ ids: [ObjectID]) throws(SQLError) {
     let names = ids.compactMap { image.functions[$0]?.name }
-    for table in image.tables.values where catalog.isSeen(table.schemaID) {
+    for table in image.tables.values where image.schemas[table.schemaID] != nil {
       let indexed = image.indexes(of: table.id).flatMap {
         $0.parts.map(\.expression?.expression) + [$0.options.condition?.expression]
       }

@@ -37,7 +37,8 @@ extension VirtualRelation {
   package static let given = "given rows"
 
   init(given name: String, _ columns: [RangeTable.Column]) {
-    self.init(schema: Self.given, name: name, oid: 0, columns: columns.map { Column($0.name, $0.type) }) { _, _ in [] }
+    self.init(
+      schema: Self.given, name: name, oid: 0, columns: columns.map { Column($0.name, $0.type) }, content: .given)
   }
 }
 

@@ -6,6 +6,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import SystemCatalog
 
 extension MySQLDefinitions {
   /// Creates the table with its columns and its primary key. The rest are changes of it.
@@ -96,7 +97,8 @@ extension MySQLDefinitions {
     _ = try backend.describable(source, .select, command: "SELECT")
     guard
       case .definition(.createTable(var table)) = try MySQLParser.parse(
-        session.catalogView.mysqlDefinition(of: session.catalog.table(source), context: session.conversionContext),
+        MySQLDefinitionText(session.catalogView).createTable(
+          of: session.catalog.table(source), context: session.conversionContext),
         mode: []
       ).statement
     else {

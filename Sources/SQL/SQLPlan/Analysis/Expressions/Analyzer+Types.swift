@@ -173,8 +173,8 @@ extension Analyzer {
       return oid(found.oid)
     case SQLType.regproc.oid, SQLType.regprocedure.oid:
       do throws(SQLError) {
-        let found = try FunctionNames.oid(literal, as: target, planner.catalog)
-        if let name = planner.catalog.routine(found)?.name {
+        let found = try FunctionNames.oid(literal, as: target, planner.names, parse: planner.parse)
+        if let name = planner.names.routine(found)?.name {
           dependencies.functions[name] = planner.image.functions(named: name)
         }
         return oid(found)
@@ -183,8 +183,7 @@ extension Analyzer {
       }
     case SQLType.regtype.oid:
       let known = SQLType.named(literal) ?? SQLType.named(String(literal.split(separator: ".").last ?? ""))
-      let view = planner.catalog
-      guard let type = known ?? view.userType(named: literal) else {
+      guard let type = known ?? planner.names.userType(named: literal) else {
         throw failure(.undefinedObject, "type \"\(literal)\" does not exist", at: location)
       }
       use(type)

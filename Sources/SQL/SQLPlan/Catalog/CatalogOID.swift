@@ -1,0 +1,7 @@
+/// The oids of objects that have no id in the image.
+package enum CatalogOID {
+  package static let catalogSchema: UInt32 = 11
+  static let informationSchema: UInt32 = 13000
+  static let kunlogSchema: UInt32 = 13700
+  package static let bootstrapOwner: UInt32 = 10
+}

@@ -1,0 +1,75 @@
+import SQLTypes
+
+/// PostgreSQL's functions that read the catalog. The target SystemCatalog implements them.
+enum CatalogSignatures {
+  /// Their signatures, for `FunctionCatalog.standard`. See `FunctionTableReader` for the format.
+  static let all: [FunctionSignature] = (table.split(separator: "\n") + PrivilegeQuestion.signatures).map {
+    FunctionTableReader.signature(.function, $0)
+  }
+
+  private static let table = """
+    pg_get_userbyid oid => name stable pg_catalog_get_userbyid
+    acldefault char oid => aclitem[] stable pg_catalog_acldefault
+    pg_catalog_records int4 any => text[] stable pg_catalog_records
+    pg_table_is_visible oid => bool stable pg_catalog_table_is_visible
+    pg_type_is_visible oid => bool stable 1
+    pg_function_is_visible oid => bool stable pg_catalog_function_is_visible
+    pg_operator_is_visible oid => bool stable 1
+    pg_collation_is_visible oid => bool stable 1
+    oidvectortypes oidvector => text stable pg_catalog_vector_types
+    pg_relation_is_publishable regclass => bool stable 0
+    pg_get_expr pg_node_tree oid => text stable pg_catalog_get_expr
+    pg_get_expr pg_node_tree oid bool => text stable pg_catalog_get_expr
+    pg_get_indexdef oid => text stable pg_catalog_get_indexdef
+    pg_get_indexdef oid int4 bool => text stable pg_catalog_get_indexdef
+    pg_get_constraintdef oid => text stable pg_catalog_get_constraintdef
+    pg_get_constraintdef oid bool => text stable pg_catalog_get_constraintdef
+    pg_get_viewdef text => text stable pg_catalog_get_viewdef
+    pg_get_viewdef text bool => text stable pg_catalog_get_viewdef
+    pg_get_viewdef oid => text stable pg_catalog_get_viewdef
+    pg_get_viewdef oid bool => text stable pg_catalog_get_viewdef
+    pg_get_viewdef oid int4 => text stable pg_catalog_get_viewdef
+    pg_get_partkeydef oid => text stable pg_catalog_get_partkeydef
+    pg_get_partition_constraintdef oid => text stable pg_catalog_get_partition_constraintdef
+    pg_get_ruledef oid => text stable NULL
+    pg_get_ruledef oid bool => text stable NULL
+    pg_get_triggerdef oid => text stable pg_catalog_get_triggerdef
+    pg_get_triggerdef oid bool => text stable pg_catalog_get_triggerdef
+    pg_get_statisticsobjdef_columns oid => text stable NULL
+    pg_get_function_result oid => text stable pg_catalog_get_function_result
+    pg_get_function_arguments oid => text stable pg_catalog_get_function_arguments
+    pg_get_function_identity_arguments oid => text stable pg_catalog_get_function_identity
+    pg_get_functiondef oid => text stable pg_catalog_get_functiondef
+    pg_get_function_sqlbody oid => text stable pg_catalog_get_function_sqlbody
+    pg_get_serial_sequence text text => text stable pg_catalog_get_serial_sequence
+    obj_description oid name => text stable pg_catalog_obj_description
+    obj_description oid => text stable pg_catalog_obj_description
+    col_description oid int4 => text stable pg_catalog_col_description
+    shobj_description oid name => text stable pg_catalog_obj_description
+    pg_encoding_to_char int4 => name stable pg_catalog_encoding_to_char
+    pg_char_to_encoding name => int4 stable 6
+    pg_client_encoding => name stable 'UTF8'
+    getdatabaseencoding => name stable 'UTF8'
+    pg_tablespace_location oid => text stable ''
+    to_regclass text => regclass stable pg_catalog_to_regclass
+    to_regtype text => regtype stable pg_catalog_to_regtype
+    to_regnamespace text => regnamespace stable pg_catalog_to_regnamespace
+    to_regrole text => regrole stable pg_catalog_to_regrole
+    has_tablespace_privilege oid text => bool stable 1
+    has_language_privilege oid text => bool stable 1
+    row_security_active regclass => bool stable pg_catalog_row_security_active
+    pg_reload_conf => bool volatile 1
+    pg_is_other_temp_schema oid => bool stable 0
+    pg_my_temp_schema => oid stable 0
+    pg_index_column_has_property regclass int4 text => bool stable pg_catalog_index_column_has_property
+    pg_postmaster_start_time => timestamptz stable pg_now()
+    pg_stat_get_numscans oid => int8 stable 0
+    pg_stat_reset_single_table_counters oid => void volatile ''
+    pg_stat_reset => void volatile ''
+    pg_blocking_pids int4 => int4[] volatile pg_blocking_pids
+    pg_stat_statements_reset => void volatile pg_stat_statements_reset
+    pg_is_wal_replay_paused => bool volatile 0
+    pg_get_function_arg_default oid int4 => text stable NULL
+    """
+
+}

@@ -1,0 +1,41 @@
+import SQLTypes
+
+/// A function of the catalog that returns rows of several columns: `aclexplode(acl)`.
+///
+/// In SQLite, `pg_catalog_records(function, argument)` returns an array of its records.
+package struct RecordFunction: Sendable {
+  var schema: String
+  package var name: String
+  var argument: SQLType
+  var columns: [VirtualRelation.Column]
+  /// Its place in `all`.
+  var number: Int
+
+  var rowType: SQLType { .record(of: columns.map { .init(name: $0.name, type: $0.type) }) }
+
+  package static let all: [RecordFunction] = table.split(separator: "\n").enumerated().map { number, line in
+    let words = line.split(separator: " ")
+    return RecordFunction(
+      schema: String(words[0]), name: String(words[1]), argument: SQLType.named(String(words[2])) ?? .anyarray,
+      columns: words[4...].map { word in
+        let parts = word.split(separator: ":")
+        return VirtualRelation.Column(String(parts[0]), SQLType.named(String(parts[1])) ?? .text)
+      }, number: number)
+  }
+
+  private static let table = """
+    pg_catalog aclexplode aclitem[] => grantor:oid grantee:oid privilege_type:text is_grantable:bool
+    pg_catalog pg_options_to_table text[] => option_name:text option_value:text
+    information_schema _pg_expandarray int4[] => x:int4 n:int4
+    """
+
+  /// Functions without arguments that return a relation of the catalog, by name.
+  static let relations: [String: String] = [
+    "pg_show_all_settings": "pg_settings", "pg_available_extensions": "pg_available_extensions",
+    "pg_available_extension_versions": "pg_available_extension_versions", "pg_lock_status": "pg_locks",
+    "pg_cursor": "pg_cursors", "pg_prepared_statement": "pg_prepared_statements",
+    "pg_prepared_xact": "pg_prepared_xacts",
+    "pg_timezone_names": "pg_timezone_names", "pg_get_keywords": "pg_get_keywords",
+  ]
+
+}

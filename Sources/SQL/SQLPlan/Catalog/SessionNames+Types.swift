@@ -1,0 +1,43 @@
+import Metadata
+import SQLTypes
+
+// Types of users and extensions.
+extension SessionNames {
+  /// The user's type that a name, with or without its schema, refers to.
+  package func userType(named text: String) -> SQLType? {
+    let isArray = text.hasSuffix("[]")
+    guard let parts = try? RelationNames.parts(isArray ? String(text.dropLast(2)) : text) else { return nil }
+    for schema in parts.count > 1 ? [parts[parts.count - 2]] : searchPath {
+      if let type = SQLType.named(parts[parts.count - 1]), type.isOfExtension,
+        image.extensions.values.contains(where: {
+          $0.name == type.entry?.name && image.schemas[$0.schemaID]?.name == schema
+        })
+      {
+        return isArray ? type.arrayType : type
+      }
+      guard let id = image.schema(named: schema)?.id, let type = image.type(named: parts[parts.count - 1], in: id)
+      else {
+        continue
+      }
+      let described = image.described(SQLType(oid: type.id.rawValue))
+      return isArray ? described.arrayType : described
+    }
+    return nil
+  }
+
+  /// A user's type as `regtype` and `format_type` print it: with its schema if its name alone would not find it.
+  package func userTypeName(_ oid: UInt32) -> String? {
+    let type = image.described(SQLType(oid: oid))
+    if type.isOfExtension {
+      let name = (type.elementType ?? type).entry?.name ?? ""
+      let schema = image.extensions.values.first { $0.name == name }.map { schemaName($0.schemaID) } ?? "public"
+      return (userType(named: name) == nil ? Quoting.name(schema) + "." : "") + name + (type.isArray ? "[]" : "")
+    }
+    guard let element = type.elementType ?? Optional(type),
+      let definition = image.types[ObjectID(rawValue: element.oid)]
+    else { return nil }
+    let name = Quoting.name(definition.name)
+    let isVisible = userType(named: name)?.oid == element.oid
+    return (isVisible ? "" : Quoting.name(schemaName(definition.schemaID)) + ".") + name + (type.isArray ? "[]" : "")
+  }
+}

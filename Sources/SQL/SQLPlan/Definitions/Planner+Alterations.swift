@@ -1,0 +1,157 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+// What ALTER needs of the analysis.
+extension Planner {
+  /// Whether a default may give each row another value.
+  package func isVolatile(_ expression: Expression, text: String) throws(SQLError) -> Bool {
+    let analyzer = Analyzer(planner: self, text: text)
+    analyzer.clause = .defaultValue
+    let typed = try analyzer.analyze(expression, Scope(parent: nil))
+    return typed.isVolatile
+  }
+
+  /// The text of a view's query after relations that it reads have got other names, schemas or columns.
+  ///
+  /// - Parameters:
+  ///   - before: the image in which the query still reads as it was written.
+  ///   - columns: of tables whose columns have changed: what the query knows them as, and their names now. The query then reads these
+  ///     alone, as it did when it was written.
+  package func query(
+    of view: ViewDefinition, writtenFor before: Image, columns: [ObjectID: [(old: String, new: String)]]
+  ) throws(SQLError) -> String {
+    var former = self
+    former.image = before
+    return try former.replacingNames(in: view.query) { place in
+      guard let old = before.relation(place.id), let new = image.relation(place.id) else { return nil }
+      let schemas = (before.schemas[old.schemaID]?.name, image.schemas[new.schemaID]?.name)
+      guard old.name != new.name || schemas.0 != schemas.1 || columns[place.id] != nil else { return nil }
+      var text = quoteIdentifier(schemas.1 ?? "public") + "." + quoteIdentifier(new.name)
+      if let columns = columns[place.id] {
+        let list = columns.map { column in
+          let new = quoteIdentifier(column.new)
+          return column.old == column.new ? new : "\(new) AS \(quoteIdentifier(column.old))"
+        }
+        text = "(SELECT \(list.isEmpty ? "1" : list.joined(separator: ", ")) FROM \(text))"
+      }
+      if !place.hasAlias { text += " AS \(quoteIdentifier(old.name))" }
+      return text
+    }
+  }
+
+  /// A view's query with the schemas of the relations that it names: it then reads the same in every session.
+  package func qualified(_ query: String) throws(SQLError) -> String {
+    try replacingNames(in: resolvingLiterals(inQuery: query), qualifiedName)
+  }
+
+  func qualifiedName(_ place: Analyzer.Reference) -> String? {
+    guard
+      let (id, name) = image.relation(place.id).map({ ($0.schemaID, $0.name) })
+        ?? image.functions[place.id].map({ ($0.schemaID, $0.name) }),
+      let schema = image.schemas[id], schema.session == nil
+    else { return nil }
+    return quoteIdentifier(schema.name) + "." + quoteIdentifier(name)
+  }
+
+  /// The query with other texts for the relations that FROM names; where `replacement` returns nil, the name stays.
+  private func replacingNames(
+    in query: String, _ replacement: (Analyzer.Reference) -> String?
+  ) throws(SQLError) -> String {
+    let analyzer = Analyzer(planner: self, text: query)
+    guard case .select(let select)? = try parse(query).first?.statement else { return query }
+    _ = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
+    return replacingNames(in: query, analyzer, replacement)
+  }
+
+  /// The same for a text that is analysed.
+  func replacingNames(in query: String, _ analyzer: Analyzer, _ replacement: (Analyzer.Reference) -> String?) -> String
+  {
+    var bytes = Array(query.utf8)
+    let calls = analyzer.routineReferences.map { Analyzer.Reference(id: $1, location: $0, hasAlias: true) }
+    // Some parts are analysed twice.
+    let places = Dictionary((analyzer.references + calls).map { ($0.location, $0) }) { $1 }.values
+    for place in places.sorted(by: { $0.location > $1.location }) where place.location >= 0 {
+      guard let text = replacement(place) else { continue }
+      bytes.replaceSubrange(place.location..<Self.endOfName(bytes, from: place.location), with: text.utf8)
+    }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+
+  /// What the rows of a partition meet, as SQL text; nil: all do.
+  package func partitionCondition(of table: ObjectID) -> String? {
+    // Other date styles print zones as abbreviations, which may read back as other zones.
+    var standard = self
+    standard.session.settings["datestyle"] = nil
+    return PartitioningText(standard.names).partitionConstraint(table.rawValue)
+  }
+
+  /// The names and types that a view's query gives; nil where it cannot be read any more.
+  package func columns(ofQuery query: String) -> [ViewDefinition.Column]? { meaning(ofQuery: query)?.columns }
+
+  /// What a view's query gives and reads; nil if it cannot be analysed. A new column that takes the place of another one
+  /// in the query, or joins by its name, changes what it reads.
+  package func meaning(ofQuery query: String) -> QueryMeaning? {
+    let analyzer = Analyzer(planner: self, text: query)
+    guard case .select(let select)? = try? parse(query).first?.statement,
+      let columns = try? viewColumns(select, names: [], analyzer)
+    else { return nil }
+    return QueryMeaning(
+      columns: columns, access: analyzer.dependencies.access.filter { $0.viewOwner == nil },
+      positional: Set(analyzer.references.filter(\.namesColumns).map(\.id)))
+  }
+
+  /// Behind a name, which may be qualified.
+  private static func endOfName(_ bytes: [UInt8], from start: Int) -> Int {
+    func word(_ start: Int) -> Int {
+      var place = start
+      guard place < bytes.count, bytes[place] == UInt8(ascii: "\"") else {
+        while place < bytes.count {
+          switch bytes[place] {
+          case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
+            UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"), UInt8(ascii: "$"), 0x80...:
+            place += 1
+          default: return place
+          }
+        }
+        return place
+      }
+      place += 1
+      while place < bytes.count {
+        if bytes[place] == UInt8(ascii: "\"") {
+          guard place + 1 < bytes.count, bytes[place + 1] == UInt8(ascii: "\"") else { return place + 1 }
+          place += 1
+        }
+        place += 1
+      }
+      return place
+    }
+    var end = word(start)
+    while end < bytes.count, bytes[end] == UInt8(ascii: ".") { end = word(end + 1) }
+    return end
+  }
+}
+
+/// See `Planner.meaning(ofQuery:)`.
+package struct QueryMeaning: Equatable {
+  package var columns: [ViewDefinition.Column]
+  fileprivate var access: [RequiredAccess]
+  /// The relations whose columns it names by their positions.
+  fileprivate var positional: Set<ObjectID>
+
+  /// Whether the query may depend on a table's column with this attribute number.
+  package func needs(_ attribute: Int, of table: ObjectID) -> Bool {
+    positional.contains(table) || access.contains { $0.relation == table && $0.columns[attribute] != nil }
+  }
+}
+
+extension Analyzer {
+  /// A table or view that FROM names, outside of the views that it reads.
+  struct Reference {
+    var id: ObjectID
+    var location: SourceLocation
+    var hasAlias: Bool
+    /// Whether its alias names columns by their positions.
+    var namesColumns = false
+  }
+}

@@ -1,0 +1,65 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// The expressions of CREATE INDEX.
+extension Planner {
+  /// Where an index has an expression.
+  package enum IndexPlace: Sendable {
+    case key, condition
+
+    fileprivate var words: String { self == .key ? "index expression" : "index predicate" }
+  }
+
+  /// Translates a key or the condition of an index over the table's columns.
+  ///
+  /// - Throws: 42P17 if its value could differ between calls.
+  package func indexExpression(
+    _ expression: Expression, _ place: IndexPlace, of table: TableDefinition, text: String?
+  ) throws(SQLError) -> IndexExpression {
+    let analyzer = Analyzer(planner: self, text: text)
+    analyzer.clause = place == .key ? .indexExpression : .indexPredicate
+    let scope = Scope(parent: nil)
+    let id = analyzer.addWritten(table, alias: nil, scope)
+    let location = analyzer.location(expression)
+    var typed = try analyzer.analyze(expression, scope)
+    if place == .condition { typed = try analyzer.coerceToBoolean(typed, clause: "WHERE", at: location) }
+    guard analyzer.parameterTypes.isEmpty else {
+      throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: location)
+    }
+    guard !typed.hasSubquery else {
+      throw analyzer.failure(.featureNotSupported, "cannot use subquery in \(place.words)", at: location)
+    }
+    guard typed.isImmutable else {
+      throw analyzer.failure(
+        .invalidObjectDefinition, "functions in \(place.words) must be marked IMMUTABLE", at: location)
+    }
+    var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
+    writer.inlinesConstants = true
+    let storage = try writer.expression(typed)
+    guard writer.parameters.isEmpty else {
+      throw analyzer.unsupported("a function of the session in an \(place.words)", at: location)
+    }
+    return IndexExpression(
+      expression: Quoting.withoutParentheses(try analyzer.storedText(expression, on: table)),
+      storageExpression: (place == .key ? writer.indexKey(storage, typed.type) : storage).plain, type: typed.type)
+  }
+}
+
+extension TypedExpression {
+  /// Whether equal arguments always give the same value.
+  var isImmutable: Bool {
+    !contains { part in
+      switch part {
+      case .nextValue: true
+      case .call(let call): call.signature.volatility != .immutable
+      default: false
+      }
+    }
+  }
+}
+
+extension IndexDefinition {
+  /// Whether lookups by its columns can use it whatever rows they look for.
+  var servesAllRows: Bool { options.condition == nil && options.isOrdered }
+}

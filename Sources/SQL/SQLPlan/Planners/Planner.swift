@@ -1,0 +1,179 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// Turns statements into plans, based on one image. Can be kept or created per statement.
+package struct Planner: Sendable {
+  /// Parses SQL text: views and column defaults, which the catalog stores as text.
+  package typealias Parse = @Sendable (String) throws(SQLError) -> [ParsedStatementText]
+
+  package var image: Image
+  package var session: SessionInfo
+  /// The functions that statements can call. Those of views and defaults must be among them.
+  package var functions: FunctionCatalog
+  package var parse: Parse
+  package init(
+    image: Image, session: SessionInfo, functions: FunctionCatalog = .planning, parse: @escaping Parse
+  ) {
+    self.image = image
+    self.session = session
+    self.functions = functions
+    self.parse = parse
+  }
+
+  var names: SessionNames { SessionNames(image: image, session: session) }
+
+  /// Plans SELECT, VALUES, INSERT, UPDATE and DELETE.
+  ///
+  /// - Parameter text: the text that the tree's locations refer to, for positions in errors.
+  /// - Parameter parameterTypes: types of $1, $2 … as given by the client; `unknown` for the others.
+  /// - Throws: PostgreSQL's errors of parse analysis; 0A000 for unsupported features.
+  package func analyze(
+    _ statement: Statement, text: String, parameterTypes: [SQLType] = []
+  ) throws(SQLError) -> AnalyzedStatement {
+    do { return try analyze(statement, text, parameterTypes, byRow: false) } catch {
+      // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
+      guard error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
+        statement.writtenRelation != nil,
+        image.featureLevel >= FeatureLevel.rowLocks,
+        let plan = try? analyze(statement, text, parameterTypes, byRow: true)
+      else { throw error }
+      return plan
+    }
+  }
+
+  private func analyze(_ statement: Statement, _ text: String, _ parameterTypes: [SQLType], byRow: Bool)
+    throws(SQLError) -> AnalyzedStatement
+  {
+    let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
+    analyzer.appliesPolicies = !session.ignoresPolicies
+    let (command, events): (AnalyzedStatement.Command, Trigger.Kind) =
+      switch statement {
+      case .insert(let insert):
+        (.insert, insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete])
+      case .update: (.update, .update)
+      case .delete: (.delete, .delete)
+      case .merge: (.merge, [])
+      case .call: (.call, [])
+      default: (.select, [])
+      }
+    var isVolatile = false
+    var byRow = byRow || command == .merge
+    analyzer.mysql = statement.mysqlMode
+    let plan: Plan
+    let columns: [Query.Column]
+    if let name = statement.writtenRelation, try analyzer.isRowwise(name, events) { byRow = true }
+    switch statement {
+    case _ where byRow:
+      let (rowwise, returning) = try RowwisePlanner.plan(statement, analyzer)
+      (plan, columns) = (.write(.rowwise(rowwise)), returning)
+    case .call(let call):
+      let query = try analyzer.query(of: call)
+      plan = .query(try QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query).plan())
+      columns = query.columns.filter { $0.type != .void }
+    case .select(let select):
+      var plain = select
+      plain.locking = []
+      let query = try analyzer.analyzeQuery(plain, parent: Scope(parent: nil))
+      try analyzer.checkParameters()
+      if query.columns.isEmpty, case .select(let inner) = query.body, !inner.from.isEmpty {
+        throw SQLError(.featureNotSupported, "a query of rows without columns is not supported")
+      }
+      let locks = try analyzer.tabletLocks(select.locking, query)
+      var locking = query
+      var rowLocks: RowLocks?
+      if locks != nil { rowLocks = try analyzer.rowLocks(select.locking, &locking) }
+      let queryPlanner = QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: locking)
+      var planned = try queryPlanner.plan()
+      planned.locks = locks
+      planned.rowLocks = rowLocks.flatMap { $0.placed(by: queryPlanner) }
+      plan = .query(planned)
+      isVolatile = query.isVolatile(analyzer.rangeTable)
+      columns = query.columns
+    case .insert(let insert):
+      let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()
+      (plan, columns) = (.write(.insert(insertion)), returning)
+    case .update(let update):
+      let planners = try ModifyPlanner.each(update, analyzer)
+      (plan, columns) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns)
+    case .delete(let delete):
+      let planners = try ModifyPlanner.each(delete, analyzer)
+      (plan, columns) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns)
+    default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
+    }
+    try analyzer.checkParameters()
+    var analyzed = AnalyzedStatement(
+      command: command, parameterTypes: analyzer.parameterTypes,
+      columns: columns.map {
+        OutputColumn(name: $0.name, type: $0.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
+      },
+      plan: plan, plannedAtIndex: image.index, dependencies: analyzer.dependencies.withIndexes(in: image))
+    (analyzed.subqueryLocks, analyzed.isVolatile) = (analyzer.subqueryLocks, isVolatile)
+    return analyzed
+  }
+
+  /// The plan for COPY table (columns) FROM: each row has the stored values of these columns, whose types are also
+  /// returned.
+  package func planCopyFrom(
+    _ table: RelationName, columns: [String], text: String
+  ) throws(SQLError) -> (plan: WritePlan, columns: [OutputColumn], dependencies: PlanDependencies) {
+    let analyzer = Analyzer(planner: self, text: text)
+    // COPY may set identity columns.
+    var statement = InsertStatement(
+      table: table, columns: columns.map { AssignmentTarget(column: $0) }, source: .defaultValues)
+    statement.overriding = .systemValue
+    analyzer.appliesPolicies = true
+    let (plan, named): (WritePlan, TableDefinition)
+    if try analyzer.isRowwise(table, .insert) {
+      let planner = try RowwisePlanner(table, alias: nil, nil, .insert, analyzer)
+      (plan, named) = (.rowwise(try planner.plan(statement, isCopy: true)), planner.target.named)
+    } else {
+      let planner = try InsertPlanner(statement, analyzer, isCopy: true)
+      (plan, named) = (.insert(try planner.finish(planner.copySource()).0), planner.table)
+    }
+    let definitions = named.columns
+    if let column = definitions.first(where: { $0.isGenerated && columns.contains($0.name) }) {
+      throw analyzer.failure(
+        .invalidColumnReference, "column \"\(column.name)\" is a generated column",
+        detail: "Generated columns cannot be used in COPY.")
+    }
+    let chosen = columns.isEmpty ? definitions.filter { !$0.isGenerated }.map(\.name) : columns
+    let outputs = chosen.compactMap { name in
+      named.columnNumber(name).map { number in
+        OutputColumn(
+          name: name, type: definitions[number - 1].type, tableOID: named.id.rawValue, columnNumber: number)
+      }
+    }
+    return (plan, outputs, analyzer.dependencies)
+  }
+}
+
+extension Analyzer {
+  /// 42P18 if a parameter's type could not be inferred.
+  func checkParameters() throws(SQLError) {
+    for (index, type) in parameterTypes.enumerated() where type.oid == SQLType.unknown.oid {
+      throw .untypedParameter(at: index)
+    }
+  }
+}
+
+extension Planner {
+  /// Plans the WHERE of COPY FROM, with $1, $2 … for the table's columns.
+  package func copyCondition(_ condition: Expression, of table: RelationName, text: String) throws(SQLError)
+    -> PlanParameter
+  {
+    let analyzer = Analyzer(planner: self, text: text)
+    analyzer.clause = .whereClause
+    let columns = try analyzer.writtenTable(table).columns.enumerated().filter { !$1.isGenerated }.map {
+      Scope.Column(name: $1.name, expression: .parameter($0 + 1, $1.type.withoutDomain))
+    }
+    let scope = Scope(parent: nil)
+    scope.items = [Scope.Item(name: table.name, columns: columns, visibleColumns: columns)]
+    let place = analyzer.location(condition)
+    let typed = try analyzer.coerceToBoolean(analyzer.analyze(condition, scope), clause: "WHERE", at: place)
+    guard analyzer.parameterTypes.isEmpty, let test = try analyzer.rowParameter(typed) else {
+      throw analyzer.unsupported("a parameter or subquery in the condition of COPY FROM", at: place)
+    }
+    return test
+  }
+}

@@ -1,0 +1,115 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+extension CatalogView {
+  /// The rows of a relation, with the values of the columns that have these indexes.
+  package func rows(of relation: VirtualRelation, columns: [Int]) -> [[StoredValue]] {
+    switch relation.content {
+    case .catalog: systemRows(relation, columns)
+    case .mysqlCatalog: mysqlRows(relation, columns)
+    case .sequence: sequenceRows(ObjectID(rawValue: relation.oid), columns)
+    case .given: []
+    }
+  }
+
+  private func systemRows(_ relation: VirtualRelation, _ indexes: [Int]) -> [[StoredValue]] {
+    guard let producer = Self.producers[relation.schema]?[relation.name] else { return [] }
+    let columns = relation.columns
+    let wanted = indexes.map { (name: columns[$0].name, neutralValue: columns[$0].neutralValue) }
+    return producer(relation.schema == "information_schema" ? limited : self).map { row in
+      assert(
+        row.names.allSatisfy { name in columns.contains { $0.name == name } }, "unknown column in \(relation.name)")
+      return wanted.map { row[$0.name] ?? $0.neutralValue }
+    }
+  }
+
+  private func mysqlRows(_ relation: VirtualRelation, _ indexes: [Int]) -> [[StoredValue]] {
+    // The columns of information_schema are shown in capital letters; their cells have lower-case names.
+    let wanted = indexes.map { relation.columns[$0].name }.map { relation.schema == "mysql" ? $0 : $0.lowercased() }
+    return MySQLCatalog(limited).relationRows(relation.name).map { row in
+      wanted.map { row[$0] ?? ($0.contains("catalog") ? .text("def") : .null) }
+    }
+  }
+
+  private func sequenceRows(_ id: ObjectID, _ indexes: [Int]) -> [[StoredValue]] {
+    guard let sequence = image.sequences[id] else { return [] }
+    let row: [StoredValue] = [
+      .integer(sequence.lastReserved ?? sequence.start), .integer(0), .boolean(sequence.lastReserved != nil),
+      .integer(sequence.nextUnreserved),
+    ]
+    return [indexes.map { row[$0] }]
+  }
+
+  private typealias Producer = @Sendable (CatalogView) -> [CatalogRow]
+
+  private static let producers: [String: [String: Producer]] = [
+    "pg_catalog": [
+      "pg_namespace": { PostgresCatalog($0).namespaces() },
+      "pg_class": { PostgresCatalog($0).classes() },
+      "pg_attribute": { PostgresCatalog($0).attributes() },
+      "pg_attrdef": { PostgresCatalog($0).defaults() },
+      "pg_type": { PostgresCatalog($0).types() },
+      "pg_enum": { PostgresCatalog($0).enumLabels() },
+      "pg_extension": { PostgresCatalog($0).extensions() },
+      "pg_index": { PostgresCatalog($0).indexRows() },
+      "pg_constraint": { PostgresCatalog($0).constraints() },
+      "pg_inherits": { PostgresCatalog($0).inherits() },
+      "pg_partitioned_table": { PostgresCatalog($0).partitionedTables() },
+      "pg_sequence": { PostgresCatalog($0).sequenceRows() },
+      "pg_rewrite": { PostgresCatalog($0).rewriteRules() },
+      "pg_depend": { CatalogDependencies($0).dependencies() },
+      "pg_description": { CatalogComments($0).descriptionRows() },
+      "pg_shdescription": { CatalogComments($0).sharedDescriptionRows() },
+      "pg_database": { PostgresCatalog($0).databases() },
+      "pg_authid": { PostgresCatalog($0).authorizationIdentifiers() },
+      "pg_roles": { PostgresCatalog($0).roles() },
+      "pg_auth_members": { CatalogGrants($0).members() },
+      "pg_default_acl": { CatalogGrants($0).defaultPrivileges() },
+      "pg_user": { PostgresCatalog($0).users(withVerifiers: false) },
+      "pg_shadow": { PostgresCatalog($0).users(withVerifiers: true) },
+      "pg_am": { PostgresCatalog($0).accessMethods() },
+      "pg_collation": { PostgresCatalog($0).collations() },
+      "pg_range": { PostgresCatalog($0).ranges() },
+      "pg_language": { PostgresCatalog($0).languages() },
+      "pg_tablespace": { PostgresCatalog($0).tablespaces() },
+      "pg_proc": { PostgresCatalog($0).procedures() + PostgresCatalog($0).routineRows() },
+      "pg_trigger": { PostgresCatalog($0).triggerRows() },
+      "pg_policy": { PostgresCatalog($0).policyRows() },
+      "pg_policies": { PostgresCatalog($0).policiesView() },
+      "pg_db_role_setting": { PostgresCatalog($0).storedSettings() },
+      "pg_operator": { PostgresCatalog($0).operators() },
+      "pg_opclass": { PostgresCatalog($0).operatorClasses() },
+      "pg_get_keywords": { PostgresCatalog($0).keywords() },
+      "pg_settings": { PostgresCatalog($0).settings() },
+      "pg_tables": { PostgresCatalog($0).tablesView() },
+      "pg_views": { PostgresCatalog($0).viewsView() },
+      "pg_matviews": { PostgresCatalog($0).materializedViewsView() },
+      "pg_indexes": { PostgresCatalog($0).indexesView() },
+      "pg_sequences": { PostgresCatalog($0).sequencesView() },
+    ],
+    "information_schema": [
+      "schemata": { InformationSchema($0).schemata() },
+      "tables": { InformationSchema($0).tables() },
+      "columns": { InformationSchema($0).columns() },
+      "views": { InformationSchema($0).views() },
+      "routines": { InformationSchema($0).routines() },
+      "triggers": { InformationSchema($0).triggers() },
+      "table_privileges": { InformationSchema($0).tablePrivileges() },
+      "role_table_grants": { InformationSchema($0).tablePrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
+      "column_privileges": { InformationSchema($0).columnPrivileges() },
+      "role_column_grants": { InformationSchema($0).columnPrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
+      "routine_privileges": { InformationSchema($0).routinePrivileges() },
+      "role_routine_grants": { InformationSchema($0).routinePrivileges().filter { $0["grantee"] != .name("PUBLIC") } },
+      "sequences": { InformationSchema($0).sequences() },
+      "table_constraints": { InformationSchema($0).tableConstraints() },
+      "key_column_usage": { InformationSchema($0).keyColumns() },
+      "check_constraints": { InformationSchema($0).checks() },
+      "referential_constraints": { InformationSchema($0).referentialConstraints() },
+      "constraint_column_usage": { InformationSchema($0).constraintColumns() },
+    ],
+    "kunlog": [
+      "table_groups": { KunlogSchema($0).tableGroups() }, "schema_changes": { KunlogSchema($0).schemaChanges() },
+    ],
+  ]
+}

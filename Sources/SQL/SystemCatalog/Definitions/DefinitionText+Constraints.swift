@@ -1,0 +1,89 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+// Keys, checks and foreign keys.
+extension DefinitionText {
+  /// `pg_get_constraintdef`: `PRIMARY KEY (id)`, `CHECK ((n > 0))`, or pretty-printed `CHECK (n > 0)`.
+  func constraintDefinition(_ oid: UInt32, isPretty: Bool = false) -> String? {
+    if let index = keyIndex(ofConstraint: oid), let table = image.tables[index.tableID] {
+      let word = index.constraint == .primaryKey ? "PRIMARY KEY " : "UNIQUE "
+      return word + Quoting.columnList(index.parts.map(\.column), of: table)
+    }
+    guard let (table, check) = check(ofConstraint: oid) else {
+      return domainCheck(oid, isPretty: isPretty) ?? foreignKeyDefinition(oid)
+    }
+    let text = "CHECK (\(condition(check.expression, of: table, isPretty: isPretty)))"
+    return objects.isValidated(check, of: table) ? text : text + " NOT VALID"
+  }
+
+  /// The index of a primary key or unique constraint.
+  private func keyIndex(ofConstraint oid: UInt32) -> IndexDefinition? {
+    guard oid >= CatalogOID.constraintOffset else { return nil }
+    return image.indexes[ObjectID(rawValue: oid - CatalogOID.constraintOffset)].flatMap {
+      $0.constraint == nil ? nil : $0
+    }
+  }
+
+  private func domainCheck(_ oid: UInt32, isPretty: Bool) -> String? {
+    guard let place = CatalogOID.placeOfCheck(oid) else { return nil }
+    for id in stride(from: place.table, to: image.nextObjectID.rawValue, by: Int(CatalogOID.checkedTables)) {
+      guard let type = image.types[ObjectID(rawValue: id)], case .domain(let domain) = type.kind,
+        place.position < domain.constraints.count
+      else { continue }
+      // As if the value were a column.
+      let values = TableDefinition(
+        id: type.id, schemaID: type.schemaID, name: type.name, ownerID: type.ownerID,
+        columns: [ColumnDefinition(name: "value", type: domain.base)])
+      let text = condition(domain.constraints[place.position].expression, of: values, isPretty: isPretty)
+      return "CHECK (\(Self.withValueKeyword(text)))"
+    }
+    return nil
+  }
+
+  /// The name `value` in capital letters, except in literals.
+  private static func withValueKeyword(_ text: String) -> String {
+    text.split(separator: "'", omittingEmptySubsequences: false).enumerated().map { number, piece -> String in
+      guard number.isMultiple(of: 2) else { return String(piece) }
+      var words = ""
+      var word = ""
+      for character in String(piece) + " " {
+        if character.isLetter || character.isNumber || character == "_" {
+          word.append(character)
+          continue
+        }
+        words += (word == "value" ? "VALUE" : word) + String(character)
+        word = ""
+      }
+      return String(words.dropLast())
+    }.joined(separator: "'")
+  }
+
+  private func check(ofConstraint oid: UInt32) -> (TableDefinition, CheckDefinition)? {
+    guard let place = CatalogOID.placeOfCheck(oid) else { return nil }
+    // The oid has only the low bits of the table's, so several tables may match.
+    for id in stride(from: place.table, to: image.nextObjectID.rawValue, by: Int(CatalogOID.checkedTables)) {
+      guard let table = image.tables[ObjectID(rawValue: id)], place.position < table.checks.count else { continue }
+      return (table, table.checks[place.position])
+    }
+    return nil
+  }
+
+  /// `FOREIGN KEY (a) REFERENCES t(id) ON DELETE CASCADE`.
+  func foreignKeyDefinition(_ oid: UInt32) -> String? {
+    let id = ObjectID(rawValue: oid)
+    guard let table = image.tableOfForeignKey[id].flatMap({ image.tables[$0] }),
+      let key = table.foreignKeys.first(where: { $0.id == id }), let other = image.tables[key.referencedTableID]
+    else { return nil }
+    var text = "FOREIGN KEY \(Quoting.columnList(key.columns, of: table)) REFERENCES "
+    text += (names.displayName(other.id.rawValue) ?? other.name) + Quoting.columnList(key.referencedColumns, of: other)
+    if key.options.isMatchFull { text += " MATCH FULL" }
+    if key.options.onUpdate != .noAction { text += " ON UPDATE \(key.options.onUpdate.words)" }
+    if key.options.onDelete != .noAction { text += " ON DELETE \(key.options.onDelete.words)" }
+    if !key.setColumns.isEmpty { text += " " + Quoting.columnList(key.setColumns, of: table) }
+    if key.options.isDeferrable { text += " DEFERRABLE" }
+    if key.options.isInitiallyDeferred { text += " INITIALLY DEFERRED" }
+    if !key.options.isValidated { text += " NOT VALID" }
+    return text
+  }
+}

@@ -1,0 +1,128 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// Definitions as PostgreSQL prints them, with names as the session's search path requires.
+struct DefinitionText: CatalogPart {
+  let objects: CatalogView
+  init(_ objects: CatalogView) { self.objects = objects }
+
+  private var reader: DefinitionReader { DefinitionReader(names: names, parse: objects.parse) }
+
+  /// `pg_get_viewdef`.
+  func definition(of view: ViewDefinition, isPretty: Bool = false) -> String {
+    (reader.query(view, isPretty: isPretty) ?? " " + RegisteredNames.text(view.query, names))
+      + ";"
+  }
+
+  /// The same for a materialized view, whose columns are those of its table.
+  func definition(of view: MaterializedViewDefinition, _ table: TableDefinition, isPretty: Bool = false) -> String {
+    definition(
+      of: ViewDefinition(
+        id: table.id, schemaID: table.schemaID, name: table.name, ownerID: table.ownerID, query: view.query,
+        columns: table.columns.map { ViewDefinition.Column(name: $0.name, type: $0.type) },
+        dependencies: view.dependencies), isPretty: isPretty)
+  }
+
+  /// A check or the condition of an index. Unless it is pretty, operators are in parentheses.
+  func condition(_ text: String, of table: TableDefinition, isPretty: Bool = false) -> String {
+    if let known = reader.condition(text, of: table, isPretty: isPretty) { return known.text }
+    let plain = Quoting.withoutParentheses(RegisteredNames.text(text, names))
+    return isPretty ? plain : "(\(plain))"
+  }
+
+  /// `pg_get_expr`: an expression over a table's columns, such as a default. Others are returned as they are.
+  func expression(_ text: String, of table: UInt32?) -> String {
+    let text = RegisteredNames.text(text, names)
+    // Most defaults are short words, calls without arguments, or literals with their types. These are printed as they are
+    // stored, so they need not be parsed.
+    let isWord = !text.contains { "'(-".contains($0) } && text.utf8.count < 10
+    // Times are stored in UTC and printed as the session wants them.
+    let isTime = ["'::time", "'::date", "'::interval", "'::ts"].contains { text.contains($0) }
+    let isLiteral = text.hasPrefix("'") && text.contains("'::") && !text.contains("(") && !isTime
+    guard !isWord, !isLiteral, !text.hasSuffix("()"), !text.hasPrefix("nextval("), !text.hasPrefix("FOR VALUES"),
+      let table = table.flatMap({ image.tables[ObjectID(rawValue: $0)] })
+    else { return text }
+    return reader.condition(text, of: table, isPretty: false)?.text ?? text
+  }
+
+  /// The numbers of the columns that a check reads (`pg_constraint.conkey`).
+  func columns(of check: CheckDefinition, _ table: TableDefinition) -> [Int] {
+    reader.columns(of: check.expression, table).map { table.attributeNumber(ofColumn: $0) }
+  }
+
+  /// `pg_get_indexdef`: the whole CREATE INDEX, or one column's name or expression.
+  func indexDefinition(_ oid: UInt32, column: Int = 0, isPretty: Bool = false) -> String? {
+    guard let index = image.indexes[ObjectID(rawValue: oid)], let table = image.tables[index.tableID] else {
+      return nil
+    }
+    let included = index.options.includedColumns.map { Quoting.name(table.columns[$0 - 1].name) }
+    if column > 0 {
+      let names = index.parts.map { keyText($0, table, isPretty: isPretty) } + included
+      return column <= names.count ? names[column - 1] : nil
+    }
+    let parts = index.parts.map { part in
+      var text = keyText(part, table, isPretty: isPretty)
+      if let name = part.operatorClass { text += " " + Quoting.name(name) }
+      if part.isDescending { text += " DESC" }
+      if part.nullsFirst != part.isDescending { text += part.nullsFirst ? " NULLS FIRST" : " NULLS LAST" }
+      return text
+    }
+    let name = Quoting.name(names.schemaName(table.schemaID)) + "." + Quoting.name(table.name)
+    let only = table.partitioning != nil ? "ONLY " : ""
+    var text =
+      "CREATE \(index.isUnique ? "UNIQUE " : "")INDEX \(Quoting.name(index.name)) ON \(only)\(name) "
+      + "USING \(index.options.method) (\(parts.joined(separator: ", ")))"
+    if !included.isEmpty { text += " INCLUDE (\(included.joined(separator: ", ")))" }
+    if let condition = index.options.condition {
+      text += " WHERE " + self.condition(condition.expression, of: table, isPretty: isPretty)
+    }
+    return text
+  }
+
+  private func keyText(_ part: IndexDefinition.Part, _ table: TableDefinition, isPretty: Bool) -> String {
+    guard let expression = part.expression else { return Quoting.name(table.columns[part.column - 1].name) }
+    if let text = reader.condition(expression.expression, of: table, isPretty: isPretty) {
+      return text.isCall ? text.text : "(\(text.text))"
+    }
+    let shown = expression.shown
+    return shown.hasPrefix("(") && !isPretty ? "(\(shown))" : shown
+  }
+
+  /// A constant of a user's type, `'new'::public.state`, with the type named as the search path needs it.
+  func labelled(_ constant: String) -> String {
+    guard constant.hasPrefix("'"), let end = constant.lastIndex(of: "'"), constant[end...].hasPrefix("'::"),
+      let name = names.userType(named: String(constant[end...].dropFirst(3))).flatMap({ names.userTypeName($0.oid) })
+    else { return constant }
+    return constant[...end] + "::" + name
+  }
+
+  /// Stored definitions name types of `public` without their schema, and those of earlier versions any type. This adds
+  /// the schema where the search path lacks it.
+  func withQualifiedTypes(_ sql: String) -> String {
+    guard !image.types.isEmpty || !image.extensions.isEmpty, sql.contains("::") else { return sql }
+    var (result, rest, quote) = ("", sql.unicodeScalars[...], Unicode.Scalar?.none)
+    while let character = rest.popFirst() {
+      result.unicodeScalars.append(character)
+      if character == quote {
+        quote = nil
+      } else if quote == nil, "'\"".unicodeScalars.contains(character) {
+        quote = character
+      }
+      guard quote == nil, result.hasSuffix("::") else { continue }
+      let name =
+        rest.first == "\""
+        ? "\"\(String(rest.dropFirst().prefix { $0 != "\"" }))\""
+        : String(rest.prefix { !$0.isASCII || $0.properties.isIDContinue })
+      guard rest.dropFirst(name.unicodeScalars.count).first != ".", SQLType.named(name)?.isOfExtension != false,
+        names.userType(named: name) == nil
+      else { continue }
+      result +=
+        (["public"] + names.schemas.map(\.name)).lazy.map { Quoting.name($0) + "." }.first {
+          names.userType(named: $0 + name) != nil
+        }
+        ?? ""
+    }
+    return result
+  }
+}

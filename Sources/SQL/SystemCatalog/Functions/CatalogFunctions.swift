@@ -1,0 +1,198 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// PostgreSQL's functions that read the catalog. The compute node registers each under its SQLite name (`pg_catalog_…`)
+/// on the databases in which it runs statements, bound to the statement's image.
+package enum CatalogFunctions {
+  /// Their names in SQLite; each accepts any number of arguments.
+  package static let sqliteNames: [String] =
+    implementations.keys.sorted() + PrivilegeQuestion.allCases.map(\.sqliteName)
+
+  /// Calls one of them.
+  /// - Parameter name: its SQLite name.
+  /// - Throws: PostgreSQL's error for the arguments.
+  package static func evaluate(
+    _ name: String, _ arguments: [StoredValue], in catalog: CatalogView
+  ) throws(SQLError) -> StoredValue {
+    guard let implementation = implementations[name] else {
+      if let question = PrivilegeQuestion.allCases.first(where: { $0.sqliteName == name }) {
+        return try question.answer(arguments, catalog)
+      }
+      throw SQLError(.internalError, "unknown catalog function \(name)")
+    }
+    let value = try implementation(catalog, arguments)
+    let isSQL = ["expr", "constraintdef", "indexdef", "viewdef", "triggerdef", "function_arguments"].contains(
+      name.dropFirst("pg_catalog_get_".count))
+    return isSQL ? text(value.textValue.map(DefinitionText(catalog).withQualifiedTypes)) : value
+  }
+
+  private typealias Implementation = @Sendable (CatalogView, [StoredValue]) throws(SQLError) -> StoredValue
+
+  private static func oid(_ arguments: [StoredValue], _ position: Int = 0) -> UInt32? {
+    position < arguments.count ? arguments[position].integerValue.flatMap { UInt32(exactly: $0) } : nil
+  }
+
+  private static func text(_ value: String?) -> StoredValue { value.map { .text($0) } ?? .null }
+
+  private static let implementations: [String: Implementation] = [
+    "pg_catalog_vector_types": { view, arguments in
+      let oids = arguments.first?.textValue?.split(separator: " ").compactMap { UInt32($0) }
+      return text(oids?.map { view.image.described(SQLType(oid: $0)).displayName }.joined(separator: ", "))
+    },
+    "pg_catalog_get_userbyid": { view, arguments in text(oid(arguments).map(view.names.roleName)) },
+    "pg_catalog_table_is_visible": { view, arguments in
+      oid(arguments).map { view.names.relationName($0) == nil ? .null : .boolean(view.names.isVisible($0)) } ?? .null
+    },
+    "pg_catalog_obj_description": { view, arguments in
+      let catalog = arguments.count > 1 ? arguments[1].textValue : nil
+      return text(oid(arguments).flatMap { CatalogComments(view).comment(on: $0, catalog: catalog) })
+    },
+    "pg_catalog_col_description": { view, arguments in
+      let column = arguments.count > 1 ? Int(arguments[1].integerValue ?? 0) : 0
+      return text(oid(arguments).flatMap { CatalogComments(view).comment(on: $0, column: column) })
+    },
+    "pg_catalog_acldefault": { view, arguments throws(SQLError) in
+      guard let kind = arguments.first?.textValue, let owner = oid(arguments, 1) else { return .null }
+      return try AccessList.standard(kind, owner: owner, view)
+    },
+    "pg_catalog_records": { view, arguments throws(SQLError) in try RecordFunction.values(view, arguments) },
+
+    "pg_catalog_get_expr": { view, arguments in
+      text(
+        arguments.first?.textValue.map {
+          DefinitionText(view).labelled(DefinitionText(view).expression($0, of: oid(arguments, 1)))
+        })
+    },
+    "pg_catalog_get_indexdef": { view, arguments in
+      let column = arguments.count > 1 ? Int(arguments[1].integerValue ?? 0) : 0
+      let isPretty = arguments.count > 2 && arguments[2] == .integer(1)
+      return text(
+        oid(arguments).flatMap { DefinitionText(view).indexDefinition($0, column: column, isPretty: isPretty) })
+    },
+    "pg_catalog_get_constraintdef": { view, arguments in
+      let isPretty = arguments.count > 1 && arguments[1] == .integer(1)
+      return text(oid(arguments).flatMap { DefinitionText(view).constraintDefinition($0, isPretty: isPretty) })
+    },
+    "pg_catalog_get_viewdef": { view, arguments throws(SQLError) in
+      var id = oid(arguments)
+      if let name = arguments.first?.textValue { id = try RelationNames.oid(name, view.names) }
+      // The second argument is `true`, or the length of lines.
+      let isPretty = arguments.count > 1 && arguments[1] != .integer(0)
+      guard let id = id.map(ObjectID.init(rawValue:)) else { return .null }
+      if let table = view.image.tables[id], let materialized = view.image.materializedViews[id] {
+        return text(DefinitionText(view).definition(of: materialized, table, isPretty: isPretty))
+      }
+      return text(view.image.views[id].map { DefinitionText(view).definition(of: $0, isPretty: isPretty) })
+    },
+    "pg_catalog_get_partition_constraintdef": { view, arguments in
+      text(oid(arguments).flatMap(PartitioningText(view.names).partitionConstraint))
+    },
+    "pg_catalog_get_partkeydef": { view, arguments in
+      text(oid(arguments).flatMap(PartitioningText(view.names).partitionKeyDefinition))
+    },
+    "pg_catalog_get_function_result": { view, arguments in
+      text(
+        view.names.routine(oid(arguments)).flatMap(DefinitionText(view).result)
+          ?? function(oid(arguments)).map { typeName($0.result) })
+    },
+    "pg_catalog_get_function_arguments": { view, arguments in parameters(oid(arguments), view, withDefaults: true) },
+    "pg_catalog_get_function_identity": { view, arguments in parameters(oid(arguments), view, withDefaults: false) },
+    "pg_catalog_get_functiondef": { view, arguments in
+      text(view.names.routine(oid(arguments)).map(DefinitionText(view).definition))
+    },
+    "pg_catalog_get_function_sqlbody": { view, arguments in
+      text(view.names.routine(oid(arguments)).flatMap { $0.traits["body"] == nil ? nil : $0.body })
+    },
+    "pg_catalog_function_is_visible": { view, arguments in
+      .boolean(view.names.routine(oid(arguments)).map(view.names.isVisible) ?? true)
+    },
+    "pg_catalog_get_triggerdef": { view, arguments in
+      text(oid(arguments).flatMap { DefinitionText(view).triggerDefinition($0, isPretty: oid(arguments, 1) == 1) })
+    },
+    "pg_catalog_row_security_active": { view, arguments in
+      .boolean(view.isRowSecurityActive(ObjectID(rawValue: oid(arguments) ?? 0)))
+    },
+    "pg_catalog_get_serial_sequence": { view, arguments throws(SQLError) in
+      guard let table = arguments.first?.textValue, let column = arguments.last?.textValue else { return .null }
+      let id = ObjectID(rawValue: try RelationNames.oid(table, view.names))
+      guard let definition = view.image.tables[id], let number = definition.columnNumber(column) else {
+        throw SQLError(.undefinedColumn, "column \"\(column)\" of relation \"\(table)\" does not exist")
+      }
+      return text(
+        definition.columns[number - 1].sequenceID.flatMap { view.names.relationName($0.rawValue) }.map {
+          Quoting.name($0.schema) + "." + Quoting.name($0.name)
+        })
+    },
+    "pg_catalog_encoding_to_char": { _, arguments in
+      text([0: "SQL_ASCII", 6: "UTF8"][arguments.first?.integerValue ?? -1] ?? "")
+    },
+    "pg_catalog_to_regclass": { view, arguments in
+      arguments.first?.textValue.flatMap { try? RelationNames.oid($0, view.names) }.map { .oid($0) } ?? .null
+    },
+    "pg_catalog_to_regtype": { view, arguments in
+      arguments.first?.textValue.flatMap { name in
+        TypeTable.entry(name: name)?.oid ?? SQLType.named(name)?.oid ?? view.names.userType(named: name)?.oid
+      }.map { .oid($0) }
+        ?? .null
+    },
+    "pg_catalog_to_regnamespace": { view, arguments in
+      arguments.first?.textValue.map(view.names.schemaOID).map { $0 == 0 ? .null : .oid($0) } ?? .null
+    },
+    "pg_catalog_to_regrole": { view, arguments in
+      arguments.first?.textValue.flatMap { view.image.role(named: $0) }.map { .oid($0.id.rawValue) } ?? .null
+    },
+
+    "pg_sequence_last_value": { view, arguments in
+      let sequence = oid(arguments).flatMap { view.image.sequences[ObjectID(rawValue: $0)] }
+      return sequence?.lastReserved.map { .integer($0) } ?? .null
+    },
+    "pg_catalog_index_column_has_property": { _, arguments in
+      .boolean(["asc", "orderable", "nulls_last", "returnable"].contains(arguments.last?.textValue ?? ""))
+    },
+    // Conversions between text and the reg… types: called by casts, not by name.
+    "pg_catalog_regclass_in": { view, arguments throws(SQLError) in
+      guard let name = arguments.first?.textValue else { return arguments.first ?? .null }
+      return .oid(try RelationNames.oid(name, view.names))
+    },
+    "pg_catalog_regclass_out": { view, arguments in
+      guard let oid = oid(arguments) else { return .null }
+      return .text(oid == 0 ? "-" : view.names.displayName(oid) ?? String(oid))
+    },
+    "pg_catalog_regnamespace_out": { view, arguments in
+      guard let oid = oid(arguments) else { return .null }
+      let name = view.names.schemaName(ObjectID(rawValue: oid))
+      return .text(oid == 0 ? "-" : name.isEmpty ? String(oid) : Quoting.name(name))
+    },
+    "pg_catalog_regrole_out": { view, arguments in
+      guard let oid = oid(arguments) else { return .null }
+      return .text(
+        oid == 0 ? "-" : view.image.roles[ObjectID(rawValue: oid)].map { Quoting.name($0.name) } ?? String(oid))
+    },
+    "pg_catalog_regnamespace_in": { view, arguments throws(SQLError) in
+      guard let name = arguments.first?.textValue else { return arguments.first ?? .null }
+      if let oid = UInt32(name) { return .oid(oid) }
+      let oid = view.names.schemaOID(named: name)
+      guard oid != 0 else { throw SQLError(.invalidSchemaName, "schema \"\(name)\" does not exist") }
+      return .oid(oid)
+    },
+    "pg_catalog_regrole_in": { view, arguments throws(SQLError) in
+      guard let name = arguments.first?.textValue else { return arguments.first ?? .null }
+      if let oid = UInt32(name) { return .oid(oid) }
+      guard let role = view.image.role(named: name) else {
+        throw SQLError(.undefinedObject, "role \"\(name)\" does not exist")
+      }
+      return .oid(role.id.rawValue)
+    },
+  ]
+
+  private static func parameters(_ oid: UInt32?, _ view: CatalogView, withDefaults: Bool) -> StoredValue {
+    text(
+      view.names.routine(oid).map { DefinitionText(view).arguments(of: $0, withDefaults: withDefaults) }
+        ?? function(oid)?.arguments.map(typeName).joined(separator: ", "))
+  }
+
+  private static func function(_ oid: UInt32?) -> SystemFunction? { oid.flatMap(SystemFunctions.function) }
+
+  private static func typeName(_ oid: UInt32) -> String { TypeTable.entry(oid: oid)?.displayName ?? "???" }
+}

@@ -1,0 +1,208 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// The rows of `information_schema`, defined by the SQL standard and filled as in PostgreSQL.
+struct InformationSchema: CatalogPart {
+  let objects: CatalogView
+  init(_ objects: CatalogView) { self.objects = objects }
+
+  func isWritable(_ view: ViewDefinition) -> Bool { objects.planner.writableColumns(of: view)?.contains(true) == true }
+
+  func hasInsteadTrigger(_ view: ViewDefinition, _ event: Trigger.Kind) -> Bool {
+    image.triggers(of: view.id).contains { $0.trigger?.kind.contains([.instead, event]) == true }
+  }
+
+  var database: StoredValue { .name(session.database) }
+
+  private static func yes(_ value: Bool) -> StoredValue { .text(value ? "YES" : "NO") }
+
+  func schemata() -> [CatalogRow] {
+    names.schemas.filter { objects.isShown($0.id) }.map {
+      [
+        "catalog_name": database, "schema_name": .name($0.name),
+        "schema_owner": .name(names.roleName(objects.shownOwner(of: $0))),
+      ]
+    }
+  }
+
+  func tables() -> [CatalogRow] {
+    func row(_ schema: String, _ name: String, _ type: String, isWritable: Bool) -> CatalogRow {
+      [
+        "table_catalog": database, "table_schema": .name(schema), "table_name": .name(name), "table_type": .text(type),
+        "is_insertable_into": Self.yes(isWritable), "is_typed": .text("NO"),
+      ]
+    }
+    return objects.systemRelations.map {
+      row($0.schema, $0.name, $0.oid >= 12000 ? "VIEW" : "BASE TABLE", isWritable: false)
+    }
+      + objects.tables.filter { image.materializedViews[$0.id] == nil }.map {
+        row(names.schemaName($0.schemaID), $0.name, "BASE TABLE", isWritable: true)
+      }
+      + objects.views.map { row(names.schemaName($0.schemaID), $0.name, "VIEW", isWritable: isWritable($0)) }
+  }
+
+  func columns() -> [CatalogRow] {
+    var rows: [CatalogRow] = []
+    for relation in objects.systemRelations {
+      for (position, column) in relation.columns.enumerated() {
+        rows.append(columnRow(relation.schema, relation.name, position + 1, column.name, column.type, isNullable: true))
+      }
+    }
+    for table in objects.tables {
+      for (position, column) in table.columns.enumerated() where objects.isShown(column.name, of: table.id) {
+        var row = columnRow(
+          names.schemaName(table.schemaID), table.name, table.attributeNumber(ofColumn: position + 1), column.name,
+          column.type,
+          isNullable: !column.isNotNull)
+        if column.identity == nil {
+          let place = column.isGenerated ? "generation_expression" : "column_default"
+          row[place] =
+            column.defaultExpression.map {
+              .text(DefinitionText(objects).expression($0, of: column.isGenerated ? nil : table.id.rawValue))
+            }
+            ?? .null
+        }
+        if column.isGenerated { row["is_generated"] = .text("ALWAYS") }
+        row["is_identity"] = Self.yes(column.identity != nil)
+        row["identity_generation"] = column.identity.map { .text($0 == .always ? "ALWAYS" : "BY DEFAULT") } ?? .null
+        row["is_updatable"] = .text("YES")
+        row["identity_cycle"] = .text("NO")
+        if column.identity != nil, let sequence = column.sequenceID.flatMap({ image.sequences[$0] }) {
+          row["identity_start"] = .text("\(sequence.start)")
+          row["identity_increment"] = .text("\(sequence.increment)")
+          row["identity_maximum"] = .text("\(sequence.maximum)")
+          row["identity_minimum"] = .text("\(sequence.minimum)")
+          row["identity_cycle"] = Self.yes(sequence.isCycle)
+        }
+        rows.append(row)
+      }
+    }
+    for view in objects.views {
+      let writable = objects.planner.writableColumns(of: view)
+      for (position, column) in view.columns.enumerated() where objects.isShown(column.name, of: view.id) {
+        rows.append(
+          columnRow(
+            names.schemaName(view.schemaID), view.name, position + 1, column.name, column.type, isNullable: true))
+        rows[rows.count - 1]["is_updatable"] = Self.yes(writable?[position] == true)
+      }
+    }
+    return rows
+  }
+
+  private func columnRow(
+    _ schema: String, _ table: String, _ position: Int, _ name: String, _ type: SQLType, isNullable: Bool
+  ) -> CatalogRow {
+    let entry = type.entry
+    var row: CatalogRow = [
+      "table_catalog": database, "table_schema": .name(schema), "table_name": .name(table), "column_name": .name(name),
+      "ordinal_position": .number(position), "is_nullable": Self.yes(isNullable),
+      "data_type": .text(entry?.category == .array ? "ARRAY" : entry?.displayName ?? "unknown"),
+      "udt_catalog": database,
+      "udt_schema": .name("pg_catalog"), "udt_name": .name(entry?.name ?? "unknown"), "is_identity": .text("NO"),
+      "collation_name": type.withoutDomain.collation.map { .name($0.name) } ?? .null,
+      "is_generated": .text("NEVER"), "is_updatable": .text("NO"), "is_self_referencing": .text("NO"),
+      "dtd_identifier": .name(String(position)),
+      "character_maximum_length": type.characterLength.map { .number($0) } ?? .null, "character_octet_length": .null,
+      "numeric_precision": .null, "numeric_precision_radix": .null, "numeric_scale": .null, "datetime_precision": .null,
+      "interval_precision": .null, "maximum_cardinality": .null,
+    ]
+    if let definition = image.types[ObjectID(rawValue: (type.elementType ?? type).oid)] {
+      if !type.isArray { row["data_type"] = .text("USER-DEFINED") }
+      row["udt_schema"] = .name(names.schemaName(definition.schemaID))
+    }
+    if let numbers = type.numericPrecision {
+      row["numeric_precision"] = .number(numbers.precision)
+      row["numeric_scale"] = .number(numbers.scale)
+    }
+    if type.oid == SQLType.numeric.oid { row["numeric_precision_radix"] = .integer(10) }
+    if let bits = [SQLType.int2.oid: 16, SQLType.int4.oid: 32, SQLType.int8.oid: 64][type.oid] {
+      row["numeric_precision"] = .number(bits)
+      row["numeric_precision_radix"] = .integer(2)
+      row["numeric_scale"] = .integer(0)
+    }
+    if entry?.category == .dateTime || entry?.category == .timespan {
+      row["datetime_precision"] = .number(type.oid == SQLType.date.oid ? 0 : type.fractionalSecondDigits ?? 6)
+    }
+    return row
+  }
+
+  func views() -> [CatalogRow] {
+    objects.views.map {
+      [
+        "table_catalog": database, "table_schema": .name(names.schemaName($0.schemaID)), "table_name": .name($0.name),
+        "view_definition": image.acts(objects.sessionRole, as: $0.ownerID)
+          ? .text(DefinitionText(objects).definition(of: $0)) : .null,
+        "check_option": .text(image.option("check_option", of: $0.id)?.uppercased() ?? "NONE"),
+        "is_updatable": Self.yes(isWritable($0)),
+        "is_insertable_into": Self.yes(isWritable($0)),
+        "is_trigger_updatable": Self.yes(hasInsteadTrigger($0, .update)),
+        "is_trigger_deletable": Self.yes(hasInsteadTrigger($0, .delete)),
+        "is_trigger_insertable_into": Self.yes(hasInsteadTrigger($0, .insert)),
+      ]
+    }
+  }
+
+  func sequences() -> [CatalogRow] {
+    // Sequences of identity columns belong to their columns.
+    let identities = Set(objects.tables.flatMap(\.columns).filter { $0.identity != nil }.compactMap(\.sequenceID))
+    return objects.sequences.filter { !identities.contains($0.id) }.map {
+      [
+        "sequence_catalog": database, "sequence_schema": .name(names.schemaName($0.schemaID)),
+        "sequence_name": .name($0.name),
+        "data_type": .text(TypeTable.entry(oid: $0.type.oid)?.displayName ?? ""), "start_value": .text("\($0.start)"),
+        "minimum_value": .text("\($0.minimum)"), "maximum_value": .text("\($0.maximum)"),
+        "increment": .text("\($0.increment)"),
+        "cycle_option": Self.yes($0.isCycle),
+      ]
+    }
+  }
+
+  func tableConstraints() -> [CatalogRow] {
+    func row(_ schema: ObjectID, _ name: String, _ table: TableDefinition, _ type: String) -> CatalogRow {
+      [
+        "constraint_catalog": database, "constraint_schema": .name(names.schemaName(schema)),
+        "constraint_name": .name(name),
+        "table_catalog": database, "table_schema": .name(names.schemaName(table.schemaID)),
+        "table_name": .name(table.name),
+        "constraint_type": .text(type), "is_deferrable": .text("NO"), "initially_deferred": .text("NO"),
+        "enforced": .text("YES"),
+      ]
+    }
+    var rows: [CatalogRow] = objects.indexes.compactMap { index in
+      guard let constraint = index.constraint, let table = image.tables[index.tableID] else { return nil }
+      return row(index.schemaID, index.name, table, constraint == .primaryKey ? "PRIMARY KEY" : "UNIQUE")
+    }
+    for table in objects.tables { rows += table.checks.map { row(table.schemaID, $0.name, table, "CHECK") } }
+    return rows + foreignKeys()
+  }
+
+  func keyColumns() -> [CatalogRow] {
+    foreignKeyColumns()
+      + objects.indexes.flatMap { index -> [CatalogRow] in
+        guard index.constraint != nil, let table = image.tables[index.tableID] else { return [] }
+        return index.parts.enumerated().map { position, part in
+          [
+            "constraint_catalog": database, "constraint_schema": .name(names.schemaName(index.schemaID)),
+            "constraint_name": .name(index.name),
+            "table_catalog": database, "table_schema": .name(names.schemaName(table.schemaID)),
+            "table_name": .name(table.name),
+            "column_name": .name(table.columns[part.column - 1].name), "ordinal_position": .number(position + 1),
+            "position_in_unique_constraint": .null,
+          ]
+        }
+      }
+  }
+
+  func checks() -> [CatalogRow] {
+    objects.tables.flatMap { table in
+      table.checks.map {
+        [
+          "constraint_catalog": database, "constraint_schema": .name(names.schemaName(table.schemaID)),
+          "constraint_name": .name($0.name),
+          "check_clause": .text(DefinitionText(objects).condition($0.expression, of: table)),
+        ]
+      }
+    }
+  }
+}

@@ -1,0 +1,59 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// The rows of those relations of `kunlog` that need only the image.
+struct KunlogSchema: CatalogPart {
+  let objects: CatalogView
+  init(_ objects: CatalogView) { self.objects = objects }
+
+  /// kunlog.table_groups: each tablet of each group; tablets placed together are listed together.
+  func tableGroups() -> [CatalogRow] {
+    image.tablesOfGroup.keys.sorted().flatMap { group in
+      image.places(of: group).flatMap { place in
+        image.tablets(at: place).filter { image.showsActivity(of: rootTable($0.tableID), to: objects.sessionRole) }.map
+        {
+          tablet in
+          [
+            "table_group": .text(group), "partition_bound": groupBoundText(tablet),
+            "table_name": image.tableName(of: tablet.id).map { .text($0) } ?? .null,
+            "tablet": .integer(Int64(clamping: tablet.id.rawValue)), "shard": .integer(Int64(tablet.shardID.rawValue)),
+          ]
+        }
+      }
+    }
+  }
+
+  /// kunlog.schema_changes: those under way that copy or check rows, and the last that ended.
+  func schemaChanges() -> [CatalogRow] {
+    let all = Array(image.schemaChanges.open.values) + Array(image.schemaChanges.ended.values)
+    let shown = all.filter { image.showsActivity(of: $0.plan.objectID, to: objects.sessionRole) }
+    return shown.sorted { $0.plan.id < $1.plan.id }.map { change -> CatalogRow in
+      func remark(_ text: String) -> StoredValue {
+        text.isEmpty ? .null : .text(image.remark(text, about: change.plan.objectID, for: objects.sessionRole))
+      }
+      return [
+        "change": .integer(Int64(clamping: change.plan.id.rawValue)),
+        "table_name": image.relation(change.plan.objectID).map { .text($0.name) } ?? .null,
+        "state": .text(change.state), "percent": .integer(Int64(change.percent)),
+        "is_paused": .boolean(change.isPaused), "remark": remark(change.reason),
+        "statement": remark(change.plan.text), "started_index": .integer(Int64(clamping: change.startedIndex)),
+        "changed_index": .integer(Int64(clamping: change.changedIndex)),
+      ]
+    }
+  }
+
+  private func rootTable(_ id: ObjectID) -> ObjectID {
+    image.tables[id]?.partition.map { rootTable($0.parentID) } ?? id
+  }
+
+  private func groupBoundText(_ tablet: TabletDefinition) -> StoredValue {
+    var bounds: [String] = []
+    var table = image.tables[tablet.tableID]
+    while let present = table, let bound = PartitioningText(names).partitionBoundText(present) {
+      bounds.append(bound)
+      table = present.partition.flatMap { image.tables[$0.parentID] }
+    }
+    return bounds.isEmpty ? .null : .text(bounds.reversed().joined(separator: ", "))
+  }
+}

@@ -1,0 +1,269 @@
+import Metadata
+import MySQLValues
+import SQLPlan
+import SQLTypes
+
+/// The rows of `MySQLSchema`'s relations.
+struct MySQLCatalog: CatalogPart {
+  let objects: CatalogView
+  init(_ objects: CatalogView) { self.objects = objects }
+
+  func relationRows(_ relation: String) -> [CatalogRow] {
+    switch relation {
+    case "schemata": schemata
+    case "tables":
+      rows { [tableRow($0)] }
+        + mysqlViews.map { named($0.schemaID, $0.name, ["table_type": .text("VIEW"), "table_comment": .text("VIEW")]) }
+        + objects.sequences.filter { $0.ownerTableID == nil && isListed($0.schemaID) }.map {
+          named($0.schemaID, $0.name, ["table_type": .text("SEQUENCE"), "engine": .text("InnoDB")])
+        }
+    case "columns":
+      rows(columnRows)
+        + mysqlViews.flatMap { view in
+          columnRows(MySQLTable(view.asTable, image)).map { named(view.schemaID, view.name, $0) }
+        }
+    case "statistics": rows(statistics)
+    case "table_constraints", "referential_constraints", "check_constraints":
+      rows { held(on: $0.table.id).isEmpty ? [] : constraintRows($0, relation) }
+    case "key_column_usage": rows(keyColumns)
+    case "partitions": rows(partitionRows)
+    case "views": mysqlViews.map(viewRow)
+    case "engines":
+      [
+        [
+          "engine": .text("InnoDB"), "support": .text("DEFAULT"), "comment": .text("Kunlog's replicated tablets"),
+          "transactions": .yes(true), "xa": .yes(false), "savepoints": .yes(true),
+        ]
+      ]
+    case "collations", "character_sets":
+      MySQLCollation.all.filter { relation == "collations" || $0.isDefault }.map(collationRow)
+    case "user":
+      image.roles.values.filter { role in objects.reader.map { $0 == role.id || image.readsMySQLUsers($0) } ?? true }
+        .sorted { $0.name < $1.name }.map(userRow)
+    default: []
+    }
+  }
+
+  /// The reader's privileges on a relation, or on one of its columns.
+  private func held(on id: ObjectID, column: String? = nil) -> Privileges {
+    guard let reader = objects.reader else { return [.select, .insert, .update, .references] }
+    return image.privileges(
+      of: reader, on: id, scope: column.flatMap { image.scope(ofColumn: $0, of: id) } ?? .object)
+  }
+
+  /// Whether the reader has a privilege on the table, or on all these columns.
+  private func areShown(_ columns: [Int], of table: TableDefinition) -> Bool {
+    !held(on: table.id).isEmpty || table.names(of: columns).allSatisfy { !held(on: table.id, column: $0).isEmpty }
+  }
+
+  /// Temporary objects are listed only if they are asked for by name.
+  private func isListed(_ schema: ObjectID) -> Bool { image.schemas[schema]?.session == nil || objects.only != nil }
+
+  private var mysqlViews: [ViewDefinition] { objects.views.filter { isListed($0.schemaID) } }
+
+  private func rows(_ each: (MySQLTable) -> [CatalogRow]) -> [CatalogRow] {
+    objects.tables.filter { $0.partition == nil && isListed($0.schemaID) }.flatMap { table in
+      each(MySQLTable(table, image)).map { named(table.schemaID, table.name, $0) }
+    }
+  }
+
+  private func named(_ schema: ObjectID, _ name: String, _ row: CatalogRow) -> CatalogRow {
+    let schema = StoredValue.text(names.schemaName(schema))
+    var whole = row
+    whole.add(["table_schema": schema, "constraint_schema": schema, "index_schema": schema, "table_name": .text(name)])
+    return whole
+  }
+
+  private var schemata: [CatalogRow] {
+    names.schemas.filter { $0.session == nil && $0.name != "pg_catalog" && objects.isShown($0.id) }.map { schema in
+      let collation = image.mysqlCollation(ofSchema: schema.id)
+      return [
+        "schema_name": .text(schema.name), "default_character_set_name": .text(collation.characterSet),
+        "default_collation_name": .text(collation.name), "schema_comment": .text(""),
+      ]
+    }
+  }
+
+  private func tableRow(_ seen: MySQLTable) -> CatalogRow {
+    var row: CatalogRow = [
+      "table_type": .text("BASE TABLE"), "engine": .text("InnoDB"), "version": .integer(10),
+      "row_format": .text("Dynamic"),
+      "table_collation": .text(seen.collation.name),
+      "create_options": .text(seen.table.partitioning == nil ? "" : "partitioned"),
+      "table_comment": .text(image.comment(on: seen.table.id) ?? ""), "temporary": .text("N"),
+    ]
+    row["auto_increment"] = seen.autoIncrement.map { .integer($0.sequence.nextUnreserved) }
+    return row
+  }
+
+  private func viewRow(_ view: ViewDefinition) -> CatalogRow {
+    named(
+      view.schemaID, view.name,
+      [
+        "view_definition": .text(held(on: view.id).contains(.select) ? view.query : ""), "check_option": .text("NONE"),
+        "is_updatable": .yes(false),
+        "definer": .text(names.roleName(view.ownerID.rawValue) + "@%"),
+        "security_type": .text("DEFINER"), "character_set_client": .text("utf8mb4"),
+        "collation_connection": .text(MySQLCollation.standard.name), "algorithm": .text("UNDEFINED"),
+      ])
+  }
+
+  private func columnRows(_ seen: MySQLTable) -> [CatalogRow] {
+    seen.order.enumerated().compactMap { place, index in
+      let (column, type) = (seen.table.columns[index], seen.type(index))
+      let words = held(on: seen.table.id, column: column.name).words.map { $0.lowercased() }
+      let privileges = ["select", "insert", "update", "references"].filter { words.contains($0) }
+      guard !privileges.isEmpty else { return nil }
+      let standard = objects.planner.mysqlDefault(column, type)
+      var row: CatalogRow = [
+        "column_name": .text(column.name), "ordinal_position": .number(place + 1),
+        "is_nullable": .yes(!column.isNotNull),
+        "data_type": .text(type.name.rawValue), "column_type": .text(type.text),
+        "column_key": .text(seen.keyKind(index)),
+        "extra": .text(
+          column.sequenceID != nil
+            ? "auto_increment" : column.isGenerated ? "\(type.storage) GENERATED" : type.updateClause.lowercased()),
+        "privileges": .text(privileges.joined(separator: ",")),
+        "is_generated": .text(column.isGenerated ? "ALWAYS" : "NEVER"),
+        "column_comment": .text(
+          image.comment(on: seen.table.id, .column(seen.table.attributeNumber(ofColumn: index + 1))) ?? ""),
+      ]
+      row[column.isGenerated ? "generation_expression" : "column_default"] =
+        (standard?.sql ?? (column.isNotNull ? nil : "NULL")).map(StoredValue.text)
+      if !column.isGenerated { row["default_value"] = standard.map { .text($0.value) } }
+      row["character_set_name"] = type.collation.map { .text($0.characterSet) }
+      row["collation_name"] = type.collation.map { .text($0.name) }
+      if let length = type.maximumLength {
+        let width = type.name.rawValue.hasSuffix("text") ? 1 : type.collation?.bytesPerCharacter ?? 1
+        row.add(["character_maximum_length": .number(length), "character_octet_length": .number(length * width)])
+      }
+      let precisions: [MySQLType.Name: Int] = [
+        .tinyint: 3, .smallint: 5, .mediumint: 7, .int: 10, .bigint: type.isUnsigned ? 20 : 19, .bit: type.length ?? 1,
+        .decimal: type.length ?? 10, .float: type.length ?? 12, .double: type.length ?? 22,
+      ]
+      if let precision = precisions[type.name] {
+        row["numeric_precision"] = .number(precision)
+        row["numeric_scale"] = (type.scale ?? ([.float, .double, .bit].contains(type.name) ? nil : 0)).map(
+          StoredValue.number)
+      }
+      row["datetime_precision"] = type.stored.fractionalSecondDigits.map(StoredValue.number)
+      return row
+    }
+  }
+
+  private func statistics(_ seen: MySQLTable) -> [CatalogRow] {
+    seen.plainIndexes.filter { areShown($0.definition.parts.map(\.column), of: seen.table) }.flatMap { index in
+      index.definition.parts.enumerated().map { place, part in
+        let column = seen.table.columns[part.column - 1]
+        var row: CatalogRow = [
+          "non_unique": .boolean(!index.definition.isUnique), "index_name": .text(index.name),
+          "seq_in_index": .number(place + 1), "column_name": .text(column.name),
+          "nullable": .text(column.isNotNull ? "" : "YES"),
+          "index_type": .text(index.isFulltext ? "FULLTEXT" : "BTREE"), "comment": .text(""),
+          "index_comment": .text(""), "ignored": .yes(false),
+        ]
+        if !index.isFulltext {
+          row.add(["collation": .text(part.isDescending ? "D" : "A"), "cardinality": .integer(0)])
+        }
+        row["sub_part"] = index.length(place).map(StoredValue.number)
+        return row
+      }
+    }
+  }
+
+  private func constraintRows(_ seen: MySQLTable, _ relation: String) -> [CatalogRow] {
+    let keys = seen.plainIndexes.filter(\.definition.isUnique).map { index -> CatalogRow in
+      [
+        "constraint_name": .text(index.name),
+        "constraint_type": .text(index.name == "PRIMARY" ? "PRIMARY KEY" : "UNIQUE"),
+      ]
+    }
+    let checks = seen.table.checks.map { check -> CatalogRow in
+      [
+        "constraint_name": .text(check.name), "constraint_type": .text("CHECK"),
+        "level": .text(seen.isColumnCheck(check.name) ? "Column" : "Table"),
+        "check_clause": .text(objects.planner.mysqlText(check.expression)),
+      ]
+    }
+    let references = seen.table.foreignKeys.compactMap { key -> CatalogRow? in
+      guard let parent = image.tables[key.referencedTableID] else { return nil }
+      let index = MySQLTable(parent, image).indexes.first { $0.definition == image.index(for: key) }
+      return [
+        "constraint_name": .text(key.name), "constraint_type": .text("FOREIGN KEY"),
+        "unique_constraint_schema": .text(names.schemaName(parent.schemaID)),
+        "unique_constraint_name": .text(index?.name ?? ""),
+        "match_option": .text("NONE"), "update_rule": .text(key.options.onUpdate.mysqlText),
+        "delete_rule": .text(key.options.onDelete.mysqlText), "referenced_table_name": .text(parent.name),
+      ]
+    }
+    return relation == "check_constraints"
+      ? checks : relation == "referential_constraints" ? references : keys + checks + references
+  }
+
+  private func keyColumns(_ seen: MySQLTable) -> [CatalogRow] {
+    func rows(_ name: String, _ columns: [Int]) -> [CatalogRow] {
+      guard areShown(columns, of: seen.table) else { return [] }
+      return seen.table.names(of: columns).enumerated().map {
+        ["constraint_name": .text(name), "column_name": .text($1), "ordinal_position": .number($0 + 1)]
+      }
+    }
+    var all = seen.indexes.flatMap { rows($0.name, $0.definition.keyColumns ?? []) }
+    for key in seen.table.foreignKeys {
+      guard let parent = image.tables[key.referencedTableID] else { continue }
+      for (var row, column) in zip(rows(key.name, key.columns), parent.names(of: key.referencedColumns)) {
+        row["position_in_unique_constraint"] = row["ordinal_position"]
+        row.add([
+          "referenced_table_schema": .text(names.schemaName(parent.schemaID)),
+          "referenced_table_name": .text(parent.name),
+          "referenced_column_name": .text(column),
+        ])
+        all.append(row)
+      }
+    }
+    return all
+  }
+
+  private func partitionRows(_ seen: MySQLTable) -> [CatalogRow] {
+    guard let (method, columns) = seen.partitioning else { return [[:]] }
+    return seen.partitions.enumerated().map { place, partition in
+      var row: CatalogRow = [
+        "partition_name": .text(partition.name), "partition_ordinal_position": .number(place + 1),
+        "partition_method": .text(method), "partition_expression": .text(columns),
+      ]
+      row["partition_description"] = partition.values.map(StoredValue.text)
+      return row
+    }
+  }
+
+  private func collationRow(_ collation: MySQLCollation) -> CatalogRow {
+    [
+      "collation_name": .text(collation.name), "default_collate_name": .text(collation.name),
+      "character_set_name": .text(collation.characterSet), "description": .text("Stored as UTF-8"),
+      "id": .number(collation.number), "is_default": .text(collation.isDefault ? "Yes" : ""),
+      "is_compiled": .text("Yes"), "sortlen": .integer(1), "maxlen": .number(collation.bytesPerCharacter),
+    ]
+  }
+
+  /// Verifiers are never shown.
+  private func userRow(_ role: RoleDefinition) -> CatalogRow {
+    let hasNative = role.verifier.flatMap { RoleVerifier.parts($0).native } != nil
+    return [
+      "Host": .text("%"), "User": .text(role.name), "Super_priv": .text(role.isSuperuser ? "Y" : "N"),
+      "Create_user_priv": .text(role.canCreateRole ? "Y" : "N"),
+      "plugin": .text(hasNative ? "mysql_native_password" : "caching_sha2_password"),
+      "is_role": .text(role.canLogin ? "N" : "Y"), "max_user_connections": .number(max(0, Int(role.connectionLimit))),
+    ]
+  }
+}
+
+extension StoredValue {
+  fileprivate static func yes(_ truth: Bool) -> StoredValue { .text(truth ? "YES" : "NO") }
+}
+
+extension ViewDefinition {
+  fileprivate var asTable: TableDefinition {
+    TableDefinition(
+      id: id, schemaID: schemaID, name: name, ownerID: ownerID,
+      columns: columns.map { ColumnDefinition(name: $0.name, type: $0.type) })
+  }
+}

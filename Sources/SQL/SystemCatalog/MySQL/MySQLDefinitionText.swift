@@ -1,0 +1,140 @@
+import Metadata
+import MySQLValues
+import SQLPlan
+import SQLTypes
+
+/// Definitions in MySQL's syntax, as SHOW CREATE TABLE prints them.
+package struct MySQLDefinitionText: CatalogPart {
+  let objects: CatalogView
+  package init(_ objects: CatalogView) { self.objects = objects }
+
+  /// - Parameter context: defaults of TIMESTAMP columns are shown in its time zone, in which the session would read them.
+  package func createTable(of table: TableDefinition, context: ConversionContext) -> String {
+    let seen = MySQLTable(table, image)
+    func list(_ names: [String]) -> String { "(" + names.map { MySQLQuoting.name($0) }.joined(separator: ", ") + ")" }
+    var lines = seen.order.map { columnLine($0, seen, context) }
+    for index in seen.plainIndexes {
+      let parts = index.definition.parts.enumerated().map { place, part in
+        MySQLQuoting.name(table.name(of: part)) + (index.length(place).map { "(\($0))" } ?? "")
+          + (part.isDescending ? " DESC" : "")
+      }
+      let kind = index.isFulltext ? "FULLTEXT " : index.definition.isUnique ? "UNIQUE " : ""
+      lines.append(
+        (index.name == "PRIMARY" ? "PRIMARY KEY" : "\(kind)KEY \(MySQLQuoting.name(index.name))")
+          + " (\(parts.joined(separator: ",")))")
+    }
+    for key in table.foreignKeys.sorted(by: { $0.name < $1.name }) {
+      guard let parent = image.tables[key.referencedTableID] else { continue }
+      let name =
+        (parent.schemaID == table.schemaID ? "" : MySQLQuoting.name(names.schemaName(parent.schemaID)) + ".")
+        + MySQLQuoting.name(parent.name)
+      let actions = [("DELETE", key.options.onDelete), ("UPDATE", key.options.onUpdate)].filter {
+        $1.mysqlText != "RESTRICT"
+      }.map { " ON \($0) \($1.mysqlText)" }
+      lines.append(
+        "CONSTRAINT \(MySQLQuoting.name(key.name)) FOREIGN KEY \(list(table.names(of: key.columns))) REFERENCES \(name) \(list(parent.names(of: key.referencedColumns)))"
+          + actions.joined())
+    }
+    lines += table.checks.filter { !seen.isColumnCheck($0.name) }.map {
+      "CONSTRAINT \(MySQLQuoting.name($0.name)) CHECK (\(objects.planner.mysqlText($0.expression)))"
+    }
+    let kind = image.schemas[table.schemaID]?.session == nil ? "" : "TEMPORARY "
+    return "CREATE \(kind)TABLE \(MySQLQuoting.name(table.name)) (\n  \(lines.joined(separator: ",\n  "))\n) "
+      + tableOptions(seen)
+  }
+
+  private func tableOptions(_ seen: MySQLTable) -> String {
+    var text = "ENGINE=InnoDB"
+    if let next = seen.autoIncrement?.sequence.nextUnreserved, next > 1 { text += " AUTO_INCREMENT=\(next)" }
+    text +=
+      " DEFAULT CHARSET=\(seen.collation.characterSet)"
+      + (seen.collation == .binary ? "" : " COLLATE=\(seen.collation.name)")
+    if let comment = image.comment(on: seen.table.id) { text += " COMMENT=" + MySQLQuoting.text(comment) }
+    guard let (method, columns) = seen.partitioning, !seen.partitions.isEmpty else { return text }
+    text += "\n PARTITION BY \(method) (\(columns))\n"
+    if seen.table.partitioning?.strategy == .hash { return text + "PARTITIONS \(seen.partitions.count)" }
+    let partitions = seen.partitions.map { name, values in
+      let bound = values.map {
+        method == "RANGE" && $0 == "MAXVALUE"
+          ? "VALUES LESS THAN MAXVALUE" : "VALUES \(method.hasPrefix("LIST") ? "IN" : "LESS THAN") (\($0))"
+      }
+      return "PARTITION \(MySQLQuoting.name(name)) \(bound ?? "DEFAULT") ENGINE = InnoDB"
+    }
+    return text + "(" + partitions.joined(separator: ",\n ") + ")"
+  }
+
+  private func columnLine(_ index: Int, _ seen: MySQLTable, _ context: ConversionContext) -> String {
+    let (column, type) = (seen.table.columns[index], seen.type(index))
+    var words = [MySQLQuoting.name(column.name), type.text]
+    if let collation = type.collation, collation != seen.collation {
+      words.append("CHARACTER SET \(collation.characterSet) COLLATE \(collation.name)")
+    }
+    if column.isGenerated {
+      words.append("GENERATED ALWAYS AS (\(objects.planner.mysqlText(column.defaultExpression ?? ""))) \(type.storage)")
+    } else {
+      words.append(column.isNotNull ? "NOT NULL" : type.name == .timestamp ? "NULL" : "")
+      if let value = objects.planner.mysqlDefault(column, type, context)?.sql ?? (column.isNotNull ? nil : "NULL") {
+        words += ["DEFAULT", value]
+      }
+    }
+    words += [type.updateClause, column.sequenceID == nil ? "" : "AUTO_INCREMENT"]
+    if let comment = image.comment(on: seen.table.id, .column(seen.table.attributeNumber(ofColumn: index + 1))) {
+      words += ["COMMENT", MySQLQuoting.text(comment)]
+    }
+    if let check = seen.table.checks.first(where: { $0.name == column.name }), seen.isColumnCheck(check.name) {
+      words.append("CHECK (\(objects.planner.mysqlText(check.expression)))")
+    }
+    return words.filter { !$0.isEmpty }.joined(separator: " ")
+  }
+}
+
+extension MySQLTable {
+  /// Those that MySQL's syntax can tell.
+  var plainIndexes: [Index] {
+    indexes.filter {
+      $0.definition.parts.allSatisfy { $0.column > 0 } && ($0.isFulltext || $0.definition.options.condition == nil)
+    }
+  }
+
+  var partitioning: (method: String, columns: String)? {
+    guard let key = table.partitioning else { return nil }
+    let isInteger = key.columns.count == 1 && type(key.columns[0] - 1).range != nil
+    let method =
+      key.strategy == .hash
+      ? (isInteger ? "HASH" : "KEY") : (key.strategy == .range ? "RANGE" : "LIST") + (isInteger ? "" : " COLUMNS")
+    return (method, table.names(of: key.columns).map { MySQLQuoting.name($0) }.joined(separator: ","))
+  }
+
+  var partitions: [(name: String, values: String?)] {
+    let types = (table.partitioning?.columns ?? []).map { table.columns[$0 - 1].type }
+    return image.partitions(of: table.id).sorted { $0.id < $1.id }.map { partition in
+      let values: [String]? =
+        switch partition.partition?.bound {
+        case .list(let values)?: values.map { MySQLValue($0, types[0]).sql }
+        case .range(_, let ends)?:
+          zip(ends, types).map { if case .value(let value) = $0 { MySQLValue(value, $1).sql } else { "MAXVALUE" } }
+        default: nil
+        }
+      return (Self.name(ofPartition: partition), values?.joined(separator: ","))
+    }
+  }
+
+}
+
+extension MySQLTable.Index {
+  func length(_ part: Int) -> Int? { part < lengths.count ? lengths[part] : nil }
+}
+
+extension MySQLType {
+  var storage: String { isVirtual ? "VIRTUAL" : "STORED" }
+
+  var updateClause: String {
+    followsUpdates ? "ON UPDATE current_timestamp(\(length.flatMap { $0 > 0 ? String($0) : nil } ?? ""))" : ""
+  }
+}
+
+extension ForeignKeyDefinition.Action {
+  var mysqlText: String {
+    self == .cascade ? "CASCADE" : self == .setNull ? "SET NULL" : self == .setDefault ? "SET DEFAULT" : "RESTRICT"
+  }
+}

@@ -1,0 +1,129 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// `pg_depend`: what dumps need to restore objects in the right order.
+package struct CatalogDependencies: CatalogPart {
+  let objects: CatalogView
+  package init(_ objects: CatalogView) { self.objects = objects }
+
+  /// An object: its catalog, oid and column.
+  private typealias Address = (catalog: UInt32, oid: UInt32, column: Int)
+
+  /// - Parameter kind: `n` normal, `a` dropped with the other, `i` part of the other, `e` of an extension.
+  private func row(_ object: Address, on other: Address, _ kind: String) -> CatalogRow {
+    [
+      "classid": .oid(object.catalog), "objid": .oid(object.oid), "objsubid": .number(object.column),
+      "refclassid": .oid(other.catalog), "refobjid": .oid(other.oid), "refobjsubid": .number(other.column),
+      "deptype": .text(kind),
+    ]
+  }
+
+  func dependencies() -> [CatalogRow] {
+    ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
+      + typesOfRoutines()
+      + relationsOfDomainsAndRoutines().map { user, relation in
+        let catalog = image.types[user] == nil ? objects.catalog(of: user) : CatalogOID.typeCatalog
+        return row((catalog, user.rawValue, 0), on: (CatalogOID.relationCatalog, relation.rawValue, 0), "n")
+      }
+  }
+
+  /// The relations, mostly sequences, that the defaults and checks of domains and the defaults of functions name.
+  package func relationsOfDomainsAndRoutines() -> [(user: ObjectID, relation: ObjectID)] {
+    var texts = objects.routines.map { ($0.id, $0.arguments.compactMap(\.defaultExpression)) }
+    for type in objects.definedTypes {
+      guard case .domain(let domain) = type.kind else { continue }
+      texts.append((type.id, domain.constraints.map(\.expression) + [domain.defaultExpression ?? ""]))
+    }
+    return texts.flatMap { user, texts in
+      Set(texts.flatMap { RegisteredNames.relations(in: $0, names) }).sorted().map { (user, ObjectID(rawValue: $0)) }
+    }
+  }
+
+  private func typesOfRoutines() -> [CatalogRow] {
+    objects.routines.flatMap { function in
+      function.typeObjects.filter { $0 >= .firstUser && image.exists($0) }.map {
+        row(
+          (objects.catalog(of: function.id), function.id.rawValue, 0), on: (objects.catalog(of: $0), $0.rawValue, 0),
+          "n")
+      }
+    }
+  }
+
+  /// A domain needs its base type, a composite type those of its fields.
+  private func partsOfTypes() -> [CatalogRow] {
+    objects.definedTypes.flatMap { type in
+      image.described(SQLType(oid: type.id.rawValue)).definition?.parts.compactMap(\.definition).map {
+        row((CatalogOID.typeCatalog, type.id.rawValue, 0), on: (CatalogOID.typeCatalog, $0.type.oid, 0), "n")
+      } ?? []
+    }
+  }
+
+  /// Dumps leave these out: CREATE EXTENSION makes them.
+  private func typesOfExtensions() -> [CatalogRow] {
+    image.extensions.values.sorted { $0.id < $1.id }.compactMap { installed in
+      SQLType.named(installed.name).map {
+        row((CatalogOID.typeCatalog, $0.oid, 0), on: (CatalogOID.extensionCatalog, installed.id.rawValue, 0), "e")
+      }
+    }
+  }
+
+  private func partitions() -> [CatalogRow] {
+    objects.tables.compactMap { table in
+      table.partition.map {
+        row(
+          (CatalogOID.relationCatalog, table.id.rawValue, 0), on: (CatalogOID.relationCatalog, $0.parentID.rawValue, 0),
+          "a")
+      }
+    }
+      + objects.indexes.compactMap { index in
+        index.parentID.map {
+          row((CatalogOID.relationCatalog, index.id.rawValue, 0), on: (CatalogOID.relationCatalog, $0.rawValue, 0), "P")
+        }
+      }
+  }
+
+  private func ownedSequences() -> [CatalogRow] {
+    objects.sequences.compactMap { sequence in
+      guard let table = sequence.ownerTableID else { return nil }
+      let owner = image.tables[table]
+      let column = owner.flatMap { sequence.ownerColumn > 0 ? $0.columns[sequence.ownerColumn - 1] : nil }
+      let number = owner?.attributeNumber(ofColumn: sequence.ownerColumn) ?? 0
+      return row(
+        (CatalogOID.relationCatalog, sequence.id.rawValue, 0), on: (CatalogOID.relationCatalog, table.rawValue, number),
+        column?.identity != nil ? "i" : "a")
+    }
+  }
+
+  /// Defaults that call a sequence: it must exist before them, and its owner before it.
+  private func sequencesOfDefaults() -> [CatalogRow] {
+    objects.tables.flatMap { table in
+      table.columns.enumerated().flatMap { position, column -> [CatalogRow] in
+        guard column.identity == nil, let text = column.defaultExpression, let sequence = sequence(of: column, text)
+        else { return [] }
+        let object = (CatalogOID.defaultCatalog, CatalogOID.columnDefault(table, position + 1), 0)
+        let number = table.attributeNumber(ofColumn: position + 1)
+        return [
+          row(object, on: (CatalogOID.relationCatalog, table.id.rawValue, number), "a"),
+          row(object, on: (CatalogOID.relationCatalog, sequence, 0), "n"),
+        ]
+      }
+    }
+  }
+
+  private func sequence(of column: ColumnDefinition, _ text: String) -> UInt32? {
+    guard text.contains("::regclass") else { return nil }
+    return RegisteredNames.relations(in: text, names).first ?? column.sequenceID?.rawValue
+  }
+
+  private func relationsOfViews() -> [CatalogRow] {
+    objects.views.flatMap { view in
+      view.dependencies.map {
+        row(
+          (CatalogOID.ruleCatalog, view.id.rawValue + CatalogOID.constraintOffset, 0),
+          on: (objects.catalog(of: $0), $0.rawValue, 0),
+          "n")
+      }
+    }
+  }
+}

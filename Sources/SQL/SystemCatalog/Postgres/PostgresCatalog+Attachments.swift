@@ -1,0 +1,63 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+// Triggers, policies and stored settings.
+extension PostgresCatalog {
+  func triggerRows() -> [CatalogRow] {
+    objects.attachments.compactMap { attachment in
+      guard let trigger = attachment.trigger, let table = image.asTable(attachment.parentID) else { return nil }
+      let columns = trigger.columns.compactMap(table.columnNumber).map { "\(table.attributeNumber(ofColumn: $0))" }
+      let arguments: [UInt8] = trigger.arguments.flatMap { $0.utf8 + [0] }
+      return [
+        "oid": .oid(attachment.id.rawValue), "tgrelid": .oid(table.id.rawValue), "tgname": .name(attachment.name),
+        "tgfoid": .oid(trigger.functionID.rawValue),
+        "tgtype": .oid(trigger.kind.rawValue), "tgenabled": .text(trigger.firing),
+        "tgdeferrable": .boolean(trigger.isDeferrable), "tginitdeferred": .boolean(trigger.isDeferred),
+        "tgnargs": .number(trigger.arguments.count), "tgattr": .text(columns.joined(separator: " ")),
+        "tgargs": .blob(arguments),
+        "tgqual": CatalogRow.condition(trigger.condition), "tgoldtable": CatalogRow.optional(trigger.oldTable),
+        "tgnewtable": CatalogRow.optional(trigger.newTable),
+      ]
+    }
+  }
+
+  func policyRows() -> [CatalogRow] {
+    objects.attachments.compactMap { attachment in
+      guard let policy = attachment.policy else { return nil }
+      let command = ["select": "r", "insert": "a", "update": "w", "delete": "d"][policy.command] ?? "*"
+      return [
+        "oid": .oid(attachment.id.rawValue), "polname": .name(attachment.name),
+        "polrelid": .oid(attachment.parentID.rawValue), "polcmd": .text(command),
+        "polpermissive": .boolean(policy.isPermissive),
+        "polroles": CatalogRow.array(policy.roles.isEmpty ? ["0"] : policy.roles.map { "\($0)" }),
+        "polqual": CatalogRow.optional(policy.condition), "polwithcheck": CatalogRow.optional(policy.check),
+      ]
+    }
+  }
+
+  func policiesView() -> [CatalogRow] {
+    objects.attachments.compactMap { attachment in
+      guard let policy = attachment.policy, let (schema, table) = names.relationName(attachment.parentID.rawValue)
+      else {
+        return nil
+      }
+      return [
+        "schemaname": .name(schema), "tablename": .name(table), "policyname": .name(attachment.name),
+        "permissive": .text(policy.isPermissive ? "PERMISSIVE" : "RESTRICTIVE"),
+        "roles": CatalogRow.array(policy.roles.isEmpty ? ["public"] : policy.roles.map { names.roleName($0.rawValue) }),
+        "cmd": .text(policy.command.uppercased()),
+        "qual": CatalogRow.condition(policy.condition), "with_check": CatalogRow.condition(policy.check),
+      ]
+    }
+  }
+
+  func storedSettings() -> [CatalogRow] {
+    (Array(image.databases.keys) + image.roles.keys).sorted().filter { !image.settings(of: $0).isEmpty }.map {
+      [
+        image.roles[$0] == nil ? "setdatabase" : "setrole": .oid($0.rawValue),
+        "setconfig": CatalogRow.list(image.settings(of: $0)),
+      ]
+    }
+  }
+}

@@ -1,0 +1,140 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+// Relations of the cluster rather than of tables: databases, roles, settings, and fixed rows.
+extension PostgresCatalog {
+  func databases() -> [CatalogRow] {
+    image.databases.values.sorted { $0.id < $1.id }.map {
+      [
+        "oid": .oid($0.id.rawValue), "datname": .name($0.name), "datdba": .oid($0.ownerID.rawValue),
+        "encoding": .integer(6),
+        "datlocprovider": .text("c"), "datallowconn": .boolean(true), "datconnlimit": .integer(-1),
+        "dattablespace": .oid(1663), "datacl": CatalogGrants(objects).accessList($0.id),
+        "datcollate": .text("C"), "datctype": .text("C.UTF-8"),
+      ]
+    }
+  }
+
+  private var sortedRoles: [RoleDefinition] { image.roles.values.sorted { $0.id < $1.id } }
+
+  private func verifier(_ role: RoleDefinition) -> StoredValue {
+    guard SystemRelations.opensRestricted(to: objects.sessionRole, image), let verifier = role.verifier else {
+      return .null
+    }
+    return .text(RoleVerifier.parts(verifier).scram)
+  }
+
+  func authorizationIdentifiers() -> [CatalogRow] {
+    (PredefinedRole.allCases.map(\.definition) + sortedRoles).map {
+      [
+        "oid": .oid($0.id.rawValue), "rolname": .name($0.name), "rolsuper": .boolean($0.isSuperuser),
+        "rolinherit": .boolean(image.inherits($0.id)),
+        "rolcreaterole": .boolean($0.canCreateRole), "rolcreatedb": .boolean($0.canCreateDatabase),
+        "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean(RoleStanding($0.id, image).bypasses),
+        "rolvaliduntil": validUntil($0),
+        "rolconnlimit": .integer(Int64($0.connectionLimit)),
+        "rolpassword": verifier($0),
+      ]
+    }
+  }
+
+  private func validUntil(_ role: RoleDefinition) -> StoredValue {
+    image.option(OptionName.validUntil, of: role.id).flatMap { Int64($0) }.map(StoredValue.integer) ?? .null
+  }
+
+  /// pg_roles: like pg_authid, without the password.
+  func roles() -> [CatalogRow] {
+    authorizationIdentifiers().map { row in
+      var row = row
+      row["rolpassword"] = .text("********")
+      return row
+    }
+  }
+
+  /// pg_user, or with verifiers pg_shadow.
+  func users(withVerifiers: Bool) -> [CatalogRow] {
+    sortedRoles.filter(\.canLogin).map {
+      [
+        "usename": .name($0.name), "usesysid": .oid($0.id.rawValue), "usecreatedb": .boolean($0.canCreateDatabase),
+        "usesuper": .boolean($0.isSuperuser), "usebypassrls": .boolean(RoleStanding($0.id, image).bypasses),
+        "valuntil": validUntil($0),
+        "passwd": withVerifiers ? verifier($0) : .text("********"),
+      ]
+    }
+  }
+
+  func collations() -> [CatalogRow] {
+    TextCollation.all.map { collation in
+      let provider = collation == .standard ? "d" : collation.locale == nil ? "c" : "i"
+      let locale: StoredValue = provider == "c" ? .text(collation.name) : .null
+      return [
+        "oid": .oid(UInt32(collation.oid)), "collname": .name(collation.name),
+        "collnamespace": .oid(CatalogOID.catalogSchema),
+        "collowner": .oid(CatalogOID.bootstrapOwner), "collprovider": .text(provider),
+        "collisdeterministic": .boolean(true),
+        "collencoding": .integer(-1), "collcollate": locale, "collctype": locale,
+        "colliculocale": collation.locale.map { .text($0) } ?? .null,
+      ]
+    }
+  }
+
+  func languages() -> [CatalogRow] {
+    [
+      ["oid": .oid(12), "lanname": .name("internal")], ["oid": .oid(14), "lanname": .name("sql")],
+      ["oid": .oid(CatalogOID.proceduralLanguage), "lanname": .name("plpgsql"), "lanpltrusted": .boolean(true)],
+    ]
+  }
+
+  func tablespaces() -> [CatalogRow] {
+    [
+      ["oid": .oid(1663), "spcname": .name("pg_default"), "spcowner": .oid(CatalogOID.bootstrapOwner)],
+      ["oid": .oid(1664), "spcname": .name("pg_global"), "spcowner": .oid(CatalogOID.bootstrapOwner)],
+    ]
+  }
+
+  /// The operators that the planner supports, numbered in the order of their table.
+  func operators() -> [CatalogRow] {
+    let operators = FunctionCatalog.standard.functions.filter {
+      $0.kind == .infixOperator || $0.kind == .prefixOperator
+    }
+    return operators.enumerated().compactMap { number, function -> CatalogRow? in
+      guard lists(types: function.argumentTypes.map(\.oid) + [function.resultType.oid]) else { return nil }
+      let isPrefix = function.kind == .prefixOperator
+      return [
+        "oid": .oid(UInt32(9000 + number)), "oprname": .name(function.name),
+        "oprnamespace": .oid(CatalogOID.catalogSchema), "oprowner": .oid(CatalogOID.bootstrapOwner),
+        "oprkind": .text(isPrefix ? "l" : "b"), "oprleft": .oid(isPrefix ? 0 : function.argumentTypes[0].oid),
+        "oprright": .oid(function.argumentTypes.last?.oid ?? 0), "oprresult": .oid(function.resultType.oid),
+      ]
+    }
+  }
+
+  func settings() -> [CatalogRow] {
+    session.settings.sorted { $0.key < $1.key }.map {
+      [
+        "name": .text($0.key.text), "setting": .text($0.value), "category": .text("Session"), "context": .text("user"),
+        "vartype": .text("string"), "source": .text("session"), "reset_val": .text($0.value),
+        "boot_val": .text($0.value),
+      ]
+    }
+  }
+
+  /// Keywords that cannot be used as any name, and those that can name columns and tables.
+  func keywords() -> [CatalogRow] {
+    let columnNames: Set<String> = Set(
+      """
+      between bigint bit boolean char character coalesce dec decimal exists extract float greatest grouping inout int \
+      integer interval least national nchar none normalize nullif numeric out overlay position precision real row setof \
+      smallint substring time timestamp treat trim values varchar
+      """.split(separator: " ").map(String.init))
+    return SQLKeywords.reserved.sorted().map { word in
+      let isReserved = !columnNames.contains(word)
+      return [
+        "word": .text(word), "catcode": .text(isReserved ? "R" : "C"), "barelabel": .boolean(true),
+        "catdesc": .text(isReserved ? "reserved" : "unreserved (cannot be function or type name)"),
+        "baredesc": .text("can be bare label"),
+      ]
+    }
+  }
+}

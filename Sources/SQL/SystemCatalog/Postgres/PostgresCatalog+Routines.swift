@@ -1,0 +1,65 @@
+import Metadata
+import SQLPlan
+import SQLTypes
+
+// pg_proc.
+extension PostgresCatalog {
+  func routineRows() -> [CatalogRow] {
+    func oids(_ arguments: [FunctionDefinition.Argument]) -> [String] { arguments.map { "\($0.type.catalogOID)" } }
+    return objects.routines.map { function in
+      let (all, traits) = (function.arguments, function.traits)
+      var row: CatalogRow = [
+        "oid": .oid(function.id.rawValue), "proname": .name(function.name),
+        "pronamespace": .oid(function.schemaID.rawValue), "proowner": .oid(function.ownerID.rawValue),
+        "prosecdef": .boolean(function.isSecurityDefiner), "proisstrict": .boolean(function.isStrict),
+        "proretset": .boolean(function.returnsSet),
+        "pronargs": .number(function.inputs.count), "proargtypes": .text(oids(function.inputs).joined(separator: " ")),
+        "proacl": CatalogGrants(objects).accessList(function.id),
+      ]
+      row["prolang"] = .oid(function.isProcedural ? CatalogOID.proceduralLanguage : 14)
+      row["prokind"] = .text(function.isProcedure ? "p" : "f")
+      row["procost"] = .real(traits["cost"].flatMap(Double.init) ?? 100)
+      row["prorows"] = .real(traits["rows"].flatMap(Double.init) ?? (function.returnsSet ? 1000 : 0))
+      row["proleakproof"] = .boolean(traits["leakproof"] == "true")
+      row["provolatile"] = .text(String(function.volatility.rawValue.prefix(1)))
+      row["proparallel"] = .text(String(traits["parallel"]?.prefix(1) ?? "u"))
+      row["pronargdefaults"] = .number(all.count { $0.defaultExpression != nil })
+      row["prorettype"] = .oid((function.result ?? .void).catalogOID)
+      row["prosrc"] = .text(traits["body"] == nil ? function.body : "")
+      if all.contains(where: { $0.mode != .in }) {
+        row.add([
+          "proallargtypes": CatalogRow.array(oids(all)), "proargmodes": CatalogRow.array(all.map(\.mode.rawValue)),
+        ])
+      }
+      if all.contains(where: { !$0.name.isEmpty }) { row["proargnames"] = .text(ArrayText.text(all.map(\.name))) }
+      row["proconfig"] = CatalogRow.list(function.settings)
+      return row
+    }
+  }
+
+  func procedures() -> [CatalogRow] {
+    let functions =
+      objects.only?.sorted().compactMap { SystemFunctions.function(oid: $0.rawValue) } ?? SystemFunctions.all
+    return functions.filter { lists(types: $0.arguments + [$0.result]) }.map { function in
+      let kind = function.kind == .aggregate ? "a" : function.kind == .window ? "w" : "f"
+      var row: CatalogRow = ["oid": .oid(function.oid), "proname": .name(function.name)]
+      row["prosrc"] = .text(function.name)
+      row["pronamespace"] = .oid(CatalogOID.catalogSchema)
+      row["proowner"] = .oid(CatalogOID.bootstrapOwner)
+      row["prolang"] = .oid(12)
+      row["prokind"] = .text(kind)
+      row["proisstrict"] = .boolean(function.isStrict)
+      row["provolatile"] = .text(function.volatility.rawValue)
+      row["proparallel"] = .text("s")
+      row["pronargs"] = .number(function.arguments.count)
+      row["prorettype"] = .oid(function.result)
+      row["proargtypes"] = .text(function.arguments.map(String.init).joined(separator: " "))
+      return row
+    }
+  }
+}
+
+extension SQLType {
+  /// The type of a relation's rows has the relation's oid.
+  var catalogOID: UInt32 { oid == SQLType.record.oid ? rowRelation?.rawValue ?? oid : oid }
+}

@@ -1,0 +1,40 @@
+import CatalogLists
+import SQLPlan
+import SQLTypes
+
+/// `pg_opclass`, and which class the key of an index has (`pg_index.indclass`).
+struct SystemOperatorClass: Sendable {
+  var oid: UInt32
+  var name: String
+  var method: String
+  var family: UInt32
+  var type: UInt32
+  var keyType: UInt32
+  var isDefault: Bool
+
+  static let all: [SystemOperatorClass] = OperatorClassList.text.split(separator: "\n").map { line in
+    let words = line.split(separator: " ").map(String.init)
+    return SystemOperatorClass(
+      oid: UInt32(words[0]) ?? 0, name: words[1], method: words[2], family: UInt32(words[3]) ?? 0,
+      type: TypeTable.entry(name: words[4])?.oid ?? 0, keyType: UInt32(words[5]) ?? 0, isDefault: words.count > 6)
+  }
+
+  private static let byMethod = Dictionary(grouping: all, by: \.method)
+
+  /// - Parameter name: nil: the default class of the type.
+  static func oid(_ name: String?, _ method: String, of type: SQLType) -> UInt32 {
+    let classes = byMethod[method] ?? []
+    if let name { return classes.first { $0.name == name }?.oid ?? 0 }
+    return candidates(type).lazy.compactMap { candidate in
+      classes.first { $0.isDefault && $0.type == candidate }?.oid
+    }.first ?? 0
+  }
+
+  /// The type, and those whose classes serve it too.
+  private static func candidates(_ type: SQLType) -> [UInt32] {
+    if type.oid == SQLType.varchar.oid { return [SQLType.text.oid] }
+    if type.isArray { return [type.oid, SQLType.anyarray.oid] }
+    if type.isRegistered { return [type.oid, SQLType.oid.oid] }
+    return [type.oid, TypeTable.entry(name: type.entry?.typtype == "e" ? "anyenum" : "")?.oid ?? 0]
+  }
+}
