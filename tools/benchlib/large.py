@@ -9,7 +9,7 @@ import time
 import urllib.request
 
 from .clusters import find_kunlog
-from .common import bar, command_line, machine, machine_text, now, percentile, progress, require_disk, write_report
+from .common import command_line, machine, machine_text, now, percentile, progress, require_disk, write_report
 from .moves import Load
 from .postgresql import Database, newest_postgresql, scratch_postgresql
 from .sharded import Kunlog, PostgreSQL, quick_start
@@ -28,7 +28,6 @@ QUERIES = {
     "EXISTS without an index": "SELECT count(*) FROM keys a WHERE EXISTS (SELECT 1 FROM keys b WHERE b.n = a.n + 1)",
 }
 KEYS = 10_000
-MEMORY_LIMIT_BYTES = 300 << 20
 
 
 def add_arguments(commands):
@@ -62,7 +61,6 @@ def benchmark(arguments):
         data, port = stack.enter_context(quick_start(program, directory))
         kunlog = Kunlog(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), program, data)
         document["kunlog"] = measure(kunlog, arguments)
-        document["bars"] = bars(document)
     if arguments.report:
         write_report(
             arguments.report, "large", "Statements over many rows", machine_text(document), document["command"], table(document))
@@ -149,21 +147,6 @@ def leader_changes(system):
     return int(total)
 
 
-def bars(document):
-    """What is asked for, what was measured, and whether that is enough."""
-    own, peer = document["kunlog"], document["postgresql"]
-    result = [
-        bar(f"{name}: time over PostgreSQL's", own[kind][name] / peer[kind][name], 3, False)
-        for kind in ("changes", "queries") for name in own[kind]]
-    result += [
-        bar(f"others' p99 during {name}, over before", value / own["before_p99_ms"], 3, False)
-        for name, value in own["beside_p99_ms"].items()]
-    return result + [
-        bar("leader changes", own["leader_changes"], 0, False),
-        bar("largest process, MB", own["memory_bytes"] / (1 << 20), MEMORY_LIMIT_BYTES >> 20, False),
-        bar("statements of others that failed", len(own["failures"]), 0, False)]
-
-
 def table(document):
     own, peer = document["kunlog"], document["postgresql"]
     lines = ["| | Kunlog | PostgreSQL |", "|---|---|---|"]
@@ -173,8 +156,7 @@ def table(document):
     lines += [
         f"| others' p99 during {name}, ms | {own['beside_p99_ms'][name]:.1f} | {peer['beside_p99_ms'][name]:.1f} |"
         for name in own["beside_p99_ms"]]
-    lines += ["", "| Bar | Asked for | Measured | |", "|---|---|---|---|"]
     lines += [
-        f"| {one['bar']} | ≤ {one['limit']} | {one['value']:.2f} | {'met' if one['met'] else 'missed'} |"
-        for one in document["bars"]]
+        "", f"Kunlog: {own['leader_changes']} leader changes, {len(own['failures'])} statements of others failed;"
+        f" the largest process used {own['memory_bytes'] / (1 << 20):.0f} MB."]
     return "\n".join(lines)

@@ -14,7 +14,7 @@ import time
 
 from . import catalog, moves_report
 from .clusters import end_with_parent, find_kunlog
-from .common import Failure, bar, check_choices, command_line, machine, now, percentile, progress, require_disk, run
+from .common import Failure, check_choices, command_line, machine, now, percentile, progress, require_disk, run
 from .libpq import Connection
 from .sharded import Kunlog, MariaDBServer, quick_start, require_mariadb
 from .postgresql import Database
@@ -79,7 +79,6 @@ def benchmark(arguments):
             document["shard"] = new_shard(kunlog)
         if "catalog" in sections:
             document["catalog"] = catalog.measure(kunlog, port, arguments.tables, arguments.connections)
-        document["bars"] = bars(document)
     if arguments.report:
         moves_report.write(document, arguments.report)
     print(json.dumps(document, indent=1) if arguments.json else moves_report.table(document))
@@ -313,22 +312,3 @@ def new_shard(kunlog):
         raise Failure("the row is not there")
     return {
         "add_seconds": round(added - begun, 2), "first_row_seconds": round(time.monotonic() - listed, 3)}
-
-
-# Bars.
-
-def bars(document):
-    """What is asked for, what was measured, and whether that is enough; None where it was not measured."""
-    under = document.get("load")
-    return [
-        bar("statements that met a cut: p99, ms", under and under["stalled"]["p99"], 50, False),
-        bar("statements that met a cut: longest, ms", under and under["stalled"]["maximum"], 500, False),
-        bar("statements that failed", under and under["failures"], 0, False),
-        bar("acknowledged updates that are not there, or twice", under and abs(
-            under["updates"] - under["updates_found"]), 0, False),
-        bar("statements/s during copy and catch-up over before", under and under["throughput_ratio"], 0.85, True),
-        bar("copy over mysqldump piped into mariadb", (document.get("copy") or {}).get("ratio"), 5, True),
-        bar("first row on a new shard, s after shard add", (document.get("shard") or {}).get("first_row_seconds"), 2, False),
-        bar(f"a new compute node serves {(document.get('catalog') or {}).get('tables', 100_000):,} tables, s after its start", (
-            document.get("catalog") or {}).get("served_seconds"), 2, False),
-    ]

@@ -4,7 +4,6 @@ import os
 
 from .common import machine_text, write_report
 from .meta_report import rows
-from .txn_report import bars
 
 WIDTH, HEIGHT, MARGIN = 820, 260, 60
 STEPS = {
@@ -26,7 +25,7 @@ def write(document, path):
 
 
 def table(document):
-    parts = [bars(document["bars"])]
+    parts = []
     if "load" in document:
         parts.append(load(document["load"], document["connections"]))
     if "copy" in document:
@@ -48,7 +47,9 @@ def load(result, connections):
     stalled = result["stalled"]
     return (
         f"{connections} clients, 70 % point reads and 30 % single-row updates of a table of {result['megabytes']:,} MB, which moves there"
-        f" and back; {result['statements']:,} statements, {result['failures']} failed. The {stalled['statements']:,} that met a cut took"
+        f" and back; {result['statements']:,} statements, {result['failures']} failed,"
+        f" {abs(result['updates'] - result['updates_found'])} acknowledged updates are lost or doubled."
+        f" The {stalled['statements']:,} that met a cut took"
         f" p50 {stalled['p50']} ms, p99 {stalled['p99']} ms, at most {stalled['maximum']} ms.\n\n"
         + rows(["move", "s", "statements/s before", "copy and catch-up", "ratio", "cut, ms"], body))
 

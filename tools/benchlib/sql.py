@@ -106,7 +106,7 @@ def report(document: Result) -> None:
             result["load"], f"{own['per_second']:,.0f}", f"{result['postgresql']['per_second']:,.0f}",
             f"{result['ratio']:.2f}", " ".join(f"{one['ratio']:.2f}" for one in result["rounds"]),
             f"{own['latency_milliseconds']['p99']:.2f}" if "latency_milliseconds" in own else "",
-            *(f"{used[role]:.3g}" if used else "" for role in ("compute", "storage"))]
+            *(f"{used[role]:,.2f}" if used else "" for role in ("compute", "storage"))]
         print(f"| {' | '.join(cells)} |")
     if idle := document.get("idle"):
         print(

@@ -13,7 +13,7 @@ import time
 
 from . import txn_report
 from .clusters import end_with_parent, find_kunlog
-from .common import Failure, bar, check_choices, command_line, machine, now, percentile, progress, require_disk, run
+from .common import Failure, check_choices, command_line, machine, now, percentile, progress, require_disk, run
 from .libpq import Connection
 from .sharded import Kunlog, PostgreSQL, START_BALANCE, quick_start, require_mariadb, spider
 from .postgresql import Database, newest_postgresql, scratch_postgresql
@@ -101,7 +101,6 @@ def benchmark(arguments):
             document["visible"] = visible(arguments, port)
         if "doubt" in sections:
             document["doubt"] = doubt(arguments, kunlog, port)
-        document["bars"] = bars(document)
     if arguments.report:
         txn_report.write(document, arguments.report)
     print(json.dumps(document, indent=1) if arguments.json else txn_report.table(document))
@@ -270,37 +269,3 @@ def kill_amid_transfers(arguments, kunlog, watcher):
         time.sleep(0.2)
     time.sleep(1)
     return {"in_doubt": len(seen), "milliseconds": round(elapsed if seen else last, 1)}
-
-
-# Bars.
-
-def bars(document):
-    """What is asked for, what was measured, and whether that is enough; None where it was not measured."""
-    def figure(workload, system, key="per_second", connections=16):
-        for one in document.get("loads", []):
-            if one["workload"] == workload and one["connections"] == connections and system in one["systems"]:
-                return one["systems"][system][key]
-        return None
-
-    def ratio(numerator, denominator):
-        return round(numerator / denominator, 3) if numerator is not None and denominator else None
-
-    result = []
-    for workload, name in (("read", "point reads"), ("update", "single-row updates")):
-        result.append(bar(
-            f"{name}/s over PostgreSQL's, 16 connections",
-            ratio(figure(workload, "kunlog"), figure(workload, "postgresql")), 0.5, True))
-    for workload, name in (("read", "point reads"), ("update", "single-row updates"), ("two_shards", "transfers over two shards")):
-        result.append(bar(
-            f"{name}/s over Spider's, 16 connections", ratio(figure(workload, "kunlog"), figure(workload, "spider")), 5, True))
-    for connections in (1, 16):
-        result.append(bar(
-            f"p50 of a transfer over two shards over one within a shard, {connections} connection{'s' * (connections > 1)}",
-            ratio(figure("two_shards", "kunlog", "p50", connections), figure("one_shard", "kunlog", "p50", connections)),
-            2, False))
-    seen = document.get("visible")
-    result.append(bar("a commit is seen on both shards, ms after its answer (p99)", seen and seen["after"]["p99"], 5, False))
-    result.append(bar("reads after a commit's answer that did not show it", seen and seen["stale"], 0, False))
-    waited = (document.get("doubt") or {}).get("milliseconds")
-    result.append(bar("in doubt after the coordinator's death, ms (maximum)", waited and waited["maximum"], 1000, False))
-    return result

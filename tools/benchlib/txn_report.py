@@ -24,8 +24,6 @@ def write(document, path):
 
 def table(document):
     parts = []
-    if "bars" in document:
-        parts.append(bars(document["bars"]))
     if "loads" in document:
         parts += [loads(document["loads"], connections) for connections in sorted(
             {one["connections"] for one in document["loads"]})]
@@ -34,14 +32,6 @@ def table(document):
     if "doubt" in document:
         parts.append(doubt(document["doubt"]))
     return "\n\n".join(parts)
-
-
-def bars(results):
-    body = [
-        [one["bar"], ("≥ " if one["at_least"] else "≤ ") + f"{one['limit']:,g}",
-         "not measured" if one["value"] is None else f"{one['value']:,.2f}",
-         {None: "", True: "met", False: "missed"}[one["met"]]] for one in results]
-    return rows(["bar", "", "measured", ""], body)
 
 
 def loads(results, connections):

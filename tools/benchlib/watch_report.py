@@ -9,10 +9,11 @@ KIBIBYTE = 1024
 def write(document, path):
     machine = document["machine"]
     servers = "one server" if document["members"] == 1 else f"{document['members']} servers"
+    rounds = "one round" if document["rounds"] == 1 else f"medians of {document['rounds']} rounds"
     head = (
         f"{machine_text(document)}, Linux {machine['kernel']};"
         f" {servers} of each system and the client that appends and subscribes on this one machine, gRPC over mutual TLS,"
-        f" fsync on; {document['rate']:,} records/s of {document['value_bytes']} B, medians of {document['rounds']} rounds of"
+        f" fsync on; {document['rate']:,} records/s of {document['value_bytes']} B, {rounds} of"
         f" {document['duration']:.0f} s.")
     write_report(
         path, "watch", "Subscribers of the metadata log beside watchers of etcd", head, document["command"],
@@ -44,8 +45,8 @@ def load(title, result):
         body.append([
             NAMES[system], f"{100 * one['delivered'] / expected:.1f} %",
             f"{one['delivered'] / one['seconds']:,.0f}",
-            *(milliseconds(lag[key]) for key in ("p50", "p99", "p999")),
-            milliseconds(one["append_microseconds"]["p99"]),
+            *(milliseconds(lag[key]) if one["delivered"] else "–" for key in ("p50", "p99", "p999")),
+            milliseconds(one["append_microseconds"]["p99"]) if one["append_microseconds"]["p99"] else "–",
             f"{one['server_seconds'] / one['seconds']:.2f}", f"{one['client_seconds'] / one['seconds']:.2f}",
             f"{(one['memory_idle_bytes'] - one['memory_before_bytes']) / one['subscribers'] / KIBIBYTE:.1f}",
             f"{(one['memory_active_bytes'] - one['memory_before_bytes']) / one['subscribers'] / KIBIBYTE:.1f}",
