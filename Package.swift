@@ -44,6 +44,12 @@ func area(_ name: String, _ targets: [Target]) -> [Target] {
   return targets
 }
 
+/// What several test targets use.
+func support(_ target: Target) -> Target {
+  target.path = "Tests/Support/\(target.name)"
+  return target
+}
+
 let protobuf: Target.Dependency = .product(name: "SwiftProtobuf", package: "swift-protobuf")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
@@ -259,6 +265,17 @@ let package = Package(
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
       ]),
     [
+      support(
+        target(
+          "TestCluster",
+          [
+            "ComputeNode", "EventLoop", "Metadata", "MetadataClient", "MetadataService", "SQLiteEngine", "StorageNode",
+            logging,
+          ], unoptimized)),
+      support(.systemLibrary(name: "CLibPQ", providers: [.apt(["libpq-dev"])])),
+      support(.systemLibrary(name: "CMariaDB", providers: [.apt(["libmariadb-dev"])])),
+      tests(
+        "SQLTests", ["BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "TestCluster"], exclude: ["Files", "README.md"]),
       target("Coordination", ["Metadata", "SQLTypes"]),
       tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes"]),
       target(

@@ -1,0 +1,95 @@
+import EventLoop
+import Foundation
+import TestCluster
+import Testing
+
+/// The folders below Files/, named for the server that has given the answers.
+enum Folder: String, CaseIterable {
+  case postgresql
+  case mysql
+  /// SQL that only Kunlog has. These files place their tables themselves.
+  case kunlog
+
+  var layouts: [Layout] { self == .kunlog ? [.spread] : Layout.allCases }
+}
+
+/// A file in a layout.
+struct Case: Sendable, CustomTestStringConvertible {
+  var folder: Folder
+  var name: String
+  var layout: Layout
+
+  static let root = URL(filePath: #filePath).deletingLastPathComponent().path + "/Files"
+
+  /// All cases, or those that KUNLOG_SQL_FILES (`triggers`, `mysql`, `mysql/types`) and KUNLOG_SQL_LAYOUTS name.
+  static let selected = Folder.allCases.flatMap { folder in
+    let files = (try? FileManager.default.contentsOfDirectory(atPath: "\(root)/\(folder)")) ?? []
+    return files.sorted().compactMap { $0.hasSuffix(".sql") ? String($0.dropLast(4)) : nil }
+      .filter { selects("KUNLOG_SQL_FILES", $0, "\(folder)", "\(folder)/\($0)") }
+      .flatMap { name in
+        folder.layouts.filter { selects("KUNLOG_SQL_LAYOUTS", $0.rawValue) }
+          .map { Case(folder: folder, name: name, layout: $0) }
+      }
+  }
+
+  private static func selects(_ variable: String, _ names: String...) -> Bool {
+    let wanted = ProcessInfo.processInfo.environment[variable]?.words ?? []
+    return wanted.isEmpty || names.contains(where: wanted.contains)
+  }
+
+  var path: String { "\(Self.root)/\(folder)/\(name).sql" }
+  var testDescription: String { "\(folder)/\(name), \(layout.rawValue)" }
+
+  func read() throws -> SQLFile { try SQLFile(String(contentsOfFile: path, encoding: .utf8)) }
+
+  /// Gives sessions on a new cluster to `body`, which runs on a thread of its own because clients block.
+  @LoopActor
+  func onCluster<Value: Sendable>(
+    isPrepared: Bool, _ body: @escaping @Sendable (Sessions) throws -> Value
+  ) async throws -> Value {
+    let cluster = try await TestCluster(shards: layout.shards)
+    let node = cluster.computeNodes[0].configuration
+    let address = Address(host: TestCluster.host, port: folder == .mysql ? node.mysql?.port ?? 0 : node.postgresPort)
+    let thread = WorkerThread(name: "client")
+    defer { thread.shutdown() }
+    let result = try await thread.run {
+      Result { try body(Sessions(folder, at: address, layout: layout, isPrepared: isPrepared)) }
+    }
+    await cluster.stop()
+    #expect(cluster.failures == [])
+    return try result.get()
+  }
+
+  /// Runs the file, and describes each answer that is not the recorded one.
+  func failures(of file: SQLFile, isPrepared: Bool) async throws -> [(line: Int, text: String)] {
+    try await onCluster(isPrepared: isPrepared) { sessions in
+      var failures: [(line: Int, text: String)] = []
+      for statement in file.statements {
+        let difference = statement.difference(in: layout, isPrepared: isPrepared)
+        let expected = difference?.answer ?? statement.answer
+        func fail(_ found: [String], _ remark: String = "") {
+          let indented = { (title: String, lines: [String]) in
+            title + lines.joined(separator: "\n" + String(repeating: " ", count: title.count))
+          }
+          let parts = [
+            "\(folder)/\(name).sql:\(statement.line): \(layout.rawValue), \(isPrepared ? "prepared" : "simple")\(remark)",
+            indented("  ", statement.lines), indented("  expected: ", expected.lines), indented("  found:    ", found),
+          ]
+          failures.append((statement.line, parts.joined(separator: "\n")))
+        }
+        do throws(ClientFailure) {
+          let found = try sessions.run(statement, mayWait: expected.matches(.waits))
+          if difference != nil, found.matches(statement.answer) {
+            fail(found.lines, ": the difference is gone; remove its lines")
+          } else if !found.matches(expected) {
+            fail(found.lines, expected.lines.isEmpty ? ": no answer is recorded; run tools/test-sql --record" : "")
+          }
+        } catch {
+          fail([error.description])
+          break
+        }
+      }
+      return failures
+    }
+  }
+}

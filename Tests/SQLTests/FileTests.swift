@@ -1,0 +1,18 @@
+import Testing
+
+/// The files of Files/ on clusters in this process. tools/test-sql runs the two tests side by side.
+@Suite(.serialized)
+struct FileTests {
+  @Test(arguments: Case.selected)
+  func simple(_ file: Case) async throws { try await check(file, isPrepared: false) }
+
+  @Test(arguments: Case.selected)
+  func prepared(_ file: Case) async throws { try await check(file, isPrepared: true) }
+
+  private func check(_ file: Case, isPrepared: Bool) async throws {
+    for (line, text) in try await file.failures(of: file.read(), isPrepared: isPrepared) {
+      let place = SourceLocation(fileID: "SQLTests/\(file.name).sql", filePath: file.path, line: line, column: 1)
+      Issue.record("\(text)", sourceLocation: place)
+    }
+  }
+}

@@ -1,0 +1,115 @@
+import ComputeNode
+import EventLoop
+import Glibc
+import Logging
+import Metadata
+import MetadataClient
+import MetadataService
+import SQLiteEngine
+import StorageNode
+
+/// A whole cluster in this process: the product's meta node, storage nodes and compute node, on sockets and files.
+/// Each group has one replica, and there is no manager. The role abc has the password abc.
+@LoopActor
+package final class TestCluster {
+  package static let id = ClusterID(rawValue: Array(1...16))
+  /// A loopback address that only this process uses, so that test processes can run side by side.
+  package nonisolated static let host = "127.\(1 + getpid() >> 16).\(getpid() >> 8 & 255).\(getpid() & 255)"
+
+  package private(set) var storageNodes: [StorageNode] = []
+  package private(set) var computeNodes: [ComputeNode] = []
+  /// Why nodes have given up.
+  package private(set) var failures: [String] = []
+  private let meta: MetaNode
+  private let endpoints: [MetadataEndpoint]
+  private var clients: [MetadataClient] = []
+  private let directory: String
+
+  /// Small, because each is filled with zeros when it is made.
+  private nonisolated static let segmentBytes = 1 << 20
+  private static var lastPort = 20_000
+  /// Hashing a password is slow on purpose.
+  private static let verifier = Dialect.postgres.passwordVerifier("abc")
+  private static let quietLog: Void = LoggingSystem.bootstrap { label in
+    var handler = StreamLogHandler.standardError(label: label)
+    handler.logLevel = .error
+    return handler
+  }
+
+  /// Returns once the compute node accepts clients.
+  package init(shards: Int = 2) async throws {
+    Self.quietLog
+    let member = MetaNodeConfiguration.Member(nodeID: NodeID(rawValue: 1), host: Self.host, port: Self.freePort())
+    // In memory if there is room: nothing here tests the disk.
+    let hasRoom = (try? FileSystem.space("/dev/shm").freeBytes) ?? 0 > 2 << 30
+    directory = "\(hasRoom ? "/dev/shm" : "/tmp")/kunlog-test-\(getpid())-\(member.port)"
+    endpoints = [MetadataEndpoint(host: member.host, port: member.port)]
+    var configuration = MetaNodeConfiguration(
+      clusterID: Self.id, nodeID: member.nodeID, members: [member], dataDirectory: directory + "/meta",
+      host: member.host, port: member.port)
+    configuration.segmentBytes = Self.segmentBytes
+    meta = MetaNode(configuration)
+    meta.onFailure = { [weak self] in self?.failures.append($0) }
+    try await meta.start()
+    let draft = ClusterDraft(id: Self.id, name: "test", roleName: "abc", roleVerifier: Self.verifier)
+    _ = try await client(named: "test").append([.createCluster(draft)])
+    for _ in 0..<shards { try await addShard() }
+    try await addComputeNode()
+  }
+
+  /// A new client of the metadata log, which ends with the cluster.
+  package func client(named name: String) -> MetadataClient {
+    let client = MetadataClient(.init(endpoints: endpoints, tls: nil, principal: name, clusterID: Self.id))
+    clients.append(client)
+    client.start()
+    return client
+  }
+
+  package func addShard() async throws {
+    let shard = ShardID(rawValue: UInt32(storageNodes.count + 1))
+    let (id, port) = (NodeID(rawValue: 10 + UInt64(shard.rawValue)), Self.freePort())
+    let configuration = StorageNodeConfiguration(
+      clusterID: Self.id, shardID: shard, nodeID: id, members: [.init(id: id, host: Self.host, port: port)],
+      dataDirectory: "\(directory)/storage-\(id)", host: Self.host, port: port,
+      tune: { $0.segmentBytes = Self.segmentBytes })
+    let client = client(named: configuration.name)
+    _ = try await client.append([
+      .registerNode(NodeDefinition(id: id, role: .storage, name: configuration.name, host: Self.host, port: port)),
+      .createShard(ShardDraft(id: shard, replicas: [id])),
+    ])
+    let engine = SQLiteEngine(SQLiteEngineConfiguration(directory: configuration.engineDirectory))
+    let node = StorageNode(configuration, engine: engine, feed: FollowedMetadata(client))
+    node.onFailure = { [weak self] in self?.failures.append($0) }
+    storageNodes.append(node)
+    try await node.start()
+  }
+
+  @discardableResult
+  package func addComputeNode() async throws -> ComputeNode {
+    let id = NodeID(rawValue: 101 + UInt64(computeNodes.count))
+    var configuration = ComputeNodeConfiguration(
+      nodeID: id, name: "compute-\(id)", clusterID: Self.id, host: Self.host, port: Self.freePort(),
+      postgresHost: Self.host, postgresPort: Self.freePort(), metadataEndpoints: endpoints)
+    configuration.mysql = (Self.host, Self.freePort())
+    let node = ComputeNode(configuration)
+    node.onFailure = { [weak self] in self?.failures.append($0) }
+    computeNodes.append(node)
+    try await node.start()
+    return node
+  }
+
+  /// Stops the nodes and removes their files.
+  package func stop() async {
+    for node in computeNodes { await node.stop() }
+    for node in storageNodes { await node.stop() }
+    for client in clients { client.stop() }
+    await meta.stop()
+    try? FileSystem.remove(directory)
+  }
+
+  /// Free, because the address is this process's own.
+  private static func freePort() -> Int {
+    lastPort += 1
+    return lastPort
+  }
+}
