@@ -19,7 +19,7 @@ package final class MetadataClient {
 
     /// The record's events; for a jump, events that lead from the old image to the new one. Those are computed on
     /// demand: for a large catalog they are larger than the catalog.
-    package var events: [Event] { record?.events ?? after.events(since: before) }
+    package var events: [Event] { record?.events ?? ImageTransition(from: before, to: after).events }
   }
 
   /// The options of a client.

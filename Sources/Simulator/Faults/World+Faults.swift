@@ -56,7 +56,7 @@ extension World {
     case .slowDisk, .stalledDisk, .hungDisk, .fullDisk, .fullAtSync, .writeError, .syncError, .readError:
       return beginDiskFault(kind)
     case .bitRot, .lostWrite, .misdirectedWrite, .blankDisk, .swappedFile, .missingFile, .foreignDisk:
-      return beginDamage(kind)
+      return damage.beginDamage(kind)
     // Starts during the calm, while a leader remembers.
     case .oldBackup: return false
     case .crash, .crashLoop, .pause, .powerCut, .slowApply: return beginProcessFault(kind)

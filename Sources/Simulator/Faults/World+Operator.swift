@@ -9,7 +9,9 @@ extension World {
 
   /// A machine moves. It is unreachable until the members know its new address, but can reach the others.
   func changeAddress() -> Bool {
-    guard let node = anyNode(where: { ($0.isAlive || $0.status == .down) && mayDamage($0) }) else { return false }
+    guard let node = anyNode(where: { ($0.isAlive || $0.status == .down) && damage.mayDamage($0) }) else {
+      return false
+    }
     if node.isAlive { crash(node, losesPower: false, restartsAfter: 200_000 + faultChance.below(1_000_000)) }
     node.move()
     hasMoves = true
@@ -57,7 +59,8 @@ extension World {
   /// acknowledgements must notice. Without such a leader nobody could, so it happens during the calm.
   func restoreBackup() {
     guard faults.kinds.contains(FaultKinds(.oldBackup)), steward.broken.isEmpty, let leader else { return }
-    guard let node = anyNode(where: { $0.isRunning && $0.slot != leader.slot && $0.backup != nil }), mayDamage(node),
+    guard let node = anyNode(where: { $0.isRunning && $0.slot != leader.slot && $0.backup != nil }),
+      damage.mayDamage(node),
       let backup = node.backup, nodes.allSatisfy({ $0.damagedUntil == 0 || $0.status == .absent }),
       let match = leader.core.raft.progress.first(where: { $0.id == node.id })?.matchIndex,
       match + 5 > log.lastIndex
@@ -67,7 +70,7 @@ extension World {
     node.disk.restore(backup.disk)
     node.snapshots = backup.snapshots
     node.backup = nil
-    damaged(node)
+    damage.damaged(node)
     // The leader has its acknowledgement of the missing entries.
     node.restoredInTerm = leader.core.raft.hardState.term
     count(.oldBackup)
@@ -115,7 +118,7 @@ extension World {
     configuration.mayBegin = false
     let opened = try OpenedLog.open(configuration, on: node.disk)
     let recovered = opened.recovered.forRaft
-    checkRecovery(node, recovered)
+    invariants.checkRecovery(node, recovered)
     guard let forced = ForcedConfiguration(of: node.id, in: recovered) else {
       return violated("17 forced", "the log of node \(node.id) does not know its own member")
     }

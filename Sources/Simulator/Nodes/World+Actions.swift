@@ -10,15 +10,15 @@ extension World {
     switch action {
     case .writeHardState(let state, let sequence): node.log?.write(.hardState(state), sequence: sequence)
     case .writeEntries(let entries, let sequence):
-      checkWriting(node, entries)
+      invariants.checkWriting(node, entries)
       node.log?.write(.entries(entries), sequence: sequence)
     case .resetLog(let metadata, let sequence):
       node.log?.write(.reset(LogBase(snapshot: metadata, base: metadata)), sequence: sequence)
-      checkReset(node, metadata)
+      invariants.checkReset(node, metadata)
     case .compactLog(let snapshot, let base, let sequence):
       node.log?.write(.compaction(LogBase(snapshot: snapshot, base: base)), sequence: sequence)
     case .send(let message):
-      checkSending(node, message)
+      invariants.checkSending(node, message)
       cost.messages += 1
       if let slot = slot(of: message.to) { send(.raft(message), from: node.slot, to: slot) }
     case .readEntries(let follower, let term, let from, let through, let limit):
@@ -44,7 +44,7 @@ extension World {
     switch action {
     case .proposalApplied(let token, let index):
       guard case .append(let client, let attempt) = node.takeWaiter(token) else { return }
-      checkAcknowledged(node, index)
+      invariants.checkAcknowledged(node, index)
       reply(node, client, attempt, .appended(index))
     case .proposalFailed(let token, _):
       guard case .append(let client, let attempt) = node.takeWaiter(token) else { return }
@@ -64,7 +64,7 @@ extension World {
       tell("node \(node.id) \(isLeader ? "is ready to lead" : "leads no more"), term \(term)")
       node.state.leadershipChanged(isLeader: isLeader, term: term)
       settle(node)
-    case .peerFault(let peer, let what): peerFault(node, peer, what)
+    case .peerFault(let peer, let what): invariants.peerFault(node, peer, what)
     case .foreignDisk: end(node, "the group has another disk on record for it")
     default: break
     }
@@ -104,7 +104,7 @@ extension World {
           return end(node, "\(error)")
         }
       }
-      checkApplied(node, entry)
+      invariants.checkApplied(node, entry)
     }
     node.core.handle(.applied(through: last, sizeBytes: size), atMilliseconds: milliseconds(node))
     settle(node)
@@ -116,7 +116,7 @@ extension World {
     else { return violated("7 snapshot", "node \(node.id) cannot restore the snapshot at \(metadata.index)") }
     tell("node \(node.id) restores the snapshot at \(metadata.index)")
     do throws(ApplyError) { try node.state.restore(image) } catch { return endOutdated(node, error) }
-    checkImage(node)
+    invariants.checkImage(node)
     node.core.handle(.snapshotRestored(metadata), atMilliseconds: milliseconds(node))
     settle(node)
   }

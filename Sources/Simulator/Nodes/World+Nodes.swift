@@ -20,7 +20,7 @@ extension World {
     node.disk.settle()
     if node.hasForeignDisk { violated("6 foreign disk", "node \(node.id) starts with the disk of another member") }
     let recovered = opened.recovered.forRaft
-    checkRecovery(node, recovered)
+    invariants.checkRecovery(node, recovered)
     node.state = MetadataState(
       recentBytes: settings.recentBytes, mutants: settings.metadataMutants, understands: node.program)
     var applied: UInt64 = 0
@@ -47,7 +47,7 @@ extension World {
     result.restarts += 1
     tell("node \(node.id) starts: log \(recovered.terms.baseIndex + 1)-\(recovered.terms.lastIndex)")
     node.core.handle(.started, atMilliseconds: milliseconds(node))
-    started(node, recovered)
+    invariants.started(node, recovered)
     if opened.writer.isFull { diskIsFull(node) }
     for peer in nodes where peer.slot != node.slot && peer.isAlive && isReachable(node.slot, peer.slot) {
       let delay = networkChance.between(1_000, 30_000)
@@ -196,7 +196,7 @@ extension World {
     beginBatch(node)
     guard node.generation == generation else { return }
     armTimer(node)
-    watch(node)
+    invariants.watch(node)
   }
 
   private func armTimer(_ node: Node) {

@@ -41,8 +41,8 @@ extension World {
       return node.core.handle(.snapshotTaken(nil), atMilliseconds: milliseconds(node))
     }
     tell("node \(node.id) took a snapshot at \(index), \(bytes.count) bytes")
-    checkSnapshot(node, index: index, bytes)
-    checkDescription(node, metadata)
+    invariants.checkSnapshot(node, index: index, bytes)
+    invariants.checkDescription(node, metadata)
     keep(Node.Snapshot(metadata: metadata, bytes: bytes), node)
     node.core.handle(.snapshotTaken(metadata), atMilliseconds: milliseconds(node))
   }

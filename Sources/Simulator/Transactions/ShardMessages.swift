@@ -125,3 +125,6 @@ struct MoveCall {
   var step: MigrationDriver.Step
   var metadataIndex: UInt64
 }
+
+/// Takes the answer of a shard.
+typealias ShardReply = (ShardAnswer.Body) -> Void

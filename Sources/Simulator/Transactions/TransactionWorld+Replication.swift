@@ -33,7 +33,7 @@ extension TransactionWorld {
   /// Applies a committed entry, and updates the leader's memory.
   private func apply(_ entry: SimulatedShard.Entry, _ shard: SimulatedShard, _ leader: ShardLeader?) {
     shard.state.index += 1
-    defer { shard.note(entry, needed: neededIndex(shard)) }
+    defer { shard.note(entry, needed: moveSteps.neededIndex(shard)) }
     switch entry {
     case .commit(let name, let writes):
       judgeWrites(writes, on: shard)
@@ -170,7 +170,7 @@ extension TransactionWorld {
       self.follow(leader.process)
       self.reconcile(leader)
       self.tidy(leader)
-      self.watchCuts(leader)
+      self.moveSteps.watchCuts(leader)
       self.sweep(leader)
     }
   }

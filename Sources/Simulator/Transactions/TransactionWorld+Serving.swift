@@ -3,7 +3,6 @@ import Metadata
 
 /// How a shard's leader handles requests: like the storage service, but with tablets made of cells.
 extension TransactionWorld {
-  typealias ShardReply = (ShardAnswer.Body) -> Void
 
   func serve(_ call: ShardCall, _ shard: SimulatedShard) {
     let process = shard.replicas[Int(call.replica)]
@@ -15,9 +14,9 @@ extension TransactionWorld {
     }
     // Followers serve these too.
     switch call.body {
-    case .move(let move): return step(move, shard, Int(call.replica), answer)
+    case .move(let move): return moveSteps.step(move, shard, Int(call.replica), answer)
     case .readRows(let id, let token, let number):
-      return answer(readRows(id, token, number, shard, Int(call.replica)))
+      return answer(moveSteps.readRows(id, token, number, shard, Int(call.replica)))
     default: break
     }
     guard let leader = leader(shard, at: Int(call.replica)) else { return answer(.notLeader(hint(shard))) }
@@ -34,7 +33,7 @@ extension TransactionWorld {
         if case .held(_, let index) = effect { answer(.held(index)) }
       }
     case .list(let onlyBlocking): list(onlyBlocking, leader, answer)
-    case .readChanges(let id, let after, let from): readChanges(id, after: after, from: from, leader, answer)
+    case .readChanges(let id, let after, let from): moveSteps.readChanges(id, after: after, from: from, leader, answer)
     case .move, .readRows: break
     }
   }

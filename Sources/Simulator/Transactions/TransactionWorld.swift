@@ -22,6 +22,7 @@ final class TransactionWorld {
   /// The shard of each tablet according to the log.
   var owners = (0..<Cells.tabletCount).map { Cells.home($0) }
   var moves = MoveHistory()
+  var moveSteps: MoveSteps { MoveSteps(transactions: self) }
   var history = TransactionHistory()
   var chance: Chance
   /// How long a shard waits for a decision, in milliseconds.
@@ -111,6 +112,16 @@ final class TransactionWorld {
   }
 
   static func nodeID(compute number: Int) -> NodeID { NodeID(rawValue: UInt64(100 + number)) }
+
+  static func nodeID(shard: Int, replica: Int) -> NodeID {
+    NodeID(rawValue: UInt64(1 + shard * SimulatedShard.replicaCount + replica))
+  }
+
+  static func place(of node: NodeID) -> (shard: Int, replica: Int)? {
+    let number = Int(node.rawValue) - 1
+    guard (0..<Cells.shardCount * SimulatedShard.replicaCount).contains(number) else { return nil }
+    return (number / SimulatedShard.replicaCount, number % SimulatedShard.replicaCount)
+  }
 
   // MARK: Time
 

@@ -204,11 +204,11 @@ extension World {
       if let violation = order.appended(id: id, at: index, by: UInt64(number), floor: client.floor) {
         violated("9 linearizable", violation.description)
       }
-      checkAnswered(client: number, sequence: id, index: index)
+      invariants.checkAnswered(client: number, sequence: id, index: index)
       // The next comparison can build on this version.
       if let expected { clients[number].known = Client.Expected(sequence: expected.sequence, version: index) }
     case (.append(let request, let expected), .conflict):
-      checkConflict(client: number, sequence: request.requestID?.sequence ?? 0, expected)
+      invariants.checkConflict(client: number, sequence: request.requestID?.sequence ?? 0, expected)
     // A refusal is not recorded: an earlier attempt that arrives late is decided again, and may then succeed.
     case (.append, .rejected): break
     case (_, .unchanged(let index)): checkRead(number, index)

@@ -45,7 +45,7 @@ extension World {
   /// The operator's periodic round.
   func stewardTurn() {
     add(.phase, at: 1, after: 2_000_000)
-    checkBounds()
+    invariants.checkBounds()
     for node in nodes {
       sweepTransfers(node)
       // Damage is found when it is read.

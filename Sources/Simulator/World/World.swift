@@ -33,7 +33,10 @@ package final class World {
   /// Transactions over several shards, if the profile has them.
   private(set) var transactions: TransactionWorld?
 
+  var damage: DiskDamage { DiskDamage(world: self) }
+
   // The checkers.
+  var invariants: InvariantChecker { InvariantChecker(world: self) }
   var log = CommittedLog()
   var elections = ElectionChecker()
   var order = LogOrder()
@@ -100,7 +103,7 @@ package final class World {
 
   private func finish(end: UInt64) {
     result.microseconds = end
-    if result.violations.isEmpty { checkEnd() }
+    if result.violations.isEmpty { invariants.checkEnd() }
     result.traceHash = hash.value
     result.terms = elections.count
     cost.report(&result)

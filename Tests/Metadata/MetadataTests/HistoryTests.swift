@@ -181,7 +181,9 @@ import Testing
     for record in fixture.records { images.append(images[images.count - 1].applying(record)) }
     for older in images {
       var image = older
-      for event in fixture.image.events(since: older) { image.apply(event, at: fixture.image.index) }
+      for event in ImageTransition(from: older, to: fixture.image).events {
+        image.apply(event, at: fixture.image.index)
+      }
       #expect(image.relationNames == fixture.image.relationNames)
       #expect(image.tablets == fixture.image.tablets)
       #expect(image.tabletCounts == fixture.image.tabletCounts)
@@ -209,7 +211,7 @@ import Testing
         #expect(migration.isPaused == expected?.isPaused)
       }
     }
-    #expect(fixture.image.events(since: fixture.image) == [])
+    #expect(ImageTransition(from: fixture.image, to: fixture.image).events == [])
   }
 
   @Test func anImageWithAPartMissingOrAlteredIsRefused() throws {

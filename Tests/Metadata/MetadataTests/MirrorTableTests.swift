@@ -61,7 +61,7 @@ import Testing
     #expect(fixture.image.missingCopies.map(\.shard) == [second])
     // What a reader learns who has jumped there.
     var jumped = Image()
-    for event in fixture.image.events(since: Image()) { jumped.apply(event, at: 1) }
+    for event in ImageTransition(from: Image(), to: fixture.image).events { jumped.apply(event, at: 1) }
     #expect(jumped.tablets == fixture.image.tablets)
     #expect(jumped.mirrorTablets == fixture.image.mirrorTablets)
   }

@@ -38,8 +38,8 @@ import Testing
     for index in 1...2_000 as ClosedRange<UInt64> { empty.apply(randomEvent(&chance), at: index) }
     // It can be asked for everything, and leads to bytes that can be read.
     _ = image.compactionHolds
-    _ = image.events(since: empty)
-    _ = empty.events(since: image)
+    _ = ImageTransition(from: empty, to: image).events
+    _ = ImageTransition(from: image, to: empty).events
     for other in [image, empty] {
       var decoder = ImageDecoder()
       for part in try ImageEncoder.parts(of: other) { try decoder.add(part) }

@@ -82,7 +82,9 @@ private let day: Int64 = 86_400_000_000
     again.shardClass = "hot"
     #expect(fixture.rejection(.createShard(again))?.message == "shard 3 already exists")
     // Whoever jumps over the records learns it from the image.
-    #expect(fixture.image.events(since: Image()).contains(.shardCreated(try #require(fixture.image.shards[second]))))
+    #expect(
+      ImageTransition(from: Image(), to: fixture.image).events.contains(
+        .shardCreated(try #require(fixture.image.shards[second]))))
     #expect(
       fixture.rejection(.shard(.setClass(second, "Cold one")))?.message == "invalid shard class \"Cold one\"")
   }

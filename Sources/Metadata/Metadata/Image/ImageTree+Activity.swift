@@ -1,14 +1,14 @@
 import SQLTypes
 
 /// Open operations and retained history in the image's tree.
-extension Image {
+extension ImageTree {
   var transactionsNode: ImageNode {
-    .folder { [transactions] in
+    .folder {
       [
         ImageEntry(
           "open",
           .folder {
-            transactions.open.sorted { $0.key < $1.key }.map { id, transaction in
+            image.transactions.open.sorted { $0.key < $1.key }.map { id, transaction in
               ImageEntry(
                 "\(id)",
                 .folder {
@@ -23,7 +23,7 @@ extension Image {
         ImageEntry(
           "definitions",
           .folder {
-            transactions.definitions.sorted { $0.key < $1.key }.map { id, definitions in
+            image.transactions.definitions.sorted { $0.key < $1.key }.map { id, definitions in
               ImageEntry(
                 "\(id)",
                 .list(definitions.steps.map { "\($0.index): " + $0.events.map(\.kind).joined(separator: ", ") }))
@@ -32,43 +32,49 @@ extension Image {
         ImageEntry(
           "coordinators",
           .folder {
-            transactions.coordinators.sorted { $0.key < $1.key }.map { ImageEntry("\($0.key)", $0.value.treeNode) }
+            image.transactions.coordinators.sorted { $0.key < $1.key }.map {
+              ImageEntry("\($0.key)", $0.value.treeNode)
+            }
           }),
       ]
     }
   }
 
   var migrationsNode: ImageNode {
-    .folder { [migrations] in
+    .folder {
       [
         ImageEntry(
           "open",
           .folder {
-            migrations.open.values.sorted { $0.plan.id < $1.plan.id }.map { ImageEntry("\($0.plan.id)", $0.treeNode) }
-          }),
-        ImageEntry(
-          "ended",
-          .folder {
-            migrations.ended.values.sorted { $0.plan.id < $1.plan.id }.map { ImageEntry("\($0.plan.id)", $0.treeNode) }
-          }),
-      ]
-    }
-  }
-
-  var schemaChangesNode: ImageNode {
-    .folder { [schemaChanges] in
-      [
-        ImageEntry(
-          "open",
-          .folder {
-            schemaChanges.open.values.sorted { $0.plan.id < $1.plan.id }.map {
+            image.migrations.open.values.sorted { $0.plan.id < $1.plan.id }.map {
               ImageEntry("\($0.plan.id)", $0.treeNode)
             }
           }),
         ImageEntry(
           "ended",
           .folder {
-            schemaChanges.ended.values.sorted { $0.plan.id < $1.plan.id }.map {
+            image.migrations.ended.values.sorted { $0.plan.id < $1.plan.id }.map {
+              ImageEntry("\($0.plan.id)", $0.treeNode)
+            }
+          }),
+      ]
+    }
+  }
+
+  var schemaChangesNode: ImageNode {
+    .folder {
+      [
+        ImageEntry(
+          "open",
+          .folder {
+            image.schemaChanges.open.values.sorted { $0.plan.id < $1.plan.id }.map {
+              ImageEntry("\($0.plan.id)", $0.treeNode)
+            }
+          }),
+        ImageEntry(
+          "ended",
+          .folder {
+            image.schemaChanges.ended.values.sorted { $0.plan.id < $1.plan.id }.map {
               ImageEntry("\($0.plan.id)", $0.treeNode)
             }
           }),
@@ -77,18 +83,18 @@ extension Image {
   }
 
   var managerNode: ImageNode {
-    .folder { [manager] in
+    .folder {
       [
-        ImageEntry("epoch", .number(manager.epoch)),
-        ImageEntry("node", manager.nodeID.map { .number($0.rawValue) } ?? .text("")),
-        ImageEntry("since_index", .number(manager.sinceIndex)),
+        ImageEntry("epoch", .number(image.manager.epoch)),
+        ImageEntry("node", image.manager.nodeID.map { .number($0.rawValue) } ?? .text("")),
+        ImageEntry("since_index", .number(image.manager.sinceIndex)),
       ]
     }
   }
 
   var holdsNode: ImageNode {
-    .folder { [self] in
-      compactionHolds.enumerated().map { position, hold in
+    .folder {
+      image.compactionHolds.enumerated().map { position, hold in
         ImageEntry(
           "\(position + 1)",
           .folder { [ImageEntry("index", .number(hold.index)), ImageEntry("text", .text(hold.text))] })
@@ -97,8 +103,8 @@ extension Image {
   }
 
   var notesNode: ImageNode {
-    .folder { [notes] in
-      notes.sorted { $0.key < $1.key }.map { name, topic in
+    .folder {
+      image.notes.sorted { $0.key < $1.key }.map { name, topic in
         ImageEntry(
           name,
           .folder { [ImageEntry("count", .number(topic.count)), ImageEntry("last_index", .number(topic.lastIndex))] })
@@ -107,8 +113,8 @@ extension Image {
   }
 
   var requestsNode: ImageNode {
-    .folder { [requests] in
-      requests.clients.sorted { $0.key < $1.key }.map { name, client in
+    .folder {
+      image.requests.clients.sorted { $0.key < $1.key }.map { name, client in
         ImageEntry(
           name,
           .folder {

@@ -82,10 +82,9 @@ package struct ImageTree: Sendable {
 
   /// The root folder.
   package var root: ImageNode {
-    let image = image
-    return .folder {
+    .folder {
       [
-        ImageEntry("cluster", image.clusterNode),
+        ImageEntry("cluster", clusterNode),
         ImageEntry(
           "settings", .folder { image.settings.sorted { $0.key < $1.key }.map { ImageEntry($0.key, .text($0.value)) } }),
         ImageEntry(
@@ -93,56 +92,56 @@ package struct ImageTree: Sendable {
         ImageEntry("removed_nodes", .list(image.removedNodes.sorted().map(\.description))),
         ImageEntry(
           "shards",
-          .folder { image.shards.values.sorted { $0.id < $1.id }.map { ImageEntry("\($0.id)", image.treeNode($0)) } }),
+          .folder { image.shards.values.sorted { $0.id < $1.id }.map { ImageEntry("\($0.id)", treeNode($0)) } }),
         ImageEntry("removed_shards", .list(image.removedShards.sorted().map(\.description))),
         ImageEntry(
           "databases",
-          .folder { image.databases.values.sorted { $0.id < $1.id }.map { ImageEntry($0.name, image.treeNode($0)) } }),
+          .folder { image.databases.values.sorted { $0.id < $1.id }.map { ImageEntry($0.name, treeNode($0)) } }),
         ImageEntry(
           "roles",
-          .folder { image.roles.values.sorted { $0.id < $1.id }.map { ImageEntry($0.name, image.treeNode($0)) } }),
-        ImageEntry("schemas", image.schemasNode),
-        ImageEntry("tables", image.bySchema(image.tables.values.map { ($0.schemaID, $0.name, image.treeNode($0)) })),
+          .folder { image.roles.values.sorted { $0.id < $1.id }.map { ImageEntry($0.name, treeNode($0)) } }),
+        ImageEntry("schemas", schemasNode),
+        ImageEntry("tables", bySchema(image.tables.values.map { ($0.schemaID, $0.name, treeNode($0)) })),
         ImageEntry(
-          "sequences", image.bySchema(image.sequences.values.map { ($0.schemaID, $0.name, image.treeNode($0)) })),
-        ImageEntry("views", image.bySchema(image.views.values.map { ($0.schemaID, $0.name, image.treeNode($0)) })),
-        ImageEntry("types", image.bySchema(image.types.values.map { ($0.schemaID, $0.name, image.treeNode($0)) })),
+          "sequences", bySchema(image.sequences.values.map { ($0.schemaID, $0.name, treeNode($0)) })),
+        ImageEntry("views", bySchema(image.views.values.map { ($0.schemaID, $0.name, treeNode($0)) })),
+        ImageEntry("types", bySchema(image.types.values.map { ($0.schemaID, $0.name, treeNode($0)) })),
         ImageEntry("extensions", .list(image.extensions.values.map { "\($0.name) \($0.version)" }.sorted())),
         ImageEntry(
           "functions",
-          image.bySchema(image.functions.values.map { ($0.schemaID, $0.signature, image.treeNode($0)) })),
+          bySchema(image.functions.values.map { ($0.schemaID, $0.signature, treeNode($0)) })),
         ImageEntry(
           "tablets",
-          .folder { image.tablets.values.sorted { $0.id < $1.id }.map { ImageEntry("\($0.id)", image.treeNode($0)) } }),
-        ImageEntry("transactions", image.transactionsNode),
-        ImageEntry("migrations", image.migrationsNode),
-        ImageEntry("schema_changes", image.schemaChangesNode),
-        ImageEntry("manager", image.managerNode),
-        ImageEntry("compaction_holds", image.holdsNode),
-        ImageEntry("notes", image.notesNode),
-        ImageEntry("requests", image.requestsNode),
+          .folder { image.tablets.values.sorted { $0.id < $1.id }.map { ImageEntry("\($0.id)", treeNode($0)) } }),
+        ImageEntry("transactions", transactionsNode),
+        ImageEntry("migrations", migrationsNode),
+        ImageEntry("schema_changes", schemaChangesNode),
+        ImageEntry("manager", managerNode),
+        ImageEntry("compaction_holds", holdsNode),
+        ImageEntry("notes", notesNode),
+        ImageEntry("requests", requestsNode),
       ]
     }
   }
 }
 
-extension Image {
-  fileprivate var clusterNode: ImageNode {
-    .folder { [self] in
+extension ImageTree {
+  private var clusterNode: ImageNode {
+    .folder {
       [
-        ImageEntry("id", .text(ByteaText.hexadecimal(clusterID?.rawValue ?? []))),
-        ImageEntry("name", .text(clusterName)),
-        ImageEntry("feature_level", .number(featureLevel)), ImageEntry("index", .number(index)),
-        ImageEntry("hash", .text("\(hash)")), ImageEntry("next_object_id", .number(nextObjectID.rawValue)),
-        ImageEntry("next_tablet_id", .number(nextTabletID.rawValue)),
-        ImageEntry("next_migration_id", .number(migrations.nextID.rawValue)),
+        ImageEntry("id", .text(ByteaText.hexadecimal(image.clusterID?.rawValue ?? []))),
+        ImageEntry("name", .text(image.clusterName)),
+        ImageEntry("feature_level", .number(image.featureLevel)), ImageEntry("index", .number(image.index)),
+        ImageEntry("hash", .text("\(image.hash)")), ImageEntry("next_object_id", .number(image.nextObjectID.rawValue)),
+        ImageEntry("next_tablet_id", .number(image.nextTabletID.rawValue)),
+        ImageEntry("next_migration_id", .number(image.migrations.nextID.rawValue)),
       ]
     }
   }
 
-  fileprivate var schemasNode: ImageNode {
-    .folder { [self] in
-      schemas.values.sorted { $0.id < $1.id }.map { schema in
+  private var schemasNode: ImageNode {
+    .folder {
+      image.schemas.values.sorted { $0.id < $1.id }.map { schema in
         ImageEntry(
           schema.name,
           .folder { objectEntries(schema.id) + [ImageEntry("owner", .text(roleName(schema.ownerID)))] })
@@ -151,26 +150,26 @@ extension Image {
   }
 
   /// Folders by schema, with their objects by name.
-  fileprivate func bySchema(_ objects: [(schema: ObjectID, name: String, node: ImageNode)]) -> ImageNode {
+  private func bySchema(_ objects: [(schema: ObjectID, name: String, node: ImageNode)]) -> ImageNode {
     let groups = Dictionary(grouping: objects, by: \.schema)
-    return .folder { [self] in
+    return .folder {
       groups.keys.sorted().map { schema in
         ImageEntry(
-          schemas[schema]?.name ?? "\(schema)",
+          image.schemas[schema]?.name ?? "\(schema)",
           .folder { (groups[schema] ?? []).sorted { $0.name < $1.name }.map { ImageEntry($0.name, $0.node) } })
       }
     }
   }
 
   private func objectEntries(_ id: ObjectID) -> [ImageEntry] {
-    var entries = [ImageEntry("id", .number(id.rawValue)), ImageEntry("version", .number(versions[id] ?? 0))]
-    entries += (attachments[id] ?? []).map { ImageEntry("\($0.kind) \($0.name)", .text($0.option ?? "\($0.id)")) }
-    if let text = comment(on: id) { entries.append(ImageEntry("comment", .text(text))) }
-    if let list = grants[id] {
+    var entries = [ImageEntry("id", .number(id.rawValue)), ImageEntry("version", .number(image.versions[id] ?? 0))]
+    entries += (image.attachments[id] ?? []).map { ImageEntry("\($0.kind) \($0.name)", .text($0.option ?? "\($0.id)")) }
+    if let text = image.comment(on: id) { entries.append(ImageEntry("comment", .text(text))) }
+    if let list = image.grants[id] {
       entries.append(
         ImageEntry(
           "privileges",
-          .folder { [self] in
+          .folder {
             list.map { grant in
               ImageEntry(
                 grant.title(roleName),
@@ -186,41 +185,42 @@ extension Image {
     return entries
   }
 
-  private func roleName(_ id: ObjectID) -> String { role(id)?.name ?? "\(id)" }
+  private func roleName(_ id: ObjectID) -> String { image.role(id)?.name ?? "\(id)" }
 
-  fileprivate func treeNode(_ shard: ShardDefinition) -> ImageNode {
-    .folder { [self] in
+  private func treeNode(_ shard: ShardDefinition) -> ImageNode {
+    .folder {
       [
         ImageEntry("name", .text(shard.name)), ImageEntry("replicas", .list(shard.replicas.map(\.description))),
-        ImageEntry("tablets", .number(tabletCounts[shard.id] ?? 0)), ImageEntry("draining", .flag(shard.isDraining)),
+        ImageEntry("tablets", .number(image.tabletCounts[shard.id] ?? 0)),
+        ImageEntry("draining", .flag(shard.isDraining)),
         ImageEntry("class", .text(shard.shardClass)),
       ]
     }
   }
 
-  fileprivate func treeNode(_ database: DatabaseDefinition) -> ImageNode {
-    .folder { [self] in objectEntries(database.id) + [ImageEntry("owner", .text(roleName(database.ownerID)))] }
+  private func treeNode(_ database: DatabaseDefinition) -> ImageNode {
+    .folder { objectEntries(database.id) + [ImageEntry("owner", .text(roleName(database.ownerID)))] }
   }
 
   /// Without the verifier: it is not a plain password, but need not be visible either.
-  fileprivate func treeNode(_ role: RoleDefinition) -> ImageNode {
-    .folder { [self] in
+  private func treeNode(_ role: RoleDefinition) -> ImageNode {
+    .folder {
       objectEntries(role.id) + [
         ImageEntry("superuser", .flag(role.isSuperuser)), ImageEntry("can_login", .flag(role.canLogin)),
         ImageEntry("can_create_database", .flag(role.canCreateDatabase)),
         ImageEntry("can_create_role", .flag(role.canCreateRole)),
         ImageEntry("connection_limit", .number(role.connectionLimit)),
         ImageEntry("has_password", .flag(role.verifier != nil)),
-        ImageEntry("member_of", .list((memberships[role.id] ?? []).map { roleName($0.roleID) })),
+        ImageEntry("member_of", .list((image.memberships[role.id] ?? []).map { roleName($0.roleID) })),
       ]
     }
   }
 
-  fileprivate func treeNode(_ table: TableDefinition) -> ImageNode {
-    .folder { [self] in
+  private func treeNode(_ table: TableDefinition) -> ImageNode {
+    .folder {
       var entries = objectEntries(table.id)
       entries.append(ImageEntry("owner", .text(roleName(table.ownerID))))
-      if let view = materializedViews[table.id] {
+      if let view = image.materializedViews[table.id] {
         entries.append(ImageEntry("query", .text(view.query)))
         entries.append(ImageEntry("populated", .flag(view.isPopulated)))
         entries.append(ImageEntry("refreshed_index", .number(view.refreshedIndex)))
@@ -230,7 +230,7 @@ extension Image {
         entries.append(
           ImageEntry("checks", .folder { table.checks.map { ImageEntry($0.name, .text($0.expression)) } }))
       }
-      let indexes = indexes(of: table.id)
+      let indexes = image.indexes(of: table.id)
       if !indexes.isEmpty {
         entries.append(ImageEntry("indexes", .folder { indexes.map { ImageEntry($0.name, treeNode($0, table)) } }))
       }
@@ -240,18 +240,18 @@ extension Image {
         }
         entries.append(ImageEntry("partition_strategy", .text("\(partitioning.strategy)")))
         entries.append(ImageEntry("partition_columns", .list(columns)))
-        entries.append(ImageEntry("partitions", .list(partitions(of: table.id).map(\.name))))
+        entries.append(ImageEntry("partitions", .list(image.partitions(of: table.id).map(\.name))))
       }
       if let partition = table.partition {
-        entries.append(ImageEntry("parent", .text(tables[partition.parentID]?.name ?? "\(partition.parentID)")))
+        entries.append(ImageEntry("parent", .text(image.tables[partition.parentID]?.name ?? "\(partition.parentID)")))
       }
-      if let tablet = tablet(of: table.id) { entries.append(ImageEntry("tablet", treeNode(tablet))) }
+      if let tablet = image.tablet(of: table.id) { entries.append(ImageEntry("tablet", treeNode(tablet))) }
       return entries
     }
   }
 
   private func treeNode(_ index: IndexDefinition, _ table: TableDefinition) -> ImageNode {
-    .folder { [self] in
+    .folder {
       objectEntries(index.id) + [
         ImageEntry("unique", .flag(index.isUnique)), ImageEntry("primary_key", .flag(index.constraint == .primaryKey)),
         ImageEntry(
@@ -261,8 +261,8 @@ extension Image {
     }
   }
 
-  fileprivate func treeNode(_ sequence: SequenceDefinition) -> ImageNode {
-    .folder { [self] in
+  private func treeNode(_ sequence: SequenceDefinition) -> ImageNode {
+    .folder {
       objectEntries(sequence.id) + [
         ImageEntry("owner", .text(roleName(sequence.ownerID))), ImageEntry("type", .text(sequence.type.displayName)),
         ImageEntry("start", .number(sequence.start)), ImageEntry("increment", .number(sequence.increment)),
@@ -272,18 +272,18 @@ extension Image {
     }
   }
 
-  fileprivate func treeNode(_ view: ViewDefinition) -> ImageNode {
-    .folder { [self] in
+  private func treeNode(_ view: ViewDefinition) -> ImageNode {
+    .folder {
       objectEntries(view.id) + [
         ImageEntry("owner", .text(roleName(view.ownerID))), ImageEntry("query", .text(view.query)),
         ImageEntry("columns", .list(view.columns.map(\.name))),
-        ImageEntry("reads", .list(view.dependencies.map { relation($0)?.name ?? "\($0)" })),
+        ImageEntry("reads", .list(view.dependencies.map { image.relation($0)?.name ?? "\($0)" })),
       ]
     }
   }
 
-  fileprivate func treeNode(_ function: FunctionDefinition) -> ImageNode {
-    .folder { [self] in
+  private func treeNode(_ function: FunctionDefinition) -> ImageNode {
+    .folder {
       objectEntries(function.id) + [
         ImageEntry("owner", .text(roleName(function.ownerID))),
         ImageEntry("result", .text(function.result?.displayName ?? "void")),
@@ -294,28 +294,28 @@ extension Image {
     }
   }
 
-  fileprivate func treeNode(_ type: TypeDefinition) -> ImageNode {
-    .folder { [self] in
+  private func treeNode(_ type: TypeDefinition) -> ImageNode {
+    .folder {
       let parts: ImageEntry =
         switch type.kind {
         case .enumeration(let labels): ImageEntry("values", .list(labels.map(\.name)))
-        case .domain(let domain): ImageEntry("base", .text(described(domain.base).displayName))
+        case .domain(let domain): ImageEntry("base", .text(image.described(domain.base).displayName))
         case .composite(let attributes): ImageEntry("attributes", .list(attributes.map(\.name)))
         }
       return objectEntries(type.id) + [ImageEntry("owner", .text(roleName(type.ownerID))), parts]
     }
   }
 
-  fileprivate func treeNode(_ tablet: TabletDefinition) -> ImageNode {
-    .folder { [self] in
+  private func treeNode(_ tablet: TabletDefinition) -> ImageNode {
+    .folder {
       var entries = [
         ImageEntry("id", .number(tablet.id.rawValue)),
-        ImageEntry("table", .text(tables[tablet.tableID]?.name ?? "\(tablet.tableID)")),
+        ImageEntry("table", .text(image.tables[tablet.tableID]?.name ?? "\(tablet.tableID)")),
         ImageEntry("shard", .number(tablet.shardID.rawValue)), ImageEntry("epoch", .number(tablet.epoch)),
         ImageEntry("generation", .number(tablet.generation)),
       ]
       if tablet.isMirror { entries.append(ImageEntry("copies", .list(tablet.copies.map(\.description)))) }
-      if let migration = migrations.open(of: tablet.id) {
+      if let migration = image.migrations.open(of: tablet.id) {
         entries.append(ImageEntry("migration", .number(migration.plan.id.rawValue)))
       }
       return entries

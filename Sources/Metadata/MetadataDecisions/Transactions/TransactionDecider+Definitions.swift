@@ -54,7 +54,7 @@ extension TransactionDecider {
       altered[table.id] = altered[table.id] ?? false || changesTablets && decision.image.tables[table.id] != nil
     }
     for id in altered.keys { after.tables[id]?.settle(after: decision.image.tables[id]) }
-    var events = after.events(since: decision.image).filter { event in
+    var events = ImageTransition(from: decision.image, to: after).events.filter { event in
       switch event {
       case .tableAltered(let table, _): altered[table.id] == nil
       case .columnDefaultChanged(let id, _, _), .tableOptionsChanged(let id, _): altered[id] == nil

@@ -2,13 +2,15 @@ import Coordination
 import Metadata
 
 /// The shards' side of a move's steps, which managers request.
-extension TransactionWorld {
+struct MoveSteps {
+  let transactions: TransactionWorld
+
   /// How long transactions that hold a tablet may delay its cut.
   private static let grace: UInt64 = 250_000
 
   func step(_ call: MoveCall, _ shard: SimulatedShard, _ replica: Int, _ answer: @escaping ShardReply) {
     let process = shard.replicas[replica]
-    learn(process, call.metadataIndex, deadline: world.now + 2_000_000) { knows in
+    learn(process, call.metadataIndex, deadline: transactions.world.now + 2_000_000) { knows in
       guard knows else { return answer(.moveFailed(.transient, "the metadata has not arrived")) }
       let migration = process.image.migrations.open[call.id]
       guard let migration, migration.attempt == call.attempt, call.step.shard(of: migration) == shard.id,
@@ -16,13 +18,13 @@ extension TransactionWorld {
       else {
         return answer(.moveFailed(.transient, "it does not fit"))
       }
-      if case .snapshot = call.step { return self.snapshot(migration, shard, replica, answer) }
-      guard let leader = self.leader(shard, at: replica) else { return answer(.notLeader(nil)) }
+      if case .snapshot = call.step { return snapshot(migration, shard, replica, answer) }
+      guard let leader = transactions.leader(shard, at: replica) else { return answer(.notLeader(nil)) }
       let job = MoveJob(id: call.id, attempt: call.attempt, step: call.step)
       leader.jobs[job, default: []].append(answer)
       guard leader.jobs[job]!.count == 1 else { return }
-      self.run(call, migration, leader) { result in
-        self.moveStepped(migration)
+      run(call, migration, leader) { result in
+        transactions.moveStepped(migration)
         for waiting in leader.jobs.removeValue(forKey: job) ?? [] { waiting(result) }
       }
     }
@@ -33,10 +35,10 @@ extension TransactionWorld {
     _ process: SimulatedProcess, _ index: UInt64, deadline: UInt64, _ done: @escaping (Bool) -> Void
   ) {
     if process.image.index >= index { return done(true) }
-    follow(process)
+    transactions.follow(process)
     if process.image.index >= index { return done(true) }
-    guard world.now < deadline else { return done(false) }
-    after(20_000, process) { self.learn(process, index, deadline: deadline, done) }
+    guard transactions.world.now < deadline else { return done(false) }
+    transactions.after(20_000, process) { learn(process, index, deadline: deadline, done) }
   }
 
   private func run(_ call: MoveCall, _ migration: Migration, _ leader: ShardLeader, _ done: @escaping ShardReply) {
@@ -46,14 +48,14 @@ extension TransactionWorld {
     case .load: load(migration, tablet, leader, done)
     case .catchUp(let through): catchUp(migration, tablet, leader, through: through, tries: 40, done)
     case .checksumOrigin:
-      confirm(leader) { isLeading in
+      transactions.confirm(leader) { isLeading in
         guard isLeading, leader.isServing else { return done(.notLeader(nil)) }
-        done(.moved(self.checksum(leader, tablet, leader.state.index)))
+        done(.moved(checksum(leader, tablet, leader.state.index)))
       }
     case .checksumFollower: done(.moved(checksum(leader, tablet, leader.state.arrivals[tablet]?.position ?? 0)))
     case .fence(let reads): fence(migration, tablet, leader, reads: reads, done)
     case .cleanSource, .cleanTarget:
-      clean(tablet, call.metadataIndex, leader, deadline: world.now + 5_000_000, done)
+      clean(tablet, call.metadataIndex, leader, deadline: transactions.world.now + 5_000_000, done)
     }
   }
 
@@ -69,13 +71,13 @@ extension TransactionWorld {
   private func snapshot(
     _ migration: Migration, _ shard: SimulatedShard, _ replica: Int, _ answer: @escaping ShardReply
   ) {
-    guard shard.leader?.isServing == true, shard.stalledUntil <= world.now else {
+    guard shard.leader?.isServing == true, shard.stalledUntil <= transactions.world.now else {
       return answer(.moveFailed(.transient, "the shard has no leader"))
     }
-    let index = world.settings.shellMutants.contains(.snapshotsLaggingReplica) ? 0 : shard.state.index
-    after(200 + chance.below(3_000), shard.replicas[replica]) {
+    let index = transactions.world.settings.shellMutants.contains(.snapshotsLaggingReplica) ? 0 : shard.state.index
+    transactions.after(200 + transactions.chance.below(3_000), shard.replicas[replica]) {
       let states = (shard.past + [shard.state]).filter { $0.index >= index }
-      answer(self.fix(migration, states[self.chance.below(states.count)], shard, replica))
+      answer(fix(migration, states[transactions.chance.below(states.count)], shard, replica))
     }
   }
 
@@ -89,12 +91,14 @@ extension TransactionWorld {
     }
     guard state.tablets[tablet] != nil else { return .moveFailed(.transient, "the tablet is missing") }
     let prepared = state.prepared.values.map { $0.index - 1 }.min() ?? state.index
-    let from = world.settings.shellMutants.contains(.snapshotForgetsPrepared) ? state.index : min(prepared, state.index)
+    let from =
+      transactions.world.settings.shellMutants.contains(.snapshotForgetsPrepared)
+      ? state.index : min(prepared, state.index)
     let snapshot = SimulatedShard.Snapshot(
       life: life, attempt: migration.attempt, index: state.index, from: from,
       token: state.checksum(of: tablet, salt: state.index), cells: state.rows(of: tablet))
     shard.snapshots[replica][migration.plan.id] = snapshot
-    moveStepped(migration)
+    transactions.moveStepped(migration)
     return .moved(result(snapshot, shard, replica))
   }
 
@@ -103,7 +107,7 @@ extension TransactionWorld {
   ) -> MigrationDriver.StepResult {
     MigrationDriver.StepResult(
       shardIndex: snapshot.index, checksum: snapshot.token, lengthBytes: UInt64(snapshot.cells.count),
-      nodeID: Self.nodeID(shard: shard.number, replica: replica))
+      nodeID: TransactionWorld.nodeID(shard: shard.number, replica: replica))
   }
 
   /// The oldest entry of a shard's log that moves still need, according to its replicas.
@@ -142,14 +146,14 @@ extension TransactionWorld {
   func readChanges(
     _ id: MigrationID, after: UInt64, from: UInt64, _ leader: ShardLeader, _ answer: @escaping ShardReply
   ) {
-    confirm(leader) { isLeading in
+    transactions.confirm(leader) { isLeading in
       guard isLeading, leader.isServing else { return answer(.notLeader(nil)) }
-      self.follow(leader.process)
+      transactions.follow(leader.process)
       guard let migration = leader.process.image.migrations.open[id] else {
         return answer(.moveFailed(.transient, "it is not known here"))
       }
       let last = leader.state.index
-      let limit = 1 + self.chance.below(8)
+      let limit = 1 + transactions.chance.below(8)
       let tablet = Cells.tablet(migration.plan.tabletID)
       guard migration.origin == leader.shard.id else {
         return answer(.moveFailed(.transient, "the tablet is elsewhere"))
@@ -172,7 +176,7 @@ extension TransactionWorld {
     }
     if let index = isThere() { return done(.moved(MigrationDriver.StepResult(shardIndex: index))) }
     let put = {
-      self.propose(
+      transactions.propose(
         leader,
         .fence(
           tablet, migration.plan.id, attempt: migration.attempt, reads ? .reads : .writes,
@@ -187,14 +191,18 @@ extension TransactionWorld {
     }
     guard !reads else { return put() }
     leader.fencing.insert(tablet)
-    let graceEnds = world.now + Self.grace
+    let graceEnds = transactions.world.now + Self.grace
     func wait() {
       guard leader.isServing else { return done(.notLeader(nil)) }
-      if let holder = leader.locks.holder(of: tablet), !world.settings.shellMutants.contains(.fencesUnderWriters) {
-        if world.now >= graceEnds, let open = leader.open[holder], !open.isCommitting { ended(holder, leader) }
-        return after(5_000, leader.process, wait)
+      if let holder = leader.locks.holder(of: tablet),
+        !transactions.world.settings.shellMutants.contains(.fencesUnderWriters)
+      {
+        if transactions.world.now >= graceEnds, let open = leader.open[holder], !open.isCommitting {
+          transactions.ended(holder, leader)
+        }
+        return transactions.after(5_000, leader.process, wait)
       }
-      follow(leader.process)
+      transactions.follow(leader.process)
       // The migration may have been rolled back while transactions were awaited.
       guard let now = leader.process.image.migrations.open[migration.plan.id], now.isCutting(attempt: migration.attempt)
       else {
@@ -210,14 +218,14 @@ extension TransactionWorld {
 
   private func load(_ migration: Migration, _ tablet: Int, _ leader: ShardLeader, _ done: @escaping ShardReply) {
     guard leader.isServing else { return done(.notLeader(nil)) }
-    guard let recorded = migration.snapshot, let place = Self.place(of: recorded.nodeID) else {
+    guard let recorded = migration.snapshot, let place = TransactionWorld.place(of: recorded.nodeID) else {
       return done(.moveFailed(.transient, "there is no snapshot"))
     }
     let arrival = leader.state.arrivals[tablet].flatMap { $0.token == recorded.checksum ? $0 : nil }
     if arrival?.isLoaded == true { return done(.moved(MigrationDriver.StepResult(shardIndex: recorded.shardIndex))) }
     let number = arrival?.loaded ?? 0
-    call(
-      leader.process, shards[place.shard], place.replica,
+    transactions.call(
+      leader.process, transactions.shards[place.shard], place.replica,
       .readRows(migration.plan.id, token: recorded.checksum, number: number), timeout: 500_000
     ) { answer in
       guard case .rows(let rows)? = answer?.body else {
@@ -232,13 +240,13 @@ extension TransactionWorld {
             metadataIndex: leader.process.image.index))
       }
       steps.append(.rows(number: number, rows.cells))
-      self.arrive(steps, migration, tablet, leader) { isDone in
+      arrive(steps, migration, tablet, leader) { isDone in
         guard isDone, let now = leader.state.arrivals[tablet], now.token == recorded.checksum, now.loaded == number + 1
         else { return done(.moveFailed(.transient, "it was not logged, or another leader restarted it")) }
         // Record the end of the load only after all rows are logged.
-        self.arrive(rows.isLast ? [.loaded] : [], migration, tablet, leader) { isDone in
+        arrive(rows.isLast ? [.loaded] : [], migration, tablet, leader) { isDone in
           guard isDone else { return done(.moveFailed(.transient, "it was not logged")) }
-          self.load(migration, tablet, leader, done)
+          load(migration, tablet, leader, done)
         }
       }
     }
@@ -253,7 +261,7 @@ extension TransactionWorld {
     var left = steps.count
     var isDone = true
     for step in steps {
-      propose(leader, .arrival(tablet, migration.plan.id, step)) { result in
+      transactions.propose(leader, .arrival(tablet, migration.plan.id, step)) { result in
         left -= 1
         if result != .applied { isDone = false }
         if left == 0 { done(isDone) }
@@ -265,7 +273,7 @@ extension TransactionWorld {
     guard let arrival = leader.state.arrivals[tablet], arrival.id == migration.plan.id else { return nil }
     if migration.isFollowedBack {
       let isSame = arrival.start == migration.wayBack?.shardIndex
-      return isSame || world.settings.shellMutants.contains(.followsLate) ? arrival : nil
+      return isSame || transactions.world.settings.shellMutants.contains(.followsLate) ? arrival : nil
     }
     return arrival.token == migration.snapshot?.checksum ? arrival : nil
   }
@@ -277,7 +285,7 @@ extension TransactionWorld {
     guard leader.isServing else { return done(.notLeader(nil)) }
     guard let arrival = arrival(migration, tablet, leader), arrival.isLoaded else {
       // The copy that stayed follows from where both were equal, unless it owns the tablet again since the request.
-      let isWilling = world.settings.shellMutants.contains(.followsAgain)
+      let isWilling = transactions.world.settings.shellMutants.contains(.followsAgain)
       let now = isWilling ? migration : leader.process.image.migrations.open[migration.plan.id]
       guard migration.isFollowedBack, leader.state.tablets[tablet] != nil else {
         return done(.moveFailed(.snapshotLost, "the rows are not there"))
@@ -285,28 +293,28 @@ extension TransactionWorld {
       guard let now, now.isFollowedBack, let wayBack = now.wayBack, tries > 0 else {
         return done(.moveFailed(.transient, "the copy no longer follows"))
       }
-      let isLate = world.settings.shellMutants.contains(.followsLate)
+      let isLate = transactions.world.settings.shellMutants.contains(.followsLate)
       let step = SimulatedShard.ArrivalStep.follow(
-        from: isLate ? shards[Cells.shard(migration.origin)].state.index : wayBack.shardIndex,
+        from: isLate ? transactions.shards[Cells.shard(migration.origin)].state.index : wayBack.shardIndex,
         metadataIndex: leader.process.image.index)
       return arrive([step], migration, tablet, leader) { isDone in
         guard isDone else { return done(.moveFailed(.transient, "it was not logged")) }
-        self.catchUp(migration, tablet, leader, through: through, tries: tries - 1, done)
+        catchUp(migration, tablet, leader, through: through, tries: tries - 1, done)
       }
     }
     let isThere = through > 0 && arrival.position >= through
     let isCutting = migration.isCutting(attempt: migration.attempt)
-    let isEarly = world.settings.shellMutants.contains(.routesBeforeDrained) && isCutting
+    let isEarly = transactions.world.settings.shellMutants.contains(.routesBeforeDrained) && isCutting
     if isThere || isEarly {
       var result = MigrationDriver.StepResult(shardIndex: max(through, arrival.position))
       result.followerIndex = leader.state.index
       result.logFrom = arrival.from
       return done(.moved(result))
     }
-    let source = shards[Cells.shard(migration.origin)]
+    let source = transactions.shards[Cells.shard(migration.origin)]
     guard tries > 0 else { return done(.moveFailed(.transient, "the source does not answer")) }
     let replica = leader.sourceReplica
-    call(
+    transactions.call(
       leader.process, source, replica,
       .readChanges(migration.plan.id, after: arrival.position, from: arrival.from), timeout: 500_000
     ) { answer in
@@ -321,20 +329,20 @@ extension TransactionWorld {
         if changes.upTo > position {
           steps.append(.changes(after: position, upTo: changes.upTo, [], from: changes.from))
         }
-        self.arrive(steps, migration, tablet, leader) { isDone in
+        arrive(steps, migration, tablet, leader) { isDone in
           guard isDone else { return done(.moveFailed(.transient, "it was not logged")) }
           let end = through == 0 ? last : through
-          self.catchUp(migration, tablet, leader, through: end, tries: tries, done)
+          catchUp(migration, tablet, leader, through: end, tries: tries, done)
         }
       case .moveFailed(let kind, let reason): done(.moveFailed(kind, reason))
       default:
         if case .notLeader(let hint?)? = answer?.body {
           leader.sourceReplica = hint
         } else {
-          leader.sourceReplica = self.chance.below(SimulatedShard.replicaCount)
+          leader.sourceReplica = transactions.chance.below(SimulatedShard.replicaCount)
         }
-        self.after(20_000, leader.process) {
-          self.catchUp(migration, tablet, leader, through: through, tries: tries - 1, done)
+        transactions.after(20_000, leader.process) {
+          catchUp(migration, tablet, leader, through: through, tries: tries - 1, done)
         }
       }
     }
@@ -346,14 +354,17 @@ extension TransactionWorld {
       $0.value.origin == leader.shard.id && $0.value.isCutting(attempt: $0.value.attempt)
     }
     leader.cuts = leader.cuts.filter { cutting[$0.key]?.attempt == $0.value.attempt }
-    for (id, migration) in cutting where leader.cuts[id] == nil { leader.cuts[id] = (migration.attempt, world.now) }
-    let over = leader.cuts.filter { world.now - $0.value.since >= moves.longestCut }
+    for (id, migration) in cutting where leader.cuts[id] == nil {
+      leader.cuts[id] = (migration.attempt, transactions.world.now)
+    }
+    let over = leader.cuts.filter { transactions.world.now - $0.value.since >= transactions.moves.longestCut }
     guard !leader.isExpiring, !over.isEmpty else { return }
-    if world.settings.shellMutants.contains(.liftsUnasked) {
+    if transactions.world.settings.shellMutants.contains(.liftsUnasked) {
       for id in over.keys.sorted() {
         let tablet = Cells.tablet(cutting[id]!.plan.tabletID)
         let index = leader.process.image.index
-        propose(leader, .fence(tablet, id, attempt: over[id]!.attempt, .lift, metadataIndex: index)) { _ in }
+        transactions.propose(leader, .fence(tablet, id, attempt: over[id]!.attempt, .lift, metadataIndex: index)) { _ in
+        }
       }
       return
     }
@@ -361,8 +372,8 @@ extension TransactionWorld {
     let commands = over.sorted { $0.key < $1.key }.map {
       Command.migration(.expireCut($0.key, attempt: $0.value.attempt, reason: "no manager has ended the cut"))
     }
-    ask(leader.process, commands, patience: 2_000_000) { answer in
-      if case .appended = answer { self.moves.result.expired += UInt64(commands.count) }
+    transactions.ask(leader.process, commands, patience: 2_000_000) { answer in
+      if case .appended = answer { transactions.moves.result.expired += UInt64(commands.count) }
       leader.isExpiring = false
     }
   }
@@ -373,32 +384,22 @@ extension TransactionWorld {
   private func clean(
     _ tablet: Int, _ metadataIndex: UInt64, _ leader: ShardLeader, deadline: UInt64, _ done: @escaping ShardReply
   ) {
-    catchUp(leader, metadataIndex, deadline: deadline) { isThere in
+    transactions.catchUp(leader, metadataIndex, deadline: deadline) { isThere in
       guard isThere, leader.isServing else { return done(.notLeader(nil)) }
       let isOwn = leader.process.image.tablets[Cells.tabletID(tablet)]?.shardID == leader.shard.id
       let state = leader.state
       let isLeft =
         !isOwn && state.tablets[tablet] != nil || state.fences[tablet] != nil || state.arrivals[tablet] != nil
-      let looksAway = !self.world.settings.shellMutants.isDisjoint(with: [.leavesFence, .leavesOrphan])
+      let looksAway = !transactions.world.settings.shellMutants.isDisjoint(with: [.leavesFence, .leavesOrphan])
       if !isLeft || looksAway { return done(.moved(MigrationDriver.StepResult())) }
-      guard self.world.now < deadline else { return done(.moveFailed(.transient, "not yet")) }
-      self.after(20_000, leader.process) {
-        self.follow(leader.process)
-        self.reconcile(leader)
-        self.tidy(leader)
-        self.clean(tablet, metadataIndex, leader, deadline: deadline, done)
+      guard transactions.world.now < deadline else { return done(.moveFailed(.transient, "not yet")) }
+      transactions.after(20_000, leader.process) {
+        transactions.follow(leader.process)
+        transactions.reconcile(leader)
+        transactions.tidy(leader)
+        clean(tablet, metadataIndex, leader, deadline: deadline, done)
       }
     }
-  }
-
-  static func nodeID(shard: Int, replica: Int) -> NodeID {
-    NodeID(rawValue: UInt64(1 + shard * SimulatedShard.replicaCount + replica))
-  }
-
-  private static func place(of node: NodeID) -> (shard: Int, replica: Int)? {
-    let number = Int(node.rawValue) - 1
-    guard (0..<Cells.shardCount * SimulatedShard.replicaCount).contains(number) else { return nil }
-    return (number / SimulatedShard.replicaCount, number % SimulatedShard.replicaCount)
   }
 }
 
