@@ -6,36 +6,59 @@ import PackageDescription
 /// Swift 6 language mode for all; a warning is an error.
 let strict: [SwiftSetting] = [.treatAllWarnings(as: .error)]
 
-/// Debug builds, and so the tests, check at run time that accesses do not overlap and that closures run on their actor.
-/// Release builds save that time.
-let unchecked: [SwiftSetting] = [
-  .unsafeFlags(["-enforce-exclusivity=unchecked", "-disable-dynamic-actor-isolation"], .when(configuration: .release))
-]
+/// Debug builds check at run time that accesses do not overlap and that closures run on their actor. Release builds save
+/// that time.
+let unchecked = inRelease("-enforce-exclusivity=unchecked", "-disable-dynamic-actor-isolation")
 
-/// What runs seldom, such as commands, is built without the optimizer, which would need a minute for it.
-let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+/// A target's interface is then the same with and without the optimizer, so its users need no new build when that or a
+/// function's body changes. No speed is lost: `package` functions are never inlined into other targets.
+let steadyInterface = inRelease("-disable-cmo", "-Xfrontend", "-import-module", "-Xfrontend", "SwiftOnoneSupport")
 
-/// How the executable is linked: by LLVM's linker, which needs a tenth of the default one's time, with relative relocations
-/// in their packed form and without a table of all symbols. The last two are read at each start, by each of a cluster's
-/// processes: together they save 4 MB of resident memory per process.
+/// For what runs seldom. It builds four times as fast as optimized code.
+let unoptimized = inRelease("-Onone")
+
+/// For what is not on the path of each row or each prepared statement. It builds a quarter faster.
+let optimizedForSize = inRelease("-Osize")
+
+func inRelease(_ flags: String...) -> [SwiftSetting] { [.unsafeFlags(flags, .when(configuration: .release))] }
+
+/// The targets that tools/build names in a variable.
+func named(in variable: String) -> [String] {
+  Context.environment[variable]?.split(separator: ",").map(String.init) ?? []
+}
+
+/// LLVM's linker needs a tenth of the default one's time. Packed relative relocations and no table of all symbols save
+/// each process 4 MB of memory.
 let linking: [LinkerSetting] = [
   .unsafeFlags([
     "-use-ld=lld", "-Xlinker", "--no-export-dynamic", "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs",
   ])
 ]
 
+/// Swift's libraries inside the executable: each process then keeps 7 MB less in memory and starts sooner. Only that target
+/// is compiled for it, so that the tests, which cannot be linked in this way, can share all others.
+let staticLibraries = "-static-stdlib"
+
 /// A target of this package, with the settings that all share.
 func target(
   _ name: String, _ dependencies: [Target.Dependency] = [], _ settings: [SwiftSetting] = []
 ) -> Target {
-  .target(name: name, dependencies: dependencies, swiftSettings: strict + unchecked + settings)
+  let isCovered = named(in: "KUNLOG_COVERED").contains(name)
+  return .target(
+    name: name, dependencies: dependencies,
+    swiftSettings: strict + unchecked + steadyInterface + settings
+      + (isCovered || named(in: "KUNLOG_UNOPTIMIZED").contains(name) ? unoptimized : [])
+      + (isCovered ? inRelease("-profile-generate", "-profile-coverage-mapping") : []),
+    linkerSettings: isCovered ? [.unsafeFlags(["-profile-generate"])] : [])
 }
 
 /// The tests of a target.
 func tests(
   _ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [], resources: [Resource] = []
 ) -> Target {
-  .testTarget(name: name, dependencies: dependencies, exclude: exclude, resources: resources, swiftSettings: strict)
+  .testTarget(
+    name: name, dependencies: dependencies, exclude: exclude, resources: resources, swiftSettings: strict + unoptimized,
+    linkerSettings: [.unsafeFlags(["-use-ld=lld"])])
 }
 
 /// An area of the architecture: a folder below Sources/ and Tests/ with these targets in it.
@@ -78,7 +101,7 @@ let package = Package(
         target("RPC", ["BinaryCoding", "EventLoop", "CNGHTTP2", "Metrics", "ProtocolGRPC", protobuf, logging]),
         target("ProtocolGRPC", [protobuf], unoptimized),
         target("Metrics"),
-        target("Monitoring", ["EventLoop", "Metrics", logging]),
+        target("Monitoring", ["EventLoop", "Metrics", logging], unoptimized),
         .systemLibrary(name: "CLibUV", pkgConfig: "libuv", providers: [.apt(["libuv1-dev"])]),
         .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
         .target(name: "CBuild", cSettings: [.define("KUNLOG_COMMIT", to: "\"\(commit)\"")]),
@@ -126,7 +149,8 @@ let package = Package(
         target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], unoptimized),
         target(
           "MetadataClient",
-          ["MetadataRPC", "Metadata", "MetadataWire", "Metrics", "ProtocolMetadata", "EventLoop", "RPC", logging]),
+          ["MetadataRPC", "Metadata", "MetadataWire", "Metrics", "ProtocolMetadata", "EventLoop", "RPC", logging],
+          optimizedForSize),
         target("MetadataDecisions", ["Metadata", "SQLTypes"], unoptimized),
         target("MetadataLog", ["BinaryCoding", "Metadata", "MetadataDecisions", "MetadataWire", "SQLTypes"]),
         target(
@@ -136,8 +160,10 @@ let package = Package(
             "AccessControl", "Metadata", "MetadataLog", "MetadataWire", "Metrics", "ProtocolMetadata", "Raft",
             "Replica",
             "ReplicationGroup", "SegmentedLog", "LogStore", "EventLoop", "RPC", "SQLTypes", logging,
-          ]),
-        target("MetadataWire", ["BinaryCoding", "Metadata", "ProtocolMetadata", "SQLTypes", hashTrees, protobuf]),
+          ], optimizedForSize),
+        target(
+          "MetadataWire", ["BinaryCoding", "Metadata", "ProtocolMetadata", "SQLTypes", hashTrees, protobuf],
+          optimizedForSize),
         target("AccessControl", ["EventLoop", "Metadata", "RPC", logging]),
         target(
           "ReplicationGroup",
@@ -145,10 +171,10 @@ let package = Package(
             "MetadataRPC",
             "AccessControl", "EventLoop", "Metadata", "MetadataWire", "ProtocolMetadata", "RPC", "Raft", "Replica",
             "SQLTypes", "SegmentedLog", logging,
-          ]),
-        target("MetadataRPC", ["ProtocolMetadata", "RPC"]),
-        target("ProtocolMetadata", [protobuf]),
-        target("ProtocolEtcd", [protobuf]),
+          ], unoptimized),
+        target("MetadataRPC", ["ProtocolMetadata", "RPC"], optimizedForSize),
+        target("ProtocolMetadata", [protobuf], optimizedForSize),
+        target("ProtocolEtcd", [protobuf], optimizedForSize),
         tests(
           "MetadataServiceTests",
           [
@@ -170,12 +196,13 @@ let package = Package(
     area(
       "SQL",
       [
-        target("SQLTree", ["SQLTypes"]),
-        target("SQLParser", ["SQLTree", "SQLTypes", "CPgQuery"]),
-        target("MySQLParser", ["MySQLValues", "SQLTree", "SQLTypes"]),
+        target("SQLTree", ["SQLTypes"], optimizedForSize),
+        target("SQLParser", ["SQLTree", "SQLTypes", "CPgQuery"], optimizedForSize),
+        target("MySQLParser", ["MySQLValues", "SQLTree", "SQLTypes"], optimizedForSize),
         target("CatalogLists", [], unoptimized),
-        target("SQLPlan", ["CatalogLists", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"]),
-        target("SystemCatalog", ["CatalogLists", "Metadata", "MySQLValues", "SQLPlan", "SQLTypes"]),
+        target(
+          "SQLPlan", ["CatalogLists", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"], optimizedForSize),
+        target("SystemCatalog", ["CatalogLists", "Metadata", "MySQLValues", "SQLPlan", "SQLTypes"], optimizedForSize),
         target("SQLite", ["MySQLValues", "SQLTypes", "CICU", "CSQLite"]),
         target("SQLRoutines", ["Metadata", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),
         target("TabletSQL", ["Metadata", "SQLTypes"]),
@@ -258,7 +285,7 @@ let package = Package(
           [
             "BinaryCoding", "CZstd", "EventLoop", "Metadata", "OperationsWire", "ProtocolStorage", "RPC", "SQLTypes",
             "StorageWire", protobuf,
-          ]),
+          ], optimizedForSize),
         target("OperationsWire", ["EventLoop", "Metadata", "ProtocolOperations", "RPC"], unoptimized),
         target("ProtocolOperations", [protobuf], unoptimized),
         tests("ClusterTests", ["kunlog"], exclude: ["Clients", "Clusters", "Releases"]),
@@ -280,7 +307,8 @@ let package = Package(
       tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes"]),
       target(
         "Simulator",
-        ["Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes", hashTrees]),
+        ["Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes", hashTrees],
+        optimizedForSize),
       .executableTarget(
         name: "kunlog",
         dependencies: [
@@ -295,7 +323,8 @@ let package = Package(
           "Backup", "CBuild", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
           "StorageNode", "StorageWire", arguments, logging, .product(name: "TOMLKit", package: "TOMLKit"),
         ],
-        swiftSettings: strict + unchecked + unoptimized, linkerSettings: linking),
+        swiftSettings: strict + unchecked + unoptimized + inRelease(staticLibraries),
+        linkerSettings: linking + [.unsafeFlags([staticLibraries], .when(configuration: .release))]),
       tests("SimulatorTests", ["SegmentedLog", "Simulator"]),
     ],
   ].flatMap { $0 },

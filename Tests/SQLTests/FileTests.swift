@@ -1,7 +1,6 @@
 import Testing
 
 /// The files of Files/ on clusters in this process. tools/test-sql runs the two tests side by side.
-@Suite(.serialized)
 struct FileTests {
   @Test(arguments: Case.selected)
   func simple(_ file: Case) async throws { try await check(file, isPrepared: false) }

@@ -12,14 +12,28 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 # Only ends a run that hangs.
 TIMEOUT_SECONDS = 1800
+# On few cores, more tests at once only make each other miss their times.
+os.environ.setdefault("SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH", "4")
 
 
 def build_tests(*options: str) -> Path:
     """The test program. The options are those of tools/build."""
-    built = subprocess.run([ROOT / "tools/build", "--tests", *options], stdout=subprocess.PIPE, text=True, check=False)
+    built = subprocess.run([ROOT / "tools/build", *options], stdout=subprocess.PIPE, text=True, check=False)
     if built.returncode:
         sys.exit(built.returncode)
     return Path(built.stdout.strip()).with_name("kunlogPackageTests.xctest")
+
+
+def changed_targets() -> list[str]:
+    """Those with a source file that is newer than the last fully optimized build."""
+    stamp = ROOT / ".build/optimized"
+    if not stamp.exists():
+        return []
+    since = stamp.stat().st_mtime
+    paths = [path.relative_to(ROOT / "Sources") for path in (ROOT / "Sources").rglob("*.swift") if path.stat().st_mtime > since]
+    targets = set(re.findall(r'\btarget\(\s*"(\w+)"', (ROOT / "Package.swift").read_text()))
+    # A target's folder is in its area's, or directly in Sources/.
+    return sorted({name for path in paths for name in [part for part in path.parts[:2] if part in targets][-1:]})
 
 
 def swift_tests(program: Path, pattern: str) -> list[str]:

@@ -1,4 +1,4 @@
-"""Builds the tests without the optimizer, which is quick after a change, and runs the SQL files in process.
+"""Runs the SQL files in process. Targets that have changed since the last tools/build are built without the optimizer.
 
   tools/test-sql                          all files, in each layout, simple and prepared
   tools/test-sql triggers mysql/types     some files; `mysql` is a whole folder
@@ -18,7 +18,7 @@ from pathlib import Path
 from benchlib.postgresql import newest_postgresql, scratch_postgresql
 from compatlib.mysql import scratch_mariadb
 
-from .builds import ROOT, build_tests, run, swift_tests
+from .builds import ROOT, build_tests, changed_targets, run, swift_tests
 
 FILES = ROOT / "Tests/SQLTests/Files"
 LAYOUTS = ["one-shard", "spread", "partitions"]
@@ -67,7 +67,9 @@ def main() -> int:
     if arguments.record and not paths:
         parser.error("name the files or folders to record")
     began = time.monotonic()
-    program = build_tests("--debug")
+    changed = changed_targets()
+    print(f"building; without the optimizer: {', '.join(changed) or 'nothing'}", flush=True)
+    program = build_tests("--only-tests", *(["--unoptimized", ",".join(changed)] if changed else []))
     built = time.monotonic()
     for path in paths if arguments.record else []:
         record(program, path)
