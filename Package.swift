@@ -241,19 +241,51 @@ let package = Package(
           ["Coordination", "EventLoop", "Metadata", "ProtocolStorage", "RPC", "SQLTypes", "StorageModel", protobuf]),
         target("ProtocolStorage", [protobuf]),
         tests("SQLiteEngineTests", ["SQLiteEngine", "SQLite", "CSQLite"]),
-        tests("StorageNodeTests", ["StorageNode", "SQLiteEngine", "SQLite", "ComputeNode", "ReplicationGroup", "RPC"]),
+        tests("StorageNodeTests", ["StorageNode", "SQLiteEngine", "SQLite", "Execution", "ReplicationGroup", "RPC"]),
       ]),
     area(
       "Compute",
       [
         target(
+          "Execution",
+          [
+            "Coordination", "EventLoop", "Metadata", "MetadataClient", "MetadataDecisions", "Metrics", "MySQLParser",
+            "MySQLValues", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "SQLParser", "SQLPlan",
+            "SQLRoutines", "SQLTree", "SQLTypes", "SQLite", "SessionModel", "StorageModel", "StorageWire",
+            "SystemCatalog", "TabletSQL", logging,
+          ]),
+        target(
+          "Definitions",
+          [
+            "Coordination", "EventLoop", "Execution", "Metadata", "MetadataDecisions", "MySQLParser", "Passwords",
+            "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog", "TabletSQL",
+          ], unoptimized),
+        target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
+        target("ClientConnections", ["EventLoop", "Execution", "Metadata", "SQLTypes", "SessionModel", logging]),
+        target(
+          "PostgresSessions",
+          [
+            "ClientConnections", "EventLoop", "Execution", "Passwords", "PostgresWire", "SQLParser", "SQLTree",
+            "SQLTypes", "SessionModel",
+          ]),
+        target(
+          "MySQLSessions",
+          [
+            "COpenSSL", "CZlib", "ClientConnections", "EventLoop", "Execution", "Metadata", "MySQLParser",
+            "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel",
+          ]),
+        target(
+          "MySQLDefinitions",
+          [
+            "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLSessions",
+            "MySQLValues", "MySQLWire", "ProtocolOperations", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes",
+            "SessionModel", "SystemCatalog",
+          ], unoptimized),
+        target(
           "ComputeNode",
           [
-            "AccessControl", "Coordination", "EventLoop", "Metadata", "MetadataClient", "MetadataDecisions", "Metrics",
-            "PostgresWire",
-            "ProtocolStorage", "RPC", "SessionModel", "StorageModel", "StorageWire",
-            "SQLRoutines", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes", "SQLite", "TabletSQL", "COpenSSL", "CZlib",
-            "OperationsWire", "ProtocolOperations", "MySQLParser", "MySQLValues", "MySQLWire", "SystemCatalog", logging,
+            "AccessControl", "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MetadataClient",
+            "Metrics", "MySQLDefinitions", "MySQLSessions", "PostgresSessions", "RPC", "SQLPlan", "SQLTypes", logging,
           ]),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
@@ -296,7 +328,8 @@ let package = Package(
         target(
           "TestCluster",
           [
-            "ComputeNode", "EventLoop", "Metadata", "MetadataClient", "MetadataService", "SQLiteEngine", "StorageNode",
+            "ComputeNode", "Passwords", "EventLoop", "Metadata", "MetadataClient", "MetadataService", "SQLiteEngine",
+            "StorageNode",
             logging,
           ], unoptimized)),
       support(.systemLibrary(name: "CLibPQ", providers: [.apt(["libpq-dev"])])),
@@ -312,7 +345,8 @@ let package = Package(
       .executableTarget(
         name: "kunlog",
         dependencies: [
-          "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "COpenSSL", "EventLoop",
+          "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "COpenSSL", "Definitions",
+          "EventLoop", "Passwords",
           "Metadata", "MetadataAudit",
           "MetadataClient", "MetadataDecisions",
           "MetadataLog", "MetadataRPC", "MetadataService", "MetadataWire", "Metrics", "Monitoring", "PostgresWire",

@@ -1,3 +1,5 @@
+import ClientConnections
+import Execution
 import Metrics
 import RPC
 

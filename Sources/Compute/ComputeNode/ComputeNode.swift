@@ -1,13 +1,17 @@
 import AccessControl
+import ClientConnections
+import Definitions
 import EventLoop
+import Execution
 import Logging
 import Metadata
 import MetadataClient
+import MySQLDefinitions
+import MySQLSessions
+import PostgresSessions
 import RPC
-import SQLParser
 import SQLPlan
 import SQLTypes
-import SessionModel
 
 /// What a compute node needs to start. It keeps nothing on disk.
 package struct ComputeNodeConfiguration: Sendable {
@@ -37,7 +41,8 @@ package struct ComputeNodeConfiguration: Sendable {
   package var accessFile: String?
 
   /// Default of `maximumSessions`.
-  package static let standardSessions = 200
+  package static let standardSessions = SessionFactory.standardSessions
+
   package init(
     nodeID: NodeID, name: String, clusterID: ClusterID, host: String, port: Int, postgresHost: String,
     postgresPort: Int, metadataEndpoints: [MetadataEndpoint], nodeTLS: TLSConfiguration? = nil,
@@ -99,9 +104,9 @@ package final class ComputeNode {
     let services = ExecutionServices(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
       planning: { image, session, functions in
-        Planner(image: image, session: session, functions: functions, parse: Dialect.parseStored)
+        Planner(image: image, session: session, functions: functions, parse: CatalogText.parse)
       },
-      nodeID: configuration.nodeID)
+      definitions: CatalogDefinitions(), nodeID: configuration.nodeID)
     self.services = services
     plans = services.planCache
     coordinator = services.coordinator
@@ -153,7 +158,7 @@ package final class ComputeNode {
       [weak self] in
       self?.lookForDeparture()
       self?.services.failLeftSchemaChanges()
-      self?.services.adjustViewKeepers()
+      self?.services.adjustViewKeepers(dialect: .postgres)
       self?.tellHealth()
     }
     log.info("compute node \(configuration.nodeID) serves PostgreSQL on \(configuration.postgresHost):\(postgresPort)")
@@ -178,7 +183,9 @@ package final class ComputeNode {
     let listener = try await patiently { try ClientListener(configuration: listenerConfiguration, factory: factory) }
     if let gate { listener.gate = gate }
     if let (host, port) = configuration.mysql {
-      try await patiently { try listener.listenForMySQL(host: host, port: port, factory: factory) }
+      try await patiently {
+        try listener.listenForMySQL(host: host, port: port, factory: factory) { MySQLSessionDefinitions() }
+      }
     }
     return listener
   }

@@ -1,8 +1,8 @@
-import ComputeNode
 import EventLoop
 import Metadata
 import MetadataClient
 import OperationsWire
+import Passwords
 import ProtocolOperations
 
 /// Brings a cluster from its saved layout to a description. New nodes come before old ones go, and each step looks at what
@@ -190,7 +190,7 @@ final class ClusterChange {
     let password =
       (try? FileSystem.readText(directory.passwordFile).filter { !$0.isNewline }) ?? "\(SecureRandom.bytes(32))"
     try await Bootstrap(
-      layout: wanted, client: client, role: Self.superuser, roleVerifier: Dialect.postgres.passwordVerifier(password)
+      layout: wanted, client: client, role: Self.superuser, roleVerifier: RoleVerifier.make(password: password)
     ).run()
     try FileSystem.write(directory.begunFile, [])
     for process in wanted.processes where !isEstablished(process) {

@@ -1,8 +1,8 @@
-import ComputeNode
-import MetadataClient
 import EventLoop
-import SQLTypes
 import Metadata
+import MetadataClient
+import Passwords
+import SQLTypes
 
 /// One supervised process.
 struct ProcessLayout: Codable, Hashable, Sendable {

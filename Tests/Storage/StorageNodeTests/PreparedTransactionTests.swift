@@ -1,8 +1,8 @@
-import StorageModel
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
 import SQLTypes
+import StorageModel
 import StorageNode
 import Testing
 

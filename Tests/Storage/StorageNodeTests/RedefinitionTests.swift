@@ -1,5 +1,5 @@
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
 import SQLTypes
 import StorageModel

@@ -5,6 +5,7 @@ import Logging
 import Metadata
 import MetadataClient
 import MetadataService
+import Passwords
 import SQLiteEngine
 import StorageNode
 
@@ -29,7 +30,7 @@ package final class TestCluster {
   private nonisolated static let segmentBytes = 1 << 20
   private static var lastPort = 20_000
   /// Hashing a password is slow on purpose.
-  private static let verifier = Dialect.postgres.passwordVerifier("abc")
+  private static let verifier = RoleVerifier.make(password: "abc")
   private static let quietLog: Void = LoggingSystem.bootstrap { label in
     var handler = StreamLogHandler.standardError(label: label)
     handler.logLevel = .error

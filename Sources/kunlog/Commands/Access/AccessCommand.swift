@@ -1,9 +1,9 @@
 import ArgumentParser
-import ComputeNode
 import EventLoop
 import Glibc
 import Metadata
 import MetadataClient
+import Passwords
 
 /// `kunlog access`: access without certificates.
 struct AccessCommand: AsyncParsableCommand {

@@ -1,8 +1,8 @@
 import ArgumentParser
-import ComputeNode
 import EventLoop
 import Glibc
 import Metadata
+import Passwords
 
 /// `kunlog access password`.
 struct AccessPassword: AsyncParsableCommand {
@@ -32,7 +32,8 @@ struct AccessPassword: AsyncParsableCommand {
     }
     _ = try await client.append([
       .alterRole(
-        found.id, RoleChange(canLogin: true, password: .verifier(Dialect.postgres.verifier(password, client.image))))
+        found.id,
+        RoleChange(canLogin: true, password: .verifier(RoleVerifier.make(password: password, for: client.image))))
     ])
     print("\(role) has the new password")
   }

@@ -1,11 +1,12 @@
-import TabletSQL
-import ComputeNode
+import Definitions
 import EventLoop
 import Foundation
 import Metadata
 import MetadataAudit
 import MetadataClient
+import Passwords
 import SQLTypes
+import TabletSQL
 
 /// Brings one table from a restored quick start into a running database, through pg_dump and psql.
 @LoopActor
@@ -81,7 +82,8 @@ struct TableRestore {
     client.start()
     let password = ByteaText.hexadecimal(SecureRandom.bytes(24))
     _ = try await client.append([
-      .alterRole(role.id, RoleChange(canLogin: true, password: .verifier(Dialect.postgres.verifier(password, image))))
+      .alterRole(
+        role.id, RoleChange(canLogin: true, password: .verifier(RoleVerifier.make(password: password, for: image))))
     ])
     let nodes = RollingRestart(
       directory: directory, machines: Machines([:], directory), probe: probe, timeoutSeconds: 3600)

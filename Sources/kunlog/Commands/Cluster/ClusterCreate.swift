@@ -1,7 +1,7 @@
-import ComputeNode
 import ArgumentParser
 import EventLoop
 import Glibc
+import Passwords
 import SQLTypes
 
 /// The operator's directory of a cluster on real machines.

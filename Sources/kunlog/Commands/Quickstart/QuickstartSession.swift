@@ -1,10 +1,10 @@
 import ArgumentParser
-import ComputeNode
 import EventLoop
 import FoundationEssentials
 import Glibc
 import Metadata
 import MetadataClient
+import Passwords
 import PostgresWire
 
 /// A running quick start: starts the processes, registers them in the log, waits until psql can connect, shows a table,
@@ -107,7 +107,7 @@ final class QuickstartSession {
   /// Registers all nodes in the metadata log, then waits until each compute node accepts clients.
   private func becomeReady(_ client: MetadataClient) async throws {
     client.start()
-    let verifier = Dialect.postgres.passwordVerifier(Bootstrap.password)
+    let verifier = RoleVerifier.make(password: Bootstrap.password)
     try await Bootstrap(layout: layout, client: client, role: Bootstrap.role, roleVerifier: verifier).run()
     for process in layout.processes {
       // A draining node accepts no clients.

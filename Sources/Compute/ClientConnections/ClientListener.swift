@@ -1,0 +1,141 @@
+import EventLoop
+import Execution
+import SQLTypes
+
+/// Accepts the clients of both protocols and keeps their sessions.
+///
+/// Bounds: at most `maximumSessions` sessions and `maximumNewcomers` connections that have not logged in yet; more are
+/// refused with 53300.
+@LoopActor
+package final class ClientListener {
+  /// The listener's settings.
+  package struct Configuration: Sendable {
+    /// The address to listen at.
+    package var host: String
+    /// The port; 0 lets the system choose.
+    package var port: Int
+    /// Maximum number of sessions.
+    package var maximumSessions = 200
+    /// The certificate for clients that ask for TLS; nil if TLS is not offered.
+    package var tls: TLSConfiguration?
+    /// Whether clients without TLS are refused.
+    package var requiresTLS = false
+    /// Maximum time from the connection to the end of authentication.
+    package var authenticationTimeoutMilliseconds = 60_000
+    /// How long a client may leave results unread before its connection is closed; 0 for no limit. TCP detects clients
+    /// that are gone.
+    package var stallTimeoutMilliseconds = 0
+    /// Process IDs begin with it, so that they differ from those of other nodes.
+    package var nodeNumber: UInt64 = 0
+
+    /// A configuration with the default limits.
+    package init(host: String, port: Int, tls: TLSConfiguration? = nil) {
+      self.host = host
+      self.port = port
+      self.tls = tls
+    }
+  }
+
+  package let configuration: Configuration
+  /// Statistics of all sessions since the start.
+  package let statistics = StatementStatistics()
+  /// One for each protocol.
+  private var listeners: [TCPListener] = []
+  /// All open connections.
+  private var connections: [ObjectIdentifier: any ClientSession] = [:]
+  /// Sessions that have sent the startup packet, by the process ID that cancel requests carry.
+  private var sessions: [Int32: any ClientSession] = [:]
+  private var lastProcessID: Int32 = 0
+  private var isClosed = false
+  package var gate = LoginGate()
+  /// Whether sessions end as soon as they are between transactions.
+  private(set) var isDraining = false
+
+  /// Makes the session of a new connection.
+  package typealias MakeSession = @LoopActor (Connection, ClientListener) -> any ClientSession
+
+  /// Starts to listen at the configured address.
+  package init(configuration: Configuration, makeSession: @escaping MakeSession) throws(NetworkError) {
+    self.configuration = configuration
+    _ = try listen(host: configuration.host, port: configuration.port, makeSession: makeSession)
+  }
+
+  /// Listens for the clients of one more protocol. Returns the port in use.
+  package func listen(host: String, port: Int, makeSession: @escaping MakeSession) throws(NetworkError) -> Int {
+    let listener = try TCPListener(host: host, port: port) { [weak self] connection in
+      if let self { accept(makeSession(connection, self)) }
+    }
+    listeners.append(listener)
+    return listener.port
+  }
+
+  /// The port in use at the configured address.
+  package var port: Int { listeners.first?.port ?? 0 }
+
+  /// Number of sessions that have sent the startup packet.
+  package var sessionCount: Int { sessions.count }
+
+  /// Number of connections, including those that have not logged in yet.
+  package var connectionCount: Int { connections.count }
+
+  /// Accepts no new connections; existing sessions continue.
+  package func stopAccepting() {
+    for listener in listeners { listener.close() }
+    listeners = []
+  }
+
+  /// Stops listening, cancels all statements and ends every session with 57P01.
+  package func close() {
+    guard !isClosed else { return }
+    isClosed = true
+    for listener in listeners { listener.close() }
+    for session in connections.values { session.terminate(Self.terminatedByCommand) }
+  }
+
+  static let terminatedByCommand = SQLError(
+    .adminShutdown, "terminating connection due to administrator command")
+
+  package func drain() {
+    isDraining = true
+    stopAccepting()
+    for session in sessions.values { session.endIfDrained() }
+  }
+
+  /// Maximum number of connections that have not logged in yet.
+  private static let maximumNewcomers = 1000
+
+  /// The error for a client beyond the limit.
+  package static let tooManyClients = SQLError(.tooManyConnections, "sorry, too many clients already")
+
+  private func accept(_ session: any ClientSession) {
+    guard !isClosed else { return session.connection.abort(nil) }
+    guard connections.count - sessions.count < Self.maximumNewcomers else {
+      return session.terminate(Self.tooManyClients)
+    }
+    connections[ObjectIdentifier(session)] = session
+    session.start()
+  }
+
+  package func nextProcessID() -> Int32 {
+    repeat {
+      lastProcessID = Int32(configuration.nodeNumber % 2000) * 1_000_000 + lastProcessID % 1_000_000 % 999_999 + 1
+    } while sessions[lastProcessID] != nil
+    return lastProcessID
+  }
+
+  /// Counts a connection that has its process ID as a session; false if there are too many.
+  package func admit(_ session: any ClientSession) -> Bool {
+    guard sessions.count < configuration.maximumSessions else { return false }
+    sessions[session.processID] = session
+    return true
+  }
+
+  /// The session that has this process ID.
+  package func session(processID: Int32) -> (any ClientSession)? { sessions[processID] }
+
+  /// The session has ended.
+  package func remove(_ session: any ClientSession) {
+    connections[ObjectIdentifier(session)] = nil
+    if sessions[session.processID] === session { sessions[session.processID] = nil }
+  }
+}

@@ -1,0 +1,34 @@
+import EventLoop
+import Execution
+import SQLTypes
+
+/// A client's connection in either protocol, as its listener sees it.
+@LoopActor
+package protocol ClientSession: SessionClient {
+  var connection: Connection { get }
+  var listener: ClientListener { get }
+  /// Whether it has answered everything, and has no open transaction.
+  var isBetweenTransactions: Bool { get }
+
+  func start()
+  func cancelStatement()
+  /// Ends the session from outside: cancels its statement and tells the client.
+  func terminate(_ error: SQLError)
+}
+
+extension ClientSession {
+  package var peerAddress: String { connection.peerAddress }
+
+  package var host: String { peerAddress.hostOfAddress }
+
+  package func stop(ends: Bool) { if ends { terminate(ClientListener.terminatedByCommand) } else { cancelStatement() } }
+
+  package func endIfDrained() { if listener.isDraining, isBetweenTransactions { stop(ends: true) } }
+}
+
+extension SQLError {
+  /// Errors that end the whole session (PostgreSQL 15 manual, appendix A: 57P0x and 25P03).
+  package var endsSession: Bool {
+    ["57P01", "57P02", "57P03", "57P04", "57P05", "25P03"].contains(sqlState.rawValue)
+  }
+}

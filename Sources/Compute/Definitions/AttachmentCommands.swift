@@ -1,0 +1,191 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// Statements about the triggers, policies and options of a table or view.
+@LoopActor
+struct AttachmentCommands {
+  let session: ComputeSession
+  private var planner: Planner { session.alterationPlanner(session.image) }
+  private static let viewOptions = ["check_option", "security_barrier", "security_invoker"]
+
+  func run(_ statement: AttachmentStatement, text: String) async throws(SQLError) {
+    if case .drop(let kind, let name, ifExists: true)? = statement.actions.first,
+      try session.catalog.optionalRelation(statement.relation).flatMap({
+        session.image.attachment(kind, named: name, of: $0.id)
+      }) == nil
+    {
+      return session.report(
+        .notice("\(kind) \"\(name)\" for relation \"\(statement.relation.name)\" does not exist, skipping"))
+    }
+    let relation = try session.catalog.relation(statement.relation, text: text)
+    guard let table = session.image.asTable(relation.id), session.image.materializedViews[table.id] == nil else {
+      throw SQLError(.wrongObjectType, "\"\(relation.name)\" is not a table or view")
+    }
+    if case .createTrigger(_, let trigger)? = statement.actions.first, !trigger.orReplace {
+      try session.catalog.check(.trigger, on: table.id)
+    } else {
+      try session.catalog.checkOwner(of: relation)
+    }
+    var commands: [Command] = []
+    for action in statement.actions { commands += try self.commands(action, on: table, text: text) }
+    if !commands.isEmpty { try await session.append(commands) }
+  }
+
+  private func commands(_ action: AttachmentStatement.Action, on table: TableDefinition, text: String) throws(SQLError)
+    -> [Command]
+  {
+    let (image, isView) = (session.image, session.image.views[table.id] != nil)
+    func known(_ kind: String, _ name: String) throws(SQLError) -> Attachment {
+      if let found = image.attachment(kind, named: name, of: table.id) { return found }
+      throw SQLError(.undefinedObject, "\(kind) \"\(name)\" for table \"\(table.name)\" does not exist")
+    }
+    switch action {
+    case .policy where isView, .rowSecurity where isView, .viewOptions where !isView, .viewDefault where !isView:
+      throw SQLError(.wrongObjectType, "\"\(table.name)\" is not a \(isView ? "table" : "view")")
+    case .createTrigger(let name, let given):
+      return [.attachment(.set(try trigger(name, given, on: table, isView: isView)))]
+    case .policy(let name, let command, let isPermissive, let roles, let condition, let check):
+      var attachment =
+        if let command {
+          Attachment(of: table.id, name: name, .policy(Policy(command: command, isPermissive: isPermissive)))
+        } else { try known("policy", name) }
+      try change(&attachment, roles: roles, condition: condition, check: check, on: table)
+      return [.attachment(.set(attachment))]
+    case .drop(let kind, let name, _): return [.attachment(.drop(try known(kind, name).id, parentID: table.id))]
+    case .rename(let kind, let name, let new):
+      var attachment = try known(kind, name)
+      attachment.name = new
+      return [.attachment(.set(attachment))]
+    case .comment(let kind, let name, let text):
+      return [.setComment(Comment(objectID: try known(kind, name).id, subject: .object, text: text))]
+    case .firing(let name, let firing):
+      let all = if let name { [try known("trigger", name)] } else { image.attachments[table.id] ?? [] }
+      return all.compactMap { given in
+        guard case var (attachment, trigger?) = (given, given.trigger) else { return nil }
+        trigger.firing = firing
+        attachment.content = .trigger(trigger)
+        return .attachment(.set(attachment))
+      }
+    case .rowSecurity(let isForced, let isOn):
+      return image.setting(
+        isForced ? OptionName.forcedRowSecurity : OptionName.rowSecurity, of: table.id, to: isOn ? "on" : nil)
+    case .viewOptions(let options, resets: true):
+      return options.filter { Self.viewOptions.contains($0.name) }.flatMap {
+        image.setting($0.name, of: table.id, to: nil)
+      }
+    case .viewOptions(let options, _): return try self.options(options, ofView: table.id, keepsOthers: true)
+    case .viewDefault(let column, let value):
+      guard let number = table.columnNumber(column) else {
+        throw SQLError(.undefinedColumn, "column \"\(column)\" of relation \"\(table.name)\" does not exist")
+      }
+      let stored = try value.map { (value) throws(SQLError) in
+        try planner.normalizedDefault(value, column: column, type: table.columns[number - 1].type, text: text)
+      }
+      return image.setting(OptionName.columnDefault + column, of: table.id, to: stored)
+    }
+  }
+
+  /// - Parameter id: nil for the view that the same request creates.
+  func options(_ options: [DefinitionOption], ofView id: ObjectID?, keepsOthers: Bool) throws(SQLError) -> [Command] {
+    var values: [String: String] = [:]
+    for option in options {
+      guard Self.viewOptions.contains(option.name) else {
+        throw SQLError(.invalidParameterValue, "unrecognized parameter \"\(option.name)\"")
+      }
+      values[option.name] =
+        option.name == "check_option"
+        ? ["local", "cascaded"].first { $0 == option.text.lowercased() }
+        : SettingDefinition.boolean(option.text)?.description
+      guard values[option.name] != nil else {
+        throw SQLError(.invalidParameterValue, "invalid value for option \"\(option.name)\": \(option.text)")
+      }
+    }
+    return Self.viewOptions.filter { !keepsOthers || values[$0] != nil }.flatMap {
+      session.image.setting($0, of: id, to: values[$0])
+    }
+  }
+
+  private func change(
+    _ attachment: inout Attachment, roles: [String], condition: String, check: String, on table: TableDefinition
+  ) throws(SQLError) {
+    guard var policy = attachment.policy else { return }
+    guard
+      policy.command == "insert" ? condition.isEmpty : check.isEmpty || !["select", "delete"].contains(policy.command)
+    else {
+      throw SQLError(
+        .syntaxError,
+        "a policy for \(policy.command.uppercased()) cannot have \(policy.command == "insert" ? "USING" : "WITH CHECK")"
+      )
+    }
+    if !roles.isEmpty {
+      policy.roles = roles.contains("public") ? [] : try roles.map(RoleCommands(session: session).grantee).map(\.id)
+    }
+    let using = try planner.condition(condition.isEmpty ? policy.condition : condition, on: table, rows: [table.name])
+    let checked = try planner.condition(check.isEmpty ? policy.check : check, on: table, rows: [table.name])
+    (policy.condition, policy.check) = (using.text, checked.text)
+    (attachment.content, attachment.columns, attachment.dependencies) = (
+      .policy(policy), using.columns + checked.columns, using.dependencies + checked.dependencies + policy.roles
+    )
+  }
+
+  private func trigger(_ name: String, _ given: AttachmentStatement.Trigger, on table: TableDefinition, isView: Bool)
+    throws(SQLError) -> Attachment
+  {
+    let (kind, hasTables) = (Trigger.Kind(rawValue: given.type), !(given.oldTable + given.newTable).isEmpty)
+    let function = try planner.routine(.init(given.function, types: [], kind: "function"))
+    let faults: [(Bool, SQLState, String)] = [
+      (
+        isView
+          ? kind.contains(.row) && !kind.contains(.instead) || kind.contains(.truncate) || hasTables
+          : kind.contains(.instead), .wrongObjectType,
+        "\"\(table.name)\" is a \(isView ? "view" : "table"), which cannot have such a trigger"
+      ),
+      (kind.contains([.row, .truncate]), .featureNotSupported, "TRUNCATE FOR EACH ROW triggers are not supported"),
+      (
+        kind.contains(.instead) && !(kind.contains(.row) && given.condition.isEmpty && given.columns.isEmpty),
+        .featureNotSupported, "INSTEAD OF triggers must be FOR EACH ROW, without WHEN and columns"
+      ),
+      (
+        hasTables
+          && (kind.events.count > 1 || kind.contains(.truncate) || !given.columns.isEmpty
+            || kind.contains(.row) && (table.partition != nil || table.partitioning != nil)),
+        .featureNotSupported,
+        "transition tables need a trigger for one event without columns, and on partitions one for statements"
+      ),
+      (
+        hasTables && (kind.contains(.before) || given.oldTable == given.newTable), .invalidObjectDefinition,
+        "transition tables need an AFTER trigger, and different names"
+      ),
+      (function.result != .trigger, .invalidObjectDefinition, "function \(function.name) must return type trigger"),
+      (
+        given.columns.contains { table.columnNumber($0) == nil }, .undefinedColumn,
+        "UPDATE OF names a column that relation \"\(table.name)\" does not have"
+      ),
+    ]
+    if let (_, state, message) = faults.first(where: \.0) { throw SQLError(state, message) }
+    try session.catalog.check(.execute, on: function.id)
+    let condition = try planner.condition(
+      given.condition, on: table,
+      rows: kind.contains(.row)
+        ? [kind.contains(.insert) ? nil : "old", kind.contains(.delete) ? nil : "new"].compactMap { $0 } : [])
+    var trigger = Trigger(kind, functionID: function.id)
+    (trigger.arguments, trigger.columns, trigger.condition, trigger.oldTable, trigger.newTable) = (
+      given.arguments, given.columns, condition.text, given.oldTable, given.newTable
+    )
+    (trigger.isConstraint, trigger.isDeferrable, trigger.isDeferred) = (
+      given.isConstraint, given.isDeferrable, given.isDeferred
+    )
+    var attachment = Attachment(of: table.id, name: name, .trigger(trigger))
+    (attachment.columns, attachment.dependencies) = (
+      given.columns + condition.columns, [function.id] + condition.dependencies
+    )
+    if given.orReplace, let known = session.image.attachment("trigger", named: name, of: table.id) {
+      attachment.id = known.id
+    }
+    return attachment
+  }
+}

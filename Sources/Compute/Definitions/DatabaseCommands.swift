@@ -1,0 +1,116 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// CREATE, ALTER and DROP DATABASE.
+@LoopActor
+struct DatabaseCommands {
+  let session: ComputeSession
+
+  /// Databases that PostgreSQL copies and that are empty.
+  private static let emptyTemplates = ["template0", "template1"]
+
+  func create(_ name: String, _ options: [DefinitionOption], text: String) async throws(SQLError) {
+    try refuseBlock("CREATE DATABASE")
+    try checkMayCreate("create")
+    var owner = session.roleID
+    for option in options {
+      let value = option.value.text
+      let place = text.characterPosition(of: option.location)
+      switch option.name {
+      case "owner": owner = try session.definitions.owner(value)
+      case "template": try checkTemplate(value, at: place)
+      case "encoding":
+        guard ["utf8", "utf-8", "unicode", "6", ""].contains(value.lowercased()) else {
+          throw SQLError(
+            .featureNotSupported, "encoding \"\(value)\" is not supported", hint: "Use UTF8.", position: place)
+        }
+      // Text is always ordered by code point.
+      case "locale", "lc_collate", "lc_ctype", "locale_provider", "icu_locale", "strategy", "tablespace",
+        "connection_limit", "allow_connections", "is_template":
+        break
+      default:
+        throw SQLError(.syntaxError, "option \"\(option.name)\" not recognized", position: place)
+      }
+    }
+    try await session.append([.createDatabase(name: name, ownerID: owner)])
+  }
+
+  private func checkMayCreate(_ verb: String) throws(SQLError) {
+    guard session.isSuperuser || session.image.roles[session.roleID]?.canCreateDatabase == true else {
+      throw SQLError(.insufficientPrivilege, "permission denied to \(verb) database")
+    }
+  }
+
+  func alter(_ statement: AlterObjectStatement) async throws(SQLError) {
+    let database = try named(statement.name.name)
+    try session.catalog.checkOwner(database.ownerID, "database", database.name)
+    let change: ObjectChange
+    switch statement.change {
+    case .owner(let role):
+      try checkMayCreate("change owner of")
+      change = .owner(try session.definitions.owner(role))
+    case .name(let name):
+      try checkMayCreate("rename")
+      try checkUnused(database, "rename")
+      change = .name(name)
+    default: throw SQLError(.featureNotSupported, "this change of a database is not supported")
+    }
+    try await session.append([.alterObject(database.id, change)])
+  }
+
+  func named(_ name: String) throws(SQLError) -> DatabaseDefinition {
+    guard let database = session.image.database(named: name) else {
+      throw SQLError(.invalidCatalogName, "database \"\(name)\" does not exist")
+    }
+    return database
+  }
+
+  private func checkTemplate(_ name: String, at place: Int?) throws(SQLError) {
+    guard !Self.emptyTemplates.contains(name), !name.isEmpty else { return }
+    let image = session.services.metadata.image
+    guard let template = session.image.database(named: name) else {
+      throw SQLError(.invalidCatalogName, "template database \"\(name)\" does not exist")
+    }
+    let seen = image.seen(from: template.id, temporarySchema: nil)
+    guard !image.relationNames.keys.contains(where: { seen.schemas[$0.schemaID] != nil }) else {
+      throw SQLError(
+        .featureNotSupported, "copying a database with tables is not supported",
+        hint: "Create an empty one and restore a dump into it.", position: place)
+    }
+  }
+
+  func drop(_ statement: DropStatement) async throws(SQLError) {
+    let name = statement.names.first?.last ?? ""
+    try refuseBlock("DROP DATABASE")
+    guard let database = session.image.database(named: name) else {
+      let message = "database \"\(name)\" does not exist"
+      guard statement.ifExists else { throw SQLError(.invalidCatalogName, message) }
+      return session.report(.skipped(.invalidCatalogName, message + ", skipping"))
+    }
+    try session.catalog.checkOwner(database.ownerID, "database", name)
+    try checkUnused(database, "drop")
+    try await session.append([.dropDatabase(database.id)])
+  }
+
+  private func checkUnused(_ database: DatabaseDefinition, _ verb: String) throws(SQLError) {
+    guard database.id != session.databaseID else {
+      throw SQLError(.objectInUse, "cannot \(verb) the currently open database")
+    }
+    let others = session.services.databaseSessions[database.id, default: 0]
+    guard others == 0 else {
+      throw SQLError(
+        .objectInUse, "database \"\(database.name)\" is being accessed by other users",
+        detail: others == 1
+          ? "There is 1 other session using the database." : "There are \(others) other sessions using the database.")
+    }
+  }
+
+  private func refuseBlock(_ command: String) throws(SQLError) {
+    guard session.isInBlock else { return }
+    throw SQLError(.activeSQLTransaction, "\(command) cannot run inside a transaction block")
+  }
+}

@@ -1,0 +1,110 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+import TabletSQL
+
+/// ALTER … RENAME, SET SCHEMA and OWNER TO.
+extension DefinitionCommands {
+  func alterObject(
+    _ statement: AlterObjectStatement, text: String, _ scope: StatementScope
+  ) async throws(SQLError) {
+    if statement.kind == .schema { return try await alterSchema(statement) }
+    if statement.kind == .database { return try await DatabaseCommands(session: session).alter(statement) }
+    let name = statement.name
+    guard let relation = try session.catalog.optionalRelation(name) else {
+      if let schema = name.schema, session.image.schema(named: schema) == nil {
+        guard statement.ifExists else {
+          throw SQLError(.invalidSchemaName, "schema \"\(schema)\" does not exist")
+        }
+      }
+      let message = "relation \"\((name.schema.map { $0 + "." } ?? "") + name.name)\" does not exist"
+      guard statement.ifExists else {
+        throw SQLError(.undefinedTable, message, position: text.characterPosition(of: name.location))
+      }
+      return session.report(.skipped(.undefinedTable, message + ", skipping"))
+    }
+    try checkKind(relation, statement)
+    switch statement.change {
+    case .columnName(let column, let newName): try await renameColumn(column, newName, of: relation, text, scope)
+    case .constraintName(let constraint, let newName):
+      let isValid = session.image.option(OptionName.notValid + constraint, of: relation.id) == nil
+      try await session.append(
+        [.alterTable(relation.id, [.renameConstraint(constraint, to: newName)])]
+          + session.image.marking(check: newName, of: relation.id, isValid: isValid))
+    case .name(let newName): try await change(relation, .name(newName))
+    case .schema(let schema):
+      try await change(
+        relation, .schema(try session.catalog.allowedSchema(RelationName(schema: schema, name: name.name)).id))
+    case .owner(let role): try await change(relation, .owner(try owner(role)))
+    }
+  }
+
+  /// A role to which the session may give objects.
+  func owner(_ name: String) throws(SQLError) -> ObjectID {
+    let role = try RoleCommands(session: session).grantee(name)
+    guard session.image.isMember(session.roleID, of: role.id) else {
+      throw SQLError(.insufficientPrivilege, "must be member of role \"\(name)\"")
+    }
+    return role.id
+  }
+
+  /// ALTER TABLE takes views, indexes and sequences too, as long as it does what they allow.
+  private func checkKind(_ relation: Relation, _ statement: AlterObjectStatement) throws(SQLError) {
+
+    let article = statement.kind == .index ? "an" : "a"
+    guard statement.kind.rawValue == relation.kindWords || statement.kind == .table else {
+      throw SQLError(.wrongObjectType, "\"\(relation.name)\" is not \(article) \(statement.kind.rawValue)")
+    }
+    try session.catalog.checkOwner(of: relation)
+  }
+
+  private func alterSchema(_ statement: AlterObjectStatement) async throws(SQLError) {
+    let schema = try session.catalog.schema(statement.name.name)
+    try session.catalog.checkOwner(schema.ownerID, "schema", schema.name)
+    switch statement.change {
+    case .name(let name): try await append(.alterObject(schema.id, .name(name)))
+    case .owner(let role): try await append(.alterObject(schema.id, .owner(try owner(role))))
+    default: throw SQLError(.featureNotSupported, "this change of a schema is not supported")
+    }
+  }
+
+  private func change(_ relation: Relation, _ change: ObjectChange) async throws(SQLError) {
+    try await append(.alterObject(relation.id, change))
+  }
+
+  /// Records a command, with new texts for the views that know relations by the names that they have lost.
+  private func append(_ command: Command) async throws(SQLError) {
+    let before = session.image
+    var commands = [command]
+    let after = try before.foreseeing(commands, by: session.user)
+    let planner = session.alterationPlanner(after)
+    let changed = { (id: ObjectID) in
+      guard let old = before.relation(id), let new = after.relation(id) else { return false }
+      return old.name != new.name || before.schemas[old.schemaID]?.name != after.schemas[new.schemaID]?.name
+    }
+    for view in before.viewsOfBothKinds where view.dependencies.contains(where: changed) {
+      let query = try planner.query(of: view, writtenFor: before, columns: [:])
+      guard query != view.query else { continue }
+      // Before the rename, which itself rewrites the names in the query's literals.
+      commands.insert(view.replacement(query), at: commands.count - 1)
+    }
+    try await session.append(commands)
+  }
+
+  private func renameColumn(
+    _ column: String, _ newName: String, of relation: Relation, _ text: String, _ scope: StatementScope
+  ) async throws(SQLError) {
+    guard case .table(let table) = relation else {
+      throw SQLError(.featureNotSupported, "renaming columns of a \(relation.kindName) is not supported")
+    }
+    try await session.awaitSchemaChange(of: table.id, scope)
+    try await session.lockForDefinition([table.id])
+    let alteration = TableAlteration(self, table.id, text: text, scope)
+    try alteration.renameColumn(column, to: newName)
+    try await alteration.record()
+  }
+}

@@ -1,0 +1,125 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+import SystemCatalog
+
+/// DROP.
+extension DefinitionCommands {
+  func drop(_ statement: DropStatement) async throws(SQLError) {
+    switch statement.kind {
+    case .table, .index, .sequence, .view, .materializedView: try await dropRelations(statement)
+    case .schema: try await dropSchemas(statement)
+    case .database: try await DatabaseCommands(session: session).drop(statement)
+    case .type, .domain: try await TypeCommands(session: session).drop(statement)
+    case .installedExtension: try await TypeCommands(session: session).dropExtensions(statement)
+    case .other:
+      throw SQLError(.featureNotSupported, "DROP \(statement.kind.words.uppercased()) is not supported")
+    }
+  }
+
+  private func dropRelations(_ statement: DropStatement) async throws(SQLError) {
+    var ids: [ObjectID] = []
+    for name in statement.names {
+      guard let id = try dropped(name, statement) else { continue }
+      if !ids.contains(id) { ids.append(id) }
+    }
+    guard !ids.isEmpty else { return }
+    let isCascade = statement.isCascade
+    try checkDefaults(without: ids, statement)
+    switch statement.kind {
+    case .table: try await session.append([.dropTables(ids, isCascade: isCascade)])
+    case .index: try await session.append([.dropIndexes(ids, isCascade: isCascade)])
+    case .sequence: try await session.append([.dropSequences(ids, isCascade: isCascade)])
+    case .materializedView: try await session.append([.materializedView(.drop(ids, isCascade: isCascade))])
+    default: try await session.append([.dropViews(ids, isCascade: isCascade)])
+    }
+  }
+
+  /// The object to drop; nil if it does not exist and IF EXISTS was given.
+  private func dropped(_ words: QualifiedName, _ statement: DropStatement) throws(SQLError) -> ObjectID? {
+    let kind = statement.kind.words
+    let name = RelationName(
+      catalog: words.count > 2 ? words[words.count - 3] : nil, schema: words.count > 1 ? words[words.count - 2] : nil,
+      name: words.last ?? "")
+    if let schemaName = name.schema, session.image.schema(named: schemaName) == nil {
+      let message = "schema \"\(schemaName)\" does not exist"
+      guard statement.ifExists else { throw SQLError(.invalidSchemaName, message) }
+      session.report(.skipped(.invalidSchemaName, message + ", skipping"))
+      return nil
+    }
+    guard let relation = try session.catalog.optionalRelation(name) else {
+      let message = "\(kind) \"\(words.joined(separator: "."))\" does not exist"
+      let state: SQLState = statement.kind == .index ? .undefinedObject : .undefinedTable
+      guard statement.ifExists else { throw SQLError(state, message) }
+      session.report(.skipped(state, message + ", skipping"))
+      return nil
+    }
+    let isMaterialized = session.image.materializedViews[relation.id] != nil
+    switch (relation, statement.kind) {
+    case (.table, .table) where !isMaterialized, (.table, .materializedView) where isMaterialized, (.index, .index),
+      (.sequence, .sequence), (.view, .view):
+      try session.catalog.checkOwner(of: relation, kind: kind)
+      return relation.id
+    default:
+      let actual = isMaterialized ? "materialized view" : relation.kindWords
+      throw SQLError(
+        .wrongObjectType, "\"\(name.name)\" is not \(Self.article(kind)) \(kind)",
+        hint: "Use DROP \(actual.uppercased()) to remove \(Self.article(actual)) \(actual).")
+    }
+  }
+
+  /// Throws 2BP01 if a column's default calls a dropped sequence. (The metadata checks sequences that a column owns.)
+  private func checkDefaults(without ids: [ObjectID], _ statement: DropStatement) throws(SQLError) {
+    let sequences = Set(
+      ids.filter { session.image.sequences[$0] != nil }
+        + session.image.sequences.values.filter { $0.ownerTableID.map(ids.contains) == true }.map(\.id))
+    guard !sequences.isEmpty else { return }
+    for (user, id) in CatalogDependencies(session.catalogView).relationsOfDomainsAndRoutines()
+    where sequences.contains(id) && !statement.isCascade {
+      let (image, name) = (session.image, session.image.sequences[id]?.name ?? "")
+      let subject = image.types[user].map { "type \($0.name)" } ?? "function \(image.functions[user]?.signature ?? "")"
+      throw SQLError(
+        .dependentObjectsStillExist, "cannot drop sequence \(name) because other objects depend on it",
+        detail: "\(subject) depends on sequence \(name)", hint: "Drop that object, or its default, first.")
+    }
+    let users = session.planner().defaults(calling: sequences).filter { !ids.contains($0.table.id) }
+    guard let first = users.first else { return }
+    let names = first.sequences.sorted().compactMap { session.image.sequences[$0]?.name }
+    if statement.isCascade {
+      throw SQLError(
+        .featureNotSupported,
+        "dropping the default of column \(first.column) of table \(first.table.name) by CASCADE is not "
+          + "supported", detail: "The default calls sequence \(names.joined(separator: ", ")).")
+    }
+    let target = statement.names.count == 1 ? "\(statement.kind.words) \(statement.names[0].last ?? "")" : nil
+    throw SQLError(
+      .dependentObjectsStillExist,
+      target.map { "cannot drop \($0) because other objects depend on it" }
+        ?? "cannot drop desired object(s) because other objects depend on them",
+      detail: users.flatMap { user in
+        user.sequences.sorted().compactMap { session.image.sequences[$0]?.name }.map {
+          "default value for column \(user.column) of table \(user.table.name) depends on sequence \($0)"
+        }
+      }.joined(separator: "\n"), hint: "Use DROP ... CASCADE to drop the dependent objects too.")
+  }
+
+  private static func article(_ word: String) -> String { word == "index" ? "an" : "a" }
+
+  private func dropSchemas(_ statement: DropStatement) async throws(SQLError) {
+    for words in statement.names {
+      let name = words.last ?? ""
+      guard let schema = session.image.schema(named: name) else {
+        let message = "schema \"\(name)\" does not exist"
+        guard statement.ifExists else { throw SQLError(.invalidSchemaName, message) }
+        session.report(.skipped(.invalidSchemaName, message + ", skipping"))
+        continue
+      }
+      try session.catalog.checkOwner(schema.ownerID, "schema", name)
+      try await session.append([.dropSchema(schema.id, isCascade: statement.isCascade)])
+    }
+  }
+}

@@ -1,0 +1,65 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLTypes
+import SessionModel
+import TabletSQL
+
+/// CREATE INDEX on a table that has rows.
+extension DefinitionCommands {
+  /// Looks for rows that a new index cannot hold: a tablet with such a row would stop taking writes. Misses rows that are
+  /// written between this check and the creation of the index.
+  ///
+  /// - Throws: the error of an expression; 23505 if two rows agree in the whole key of a unique index.
+  func checkRows(for draft: IndexDraft, in table: TableDefinition, _ scope: StatementScope) async throws(SQLError) {
+    guard draft.mayRefuseRows, !session.isNew(table.id) else { return }
+    let (parts, rows) = (draft.parts, session.image.sqlName(of: table))
+    let trial = IndexTrial(table: table, parts: parts, condition: draft.options.condition?.expression)
+    if draft.hasExpressions { _ = try await session.queries.rows(ofOwn: trial.evaluation(in: rows), [], scope) }
+    guard draft.isUnique else { return }
+    // An index without the partition key will be refused anyway.
+    if let partitioning = table.partitioning, !Set(partitioning.columns).isSubset(of: parts.map(\.column)) { return }
+    let found = try await session.queries.rows(ofOwn: trial.duplicate(in: rows), [], scope)
+    guard found.rowCount > 0 else { return }
+    let index = draft.name ?? ([table.name] + table.indexColumnNames(parts) + ["idx"]).joined(separator: "_")
+    throw trial.error(Array(found[0]), index: index, session.image, session.conversionContext)
+  }
+}
+
+extension IndexDraft {
+  fileprivate var hasExpressions: Bool { options.condition != nil || parts.contains { $0.expression != nil } }
+  var mayRefuseRows: Bool { isUnique || hasExpressions }
+}
+
+/// The queries that try an index on rows, which they read from `rows`: what stands in FROM.
+struct IndexTrial {
+  var table: TableDefinition
+  var parts: [IndexDefinition.Part]
+  /// Of a partial index.
+  var condition: String?
+
+  /// Computes its expressions for all rows, which may fail.
+  func evaluation(in rows: String) -> String {
+    let counts = ["*"] + parts.compactMap { $0.expression.map { "(\($0.expression))" } }
+    return "SELECT \(counts.map { "count(\($0))" }.joined(separator: ", ")) FROM \(rows) WHERE (\(condition ?? "true"))"
+  }
+
+  /// Gives the first key that two rows have, or no row.
+  func duplicate(in rows: String) -> String {
+    let names = parts.map { part in
+      part.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.columns[part.column - 1].name)
+    }
+    let list = names.joined(separator: ", ")
+    let tests = names.map(NullTest.isNotNull) + (condition.map { ["(\($0))"] } ?? [])
+    return
+      "SELECT \(list) FROM \(rows) WHERE \(tests.joined(separator: " AND ")) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
+  }
+
+  func error(_ key: [StoredValue], index: String, _ image: Image, _ context: ConversionContext) -> SQLError {
+    SQLError(
+      .uniqueViolation, "could not create unique index \"\(index)\"",
+      detail: "\(ViolationDetail(table: table, image: image, context: context).key(parts, key)) is duplicated.",
+      schema: image.schemas[table.schemaID]?.name, table: table.name, constraint: index)
+  }
+}

@@ -1,0 +1,146 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// Sequences and views.
+extension DefinitionCommands {
+  func createSequence(_ statement: CreateSequenceStatement, text: String) async throws(SQLError) {
+    let schema = try await session.temporaryObjects.creationSchema(
+      statement.name, isTemporary: statement.isTemporary)
+    if session.image.relation(named: statement.name.name, in: schema.id) != nil {
+      let message = "relation \"\(statement.name.name)\" already exists"
+      guard statement.ifNotExists else { throw SQLError(.duplicateTable, message) }
+      session.report(.skipped(.duplicateTable, message + ", skipping"))
+      return
+    }
+    let options = try sequenceOptions(statement.options, text: text)
+    try await session.append([
+      .createSequence(
+        SequenceDraft(schemaID: schema.id, name: statement.name.name, ownerID: session.roleID, options: options))
+    ])
+  }
+
+  func alterSequence(
+    _ name: RelationName, ifExists: Bool, _ options: [DefinitionOption], text: String
+  ) async throws(SQLError) {
+    guard let found = try session.catalog.optionalRelation(name) else {
+      let message = "relation \"\(name.name)\" does not exist"
+      guard ifExists else { throw SQLError(.undefinedTable, message) }
+      session.report(.skipped(.undefinedTable, message + ", skipping"))
+      return
+    }
+    guard case .sequence(let sequence) = found else {
+      throw SQLError(.wrongObjectType, "\"\(name.name)\" is not a sequence")
+    }
+    try session.catalog.checkOwner(of: .sequence(sequence))
+    try await session.append([.alterSequence(sequence.id, try sequenceOptions(options, text: text))])
+  }
+
+  /// The options of CREATE and ALTER SEQUENCE, and of identity columns.
+  func sequenceOptions(_ options: [DefinitionOption], text: String) throws(SQLError) -> SequenceOptions {
+    var result = SequenceOptions()
+    var seen: Set<String> = []
+    for option in options {
+      guard seen.insert(option.name).inserted else {
+        throw SQLError(
+          .syntaxError, "conflicting or redundant options", position: text.characterPosition(of: option.location))
+      }
+      switch option.name {
+      case "as":
+        guard case .name(let words) = option.value, let word = words.last, let type = SQLType.named(word),
+          [SQLType.int2, .int4, .int8].contains(type)
+        else {
+          throw SQLError(.invalidParameterValue, "sequence type must be smallint, integer, or bigint")
+        }
+        result.type = type
+      case "increment": result.increment = try integer(option)
+      case "minvalue": result.minimum = option.value == .none ? .standard : .value(try integer(option))
+      case "maxvalue": result.maximum = option.value == .none ? .standard : .value(try integer(option))
+      case "start": result.start = try integer(option)
+      case "restart": result.restart = option.value == .none ? .atStart : .at(try integer(option))
+      case "cache": result.cache = try integer(option)
+      case "cycle":
+        if case .boolean(let flag) = option.value { result.isCycle = flag }
+      case "owned_by": result.owner = try owner(option)
+      default:
+        throw SQLError(
+          .featureNotSupported, "sequence option \"\(option.name)\" is not supported",
+          position: text.characterPosition(of: option.location))
+      }
+    }
+    return result
+  }
+
+  private func integer(_ option: DefinitionOption) throws(SQLError) -> Int64 {
+    switch option.value {
+    case .integer(let number): return number
+    case .decimal(let text):
+      guard let number = Int64(text) else {
+        throw SQLError(.numericValueOutOfRange, "value \"\(text)\" is out of range for type bigint")
+      }
+      return number
+    default: throw SQLError(.syntaxError, "\(option.name) requires a numeric value")
+    }
+  }
+
+  private func owner(_ option: DefinitionOption) throws(SQLError) -> SequenceOptions.Owner {
+    guard case .names(let words) = option.value else {
+      throw SQLError(.syntaxError, "invalid OWNED BY option")
+    }
+    if words == ["none"] { return .none }
+    guard words.count >= 2, let column = words.last else {
+      throw SQLError(
+        .syntaxError, "invalid OWNED BY option", hint: "Specify OWNED BY table.column or OWNED BY NONE.")
+    }
+    let name = RelationName(schema: words.count > 2 ? words[words.count - 3] : nil, name: words[words.count - 2])
+    let table = try session.catalog.table(name)
+    guard let number = table.columnNumber(column) else {
+      throw SQLError(.undefinedColumn, "column \"\(column)\" of relation \"\(table.name)\" does not exist")
+    }
+    return .column(table.id, number: number)
+  }
+
+  // MARK: Views
+
+  func createView(_ statement: CreateViewStatement, text: String) async throws(SQLError) {
+    var schema = try await session.temporaryObjects.creationSchema(
+      statement.name, isTemporary: statement.isTemporary)
+    if schema.session == nil, statement.name.schema == nil, try readsTemporaryObjects(statement.query, text: text) {
+      session.report(
+        .skipped(.successfulCompletion, "view \"\(statement.name.name)\" will be a temporary view"))
+      schema = try await session.temporaryObjects.schema()
+    }
+    if let existing = session.image.relation(named: statement.name.name, in: schema.id) {
+      guard statement.orReplace, case .view(let view) = existing else {
+        if statement.orReplace { throw SQLError(.wrongObjectType, "\"\(statement.name.name)\" is not a view") }
+        throw SQLError(.duplicateTable, "relation \"\(statement.name.name)\" already exists")
+      }
+      try session.catalog.checkOwner(of: .view(view))
+    }
+    let planner = session.planner()
+    try session.catalog.checkAccess(
+      planner.analyze(.select(statement.query), text: text, parameterTypes: []).dependencies)
+    let view = try planner.view(statement.query, columnNames: statement.columnNames, text: text)
+    let draft = ViewDraft(
+      schemaID: schema.id, name: statement.name.name, ownerID: session.roleID,
+      query: try session.alterationPlanner(session.image).qualified(statement.queryText),
+      columns: view.columns, dependencies: view.dependencies)
+    let options = try AttachmentCommands(session: session).options(
+      statement.options, ofView: session.image.relation(named: draft.name, in: schema.id)?.id, keepsOthers: false)
+    try await session.append([.createView(draft, orReplace: statement.orReplace)] + options)
+  }
+
+  /// Whether a view's query depends on a temporary object, with which the view has to go.
+  private func readsTemporaryObjects(_ query: SelectStatement, text: String) throws(SQLError) -> Bool {
+    guard session.temporary.schemaID != nil else { return false }
+    let dependencies = try session.planner().analyze(.select(query), text: text, parameterTypes: []).dependencies
+    let schemas =
+      dependencies.tables.keys.compactMap { session.image.tables[$0]?.schemaID }
+      + dependencies.views.values.map(\.schemaID)
+    return schemas.contains { $0 == session.temporary.schemaID }
+  }
+}

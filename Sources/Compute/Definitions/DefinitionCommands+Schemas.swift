@@ -1,0 +1,98 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// CREATE SCHEMA, and commands that have nothing to do here beyond looking at names.
+extension DefinitionCommands {
+  func createSchema(
+    _ statement: CreateSchemaStatement, text: String, _ scope: StatementScope
+  ) async throws(SQLError) {
+    let name = statement.name.isEmpty ? session.user : statement.name
+    guard !name.hasPrefix("pg_") else {
+      throw SQLError(
+        .reservedName, "unacceptable schema name \"\(name)\"",
+        detail: "The prefix \"pg_\" is reserved for system schemas.")
+    }
+    if statement.ifNotExists, session.image.schema(named: name) != nil {
+      session.report(.skipped(.duplicateSchema, "schema \"\(name)\" already exists, skipping"))
+      return
+    }
+    try session.catalog.check(.create, on: session.databaseID)
+    let owner = try statement.owner.map { (role) throws(SQLError) in try self.owner(role) } ?? session.roleID
+    let command = Command.createSchema(name: name, ownerID: owner, databaseID: session.otherDatabaseID)
+    guard !statement.elements.isEmpty else {
+      try await session.append([command])
+      return
+    }
+    try await session.atomically { () throws(SQLError) in
+      try await session.append([command])
+      let settings = session.settings
+      defer { session.settings = settings }
+      let path = (["\"\(name)\""] + [settings.known("search_path")].filter { !$0.isEmpty }).joined(separator: ", ")
+      try session.settings.set("search_path", to: path, isLocal: true, isInTransaction: true)
+      for element in statement.elements.sorted(by: { $0.place < $1.place }) {
+        try checkSchema(of: element, is: name)
+        let part = PreparedCommand(text: text, tree: element)
+        _ = try await define(element, part, session.definitionName, scope)
+      }
+    }
+  }
+
+  private func checkSchema(of element: Statement, is name: String) throws(SQLError) {
+    let schema: String?
+    switch element {
+    case .createTable(let statement): schema = statement.name.schema
+    case .createView(let statement): schema = statement.name.schema
+    case .createSequence(let statement): schema = statement.name.schema
+    default: schema = nil
+    }
+    guard let schema, schema != name else { return }
+    throw SQLError(
+      .invalidSchemaDefinition,
+      "CREATE specifies a schema (\(schema)) different from the one being created (\(name))")
+  }
+
+  /// CLUSTER and REINDEX.
+  func reorganize(_ statement: ReorganizeStatement) throws(SQLError) {
+    switch statement.object {
+    case .table(let name):
+      let table = try session.catalog.table(name)
+      try session.catalog.checkOwner(of: .table(table))
+      guard let index = statement.index, !session.image.indexes(of: table.id).contains(where: { $0.name == index })
+      else { return }
+      throw SQLError(.undefinedObject, "index \"\(index)\" for table \"\(table.name)\" does not exist")
+    case .index(let name):
+      guard case .index = try session.catalog.relation(name) else {
+        throw SQLError(.wrongObjectType, "\"\(name.name)\" is not an index")
+      }
+    case .schema(let name): _ = try session.catalog.schema(name)
+    case .database(let name):
+      guard name.isEmpty || name == session.database else {
+        throw SQLError(.featureNotSupported, "can only reindex the currently open database")
+      }
+    case .everything: break
+    }
+    switch statement.object {
+    case .table, .index: return
+    case .schema, .database, .everything:
+      guard session.isInBlock else { return }
+      throw SQLError(.activeSQLTransaction, "\(statement.command) cannot run inside a transaction block")
+    }
+  }
+}
+
+extension Statement {
+  /// Its place among the elements of CREATE SCHEMA, which may be given in any order.
+  fileprivate var place: Int {
+    switch self {
+    case .createSequence: 0
+    case .createTable: 1
+    case .createView: 2
+    case .createIndex: 3
+    default: 4
+    }
+  }
+}

@@ -1,0 +1,217 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLRoutines
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// CREATE TABLE AS, SELECT INTO, and LIKE in CREATE TABLE.
+extension DefinitionCommands {
+  /// Returns the command's tag, with the number of rows.
+  func createTableAs(
+    _ statement: CreateTableAsStatement, text: String, _ scope: StatementScope
+  ) async throws(SQLError) -> String {
+    let name = statement.name.name
+    let tag = statement.viewQuery == nil ? "CREATE TABLE AS" : "CREATE MATERIALIZED VIEW"
+    let schema = try await session.temporaryObjects.creationSchema(
+      statement.name, isTemporary: statement.isTemporary)
+    if session.image.relation(named: name, in: schema.id) != nil {
+      let message = "relation \"\(name)\" already exists"
+      guard statement.ifNotExists else { throw SQLError(.duplicateTable, message) }
+      session.report(.skipped(.duplicateTable, message + ", skipping"))
+      return tag
+    }
+    let query: PreparedCommand
+    var parameters: [StoredValue] = []
+    switch statement.source {
+    case .query(let select):
+      let analyzed = try await session.plans.plan(.select(select), text: text, declaredTypes: [])
+      query = PreparedCommand(
+        text: text, tree: .select(select), parameterTypes: analyzed.parameterTypes, columns: analyzed.resultColumns)
+    case .execute(let prepared, let arguments):
+      query = try session.preparedStatements.command(prepared)
+      parameters = try await session.expressions.scalarValues(arguments, query.parameterTypes, text: text)
+    }
+    guard case .select(let select)? = query.tree else {
+      throw SQLError(.wrongObjectType, "prepared statement is not a SELECT")
+    }
+    var draft = TableDraft(schemaID: schema.id, name: name, ownerID: session.roleID, columns: [])
+    try apply(
+      statement.options.filter { statement.viewQuery == nil || $0.name != ContinuousPlan.option }, to: &draft,
+      isPartition: false, text: text)
+    draft.columns = try columns(of: query.columns ?? [], names: statement.columnNames)
+    let creation = try creation(of: draft, statement, select, text: text)
+    let events = try await appendTried([creation], relation: name)
+    guard let id = events.createdTable else { throw SQLError(.internalError, "the table was not created") }
+    remember(id, statement.onCommit)
+    guard statement.isFilled else { return tag }
+    do {
+      let insert = InsertStatement(table: RelationName(schema: schema.name, name: name), source: .query(select))
+      session.filledView = id
+      defer { session.filledView = nil }
+      let rows = try await fill(insert, query, parameters, scope)
+      if statement.viewQuery != nil { try await noteRefresh(of: id, isFilled: true) }
+      return "SELECT \(rows)"
+    } catch {
+      let isView = statement.viewQuery != nil
+      _ = try? await session.append([
+        isView ? .materializedView(.drop([id], isCascade: false)) : .dropTables([id], isCascade: false)
+      ])
+      throw error
+    }
+  }
+
+  private func columns(of columns: [ResultColumn], names: [String]) throws(SQLError) -> [ColumnDraft] {
+    guard names.count <= columns.count else { throw SQLError(.syntaxError, "too many column names were specified") }
+    guard !columns.isEmpty else {
+      throw SQLError(.featureNotSupported, "tables without columns are not supported")
+    }
+    var drafts: [ColumnDraft] = []
+    for (place, column) in columns.enumerated() {
+      let name = place < names.count ? names[place] : column.name
+      let type = column.type.oid == SQLType.unknown.oid ? .text : column.type
+      guard type.isStorable else {
+        throw SQLError(
+          .featureNotSupported, "columns of type \(type.displayName) are not supported", column: name)
+      }
+      guard !drafts.contains(where: { $0.name == name }) else {
+        throw SQLError(.duplicateColumn, "column \"\(name)\" specified more than once")
+      }
+      drafts.append(ColumnDraft(name: name, type: type))
+    }
+    return drafts
+  }
+
+  func fill(
+    _ insert: InsertStatement, _ query: PreparedCommand, _ parameters: [StoredValue], _ scope: StatementScope
+  ) async throws(SQLError) -> Int {
+    let tree = Statement.insert(insert)
+    let types = query.parameterTypes.map(\.oid)
+    let analyzed = try await session.plans.plan(tree, text: query.text, declaredTypes: types)
+    let command = PreparedCommand(
+      text: query.text, tree: tree, declaredTypes: types, parameterTypes: analyzed.parameterTypes,
+      analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
+    session.transactions.beginImplicitly()
+    let result = try await session.runPlanned(
+      command, tree, parameters.isEmpty ? session.routines.statement?.values ?? [] : parameters, scope,
+      endsTransaction: false)
+    guard case .done(.inserted(let rows, _)) = result else {
+      throw SQLError(.internalError, "the rows were not inserted")
+    }
+    return rows
+  }
+
+  /// Notes what becomes of a temporary table at the end of a transaction.
+  func remember(_ id: ObjectID, _ action: OnCommitAction) {
+    if action != .preserveRows { session.temporary.onCommit[id] = action }
+  }
+
+  // MARK: LIKE
+
+  /// Adds what a new table takes from others.
+  ///
+  /// - Returns: what can only be created when the table exists.
+  func copy(_ likes: [LikeClause], to draft: inout TableDraft, text: String) throws(SQLError) -> TableParts {
+    var parts = TableParts()
+    for like in likes.reversed() {
+      let source = try session.catalog.table(like.table, text: text)
+      try session.catalog.check(.select, on: source.id)
+      var columns: [ColumnDraft] = []
+      for column in source.columns {
+        var copy = ColumnDraft(name: column.name, type: column.type, isNotNull: column.isNotNull)
+        if column.identity == nil, like.inclusions.contains(column.isGenerated ? .generated : .defaults) {
+          copy.defaultExpression = column.defaultExpression
+          copy.isGenerated = column.isGenerated
+        }
+        if let identity = column.identity, like.inclusions.contains(.identity),
+          let sequence = column.sequenceID.flatMap({ session.image.sequences[$0] })
+        {
+          copy.identity = identity
+          copy.sequence = OwnedSequenceDraft(options: SequenceOptions(copying: sequence))
+        }
+        columns.append(copy)
+      }
+      draft.columns.insert(contentsOf: columns, at: min(like.place, draft.columns.count))
+      if like.inclusions.contains(.constraints) {
+        draft.checks += source.checks.map {
+          CheckDraft(name: $0.name, column: nil, expression: $0.expression, storageExpression: $0.storageExpression)
+        }
+      }
+      if like.inclusions.contains(.indexes) { copyIndexes(of: source, to: &draft, &parts) }
+      if like.inclusions.contains(.comments) {
+        for (place, column) in source.columns.enumerated() {
+          let number = source.attributeNumber(ofColumn: place + 1)
+          if let comment = session.image.comment(on: source.id, .column(number)) {
+            parts.comments.append((column.name, comment))
+          }
+        }
+      }
+    }
+    return parts
+  }
+
+  private func copyIndexes(of source: TableDefinition, to draft: inout TableDraft, _ parts: inout TableParts) {
+    for index in session.image.indexes(of: source.id) {
+      if let kind = index.constraint {
+        draft.keys.append(KeyDraft(kind: kind, columns: index.parts.map { source.columns[$0.column - 1].name }))
+      } else {
+        parts.indexes.append((index, source))
+      }
+    }
+  }
+
+  /// Creates what `copy` has left.
+  func create(_ parts: TableParts, of id: ObjectID) async throws(SQLError) {
+    guard let table = session.image.tables[id], !parts.indexes.isEmpty || !parts.comments.isEmpty else { return }
+    var commands: [Command] = []
+    for (index, source) in parts.indexes {
+      func number(_ column: Int) -> Int { table.columnNumber(source.columns[column - 1].name) ?? 0 }
+      var options = index.options
+      options.includedColumns = options.includedColumns.map(number)
+      let keys = index.parts.map { part in
+        var part = part
+        if part.expression == nil { part.column = number(part.column) }
+        return part
+      }
+      commands.append(
+        .createIndex(IndexDraft(tableID: id, parts: keys, isUnique: index.isUnique, options: options)))
+    }
+    for (column, comment) in parts.comments {
+      guard let number = table.columnNumber(column) else { continue }
+      commands.append(
+        .setComment(
+          Comment(objectID: id, subject: .column(table.attributeNumber(ofColumn: number)), text: comment)))
+    }
+    try await session.append(commands)
+  }
+}
+
+/// Parts of a new table that need its id.
+struct TableParts {
+  var indexes: [(index: IndexDefinition, source: TableDefinition)] = []
+  var comments: [(column: String, text: String)] = []
+}
+
+extension [Event] {
+  /// The first table that the events create.
+  var createdTable: ObjectID? {
+    for case .tableCreated(let table) in self { return table.id }
+    return nil
+  }
+}
+
+extension SequenceOptions {
+  /// The options of a sequence, for a new one like it.
+  fileprivate init(copying sequence: SequenceDefinition) {
+    self.init()
+    type = sequence.type
+    start = sequence.start
+    increment = sequence.increment
+    minimum = .value(sequence.minimum)
+    maximum = .value(sequence.maximum)
+    cache = sequence.cache
+    isCycle = sequence.isCycle
+  }
+}

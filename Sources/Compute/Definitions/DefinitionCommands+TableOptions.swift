@@ -1,0 +1,64 @@
+import Coordination
+import EventLoop
+import Execution
+import Metadata
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// ALTER TABLE … SET (…), RESET (…).
+extension DefinitionCommands {
+  func alterOptions(
+    of table: TableDefinition, _ statement: AlterTableStatement, text: String
+  ) async throws(SQLError) {
+    var seen: Set<String> = []
+    for option in statement.set + statement.reset where !seen.insert(option.name).inserted {
+      throw SQLError(
+        .invalidParameterValue, "parameter \"\(option.name)\" specified more than once",
+        position: text.characterPosition(of: option.location))
+    }
+    var set: [String: String] = [:]
+    for option in statement.set {
+      set[option.name] = try value(of: option, at: text.characterPosition(of: option.location))
+    }
+    let namesClass = seen.contains(TableDefinition.classOption) || seen.contains(TableDefinition.coldAfterOption)
+    let others = namesClass ? session.image.counterparts(of: table) : []
+    for other in others { try session.catalog.checkOwner(of: .table(other)) }
+    let events = try await session.append([
+      .setTableOptions(table.id, set: set, reset: Set(statement.reset.map(\.name)))
+    ])
+    guard namesClass, !events.isEmpty else { return }
+    if !others.isEmpty {
+      notice(
+        "changed for all \(others.count + 1) tables of table group \"\(session.image.tableGroup(of: table) ?? "")\"")
+    }
+    noteWhatMoves(set)
+  }
+
+  /// The value of a table's option as text.
+  func value(of option: DefinitionOption, at place: Int?) throws(SQLError) -> String {
+    let value = option.value.text
+    let needsValue = !TableDefinition.heapOptions.contains(option.name)
+    guard !value.isEmpty || !needsValue else {
+      throw SQLError(.invalidParameterValue, "parameter \"\(option.name)\" needs a value", position: place)
+    }
+    return value
+  }
+
+  /// If nothing moves the rows automatically, tells the user how to move them.
+  private func noteWhatMoves(_ set: [String: String]) {
+    var named = set[TableDefinition.classOption]
+    if set[TableDefinition.coldAfterOption] != nil { named = ShardClass.cold }
+    if let named, !session.image.hasTaker(ofClass: named) {
+      notice(
+        "there is no shard of class \(named) yet: what belongs there stays where it is",
+        hint: "kunlog shard add --class \(named)")
+    } else if !RebalanceSettings(session.image).isAutomatic {
+      notice("what has to move is moved by kunlog rebalance --apply, as automatic rebalancing is off")
+    }
+  }
+
+  private func notice(_ message: String, hint: String? = nil) {
+    session.report(SQLNotice(severity: .notice, fields: SQLError(.successfulCompletion, message, hint: hint)))
+  }
+}

@@ -1,0 +1,181 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLRoutines
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// Statements that define objects, as commands for the metadata log. In a transaction block they take effect with its
+/// commit (`BlockDefinitions`), except those of roles and databases, which a rollback does not undo.
+@LoopActor
+struct DefinitionCommands {
+  let session: ComputeSession
+
+  /// Longest text of a definition; definitions are planned on the loop.
+  private static let maximumTextBytes = 1 << 20
+
+  /// Runs the statement and returns the command's name.
+  func run(
+    _ tree: Statement, _ command: PreparedCommand, _ scope: StatementScope
+  ) async throws(SQLError) -> String {
+    let name = Self.commandName(tree)
+    try session.transactions.checkWritable(name)
+    guard command.text.utf8.count <= Self.maximumTextBytes else {
+      throw SQLError(
+        .programLimitExceeded, "\(name) is longer than \(Self.maximumTextBytes) bytes")
+    }
+    session.transaction?.hasRun = true
+    session.definitionName = name
+    session.definitionStatement = SchemaStatement(
+      text: command.text, principal: session.user, startedMicroseconds: session.services.clock())
+    defer { session.definitionStatement = nil }
+    return try await session.withoutHolders(scope) { () throws(SQLError) in
+      try await define(tree, command, name, scope)
+    }
+  }
+
+  func define(
+    _ tree: Statement, _ command: PreparedCommand, _ name: String, _ scope: StatementScope
+  ) async throws(SQLError) -> String {
+    switch tree {
+    case .createTable(let statement): try await createTable(statement, text: command.text)
+    case .alterTable(let statement): try await alterTable(statement, text: command.text, scope)
+    case .alterObject(let statement): try await alterObject(statement, text: command.text, scope)
+    case .createIndex(let statement): try await createIndex(statement, text: command.text, scope)
+    case .createSequence(let statement): try await createSequence(statement, text: command.text)
+    case .alterSequence(let name, let ifExists, let options):
+      try await alterSequence(name, ifExists: ifExists, options, text: command.text)
+    case .createView(let statement): try await createView(statement, text: command.text)
+    case .createSchema(let statement): try await createSchema(statement, text: command.text, scope)
+    case .reorganize(let statement): try reorganize(statement)
+    case .refresh(let name, let isFilled): try await refresh(name, isFilled: isFilled, text: command.text, scope)
+    case .createTableAs(let statement): return try await createTableAs(statement, text: command.text, scope)
+    case .type(let statement): try await TypeCommands(session: session).run(statement, text: command.text)
+    case .createExtension(let statement):
+      try await TypeCommands(session: session).createExtension(statement, text: command.text)
+    case .routine(let statement): try await RoutineCommands(session: session).run(statement, text: command.text)
+    case .attachment(let statement): try await AttachmentCommands(session: session).run(statement, text: command.text)
+    case .storeSetting(let role, let database, let change):
+      try await session.settingCommands.store(change, role: role, database: database)
+    case .comment(let statement): try await comment(statement, text: command.text)
+    case .createDatabase(let name, let options):
+      try await DatabaseCommands(session: session).create(name, options, text: command.text)
+    case .drop(let statement): try await drop(statement)
+    case .truncate(let names, let restartIdentity, let isCascade):
+      try await truncate(names, restartIdentity: restartIdentity, isCascade: isCascade, text: command.text)
+    case .createRole(let name, let isUser, let options):
+      try await RoleCommands(session: session).create(name, isUser: isUser, options)
+    case .grant(let statement): try await GrantCommands(session: session).run(statement)
+    case .dropOwned(let names, let isCascade): try await OwnedObjects(of: names, session).drop(isCascade: isCascade)
+    case .reassignOwned(let names, let heir): try await OwnedObjects(of: names, session).reassign(to: heir)
+    case .alterRole(let name, let options): try await RoleCommands(session: session).alter(name, options)
+    case .dropRole(let names, let ifExists):
+      // A role goes at once. So what a query of several statements has dropped before it must be gone too.
+      if session.hasOwnCatalog, session.routines.depth == 0 {
+        try await session.commitImplicitTransaction()
+        session.transactions.beginImplicitly()
+      }
+      try await RoleCommands(session: session).drop(names, ifExists: ifExists)
+    default: throw SQLError(.featureNotSupported, "this statement is not supported")
+    }
+    return name
+  }
+
+  private static func commandName(_ tree: Statement) -> String {
+    switch tree {
+    case .createTable: "CREATE TABLE"
+    case .alterTable(let statement):
+      if case .attachIndex? = statement.actions.first { "ALTER INDEX" } else { "ALTER TABLE" }
+    case .alterObject(let statement): "ALTER \(statement.kind.rawValue.uppercased())"
+    case .createIndex: "CREATE INDEX"
+    case .createSequence: "CREATE SEQUENCE"
+    case .alterSequence: "ALTER SEQUENCE"
+    case .createView: "CREATE VIEW"
+    case .createSchema: "CREATE SCHEMA"
+    case .reorganize(let statement): statement.command
+    case .createTableAs(let statement): statement.viewQuery == nil ? "CREATE TABLE AS" : "CREATE MATERIALIZED VIEW"
+    case .refresh: "REFRESH MATERIALIZED VIEW"
+    case .type(let statement): statement.commandName
+    case .createExtension: "CREATE EXTENSION"
+    case .comment: "COMMENT"
+    case .routine(let statement): statement.commandName
+    case .attachment(let statement): statement.commandName
+    case .storeSetting(let role, let database, _):
+      role != nil ? "ALTER ROLE" : database != nil ? "ALTER DATABASE" : "ALTER SYSTEM"
+    case .createDatabase: "CREATE DATABASE"
+    case .truncate: "TRUNCATE TABLE"
+    case .createRole: "CREATE ROLE"
+    case .alterRole: "ALTER ROLE"
+    case .dropRole: "DROP ROLE"
+    case .grant(let statement): statement.commandName
+    case .dropOwned: "DROP OWNED"
+    case .reassignOwned: "REASSIGN OWNED"
+    case .drop(let statement): "DROP \(statement.kind.words.uppercased())"
+    default: "this statement"
+    }
+  }
+
+  // MARK: TRUNCATE
+
+  private func truncate(
+    _ names: [RelationName], restartIdentity: Bool, isCascade: Bool, text: String
+  ) async throws(SQLError) {
+    var ids: [ObjectID] = []
+    for name in names {
+      let table = try session.catalog.table(name, text: text)
+      try session.catalog.check(.truncate, on: table.id)
+      if !name.includesDescendants, table.partitioning != nil {
+        throw SQLError(.wrongObjectType, "cannot truncate only a partitioned table")
+      }
+      ids.append(table.id)
+    }
+    if isCascade { ids = try referencingTables(ids) }
+    for table in ids.compactMap({ session.image.tables[$0] })
+    where restartIdentity && table.columns.contains(where: { $0.sequenceID != nil }) {
+      try session.catalog.checkOwner(of: .table(table))
+    }
+    let (before, after) = (
+      ids.flatMap { session.triggers.armed(.before, .truncate, on: $0) },
+      ids.flatMap { session.triggers.armed([], .truncate, on: $0) }
+    )
+    // As within a routine, it then takes effect with the commit: a trigger may fail.
+    let levels = before.isEmpty && after.isEmpty ? 0 : 1
+    session.routines.depth += levels
+    defer { session.routines.depth -= levels }
+    try await session.triggers.fire([Firing(before)])
+    try await session.append([.truncateTables(ids, restartsSequences: restartIdentity)])
+    try await session.triggers.fire([Firing(after)])
+  }
+}
+
+extension ComputeSession {
+  var definitions: DefinitionCommands { DefinitionCommands(session: self) }
+}
+
+extension DropStatement.Kind {
+  /// The kind of object as messages name it: `materialized view`.
+  var words: String {
+    switch self {
+    case .table: "table"
+    case .index: "index"
+    case .sequence: "sequence"
+    case .view: "view"
+    case .schema: "schema"
+    case .database: "database"
+    case .materializedView: "materialized view"
+    case .type: "type"
+    case .domain: "domain"
+    case .installedExtension: "extension"
+    case .other(let name): name.lowercased()
+    }
+  }
+}
+
+extension SQLNotice {
+  /// The notice of IF EXISTS and IF NOT EXISTS, in place of the error.
+  static func skipped(_ state: SQLState, _ message: String) -> SQLNotice {
+    SQLNotice(severity: .notice, fields: SQLError(state, message))
+  }
+}

@@ -1,0 +1,26 @@
+import Execution
+import Metadata
+import SQLTree
+import SQLTypes
+
+extension SettingCommands {
+  /// ALTER ROLE, ALTER DATABASE and ALTER SYSTEM.
+  func store(_ statement: Statement, role: String?, database: String?) async throws(SQLError) {
+    var id = WellKnown.catalogSchema
+    if let role {
+      id = try RoleCommands(session: session).configurable(role)
+    } else if let database {
+      guard let found = session.image.database(named: database) else {
+        throw SQLError(.invalidCatalogName, "database \"\(database)\" does not exist")
+      }
+      try session.catalog.checkOwner(found.ownerID, "database", database)
+      id = found.id
+    } else if !session.isSuperuser {
+      throw SQLError(.insufficientPrivilege, "must be superuser to change settings for everybody")
+    }
+    let commands = try stored(statement, among: session.image.attachments[id]?.map(\.name) ?? []).flatMap {
+      session.image.setting($0, of: id, to: $1)
+    }
+    if !commands.isEmpty { try await session.append(commands) }
+  }
+}

@@ -1,0 +1,96 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLTree
+import SQLTypes
+import TabletSQL
+
+/// Foreign keys in ALTER TABLE.
+extension TableAlteration {
+  /// ADD FOREIGN KEY. It holds for new rows as soon as it is recorded. It is valid once the others have been checked.
+  func addForeignKey(_ key: ForeignKeyDeclaration, _ constraint: ConstraintDeclaration) async throws(SQLError) {
+    let draft = try definitions.foreignKey(key, name: constraint.name, columns: key.columns, in: nil)
+    if let parent = draft.referencedTableID, !session.isNew(id) { try await session.lockForDefinition([parent]) }
+    let known = Set(table.foreignKeys.map(\.id))
+    try add(.addForeignKey(draft))
+    guard !constraint.isNotValid, let added = table.foreignKeys.first(where: { !known.contains($0.id) }) else { return }
+    require(.foreignKey(added.name))
+    if session.definesInBlock { try add(.validateForeignKey(added.name)) } else { validated.append(added.name) }
+  }
+
+  func validateForeignKey(_ key: ForeignKeyDefinition) async throws(SQLError) {
+    guard !key.options.isValidated else { return }
+    require(.foreignKey(key.name), isNew: false)
+    try add(.validateForeignKey(key.name))
+  }
+
+  /// Throws 23503 if a row has no referenced row.
+  func checkForeignKey(_ name: String, in rows: String) async throws(SQLError) {
+    guard let key = table.foreignKeys.first(where: { $0.name == name }) else { return }
+    try await checkForeignKey(key, of: table, named: table.name, in: rows)
+  }
+
+  /// The same for a foreign key that another table may declare.
+  func checkForeignKey(
+    _ key: ForeignKeyDefinition, of table: TableDefinition, named tableName: String, in rows: String
+  ) async throws(SQLError) {
+    guard let other = after.tables[key.referencedTableID] else { return }
+    let name = key.name
+    let detail = ViolationDetail(table: table, image: after, context: session.conversionContext)
+    let columns = key.operands(in: table, referringTo: other)
+    let places = key.columns.indices
+    let list = zip(columns, places).map { "\($0) AS k\($1)" }.joined(separator: ", ")
+    let source = "(SELECT \(list) FROM \(rows)) AS referencing"
+    let given = places.map { "referencing.k\($0)" }
+    let violation = { (text: String) in
+      SQLError(
+        .foreignKeyViolation,
+        "insert or update on table \"\(tableName)\" violates foreign key constraint \"\(name)\"", detail: text,
+        schema: self.after.schemas[table.schemaID]?.name, table: tableName, constraint: name)
+    }
+    if key.options.isMatchFull, given.count > 1 {
+      let (some, all) = (
+        given.map(NullTest.isNull).joined(separator: " OR "),
+        given.map(NullTest.isNull).joined(separator: " AND ")
+      )
+      guard try await firstRow("SELECT 1 FROM \(source) WHERE (\(some)) AND NOT (\(all)) LIMIT 1") == nil else {
+        throw violation("MATCH FULL does not allow mixing of null and nonnull key values.")
+      }
+    }
+    let target = other.id == id && changesRows ? "(SELECT * FROM \(self.rows))" : after.sqlName(of: other)
+    let keys = key.referencedColumns.map { "referenced.\(TabletSchema.quoted(other.columns[$0 - 1].name))" }
+    let sql =
+      "SELECT \(given.joined(separator: ", ")) FROM \(source) LEFT JOIN \(target) "
+      + "AS referenced ON \(zip(keys, given).map { "\($0) = \($1)" }.joined(separator: " AND ")) "
+      + "WHERE \(given.map(NullTest.isNotNull).joined(separator: " AND ")) "
+      + "AND \(NullTest.isNull(keys[0])) LIMIT 1"
+    guard let row = try await firstRow(sql) else { return }
+    throw violation(
+      "\(detail.key(key.columns.map { IndexDefinition.Part(column: $0) }, row)) is not present in table \"\(other.name)\"."
+    )
+  }
+
+  // MARK: CASCADE
+
+  /// Drops the foreign keys that refer to a column.
+  func dropReferences(toColumn name: String) throws(SQLError) {
+    guard let position = table.columnNumber(name) else { return }
+    try dropReferences { $0.contains(position) }
+  }
+
+  /// Drops the foreign keys that need a key of the table.
+  func dropReferences(toConstraint name: String) throws(SQLError) {
+    guard let columns = after.indexes(of: id).first(where: { $0.name == name })?.keyColumns.map({ Set($0) }) else {
+      return
+    }
+    try dropReferences { Set($0) == columns }
+  }
+
+  private func dropReferences(where isMeant: ([Int]) -> Bool) throws(SQLError) {
+    for (other, key) in after.references(to: id) where key.referencedTableID == id && isMeant(key.referencedColumns) {
+      notices.append(
+        .skipped(.successfulCompletion, "drop cascades to constraint \(key.name) on table \(other.name)"))
+      try add(.alterTable(other.id, [.dropConstraint(key.name)]))
+    }
+  }
+}

@@ -1,0 +1,157 @@
+import EventLoop
+import Execution
+import Metadata
+import MetadataDecisions
+import SQLParser
+import SQLPlan
+import SQLTree
+import SQLTypes
+import TabletSQL
+
+// Changes that touch every row of a large table, while others write it.
+extension TableAlteration {
+  /// A column is filled in pieces of this many rows.
+  private static let pieceRows = 2000
+
+  /// The large tables whose rows shards must write anew, or index.
+  func copies() async throws(SQLError) -> [TableCopy] {
+    try await LargeTables.copies(of: id, from: before, to: after) { (sql) throws(SQLError) in
+      try await self.firstRow(sql)?.first?.integerValue
+    }
+  }
+
+  /// Gives a new column its default in each row that has none yet.
+  func fill(_ column: String) async throws(SQLError) {
+    let (name, image) = (TabletSchema.quoted(column), session.image)
+    let rows = tableText(image)
+    let parts = image.primaryKey(of: id)?.parts ?? []
+    guard parts.count == 1, let part = parts.first else {
+      return try await update("UPDATE \(rows) SET \(name) = DEFAULT", [])
+    }
+    let key = TabletSchema.quoted(table.columns[part.column - 1].name)
+    var last: StoredValue?
+    repeat {
+      let after = last.map { _ in " WHERE \(key) > $1" } ?? ""
+      let next = try await firstRow(
+        "SELECT \(key) FROM \(rows)\(after) ORDER BY \(key) LIMIT 1 OFFSET \(Self.pieceRows - 1)",
+        last.map { [$0] } ?? [])?.first
+      let bounds = [last, next].compactMap(\.self)
+      var conditions = [NullTest.isNull(name)]
+      if last != nil { conditions.append("\(key) > $1") }
+      if next != nil { conditions.append("\(key) <= $\(bounds.count)") }
+      try await update("UPDATE \(rows) SET \(name) = DEFAULT WHERE \(conditions.joined(separator: " AND "))", bounds)
+      last = next
+    } while last != nil
+  }
+
+  private func update(_ sql: String, _ parameters: [StoredValue]) async throws(SQLError) {
+    guard let tree = try SQLParser.parse(sql).first?.statement else { return }
+    let command = try await session.plans.command(tree, text: sql, declaredTypes: [])
+    let (session, scope) = (session, scope)
+    try await apart { () throws(SQLError) in
+      _ = try await session.runPlanned(command, tree, parameters, scope, endsTransaction: true)
+      try await session.commitImplicitTransaction()
+    }
+  }
+}
+
+/// Tables that are too large to be changed while others wait.
+@LoopActor
+enum LargeTables {
+  private static let minimumRows: Int64 = 10_000
+
+  /// The tables whose tablets would write all rows anew, or index them, with the definitions that they are to get.
+  ///
+  /// - Parameter count: runs a query for one number.
+  static func copies(
+    of id: ObjectID, from before: Image, to after: Image, count: (String) async throws(SQLError) -> Int64?
+  ) async throws(SQLError) -> [TableCopy] {
+    var copies: [TableCopy] = []
+    for old in before.leaves(of: id) {
+      guard var new = after.tables[old.id], !new.isMirror, touchesRows(old, new, before, after) else { continue }
+      let schema = TabletSchema.quoted(before.schemas[old.schemaID]?.name ?? "public")
+      let rows = try await count("SELECT count(*) FROM \(schema).\(TabletSchema.quoted(old.name))") ?? 0
+      guard rows >= minimumRows else { continue }
+      // The record that changes the types comes after all that the tablet gets until then.
+      for place in new.conversions.indices where new.conversions[place].recordIndex > before.index {
+        new.conversions[place].recordIndex |= TableDefinition.provisionalBit
+        new.definitionIndex |= TableDefinition.provisionalBit
+      }
+      let indexes = after.indexes(of: old.id).sorted { $0.id < $1.id }
+      copies.append(TableCopy(table: new, indexes: indexes, rows: UInt64(rows)))
+    }
+    return copies.count <= SchemaChangeWork.maximumCopies ? copies : []
+  }
+
+  private static func touchesRows(
+    _ old: TableDefinition, _ new: TableDefinition, _ before: Image, _ after: Image
+  ) -> Bool {
+    func key(_ table: TableDefinition, _ image: Image) -> [Int] {
+      (image.primaryKey(of: table.id)?.parts ?? []).map { table.attributeNumber(ofColumn: $0.column) }
+    }
+    let (oldKey, newKey) = (key(old, before), key(new, after))
+    // Without a key, rows could not be found again while they are copied.
+    if newKey.isEmpty, !oldKey.isEmpty { return false }
+    let known = Set(old.conversions.map(\.recordIndex))
+    let indexes = Set(before.indexes(of: old.id).map(\.id))
+    return oldKey != newKey || new.conversions.contains { !known.contains($0.recordIndex) }
+      || after.indexes(of: new.id).contains { !indexes.contains($0.id) && $0.options.isOrdered }
+  }
+}
+
+extension SchemaChangeUndo {
+  /// What the log can take back by itself.
+  init(_ actions: [TableAction]) {
+    self.init()
+    for action in actions {
+      switch action {
+      case .dropConstraint(let name): constraints.append(name)
+      case .setNotNull(let name, false): notNullColumns.append(name)
+      case .dropColumn(let name): columns.append(name)
+      default: break
+      }
+    }
+  }
+}
+
+extension DefinitionCommands {
+  /// Records a new index. Shards first copy the rows of large tables with it, while others write.
+  func build(
+    _ draft: IndexDraft, on table: TableDefinition, text: String, _ scope: StatementScope
+  ) async throws(SQLError) {
+    let (command, relation) = (Command.createIndex(draft), draft.name ?? table.name)
+    guard !session.isInBlock,
+      case .success(let events) = decide(AppendRequest(principal: session.user, commands: [command]), session.image)
+    else {
+      try await appendTried([command], relation: relation)
+      return
+    }
+    try await tryOut([command], relation: relation)
+    let before = session.image
+    var after = before
+    for event in events { after.apply(event, at: before.index + 1) }
+    // If the rows cannot be counted, the index is built as for a small table.
+    let copies = try? await LargeTables.copies(of: table.id, from: before, to: after) { (sql) throws(SQLError) in
+      let found = try await self.session.queries.rows(ofOwn: sql, [], scope)
+      return found.rowCount > 0 ? Array(found[0]).first?.integerValue : nil
+    }
+    var undo = SchemaChangeUndo()
+    for case .indexCreated(let index) in events where draft.mayRefuseRows && index.tableID == table.id {
+      undo.indexes = [index.name]
+    }
+    let run = SchemaChangeRun(session, table.id, text: text, scope)
+    defer { run.end() }
+    try await run.prepare(copies ?? [], undo: undo)
+    do {
+      run.learn(try await session.append(run.recording([command])))
+      // Rows may have come since the first look.
+      try await checkRows(for: draft, in: table, scope)
+      try await run.complete([])
+    } catch {
+      await run.fail(error.message)
+      guard draft.isUnique, error.sqlState == .systemError else { throw error }
+      throw SQLError(
+        .uniqueViolation, "could not create unique index \"\(relation)\"", detail: error.detail, table: table.name)
+    }
+  }
+}

@@ -1,0 +1,255 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+import TabletSQL
+
+/// Domains and composite types.
+extension TypeCommands {
+  func createDomain(
+    _ name: RelationName, _ declaration: ColumnDeclaration, text: String
+  ) async throws(SQLError) {
+    guard let written = declaration.type else { throw SQLError(.syntaxError, "a domain needs a type") }
+    var domain = TypeDefinition.Domain(
+      base: try session.definitions.collated(storable(written, text: text), by: declaration.collation))
+    for constraint in declaration.constraints {
+      switch constraint.kind {
+      case .defaultValue(let expression):
+        guard domain.defaultExpression == nil else {
+          throw SQLError(.syntaxError, "multiple default expressions", position: place(constraint, text))
+        }
+        domain.defaultExpression = try session.planner().normalizedDefault(
+          expression, column: name.name, type: domain.base, text: text)
+      case .notNull: domain.isNotNull = true
+      case .null:
+        guard !domain.isNotNull else {
+          throw SQLError(.syntaxError, "conflicting NULL/NOT NULL constraints", position: place(constraint, text))
+        }
+      default: try add(constraint, to: &domain, of: name.name, text: text)
+      }
+    }
+    try await create(name, .domain(domain))
+  }
+
+  private func place(_ constraint: ConstraintDeclaration, _ text: String) -> Int? {
+    text.characterPosition(of: constraint.location)
+  }
+
+  private func storable(_ name: TypeName, text: String) throws(SQLError) -> SQLType {
+    let type = try session.planner().resolve(name, text: text)
+    guard type.isStorable else {
+      throw SQLError(
+        .featureNotSupported, "type \(type.displayName) in this place is not supported",
+        position: text.characterPosition(of: name.location))
+    }
+    return type
+  }
+
+  /// Adds a CHECK; other constraints are for tables only.
+  @discardableResult
+  private func add(
+    _ constraint: ConstraintDeclaration, to domain: inout TypeDefinition.Domain, of name: String, text: String
+  ) throws(SQLError) -> DomainForm.Constraint {
+    guard case .check(let expression) = constraint.kind else {
+      let words =
+        switch constraint.kind {
+        case .primaryKey: "primary key"
+        case .unique: "unique"
+        case .foreignKey: "foreign key"
+        case .exclusion: "exclusion"
+        default: "these"
+        }
+      throw SQLError(
+        .syntaxError, "\(words) constraints not possible for domains", position: place(constraint, text))
+    }
+    let column = ColumnDefinition(name: "value", type: domain.base)
+    let check = try session.planner().check(expression, table: name, columns: [column], text: text)
+    var chosen = constraint.name ?? name + "_check"
+    var number = 0
+    while domain.constraints.contains(where: { $0.name == chosen }) {
+      guard constraint.name == nil else {
+        throw SQLError(.duplicateObject, "constraint \"\(chosen)\" for domain \"\(name)\" already exists")
+      }
+      number += 1
+      chosen = "\(name)_check\(number)"
+    }
+    let added = DomainForm.Constraint(name: chosen, expression: check.expression)
+    domain.constraints.append(added)
+    return added
+  }
+
+  func alterDomain(
+    _ name: RelationName, _ change: TypeStatement.DomainChange, text: String
+  ) async throws(SQLError) {
+    try await self.change(name) { (type) throws(SQLError) in
+      guard case .domain(var domain) = type.kind else {
+        throw SQLError(.wrongObjectType, "\(type.name) is not a domain")
+      }
+      domain.base = session.image.described(domain.base)
+      switch change {
+      case .defaultValue(let expression):
+        domain.defaultExpression = try expression.map { (expression) throws(SQLError) in
+          try session.planner().normalizedDefault(expression, column: type.name, type: domain.base, text: text)
+        }
+      case .notNull(let isNotNull):
+        if isNotNull, !domain.isNotNull {
+          try await check(type, NullTest.isNull("{}")) { column, table in
+            SQLError(.notNullViolation, "column \"\(column)\" of table \"\(table)\" contains null values")
+          }
+        }
+        domain.isNotNull = isNotNull
+      case .addConstraint(let constraint):
+        let added = try add(constraint, to: &domain, of: type.name, text: text)
+        if !constraint.isNotValid { try await check(type, added) }
+      case .dropConstraint(let constraint, let ifExists):
+        guard domain.constraints.contains(where: { $0.name == constraint }) else {
+          let message = "constraint \"\(constraint)\" of domain \"\(type.name)\" does not exist"
+          guard ifExists else { throw SQLError(.undefinedObject, message) }
+          return session.report(.skipped(.undefinedObject, message + ", skipping"))
+        }
+        domain.constraints.removeAll { $0.name == constraint }
+      case .validateConstraint(let constraint):
+        guard let known = domain.constraints.first(where: { $0.name == constraint }) else {
+          throw SQLError(
+            .undefinedObject, "constraint \"\(constraint)\" of domain \"\(type.name)\" does not exist")
+        }
+        try await check(type, known)
+      }
+      type.kind = .domain(domain)
+    }
+  }
+
+  private func check(_ type: TypeDefinition, _ constraint: DomainForm.Constraint) async throws(SQLError) {
+    let expression = CheckText(constraint.expression).renaming("value", to: "{}")
+    try await check(type, "NOT \(expression)") { column, table in
+      SQLError(
+        .checkViolation, "column \"\(column)\" of table \"\(table)\" contains values that violate the new constraint")
+    }
+  }
+
+  /// Fails if a row of a table with a column of the domain meets a condition, in which `{}` is the column.
+  private func check(
+    _ type: TypeDefinition, _ condition: String, _ error: (String, String) -> SQLError
+  ) async throws(SQLError) {
+    guard let scope = session.scope else { return }
+    for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) where table.partition == nil {
+      for column in table.columns where column.type.uses(type.id.rawValue) {
+        guard !column.type.withoutDomain.uses(type.id.rawValue) else { throw Self.inUse(type, table, column) }
+        let alteration = TableAlteration(session.definitions, table.id, text: "", scope)
+        let test = condition.replacing("{}", with: TabletSchema.quoted(column.name))
+        let row = try await alteration.firstRow("SELECT 1 FROM \(alteration.rows) WHERE \(test) LIMIT 1")
+        if row != nil { throw error(column.name, table.name) }
+      }
+    }
+  }
+
+  // MARK: Composite types
+
+  func createComposite(_ name: RelationName, _ columns: [ColumnDeclaration], text: String) async throws(SQLError) {
+    var attributes: [CompositeForm.Attribute] = []
+    for column in columns { attributes.append(try attribute(column, text: text)) }
+    try await create(name, .composite(attributes))
+  }
+
+  private func attribute(_ column: ColumnDeclaration, text: String) throws(SQLError) -> CompositeForm.Attribute {
+    guard let type = column.type else { throw SQLError(.syntaxError, "an attribute needs a type") }
+    return CompositeForm.Attribute(name: column.name, type: try storable(type, text: text))
+  }
+
+  func alterAttributes(
+    _ name: RelationName, _ changes: [TypeStatement.AttributeChange], text: String
+  ) async throws(SQLError) {
+    try await change(name) { (type) throws(SQLError) in
+      guard case .composite(var attributes) = type.kind else {
+        throw SQLError(.wrongObjectType, "\"\(type.name)\" is not a composite type")
+      }
+      func place(_ attribute: String) throws(SQLError) -> Int {
+        guard let place = attributes.firstIndex(where: { $0.name == attribute }) else {
+          throw SQLError(
+            .undefinedColumn, "column \"\(attribute)\" of relation \"\(type.name)\" does not exist")
+        }
+        return place
+      }
+      for change in changes {
+        switch change {
+        case .add(let column):
+          try checkIsInNoKey(type)
+          attributes.append(try attribute(column, text: text))
+        case .rename(let old, let new):
+          attributes[try place(old)].name = new
+          try checkIsNotNamed(old, of: type)
+        case .drop(let attribute, let ifExists):
+          if ifExists, !attributes.contains(where: { $0.name == attribute }) {
+            let message = "column \"\(attribute)\" of relation \"\(type.name)\" does not exist, skipping"
+            session.report(.skipped(.undefinedColumn, message))
+            continue
+          }
+          try checkIsUnused(type)
+          attributes.remove(at: try place(attribute))
+        case .setType(let attribute, let new):
+          try checkIsUnused(type)
+          attributes[try place(attribute)].type = try storable(new, text: text)
+        }
+      }
+      type.kind = .composite(attributes)
+    }
+  }
+
+  /// Stored values have their fields by place.
+  private func checkIsUnused(_ type: TypeDefinition) throws(SQLError) {
+    for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) {
+      for column in table.columns where column.type.uses(type.id.rawValue) { throw Self.inUse(type, table, column) }
+    }
+  }
+
+  /// Keys compare the bytes of composite values, and those that are stored would lack the new field.
+  private func checkIsInNoKey(_ type: TypeDefinition) throws(SQLError) {
+    for table in session.image.tables.values.sorted(by: { $0.id < $1.id }) {
+      let unique = session.image.indexes(of: table.id).filter(\.isUnique).flatMap(\.parts).filter {
+        $0.expression == nil
+      }
+      for column in unique.map({ table.columns[$0.column - 1] }) where column.type.uses(type.id.rawValue) {
+        var error = Self.inUse(type, table, column)
+        error.hint = "A type in a primary key or a unique index cannot get another attribute."
+        throw error
+      }
+    }
+  }
+
+  /// Stored definitions select fields by name, and would then find none, or another one.
+  private func checkIsNotNamed(_ attribute: String, of type: TypeDefinition) throws(SQLError) {
+    let image = session.image
+    for table in image.tables.values.sorted(by: { $0.id < $1.id })
+    where table.columns.contains(where: { $0.type.uses(type.id.rawValue) }) {
+      let indexed = image.indexes(of: table.id).flatMap { $0.parts.map(\.expression) + [$0.options.condition] }
+      let own =
+        table.checks.map(\.expression) + table.columns.compactMap(\.defaultExpression)
+        + indexed.compactMap { $0?.expression }
+      let views = image.viewsOfBothKinds.filter { $0.dependencies.contains(table.id) }
+      let texts =
+        own.map { (user: "table \(table.name)", sql: $0) } + views.map { (user: "view \($0.name)", sql: $0.query) }
+      guard let user = texts.first(where: { CheckText($0.sql).names(field: attribute) })?.user else { continue }
+      throw SQLError(
+        .dependentObjectsStillExist,
+        "cannot rename attribute \(attribute) of type \(type.name) because \(user) selects it",
+        hint: "Drop the view, check, index or generated column, and define it again afterwards.")
+    }
+  }
+
+  private static func inUse(_ type: TypeDefinition, _ table: TableDefinition, _ column: ColumnDefinition) -> SQLError {
+    SQLError(
+      .featureNotSupported, "cannot alter type \"\(type.name)\" because column \"\(table.name).\(column.name)\" uses it"
+    )
+  }
+}
+
+extension SQLType {
+  /// Whether it is that type, or is made of it.
+  fileprivate func uses(_ other: UInt32) -> Bool {
+    guard let definition else { return false }
+    return definition.type.oid == other || definition.parts.contains { $0.uses(other) }
+  }
+}

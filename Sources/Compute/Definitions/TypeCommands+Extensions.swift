@@ -1,0 +1,79 @@
+import EventLoop
+import Execution
+import Metadata
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// CREATE and DROP EXTENSION. What extensions bring is built in: installing one makes its types known.
+extension TypeCommands {
+  /// The version of each extension in PostgreSQL 15.
+  private static let available = [
+    "btree_gin": "1.3", "btree_gist": "1.7", "citext": "1.6", "hstore": "1.8", "pg_trgm": "1.6", "pgcrypto": "1.3",
+    "uuid-ossp": "1.1", "pg_stat_statements": "1.10",
+  ]
+  /// PostgreSQL has it from the start.
+  private static let standard = "plpgsql"
+
+  func createExtension(_ statement: CreateExtensionStatement, text: String) async throws(SQLError) {
+    let name = statement.name
+    if name == Self.standard || session.image.extensions.values.contains(where: { $0.name == name }) {
+      let message = "extension \"\(name)\" already exists"
+      guard statement.ifNotExists else { throw SQLError(.duplicateObject, message) }
+      return session.report(.skipped(.duplicateObject, message + ", skipping"))
+    }
+    guard let version = Self.available[name] else {
+      throw SQLError(
+        .featureNotSupported, "extension \"\(name)\" is not available",
+        detail:
+          "Kunlog has built in what these extensions bring: \(Self.available.keys.sorted().joined(separator: ", ")).",
+        hint: "Remove CREATE EXTENSION if the application does not need \(name).")
+    }
+    var schemaName: String?
+    for option in statement.options where option.name == "schema" { schemaName = option.value.text }
+    let schema = try session.catalog.allowedSchema(RelationName(schema: schemaName, name: name))
+    try await session.append([
+      .type(
+        .createExtension(
+          ExtensionDefinition(schemaID: schema.id, name: name, ownerID: session.roleID, version: version)))
+    ])
+  }
+
+  func dropExtensions(_ statement: DropStatement) async throws(SQLError) {
+    var ids: [ObjectID] = []
+    for words in statement.names {
+      let name = words.last ?? ""
+      if name == Self.standard {
+        throw SQLError(.featureNotSupported, "extension \"\(name)\" cannot be dropped")
+      }
+      guard let installed = session.image.extensions.values.first(where: { $0.name == name }) else {
+        let message = "extension \"\(name)\" does not exist"
+        guard statement.ifExists else { throw SQLError(.undefinedObject, message) }
+        session.report(.skipped(.undefinedObject, message + ", skipping"))
+        continue
+      }
+      try checkIsUnused(installed)
+      ids.append(installed.id)
+    }
+    guard !ids.isEmpty else { return }
+    try await session.append([.type(.dropExtensions(ids, isCascade: statement.isCascade))])
+  }
+
+  /// Columns of the extension's type would lose it.
+  private func checkIsUnused(_ installed: ExtensionDefinition) throws(SQLError) {
+    guard let type = SQLType.named(installed.name), type.isOfExtension else { return }
+    var users: [String] = []
+    for table in session.image.tables.values.sorted(by: { $0.id < $1.id })
+    where session.image.schemas[table.schemaID] != nil {
+      for column in table.columns where column.type.oid == type.oid || column.type.elementType?.oid == type.oid {
+        users.append("column \(column.name) of table \(table.name) depends on type \(installed.name)")
+      }
+    }
+    guard users.isEmpty else {
+      throw SQLError(
+        .dependentObjectsStillExist,
+        "cannot drop extension \(installed.name) because other objects depend on it",
+        detail: users.joined(separator: "\n"), hint: "Drop these columns first.")
+    }
+  }
+}

@@ -1,0 +1,130 @@
+import Coordination
+import EventLoop
+import FoundationEssentials
+import Metadata
+import OperationsWire
+import ProtocolOperations
+import RPC
+import SQLTypes
+
+/// The sessions of all compute nodes: answers for those of this one, and asks the others.
+@LoopActor
+package final class ClusterActivity {
+  var sessions: [SessionReference: ComputeSession] = [:]
+  /// nil if there is no network, in tests.
+  private var channels: NodeChannels?
+  private unowned let services: ExecutionServices
+
+  init(_ services: ExecutionServices) { self.services = services }
+
+  package func serve(on server: RPCServer, tls: TLSConfiguration?) {
+    channels = NodeChannels(tls: tls)
+    server.handle(OperationMethods.activity) { [self] request, _ in await own(request) }
+    server.handle(OperationMethods.notify) { [self] request, _ in
+      notifyOwn(request)
+      return .init()
+    }
+    server.handle(OperationMethods.stopSession) { [self] request, _ in
+      stopOwn(request.pid, ends: request.ends)
+      return .init()
+    }
+  }
+
+  package func close() { channels?.close() }
+
+  private func own(_ request: Kunlog_Operations_V1_ActivityRequest) async -> NodeActivity {
+    var views: [UInt32: NodeActivity.View] = [:]
+    if request.viewsAt > 0, (try? await services.metadata.wait(for: request.viewsAt)) != nil {
+      for (id, keeper) in services.viewKeepers { views[id.rawValue] = await keeper.status() }
+    }
+    if request.resets { services.tallies.forget() }
+    return .with {
+      $0.views = views
+      $0.sessions = sessions.values.map(\.report).sorted { $0.pid < $1.pid }
+      guard request.withStatements else { return }
+      ($0.statements, $0.tables, $0.databases) = (
+        services.tallies.all, services.tallies.tables, services.tallies.databases
+      )
+    }
+  }
+
+  private var others: [NodeDefinition] {
+    services.metadata.image.nodes.values.filter { $0.role == .compute && $0.id != services.nodeID }
+  }
+
+  private func notifyOwn(_ sent: Kunlog_Operations_V1_Notifications) {
+    for session in sessions.values { session.notifications.receive(sent) }
+  }
+
+  /// A node that does not answer in time may miss them.
+  func notify(_ sent: Kunlog_Operations_V1_Notifications) async {
+    notifyOwn(sent)
+    _ = await channels?.ask(others, OperationMethods.notify, sent, timeoutMilliseconds: 500)
+  }
+
+  private func stopOwn(_ pid: Int32, ends: Bool) {
+    sessions.values.first { $0.client?.processID == pid }?.client?.stop(ends: ends)
+  }
+
+  /// This node's first, without a definition. Nodes that do not answer are left out.
+  func all(withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0) async -> [(
+    node: NodeDefinition?, activity: NodeActivity
+  )] {
+    let request = Kunlog_Operations_V1_ActivityRequest.with {
+      ($0.withStatements, $0.resets, $0.viewsAt) = (withStatements, resets, viewsAt)
+    }
+
+    return [(nil, await own(request))]
+      + (await channels?.ask(others, OperationMethods.activity, request) ?? []).map { ($0.node, $0.answer) }
+  }
+
+  package func allSessions() async -> [NodeActivity.Session] { await all().flatMap(\.activity.sessions) }
+
+  /// For each of the sessions that waits for a lock, those that are in its way.
+  func blockers(_ sessions: [NodeActivity.Session]) async -> [Int32: [Int32]] {
+    var blockers: [Int32: [Int32]] = [:]
+    for transaction in await services.shards.transactions(onlyBlocking: true).values.flatMap(\.transactions) {
+      guard let wait = transaction.wait, let pid = sessions.owner(of: transaction.name) else { continue }
+      blockers[pid, default: []] += wait.blockers.compactMap(sessions.owner)
+    }
+    return blockers
+  }
+
+  /// Cancels a session's statement, or ends the session; false if there is none. Throws 42501.
+  package func stop(_ pid: Int64, ends: Bool, by caller: ComputeSession) async throws(SQLError) -> Bool {
+    let isHere = sessions.values.contains { $0.client.map { Int64($0.processID) } == pid }
+    for (node, activity) in isHere ? [(nil, await own(.init()))] : await all() {
+      guard let session = activity.sessions.first(where: { $0.pid == pid }) else { continue }
+      guard caller.acts(as: session.user, or: .signalBackend),
+        caller.isSuperuser || caller.image.role(named: session.user)?.isSuperuser != true
+      else {
+        throw SQLError(
+          .insufficientPrivilege,
+          "must be a member of the role whose \(ends ? "process is being terminated" : "query is being canceled")")
+      }
+      guard let node else {
+        stopOwn(session.pid, ends: ends)
+        return true
+      }
+      return await channels?.ask(
+        [node], OperationMethods.stopSession, .with { ($0.pid, $0.ends) = (session.pid, ends) }
+      ).isEmpty == false
+    }
+    return false
+  }
+}
+
+extension [NodeActivity.Session] {
+  func owner(of transaction: TransactionName) -> Int32? {
+    first { $0.transactions.contains { transaction.bytes.starts(with: $0) } }?.pid
+  }
+}
+
+extension ComputeSession {
+  /// Whether it may see what sessions of that role do.
+  package func sees(_ role: String) -> Bool { acts(as: role, or: .readAllStatistics) }
+
+  fileprivate func acts(as role: String, or predefined: PredefinedRole) -> Bool {
+    image.acts(roleID, as: predefined.id) || image.role(named: role).map { image.acts(roleID, as: $0.id) } == true
+  }
+}

@@ -1,0 +1,168 @@
+import EventLoop
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// DECLARE, FETCH, MOVE and CLOSE.
+@LoopActor
+struct CursorCommands {
+  let session: ComputeSession
+
+  func run(
+    _ statement: CursorStatement, _ command: PreparedCommand, _ parameters: [StoredValue], _ scope: StatementScope
+  ) async throws(SQLError) -> StatementResult {
+    switch statement {
+    case .declare(let declaration):
+      try await declare(declaration, command, parameters, scope)
+      return .done(.command("DECLARE CURSOR"))
+    case .fetch(let name, let direction, let isMove):
+      let cursor = try cursor(name)
+      let source = FetchSource(cursor, direction, scope)
+      guard isMove else { return .rows(session.rows(cursor.columns, source, scope) { .command("FETCH \($0)") }) }
+      var count = 0
+      while let batch = try await source.next() { count += batch.rowCount }
+      return .done(.command("MOVE \(count)"))
+    case .close(nil):
+      closeAll()
+      return .done(.command("CLOSE CURSOR ALL"))
+    case .close(let name?):
+      try cursor(name).close()
+      session.cursors[name] = nil
+      return .done(.command("CLOSE CURSOR"))
+    }
+  }
+
+  func cursor(_ name: String) throws(SQLError) -> SessionCursor {
+    guard let cursor = session.cursors[name] else {
+      throw SQLError(.invalidCursorName, "cursor \"\(name)\" does not exist")
+    }
+    return cursor
+  }
+
+  private func declare(
+    _ declaration: CursorStatement.Declaration, _ command: PreparedCommand, _ parameters: [StoredValue],
+    _ scope: StatementScope
+  ) async throws(SQLError) {
+    guard declaration.isHeld || session.isInBlock else {
+      throw SQLError(.noActiveSQLTransaction, "DECLARE CURSOR can only be used in transaction blocks")
+    }
+    guard session.cursors[declaration.name] == nil else {
+      throw SQLError(.duplicateCursor, "cursor \"\(declaration.name)\" already exists")
+    }
+    // Its rows do not depend on the transaction: what it has written is read at once, and shards answer each request
+    // with the rows of one moment. So a cursor WITH HOLD goes on after COMMIT.
+    let lasting = StatementScope(counter: session.services.counter)
+    let handler = scope.onStop { lasting.stop(scope.failure ?? SQLError(.queryCanceled, "canceling statement")) }
+    defer { scope.forget(handler) }
+    do {
+      let cursor = try await session.withReplanning(scope) { () throws(AttemptFailure) in
+        try await session.transactions.takeClusterSnapshot(scope)
+        let analyzed = try await failingAsync { () throws(SQLError) in
+          let analyzed = try await session.plans.plan(
+            .select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)
+          try session.catalog.checkAccess(analyzed.dependencies)
+          return analyzed
+        }
+        guard case .query(let plan) = analyzed.plan else {
+          throw .failed(SQLError(.internalError, "the cursor's statement is not a query"))
+        }
+        let source = try await session.queries.open(plan, of: analyzed, parameters, lasting)
+        return SessionCursor(
+          declaration, columns: analyzed.columns.map(\.resultColumn), text: command.text, source: source,
+          scope: lasting, session: session)
+      }
+      try await cursor.begin()
+      session.cursors[declaration.name] = cursor
+    } catch {
+      lasting.finish()
+      throw error
+    }
+  }
+
+  // MARK: Ends
+
+  func closeAll() {
+    for cursor in session.cursors.values { cursor.close() }
+    session.cursors = [:]
+  }
+
+  /// Closes the cursors of a transaction that has ended, except those declared WITH HOLD after a commit.
+  func transactionEnded(isCommitted: Bool) {
+    close { cursor in
+      if cursor.isCommitted { return false }
+      cursor.isCommitted = isCommitted && cursor.declaration.isHeld
+      return !cursor.isCommitted
+    }
+  }
+
+  /// Closes the cursors declared since a savepoint to which the transaction returns.
+  func rolledBack(toSavepoint number: UInt32) { close { !$0.isCommitted && $0.savepoint >= number } }
+
+  private func close(where isOver: (SessionCursor) -> Bool) {
+    guard !session.cursors.isEmpty else { return }
+    for (name, cursor) in session.cursors where isOver(cursor) {
+      cursor.close()
+      session.cursors[name] = nil
+    }
+  }
+}
+
+/// The rows that one FETCH returns.
+@LoopActor
+private final class FetchSource: BatchSource {
+  private static let batchRows: Int64 = 512
+
+  private let cursor: SessionCursor
+  private let direction: CursorStatement.Direction
+  private let scope: StatementScope
+  /// Rows still to be returned by FETCH FORWARD; nil before the first.
+  private var remaining: Int64?
+
+  init(_ cursor: SessionCursor, _ direction: CursorStatement.Direction, _ scope: StatementScope) {
+    self.cursor = cursor
+    self.direction = direction
+    self.scope = scope
+  }
+
+  func next() async throws(SQLError) -> RowBatch? {
+    guard remaining != 0 else { return nil }
+    let handler = scope.onStop { [cursor, scope] in
+      cursor.stop(scope.failure ?? SQLError(.queryCanceled, "canceling statement"))
+    }
+    defer { scope.forget(handler) }
+    let batch = try await rows()
+    return batch.rowCount == 0 ? nil : batch
+  }
+
+  private func rows() async throws(SQLError) -> RowBatch {
+    switch direction {
+    case .forward(let count) where count > 0, .backward(let count) where count < 0 && count != .min:
+      let wanted = min(remaining ?? abs(count), Self.batchRows)
+      let batch = try await cursor.forward(Int(wanted))
+      remaining = Int64(batch.rowCount) < wanted ? 0 : (remaining ?? abs(count)) - wanted
+      return batch
+    case .forward(let count), .backward(let count):
+      remaining = 0
+      if count == 0 { return try cursor.current() }
+      return try cursor.backward(Int(clamping: count.magnitude))
+    case .absolute(let number):
+      remaining = 0
+      return try await cursor.absolute(Int(number))
+    case .relative(let distance):
+      remaining = 0
+      return try await cursor.relative(Int(distance))
+    }
+  }
+
+  func close() { remaining = 0 }
+}
+
+extension ComputeSession {
+  var cursorCommands: CursorCommands { CursorCommands(session: self) }
+
+  /// The columns of an open cursor, which drivers ask for by its name.
+  package func cursorColumns(_ name: String) -> [ResultColumn]? { cursors[name]?.columns }
+
+  package var hasCursors: Bool { !cursors.isEmpty }
+}

@@ -1,0 +1,114 @@
+import MySQLValues
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// Evaluates expressions that read no tables.
+@LoopActor
+package struct ExpressionEvaluation {
+  let session: ComputeSession
+
+  /// Evaluates the parameters of a plan. The local SQLite evaluates all scalar expressions in one call, and equal
+  /// stable ones once. Sequences advance in the order of the parameters.
+  func evaluate(_ parameters: [PlanParameter]) async throws(SQLError) -> [StoredValue] {
+    var values = [StoredValue](repeating: .null, count: parameters.count)
+    var scalars: [LocalScalar] = []
+    var places: [(place: Int, scalar: Int)] = []
+    var stable: [LocalScalar: Int] = [:]
+    var demand = sequenceDemand(parameters)
+    var usesSequence = false
+    func evaluateScalars() async throws(SQLError) {
+      let evaluated = scalars
+      let results = try await session.inScope { (scope) throws(SQLError) in
+        try await session.services.local.evaluate(evaluated, context: session.localContext, scope: scope)
+      }
+      for (place, scalar) in places { values[place] = results[scalar] }
+      (scalars, places, stable, usesSequence) = ([], [], [:], false)
+    }
+    for (place, parameter) in parameters.enumerated() {
+      switch parameter {
+      case .constant(let value): values[place] = value
+      case .parameter(let number), .patternBound(let number, _):
+        throw SQLError(.undefinedParameter, "there is no parameter $\(number)")
+      case .mysqlCall(let name, let arguments):
+        values[place] = try MySQLFunction.call(name, await evaluate(arguments), session.conversionContext)
+      case .nextValue(let id):
+        if usesSequence { try await evaluateScalars() }
+        values[place] = .integer(try await nextValue(id, demand: demand[id] ?? 1))
+        demand[id, default: 1] -= 1
+      case .expression(let expression):
+        let inner = expression.parameters.isEmpty ? [] : try await evaluate(expression.parameters)
+        let scalar = LocalScalar(sql: expression.sql, values: inner)
+        if expression.isStable, let known = stable[scalar] {
+          places.append((place, known))
+          continue
+        }
+        if expression.isStable { stable[scalar] = scalars.count }
+        places.append((place, scalars.count))
+        scalars.append(scalar)
+        if expression.mayUseSequence { usesSequence = true }
+      }
+    }
+    if !scalars.isEmpty { try await evaluateScalars() }
+    return values
+  }
+
+  /// Evaluates expressions as values of the given types: arguments of EXECUTE, bounds of partitions.
+  package func scalarValues(
+    _ expressions: [Expression], _ types: [SQLType], text: String
+  ) async throws(SQLError) -> [StoredValue] {
+    let planner = session.planner()
+    var parameters: [PlanParameter] = []
+    for (expression, type) in zip(expressions, types) {
+      parameters.append(try planner.scalar(expression, as: type, text: text))
+    }
+    return try await evaluate(parameters)
+  }
+
+  /// Counts the values needed from each sequence.
+  private func sequenceDemand(_ parameters: [PlanParameter]) -> [ObjectID: Int64] {
+    var demand: [ObjectID: Int64] = [:]
+    for parameter in parameters {
+      if case .nextValue(let id) = parameter { demand[id, default: 0] += 1 }
+    }
+    return demand
+  }
+
+  /// nextval. The session remembers the value for currval and lastval.
+  func nextValue(_ id: ObjectID, demand: Int64 = 1) async throws(SQLError) -> Int64 {
+    try session.catalog.checkNextValue(id)
+    let value: Int64
+    if let cached = session.services.sequences.cached(id) {
+      value = cached
+    } else {
+      let (sequences, user) = (session.services.sequences, session.principal)
+      value = try await session.waiting { () throws(SQLError) in
+        try await sequences.next(id, principal: user, demand: demand)
+      }
+    }
+    session.sequences.gave(value, id)
+    return value
+  }
+
+  func sequence(_ oid: UInt32) throws(SQLError) -> SequenceDefinition {
+    let id = ObjectID(rawValue: oid)
+    if let sequence = session.image.sequences[id] { return sequence }
+    guard let relation = session.image.relation(id) else {
+      throw SQLError(.undefinedTable, "could not open relation with OID \(oid)")
+    }
+    let name: String
+    switch relation {
+    case .table(let table): name = table.name
+    case .index(let index): name = index.name
+    case .view(let view): name = view.name
+    case .sequence(let sequence): name = sequence.name
+    }
+    throw SQLError(.wrongObjectType, "\"\(name)\" is not a sequence")
+  }
+}
+
+extension ComputeSession {
+  package var expressions: ExpressionEvaluation { ExpressionEvaluation(session: self) }
+}

@@ -1,0 +1,166 @@
+import SQLRoutines
+import EventLoop
+import Glibc
+import Metadata
+import SQLTypes
+
+/// Lets SQL functions on a worker thread call the session on the loop and wait for its answer. The loop never waits for
+/// a worker, so this cannot deadlock.
+final class SessionFunctions: LocalSessionFunctions {
+  /// Other threads only pass it on to the loop, which alone uses the session.
+  private nonisolated(unsafe) weak var session: ComputeSession?
+
+  init(_ session: ComputeSession) { self.session = session }
+
+  func nextValue(_ sequence: UInt32) throws(SQLError) -> Int64 {
+    try ask { (session) throws(SQLError) in
+      try await session.expressions.nextValue(session.expressions.sequence(sequence).id)
+    }
+  }
+
+  func currentValue(_ sequence: UInt32) throws(SQLError) -> Int64 {
+    try ask { (session) throws(SQLError) in
+      let sequence = try session.expressions.sequence(sequence)
+      guard let value = session.sequences.values[sequence.id] else {
+        throw SQLError(
+          .objectNotInPrerequisiteState, "currval of sequence \"\(sequence.name)\" is not yet defined in this session")
+      }
+      return value
+    }
+  }
+
+  func lastValue() throws(SQLError) -> Int64 {
+    try ask { (session) throws(SQLError) in
+      guard let id = session.sequences.last, let value = session.sequences.values[id],
+        session.image.sequences[id] != nil
+      else {
+        throw SQLError(.objectNotInPrerequisiteState, "lastval is not yet defined in this session")
+      }
+      return value
+    }
+  }
+
+  func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64 {
+    try ask { (session) throws(SQLError) in
+      try session.transactions.checkWritable("setval()")
+      let sequence = try session.expressions.sequence(sequence)
+      try session.catalog.check(.update, on: sequence.id)
+      try await session.services.sequences.set(sequence.id, to: value, isCalled: isCalled, principal: session.principal)
+      if isCalled { session.sequences.set(value, sequence.id) }
+      return value
+    }
+  }
+
+  func advisoryLock(_ function: String, _ key: [StoredValue]) throws(SQLError) -> Bool {
+    try ask { (session) throws(SQLError) in
+      try await session.advisoryLocks.run(function, key.compactMap(\.integerValue))
+    }
+  }
+
+  func setSetting(_ name: String, to value: String?, isLocal: Bool) throws(SQLError) -> String {
+    try ask { (session) throws(SQLError) in
+      try session.settingCommands.change(name, to: value, isLocal: isLocal)
+      return session.settingCommands.shownValue(name) ?? ""
+    }
+  }
+
+  /// The names that `call` knows.
+  static let names = [
+    "pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset", "pg_trigger_depth",
+  ]
+
+  func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
+    try ask { (session) throws(SQLError) in
+      let (activity, pid) = (session.services.activity, arguments.first?.integerValue ?? 0)
+      switch name {
+      case "pg_trigger_depth": return .integer(Int64(session.routines.triggerDepth))
+      case "pg_notify":
+        try session.notifications.notify(arguments[0].textValue ?? "", arguments[1].textValue ?? "")
+        return .text("")
+      case "pg_blocking_pids":
+        let blockers = await activity.blockers(activity.allSessions())[Int32(clamping: pid)] ?? []
+        return .text("{" + blockers.map(String.init).joined(separator: ",") + "}")
+      case "pg_stat_statements_reset":
+        guard session.isSuperuser else {
+          throw SQLError(.insufficientPrivilege, "permission denied for function \(name)")
+        }
+        _ = await activity.all(resets: true)
+        return .text("")
+      default:
+        let isFound = try await activity.stop(pid, ends: name == "pg_terminate_backend", by: session)
+        if !isFound { session.report(.warning(.warning, "PID \(pid) is not a PostgreSQL server process")) }
+        return .boolean(isFound)
+      }
+    }
+  }
+
+  func answer(_ request: RoutineRequest, stamp: UInt64) throws(SQLError) -> (RoutineAnswer, LocalContext?) {
+    try ask { (session) throws(SQLError) in
+      (try await RoutineRequests(session: session).answer(request), session.stamp == stamp ? nil : session.localContext)
+    }
+  }
+
+  func mysqlCall(_ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
+    try ask { (session) throws(SQLError) in try await session.dialect.callSessionFunction(arguments) }
+  }
+
+  func tabletSizes() throws(SQLError) -> [TabletID: UInt64] {
+    try ask { (session) throws(SQLError) in await session.services.shards.tabletSizes() }
+  }
+
+  /// Runs the question on the loop and blocks this thread until the answer is there.
+  private func ask<Answer: Sendable>(
+    _ question: @escaping @LoopActor @Sendable (ComputeSession) async throws(SQLError) -> Answer
+  ) throws(SQLError) -> Answer {
+    let answer = BlockingAnswer<Answer>()
+    Task { @LoopActor [self] in
+      guard let session, !session.isClosed else {
+        answer.give(.failure(SQLError(.adminShutdown, "the session is closed")))
+        return
+      }
+      do throws(SQLError) {
+        answer.give(.success(try await question(session)))
+      } catch {
+        answer.give(.failure(error))
+      }
+    }
+    return try answer.wait().get()
+  }
+}
+
+/// Passes one answer to a waiting thread.
+///
+/// Unchecked because `result` is only accessed under the mutex.
+private final class BlockingAnswer<Answer: Sendable>: @unchecked Sendable {
+  private let mutex: UnsafeMutablePointer<pthread_mutex_t> = .allocate(capacity: 1)
+  private let condition: UnsafeMutablePointer<pthread_cond_t> = .allocate(capacity: 1)
+  private var result: Result<Answer, SQLError>?
+
+  init() {
+    pthread_mutex_init(mutex, nil)
+    pthread_cond_init(condition, nil)
+  }
+
+  deinit {
+    pthread_cond_destroy(condition)
+    pthread_mutex_destroy(mutex)
+    condition.deallocate()
+    mutex.deallocate()
+  }
+
+  func give(_ result: Result<Answer, SQLError>) {
+    pthread_mutex_lock(mutex)
+    self.result = result
+    pthread_cond_signal(condition)
+    pthread_mutex_unlock(mutex)
+  }
+
+  func wait() -> Result<Answer, SQLError> {
+    pthread_mutex_lock(mutex)
+    defer { pthread_mutex_unlock(mutex) }
+    while true {
+      if let result { return result }
+      pthread_cond_wait(condition, mutex)
+    }
+  }
+}

@@ -1,0 +1,112 @@
+import EventLoop
+import Metadata
+import MetadataClient
+import SQLTypes
+
+/// `MetadataAccess` through the node's metadata client.
+@LoopActor
+package final class MetadataClientAccess: MetadataAccess {
+  private let client: MetadataClient
+  package private(set) var schemaIndex: UInt64 = 0
+  private var sequenceObservers: [@LoopActor (ObjectID?, UInt64) -> Void] = []
+
+  package init(_ client: MetadataClient) {
+    self.client = client
+    schemaIndex = client.image.index
+    client.observe { [weak self] change in self?.changed(change) }
+  }
+
+  package var image: Image { client.image }
+  package var imageIndex: UInt64 { client.image.index }
+
+  private func changed(_ change: MetadataClient.Change) {
+    if change.record == nil || change.events.contains(where: \.concernsTablets) { schemaIndex = change.after.index }
+    guard let record = change.record else {
+      // Compaction keeps only the result, not which sequences were reset.
+      for observer in sequenceObservers { observer(nil, change.after.index) }
+      return
+    }
+    for event in record.events {
+      guard let sequence = event.resetSequence else { continue }
+      for observer in sequenceObservers { observer(sequence, record.index) }
+    }
+  }
+
+  package func observeSequences(_ body: @escaping @LoopActor (ObjectID?, UInt64) -> Void) {
+    sequenceObservers.append(body)
+  }
+
+  package func wait(for index: UInt64) async throws(SQLError) {
+    do {
+      try await client.wait(for: index)
+    } catch {
+      throw error.sqlError
+    }
+  }
+
+  package func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
+    do {
+      let result = try await client.append(request)
+      return (result.index, result.events)
+    } catch {
+      throw error.sqlError
+    }
+  }
+
+  package func decide(
+    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID]
+  ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)? {
+    try await client.decide(id, outcome, participants: participants)
+  }
+
+  package func appendTransactions(_ commands: [Command]) async throws(MetadataError) {
+    _ = try await client.append(commands)
+  }
+}
+
+extension Event {
+  /// The sequence whose next value this event sets, or which it drops.
+  package var resetSequence: ObjectID? {
+    switch self {
+    case .sequenceValueSet(let id, _, _), .sequenceDropped(let id): id
+    case .sequenceAltered(let sequence): sequence.id
+    default: nil
+    }
+  }
+
+  /// Whether shards must apply the event before they run statements planned after it.
+  fileprivate var concernsTablets: Bool {
+    switch self {
+    case .sequenceCreated, .sequenceAltered, .sequenceDropped, .sequenceReserved, .sequenceValueSet, .viewCreated,
+      .viewReplaced, .viewDropped, .columnDefaultChanged, .tableOptionsChanged, .databaseCreated, .schemaCreated,
+      .schemaDropped:
+      false
+    case .schemaAltered, .indexAltered, .commentChanged, .databaseAltered, .databaseDropped, .type: false
+    case .tableAltered(_, let changesTablets): changesTablets
+    case .migration(.routed), .transaction(.definitionsAdded): true
+    default: family == .catalog || family == .placement
+    }
+  }
+}
+
+extension MetadataError {
+  /// The error that a SQL client sees.
+  var sqlError: SQLError {
+    switch self {
+    case .rejected(let rejection): rejection.sqlError
+    case .unavailable(let reason), .compacted(let reason), .inFuture(let reason), .refused(let reason),
+      .malformed(let reason):
+      SQLError(
+        .connectionFailure, "the metadata log cannot be reached", detail: reason,
+        hint: "Nothing was changed. Repeat the statement once a majority of the meta nodes runs.")
+    case .outcomeUnknown(let reason):
+      SQLError(
+        SQLState(rawValue: "08007"), "it is unknown whether the change was recorded", detail: reason,
+        hint: "Look whether it is there before you repeat it.")
+    case .overloaded: SQLError(.insufficientResources, "too many changes wait for the metadata log")
+    case .outdated(let reason): SQLError(.adminShutdown, "the compute node is older than its cluster", detail: reason)
+    case .timedOut: SQLError(.cannotConnectNow, description, hint: "Repeat the statement.")
+    case .stopped: SQLError(.adminShutdown, "the compute node is shutting down")
+    }
+  }
+}

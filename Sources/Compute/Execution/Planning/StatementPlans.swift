@@ -1,0 +1,235 @@
+import EventLoop
+import SQLParser
+import SQLPlan
+import SQLRoutines
+import SQLTree
+import SQLTypes
+
+/// Parses and plans a session's statements, or finds their plans in the node's cache.
+///
+/// The parser and the planner are pure. Large statements run on a thread of their own, so that they do not delay other
+/// sessions.
+@LoopActor
+package struct StatementPlans {
+  let session: ComputeSession
+
+  /// Longer texts are parsed and planned away from the loop.
+  package static let largeTextBytes = 16 << 10
+
+  /// The statements of a simple query.
+  func split(_ sql: String) async throws(SQLError) -> [StatementText] {
+    session.lastRead.statement = nil
+    // Only single statements have plans.
+    if !isLarge(sql), cached(sql, []) != nil || hasSharedPlan(sql) {
+      return [StatementText(text: sql, characterOffset: 0)]
+    }
+    let script = try await read(sql) { () throws(SQLError) in try Script(sql) }
+    session.lastRead.statement = script.single.map { (sql, $0) }
+    return script.texts
+  }
+
+  /// Parses one statement and finds the types of its parameters and columns.
+  func command(_ sql: String, declaredTypes: [UInt32]) async throws(SQLError) -> PreparedCommand {
+    if !isLarge(sql) {
+      if let command = cachedCommand(sql, declaredTypes: declaredTypes)
+        ?? (declaredTypes.isEmpty ? sharedCommand(sql) : nil)
+      {
+        if let tree = command.tree { try session.transactions.refuseWhereFailed(tree) }
+        return command
+      }
+    }
+    guard let tree = try await singleStatement(sql) else { return PreparedCommand(text: sql, tree: nil) }
+    try session.transactions.refuseWhereFailed(tree)
+    return try await command(tree, text: sql, declaredTypes: declaredTypes)
+  }
+
+  /// The same for a parsed statement.
+  package func command(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError)
+    -> PreparedCommand
+  {
+    switch tree {
+    case .select, .insert, .update, .delete, .merge, .call:
+      let tree = LockingSubqueries.movedToWith(tree)
+      if tree.writesInWith {
+        return try await WritesInWith(session: session).command(tree, text: text, declaredTypes: declaredTypes)
+      }
+      let analyzed = try await analyze(tree, text: text, declaredTypes: declaredTypes)
+      return command(text, tree, declaredTypes, analyzed)
+    case .show(let name):
+      return PreparedCommand(text: text, tree: tree, columns: try session.settingCommands.showColumns(name))
+    case .explain(let inner, let options):
+      let explain = ExplainCommand(session: session)
+      let types = try await explain.parameterTypes(inner, text: text, declaredTypes: declaredTypes)
+      return PreparedCommand(
+        text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: types,
+        columns: [
+          ExplainCommand.column(isJSON: options.contains { $0.name == "format" && $0.value == .string("json") })
+        ])
+    case .cursor(.declare(let declaration)):
+      let analyzed = try await plan(.select(declaration.query), text: text, declaredTypes: declaredTypes)
+      return PreparedCommand(
+        text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: analyzed.parameterTypes)
+    case .cursor(.fetch(let name, _, isMove: false)):
+      return PreparedCommand(text: text, tree: tree, columns: try session.cursorCommands.cursor(name).columns)
+    case .execute(let name, _):
+      return PreparedCommand(text: text, tree: tree, columns: try session.preparedStatements.command(name).columns)
+    default:
+      return PreparedCommand(text: text, tree: tree)
+    }
+  }
+
+  private func command(
+    _ text: String, _ tree: Statement, _ declaredTypes: [UInt32], _ analyzed: AnalyzedStatement
+  ) -> PreparedCommand {
+    PreparedCommand(
+      text: text, tree: tree, declaredTypes: declaredTypes, parameterTypes: analyzed.parameterTypes,
+      columns: analyzed.resultColumns, analyzed: analyzed, searchPath: session.info.searchPath)
+  }
+
+  package func cachedCommand(_ text: String, declaredTypes: [UInt32]) -> PreparedCommand? {
+    cached(text, declaredTypes).map { command(text, $0.tree, declaredTypes, $0.analyzed) }
+  }
+
+  /// Parses a text of at most one statement; nil if it is empty.
+  func singleStatement(_ sql: String) async throws(SQLError) -> Statement? {
+    if let last = session.lastRead.statement, last.text == sql {
+      session.lastRead.statement = nil
+      return last.tree
+    }
+    let statements = try await read(sql) { () throws(SQLError) in try SQLParser.parse(sql) }
+    guard statements.count <= 1 else {
+      throw SQLError(.syntaxError, "cannot insert multiple commands into a prepared statement")
+    }
+    return statements.first?.statement
+  }
+
+  /// Parses a text. In a failed block, the error about the block takes precedence over unsupported syntax.
+  private func read<Result: Sendable>(
+    _ sql: String, _ parse: @escaping @Sendable () throws(SQLError) -> Result
+  ) async throws(SQLError) -> Result {
+    do {
+      return try await apart(bytes: sql.utf8.count, parse)
+    } catch {
+      let hasFailed = session.transaction?.hasFailed == true
+      throw hasFailed && error.sqlState == .featureNotSupported ? TransactionControl.failedBlock : error
+    }
+  }
+
+  // MARK: Plans
+
+  /// Plans SELECT, INSERT, UPDATE or DELETE against the current image.
+  package func plan(_ tree: Statement, text: String, declaredTypes: [UInt32], isOwn: Bool = false)
+    async throws(SQLError)
+    -> AnalyzedStatement
+  {
+    let planner = session.planner(isOwn: isOwn)
+    let image = session.image
+    let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
+    return try await apart(bytes: text.utf8.count) { () throws(SQLError) in
+      try planner.analyze(tree, text: text, parameterTypes: types)
+    }
+  }
+
+  /// The same, and caches the plan.
+  func analyze(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError) -> AnalyzedStatement {
+    let analyzed = try await plan(tree, text: text, declaredTypes: declaredTypes)
+    if !isLarge(text), !session.hasOwnCatalog {
+      session.services.planCache.insert(key(text, declaredTypes), PlanCache.Entry(tree: tree, analyzed: analyzed))
+    }
+    return analyzed
+  }
+
+  /// The plan of a statement that the compute node itself has written, in PostgreSQL's SQL.
+  package func own(_ sql: String, declaredTypes: [UInt32] = []) async throws(SQLError) -> AnalyzedStatement {
+    var key = key(sql, declaredTypes)
+    (key.variables, key.ignoresPolicies) = (nil, true)
+    let isShared = !session.hasOwnCatalog
+    if isShared, let entry = session.services.planCache.plan(key, image: session.image) { return entry.analyzed }
+    guard let tree = try SQLParser.parse(sql).first?.statement else {
+      throw SQLError(.internalError, "the statement is empty")
+    }
+    let analyzed = try await plan(tree, text: sql, declaredTypes: declaredTypes, isOwn: true)
+    if isShared { session.services.planCache.insert(key, PlanCache.Entry(tree: tree, analyzed: analyzed)) }
+    return analyzed
+  }
+
+  /// The plan to run now, with its parameter values. If a shared plan is out of date, the statement is planned again
+  /// with its literals.
+  func current(
+    _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue]
+  ) async throws(SQLError) -> (analyzed: AnalyzedStatement, parameters: [StoredValue]) {
+    guard let values = command.literals else { return (try await current(command, tree), parameters) }
+    if let analyzed = valid(command) { return (analyzed, values) }
+    guard let tree = try await singleStatement(command.text) else {
+      throw SQLError(.internalError, "the statement is empty")
+    }
+    return (try await analyze(tree, text: command.text, declaredTypes: []), parameters)
+  }
+
+  /// The command's plan; planned again if the catalog or the search path has changed.
+  func current(_ command: PreparedCommand, _ tree: Statement) async throws(SQLError) -> AnalyzedStatement {
+    if let analyzed = valid(command) { return analyzed }
+    let analyzed: AnalyzedStatement
+    if !isLarge(command.text), let entry = cached(command.text, command.declaredTypes), entry.tree == tree {
+      analyzed = entry.analyzed
+    } else if command.isInner {
+      analyzed = try await plan(tree, text: command.text, declaredTypes: command.declaredTypes)
+    } else {
+      analyzed = try await analyze(tree, text: command.text, declaredTypes: command.declaredTypes)
+    }
+    let types = analyzed.resultColumns?.map(\.type)
+    guard command.analyzed == nil || types == command.columns?.map(\.type) else { throw SQLError.cachedPlanChanged }
+    return analyzed
+  }
+
+  /// The command's own plan if it is still valid.
+  package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
+    guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath,
+      analyzed.dependencies.user ?? session.user == session.user
+    else { return nil }
+    let index = session.hasOwnCatalog ? nil : session.services.metadata.imageIndex
+    guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
+    command.validAtIndex = index
+    return analyzed
+  }
+
+  private func cached(_ text: String, _ declaredTypes: [UInt32]) -> PlanCache.Entry? {
+    guard !session.hasOwnCatalog else { return nil }
+    return session.services.planCache.plan(key(text, declaredTypes), image: session.image)
+  }
+
+  func key(_ text: String, _ declaredTypes: [UInt32]) -> PlanCache.Key {
+    PlanCache.Key(
+      text: text, declaredTypes: declaredTypes, user: session.user,
+      database: session.database, searchPath: session.info.searchPath, timeZone: session.info.timeZone,
+      formats: session.formats, variables: session.routines.statement?.variables, ignoresPolicies: session.isAltering)
+  }
+
+  // MARK: Threads
+
+  private func isLarge(_ text: String) -> Bool { text.utf8.count > Self.largeTextBytes }
+
+  /// Runs pure work for a text: on the loop if the text is short, else on the planning thread.
+  package func apart<Result: Sendable>(
+    bytes: Int, _ work: @escaping @Sendable () throws(SQLError) -> Result
+  ) async throws(SQLError) -> Result {
+    guard bytes > Self.largeTextBytes else { return try work() }
+    do {
+      return try await session.services.planningThread.run(work)
+    } catch {
+      throw error as? SQLError ?? SQLError(.adminShutdown, "the compute node is shutting down")
+    }
+  }
+}
+
+extension ComputeSession {
+  package var plans: StatementPlans { StatementPlans(session: self) }
+}
+
+/// What the session parsed last, because the same text is split, parsed and looked up in turn.
+struct LastRead {
+  /// The only statement of the text, for the `parse` call that follows.
+  var statement: (text: String, tree: Statement)?
+  /// The replaceable literals of the text; `found` is nil if it has none.
+  var literals: (sql: String, found: LiteralText?)?
+}

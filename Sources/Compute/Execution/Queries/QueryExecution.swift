@@ -1,0 +1,347 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+import StorageModel
+import SystemCatalog
+
+/// Runs the plans of queries: on shards, or in the compute node's SQLite over rows from shards.
+@LoopActor
+package struct QueryExecution {
+  let session: ComputeSession
+
+  /// Which copies of mirror tables the next query reads.
+  var copyChoice: CopyChoice {
+    guard let transaction = session.transaction else { return .nearest(0) }
+    // Copies on different shards show different moments, unless the transaction has one snapshot of all shards.
+    if transaction.isRepeatableRead, transaction.isBlock, !transaction.hasClusterSnapshot { return .first }
+    return .nearest(Int(truncatingIfNeeded: transaction.number >> 10))
+  }
+
+  /// Starts a query. The source delivers its rows.
+  ///
+  /// - Parameter copies: which copies of mirror tables to read; nil chooses the best.
+  func open(
+    _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope, copies: CopyChoice? = nil
+  ) async throws(AttemptFailure) -> any BatchSource {
+    try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
+    return try await open(plan.bind(parameters, reading: copies ?? copyChoice), plan, scope)
+  }
+
+  func open(
+    _ query: BoundQuery, _ plan: QueryPlan, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> any BatchSource {
+    switch query {
+    case .pushdown(let fragment):
+      return try await read([fragment], columnCount: plan.columnCount, scope)
+    case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
+    case .local(let inputs, let sql, let values):
+      return try await runLocally(inputs, sql, values, columnCount: plan.columnCount, scope)
+    }
+  }
+
+  func checkRowCounts(_ checks: [RowCountCheck], _ parameters: [StoredValue]) async throws(SQLError) {
+    for check in checks {
+      let value = try await session.expressions.evaluate([check.value.bound(parameters)])[0]
+      guard let count = value.integerValue, count < 0 else { continue }
+      switch check.clause {
+      case .limit: throw SQLError(.invalidRowCountInLimitClause, "LIMIT must not be negative")
+      case .offset: throw SQLError(.invalidRowCountInResultOffsetClause, "OFFSET must not be negative")
+      }
+    }
+  }
+
+  /// Reads fragments whose order does not matter, with one request per shard.
+  func read(
+    _ fragments: [Fragment], columnCount: Int, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> any BatchSource {
+    let readers = try await readers(grouped(fragments), scope)
+    if readers.contains(where: { !$0.request.transactionID.isEmpty }) {
+      return try await failingAsync { () throws(SQLError) in
+        StaticSource(try await self.drain(FragmentSource(readers, columnCount: columnCount), columnCount, scope))
+      }
+    }
+    return FragmentSource(readers, columnCount: columnCount)
+  }
+
+  private func merge(
+    _ fragments: [Fragment], _ plan: MergePlan, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> any BatchSource {
+    let bounds = try await failingAsync { () throws(SQLError) in
+      try await session.expressions.evaluate([plan.offset ?? .constant(.null), plan.limit ?? .constant(.null)])
+    }
+    let offset = bounds[0].integerValue ?? 0
+    let limit = bounds[1].integerValue ?? .max
+    let columnCount = plan.template.columnCount
+    guard !plan.order.isEmpty else {
+      let source = try await read(fragments, columnCount: columnCount, scope)
+      return offset > 0 || limit < .max ? LimitSource(source, offset: offset, remaining: limit) : source
+    }
+    // A transaction, and a snapshot of several shards, sends one request at a time to each shard. So its fragments
+    // cannot be read in parallel.
+    let isJoined = fragments.contains {
+      session.transaction?.mustJoin($0.shardID) == true || !$0.rowLocks.isEmpty
+    }
+    guard isJoined || session.transactions.needsSnapshot(fragments.map(\.shardID)) else {
+      let readers = try await readers(fragments.map { [$0] }, scope)
+      return MergeSource(
+        readers, columnCount: columnCount, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
+        isOrderedBefore: { plan.isOrderedBefore($0, $1) })
+    }
+    let readers = try await readers(grouped(fragments), scope)
+    return try await failingAsync { () throws(SQLError) in
+      var rows: [[StoredValue]] = []
+      let all = try await self.drain(FragmentSource(readers, columnCount: columnCount), columnCount, scope)
+      for row in 0..<all.rowCount { rows.append(Array(all[row])) }
+      rows.sort { plan.isOrderedBefore($0, $1) }
+      let kept = rows.dropFirst(Int(clamping: offset)).prefix(Int(clamping: limit))
+      return StaticSource(
+        RowBatch(columnCount: plan.visibleColumns, rows: kept.map { Array($0.prefix(plan.visibleColumns)) }))
+    }
+  }
+
+  /// Groups fragments by shard, in the order of shards.
+  func grouped(_ fragments: [Fragment]) -> [[Fragment]] {
+    let byShard = Dictionary(grouping: fragments, by: \.shardID)
+    return byShard.keys.sorted().compactMap { byShard[$0] }
+  }
+
+  /// Sends a request for each group and waits until all have begun to answer.
+  private func readers(
+    _ groups: [[Fragment]], _ scope: StatementScope
+  ) async throws(AttemptFailure) -> [ShardReader] {
+    let shards = groups.map { $0[0].shardID }
+    if !shards.isEmpty { try await session.transactions.takeClusterSnapshot(scope, readsRows: true) }
+    guard session.transactions.needsSnapshot(shards) else { return try await readers(groups, scope, snapshot: nil) }
+    try failing { () throws(SQLError) in try session.transactions.checkSnapshot() }
+    return try await session.services.snapshots.take(shards, scope) { (point) async throws(AttemptFailure) in
+      var point = point
+      point.tablets = groups.joined().flatMap(\.tablets).map(\.reference)
+      return try await self.readers(groups, scope, snapshot: point)
+    }
+  }
+
+  /// The same with a given snapshot. Throws `AttemptFailure.snapshotLost` if a shard no longer has it.
+  private func readers(
+    _ groups: [[Fragment]], _ scope: StatementScope, snapshot: SnapshotPoint?
+  ) async throws(AttemptFailure) -> [ShardReader] {
+    var readers: [ShardReader] = []
+    do {
+      for group in groups {
+        let fragments = try await failingAsync { () throws(SQLError) in
+          var encoded: [ShardFragment] = []
+          for fragment in group { encoded.append(try await self.encoded(fragment)) }
+          return encoded
+        }
+        try checkNotMoved(fragments)
+        var request = request(group[0].shardID, fragments)
+        request.snapshot = snapshot
+        readers.append(
+          ShardReader(
+            request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image)))
+      }
+      for reader in readers {
+        try await prime(reader)
+        session.transaction?.used(reader.request.fragments)
+      }
+      return readers
+    } catch {
+      for reader in readers { reader.close() }
+      throw error
+    }
+  }
+
+  /// Fails if a tablet has moved since a REPEATABLE READ transaction used it: its new shard has no snapshot of that
+  /// time.
+  func checkNotMoved(_ fragments: [ShardFragment]) throws(AttemptFailure) {
+    guard session.transaction?.hasMoved(fragments) == true else { return }
+    throw .failed(
+      SQLError(
+        .serializationFailure, "could not serialize access: a table has moved to another shard since it was read",
+        hint: "Retry the transaction."))
+  }
+
+  private func prime(_ reader: ShardReader) async throws(AttemptFailure) {
+    do {
+      try await reader.prime()
+    } catch {
+      switch error {
+      case .staleRoute(let index):
+        if !reader.request.transactionID.isEmpty, !reader.request.isContinuation {
+          session.transaction?.leave(reader.request.shardID)
+        }
+        throw .replan(atLeast: index)
+      case .transactionLost where reader.request.snapshot != nil: throw .snapshotLost
+      default: throw .failed(reader.sqlError(error))
+      }
+    }
+  }
+
+  /// A request that reads from a shard, within the transaction if necessary.
+  func request(_ shard: ShardID, _ fragments: [ShardFragment]) -> ShardRequest {
+    var request = ShardRequest(
+      shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: fragments, isReadOnly: true,
+      session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
+    let locks = fragments.contains { !$0.rowLocks.isEmpty }
+    if let transaction = session.transaction, locks || transaction.mustJoin(shard) {
+      request.transactionID = transaction.id
+      request.isContinuation = transaction.knows(shard)
+      request.isRepeatableRead = transaction.isRepeatableRead
+      request.isSerializable = transaction.isSerializable
+      request.isReadOnly = transaction.isReadOnly
+      request.savepoints = transaction.savepoints.map(\.number)
+      // A shard alters tablets for the transaction, which a rollback undoes like a write.
+      if transaction.redefines(fragments) {
+        transaction.wrote(shard)
+      } else if locks || transaction.isSerializable {
+        // At the end, the shard is asked whether what was read is still true.
+        transaction.wrote(shard, onlyLocks: true)
+      } else {
+        transaction.join(shard)
+      }
+    }
+    return request
+  }
+
+  private func encoded(_ fragment: Fragment) async throws(SQLError) -> ShardFragment {
+    let values = try await session.expressions.evaluate(fragment.parameters)
+    var encoded = ShardFragment(
+      tablets: fragment.tablets.map(\.reference), sql: fragment.sql,
+      parameters: RowCodec.encode(values), parameterColumns: values.count, parameterRows: values.isEmpty ? 0 : 1,
+      isWrite: fragment.isWrite, resultColumns: fragment.columnCount)
+    encoded.rowLocks = fragment.rowLocks
+    encoded.lockWait = fragment.lockWait
+    return encoded
+  }
+
+  /// All rows of a query that the compute node itself has written, in PostgreSQL's SQL.
+  package func rows(
+    ofOwn sql: String, _ values: [StoredValue], _ scope: StatementScope
+  ) async throws(SQLError) -> RowBatch {
+    try await session.withReplanning(scope) { () throws(AttemptFailure) in
+      let analyzed = try await failingAsync { () throws(SQLError) in try await session.plans.own(sql) }
+      guard case .query(let plan) = analyzed.plan else {
+        throw .failed(SQLError(.internalError, "the statement is no query"))
+      }
+      let source = try await open(plan, values, scope)
+      return try await failingAsync { () throws(SQLError) in try await drain(source, plan.columnCount, scope) }
+    }
+  }
+
+  /// Reads all rows of a source, up to `work_mem`.
+  func drain(
+    _ source: any BatchSource, _ columnCount: Int, _ scope: StatementScope
+  ) async throws(SQLError) -> RowBatch {
+    let limit = session.settings.bytes("work_mem")
+    var rowCount = 0
+    var bytes = 0
+    var values: [StoredValue] = []
+    while let batch = try await source.next() {
+      try scope.check()
+      rowCount += batch.rowCount
+      bytes += batch.values.reduce(0) { $0 + $1.memoryBytes }
+      guard bytes <= limit else {
+        source.close()
+        throw SQLError.outOfWorkMemory(session.settings.known("work_mem"))
+      }
+      values.append(contentsOf: batch.values)
+    }
+    return RowBatch(columnCount: columnCount, rowCount: rowCount, values: values)
+  }
+
+  // MARK: The compute node's SQLite
+
+  private func runLocally(
+    _ inputs: [BoundInput], _ sql: String, _ parameters: [PlanParameter], columnCount: Int, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> any BatchSource {
+    var fragments: [(input: Int, fragment: Fragment)] = []
+    for (index, input) in inputs.enumerated() {
+      if case .fragments(let list) = input.source { fragments += list.map { (index, $0) } }
+    }
+    let byShard = Dictionary(grouping: fragments, by: \.fragment.shardID)
+    let groups = byShard.keys.sorted().compactMap { byShard[$0] }
+    let readers = try await readers(groups.map { $0.map(\.fragment) }, scope)
+    let run = session.services.local.open(
+      context: session.localContext, limitBytes: session.settings.bytes("work_mem"), scope: scope)
+    do {
+      return try await failingAsync { () throws(SQLError) in
+        let values = try await session.expressions.evaluate(parameters)
+        var loaded: [Int: [[StoredValue]]] = [:]
+        for (index, input) in inputs.enumerated() {
+          try await run.create(input.createSQL, table: input.table)
+          if case .virtual(let relation, let columns, let key) = input.source {
+            loaded[index] = try await self.load(relation, columns, key, loaded, into: input.table, run)
+          }
+        }
+        for (reader, group) in zip(readers, groups) {
+          while let rows = try await reader.next() {
+            try scope.check()
+            let input = inputs[group[rows.fragment].input]
+            try await run.load(
+              input.table, columnCount: input.columnCount, rowCount: rows.rowCount, values: rows.values)
+          }
+        }
+        try await run.query(sql, values: values, columnCount: columnCount)
+        return LocalSource(run, columnCount: columnCount)
+      }
+    } catch {
+      run.close()
+      for reader in readers { reader.close() }
+      throw error
+    }
+  }
+
+  /// Loads a table of the system catalog or of the schema `kunlog`.
+  ///
+  /// - Parameter loaded: the rows of inputs that are loaded already, if they are few.
+  /// - Returns: its rows, if they are few.
+  private func load(
+    _ relation: VirtualRelation, _ columns: [Int], _ key: VirtualKey?, _ loaded: [Int: [[StoredValue]]],
+    into table: String, _ run: any LocalRun
+  ) async throws(SQLError) -> [[StoredValue]]? {
+    let pieces: [(rowCount: Int, values: [UInt8])]
+    var few: [[StoredValue]]?
+    if let rows = await ClusterTables(session: session).rows(of: relation) {
+      guard
+        relation.schema != VirtualRelation.given
+          || rows.first?.count ?? relation.columns.count == relation.columns.count
+      else {
+        throw SQLError(.objectInUse, "the columns of \"\(relation.name)\" have changed while its trigger ran")
+      }
+      pieces = Self.pieces(rows.map { row in columns.map { row[$0] } })
+    } else {
+      // A large catalog takes a while, so this runs on the statement's thread.
+      let catalog = session.catalogView
+      (pieces, few) = try await run.compute {
+        let restricted = catalog.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }
+        let rows = restricted.rows(of: relation, columns: columns)
+        return (Self.pieces(rows), rows.count <= Self.fewRows ? rows : nil)
+      }
+    }
+    for piece in pieces {
+      try await run.load(table, columnCount: columns.count, rowCount: piece.rowCount, values: piece.values)
+    }
+    return few
+  }
+
+  /// So many rows of one catalog lead to those of another by their values.
+  private nonisolated static let fewRows = 2000
+
+  /// Encodes rows in pieces of a thousand.
+  private nonisolated static func pieces(_ rows: [[StoredValue]]) -> [(rowCount: Int, values: [UInt8])] {
+    stride(from: 0, to: rows.count, by: 1000).map { start in
+      let end = min(start + 1000, rows.count)
+      var encoded: [UInt8] = []
+      for row in rows[start..<end] {
+        for value in row { RowCodec.append(value, to: &encoded) }
+      }
+      return (end - start, encoded)
+    }
+  }
+}
+
+extension ComputeSession {
+  package var queries: QueryExecution { QueryExecution(session: self) }
+}

@@ -1,0 +1,61 @@
+import EventLoop
+import SQLTypes
+
+/// Why an attempt to run a statement gave no result.
+package enum AttemptFailure: Error {
+  case failed(SQLError)
+  /// A tablet has moved. Plan again once the image has reached the index. Nothing was done.
+  case replan(atLeast: UInt64)
+  /// A shard no longer has the snapshot to read. Nothing was done.
+  case snapshotLost
+}
+
+/// Converts errors of the body to `AttemptFailure.failed`.
+@LoopActor
+func failing<Result>(_ body: () throws(SQLError) -> Result) throws(AttemptFailure) -> Result {
+  do {
+    return try body()
+  } catch {
+    throw .failed(error)
+  }
+}
+
+/// The same for an asynchronous body.
+@LoopActor
+package func failingAsync<Result>(_ body: () async throws(SQLError) -> Result) async throws(AttemptFailure) -> Result {
+  do {
+    return try await body()
+  } catch {
+    throw .failed(error)
+  }
+}
+
+extension ComputeSession {
+  /// Maximum number of attempts while tablets keep moving.
+  private static let maximumAttempts = 20
+
+  /// Repeats an attempt as long as it fails because tablets have moved.
+  package func withReplanning<Result>(
+    _ scope: StatementScope, _ attempt: () async throws(AttemptFailure) -> Result
+  ) async throws(SQLError) -> Result {
+    for _ in 1...Self.maximumAttempts {
+      do {
+        try scope.check()
+      }
+      let effects = routines.effects
+      do {
+        return try await attempt()
+      } catch {
+        switch error {
+        case .failed(let error): throw error
+        case .replan(let index): try await waitForMetadata(index)
+        case .snapshotLost: break
+        }
+        // A second attempt would repeat what routines or a rowwise write have done.
+        guard routines.effects == effects else { throw .heldMovingTable }
+      }
+    }
+    throw SQLError(
+      .serializationFailure, "the tables of the statement keep moving", hint: "Repeat the statement.")
+  }
+}

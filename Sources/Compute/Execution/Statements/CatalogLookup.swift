@@ -1,0 +1,82 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// Finds the objects that statements name.
+@LoopActor
+package struct CatalogLookup {
+  let session: ComputeSession
+
+  /// The schemas of the search path that exist, in order.
+  private func searchedSchemas(_ path: [String]) -> [SchemaDefinition] {
+    path.compactMap { session.image.schema(named: $0 == "$user" ? session.user : $0) }
+  }
+
+  private func checkCatalog(_ name: RelationName) throws(SQLError) {
+    guard let catalog = name.catalog, catalog != session.database else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "cross-database references are not implemented: \"\(catalog).\(name.schema ?? "").\(name.name)\"")
+  }
+
+  /// The schema of this name; throws 3F000 if there is none.
+  package func schema(_ name: String) throws(SQLError) -> SchemaDefinition {
+    guard let schema = session.image.schema(named: name) else {
+      throw SQLError(.invalidSchemaName, "schema \"\(name)\" does not exist")
+    }
+    return schema
+  }
+
+  /// The schema for a new object.
+  package func creationSchema(_ name: RelationName) throws(SQLError) -> SchemaDefinition {
+    try checkCatalog(name)
+    if let schemaName = name.schema {
+      if schemaName == "pg_catalog" || schemaName == "information_schema" {
+        throw SQLError(
+          .insufficientPrivilege, "permission denied to create \"\(schemaName).\(name.name)\"",
+          detail: "System catalog modifications are currently disallowed.")
+      }
+      return try schema(schemaName)
+    }
+    guard let schema = searchedSchemas(session.settings.searchPath).first else {
+      throw SQLError(.invalidSchemaName, "no schema has been selected to create in")
+    }
+    return schema
+  }
+
+  /// The relation of this name; nil if there is none.
+  package func optionalRelation(_ name: RelationName) throws(SQLError) -> Relation? {
+    try checkCatalog(name)
+    if let schemaName = name.schema {
+      return session.image.schema(named: schemaName).flatMap { session.image.relation(named: name.name, in: $0.id) }
+    }
+    for schema in searchedSchemas(session.searchPath) {
+      if let relation = session.image.relation(named: name.name, in: schema.id) { return relation }
+    }
+    return nil
+  }
+
+  /// The relation of this name; throws 42P01 if there is none.
+  package func relation(_ name: RelationName, text: String = "") throws(SQLError) -> Relation {
+    if let relation = try optionalRelation(name) { return relation }
+    let shown = name.schema.map { "\($0).\(name.name)" } ?? name.name
+    throw SQLError(
+      .undefinedTable, "relation \"\(shown)\" does not exist",
+      position: text.isEmpty ? nil : text.characterPosition(of: name.location))
+  }
+
+  /// The table of this name.
+  package func table(_ name: RelationName, text: String = "") throws(SQLError) -> TableDefinition {
+    guard case .table(let table) = try relation(name, text: text) else {
+      throw SQLError(.wrongObjectType, "\"\(name.name)\" is not a table")
+    }
+    return table
+  }
+
+}
+
+extension ComputeSession {
+  package var catalog: CatalogLookup { CatalogLookup(session: self) }
+}

@@ -1,0 +1,115 @@
+import EventLoop
+import Metadata
+import SQLTypes
+
+/// The scope of the running statement, through which everything that it waits for can be stopped.
+extension ComputeSession {
+  /// A scope for a new statement.
+  func newScope() -> StatementScope {
+    StatementScope(timeoutMilliseconds: statementSettings.timeoutMilliseconds, counter: services.counter)
+  }
+
+  /// Runs the body in the scope of the running statement. Between statements (such as for a commit at the end of a
+  /// query) the body gets a scope of its own.
+  package func inScope<Result>(
+    _ body: (StatementScope) async throws(SQLError) -> Result
+  ) async throws(SQLError) -> Result {
+    if let scope { return try await body(scope) }
+    let scope = newScope()
+    self.scope = scope
+    defer { finish(scope) }
+    do {
+      return try await body(scope)
+    } catch {
+      throw scope.reason(for: error)
+    }
+  }
+
+  func finish(_ scope: StatementScope) {
+    if let run = scope.run.take() { ended(run) }
+    scope.finish()
+    if self.scope === scope { self.scope = nil }
+  }
+
+  /// The client will fetch the other rows later.
+  func pause(_ scope: StatementScope) {
+    scope.pause()
+    if self.scope === scope { self.scope = nil }
+  }
+
+  /// The client continues to fetch rows.
+  func resume(_ scope: StatementScope) {
+    self.scope = scope
+    scope.resume()
+  }
+
+  /// Waits for an answer, at most until the statement is stopped. The question itself is not cancelled then.
+  func waiting<Answer: Sendable>(
+    _ question: @escaping @LoopActor @Sendable () async throws(SQLError) -> Answer
+  ) async throws(SQLError) -> Answer {
+    try await inScope { (scope) throws(SQLError) in
+      try scope.check()
+      let answer = await scope.answer { () async -> Result<Answer, SQLError> in
+        do throws(SQLError) { return .success(try await question()) } catch { return .failure(error) }
+      }
+      guard let answer else { throw scope.reason(for: SQLError(.queryCanceled, "canceling statement")) }
+      return try answer.get()
+    }
+  }
+
+  func waitForMetadata(_ index: UInt64) async throws(SQLError) {
+    guard image.index < index else { return }
+    let metadata = services.metadata
+    try await waiting { () throws(SQLError) in try await metadata.wait(for: index) }
+  }
+
+  /// Who the metadata log names for the session: the login, and the role if it acts as another one.
+  var principal: String { user == login.name ? user : "\(login.name) as \(user)" }
+
+  /// Records commands as one record of the metadata log, in the session's name. If the statement is stopped before the
+  /// answer, the outcome is unknown.
+  @discardableResult
+  package func appendAtOnce(_ commands: [Command], preconditions: [Precondition] = []) async throws(SQLError) -> [Event]
+  {
+    let request = AppendRequest(principal: principal, preconditions: preconditions, commands: stated(commands))
+    let metadata = services.metadata
+    return try await inScope { (scope) throws(SQLError) in
+      try scope.check()
+      let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
+        () async -> Result<[Event], SQLError> in
+        do throws(SQLError) { return .success(try await metadata.append(request).events) } catch {
+          return .failure(error)
+        }
+      }
+      guard let answer else { throw scope.unknownOutcome("whether the change was recorded", of: "the metadata log") }
+      return try answer.get()
+    }
+  }
+
+  /// The commands with the statement that has led to them, if they define objects.
+  private func stated(_ commands: [Command]) -> [Command] {
+    guard let definitionStatement, services.metadata.image.featureLevel >= FeatureLevel.alterations else {
+      return commands
+    }
+    let statement = Command.schemaChange(
+      .state(
+        SchemaStatement(
+          text: PasswordMask.recorded(definitionStatement.text), principal: principal,
+          startedMicroseconds: definitionStatement.startedMicroseconds)))
+    if commands.count == 1, case .transaction(.addDefinitions(let id, let inner)) = commands[0] {
+      return inner.contains(where: \.definesObject)
+        ? [.transaction(.addDefinitions(id, inner + [statement]))] : commands
+    }
+    return commands.contains(where: \.definesObject) ? commands + [statement] : commands
+  }
+}
+
+extension Command {
+  /// Whether its statement belongs to the history.
+  fileprivate var definesObject: Bool {
+    switch self {
+    case .reserveSequence, .setSequenceValue, .schemaChange: false
+    default: isDefinition
+    }
+  }
+}

@@ -1,0 +1,476 @@
+import SQLRoutines
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+import StorageModel
+import SystemCatalog
+
+/// A client's session, independent of its protocol. It holds the state between statements and takes each statement from
+/// its text to its result. The work is done by types with one job each: `plans`, `queries`, `writes`, `transactions`,
+/// `settingCommands`, `catalog`, `expressions`, and the node's `DefinitionRunner`.
+///
+/// Confined to the loop. The protocol's session makes one call at a time, except for `cancel` and `close`.
+@LoopActor
+package final class ComputeSession: SessionBackend {
+  package let services: ExecutionServices
+  package var dialect: any Dialect
+  /// The authenticated role.
+  package let login: RoleDefinition
+  /// The role in whose name statements run: see SET ROLE.
+  package private(set) var user: String
+  package private(set) var roleID: ObjectID
+  package var isSuperuser: Bool {
+    let index = services.metadata.imageIndex
+    if knownSuperuser.index != index || knownSuperuser.role != roleID {
+      knownSuperuser = (index, roleID, services.metadata.image.roles[roleID]?.isSuperuser == true)
+    }
+    return knownSuperuser.value
+  }
+  private var knownSuperuser: (index: UInt64, role: ObjectID?, value: Bool) = (0, nil, false)
+  /// The running statement writes rows that the role may not read, so errors must not show them.
+  var hidesRows = false
+  /// What a role may do with the relations that the session has used, at one index of the metadata.
+  var knownPrivileges: (index: UInt64, role: ObjectID?, held: [ObjectID: Privileges]) = (0, nil, [:])
+  package let database: String
+  package let databaseID: ObjectID
+  /// The same, nil for the first database, as schemas have it.
+  package var otherDatabaseID: ObjectID? { databaseID == WellKnown.firstDatabase ? nil : databaseID }
+  /// The session as the metadata log knows it.
+  package let reference: SessionReference
+  package var temporary = TemporaryObjects() {
+    didSet {
+      cachedInfo = nil
+      cachedConversion = nil
+    }
+  }
+  weak var client: (any SessionClient)?
+  /// MySQL's `foreign_key_checks`.
+  package var checksForeignKeys = true
+  /// The materialized view that the running statement fills.
+  package var filledView: ObjectID?
+  package var settings = SessionSettings() {
+    didSet {
+      cachedInfo = nil
+      cachedFormats = nil
+      statementSettings = StatementSettings(settings)
+      settingsVersion += 1
+      let role = settings.definer ?? settings.role ?? settings.sessionUser ?? login.name
+      // A dropped role gets id 0, which has only the privileges of PUBLIC.
+      if role != user { (user, roleID) = (role, image.role(named: role)?.id ?? ObjectID(rawValue: 0)) }
+      cachedConversion = nil
+    }
+  }
+  private(set) var statementSettings = StatementSettings(SessionSettings())
+  private var settingsVersion: UInt64 = 0
+  private var cachedInfo: SessionInfo?
+  private var cachedFormats: ValueFormats?
+  /// With the index of the log's image that it knows.
+  private var cachedConversion: (index: UInt64, context: ConversionContext)?
+
+  /// The current transaction, implicit or a block.
+  package var transaction: SessionTransaction? {
+    didSet {
+      if (oldValue == nil) == (transaction == nil) { return }
+      if transaction == nil { services.counter.gaveBack(.transaction) } else { services.counter.took(.transaction) }
+      if transaction == nil, !unheard.isEmpty { notifications.deliver() }
+    }
+  }
+  /// Remaining statements of a query of several. They run in one transaction, as in a block.
+  var statementsLeft = 0
+  /// Whether the running statement shares its transaction with others.
+  package var isInBlock: Bool { transaction?.isBlock == true || statementsLeft > 0 || routines.depth > 0 }
+  package var routines = RoutineState()
+  /// LISTEN, and the notifications that wait for the end of the transaction.
+  var channels: Set<ExactText> = []
+  var unheard: [(pid: Int32, item: Notification)] = []
+
+  /// The definition that runs, for errors: `CREATE TABLE`.
+  package var definitionName = ""
+  /// The same for the metadata log.
+  package var definitionStatement: SchemaStatement?
+  /// The transaction whose definitions were last in the way.
+  var holder: GlobalTransactionID?
+
+  /// Statements made by PREPARE.
+  var prepared: [ExactText: PreparedCommand] = [:]
+  /// Open cursors of SQL, by name.
+  var cursors: [ExactText: SessionCursor] = [:]
+  package var sequences = SessionSequences()
+  var activity = SessionActivity()
+  /// The scope of the running statement.
+  package var scope: StatementScope?
+  private(set) var isClosed = false
+  var onClose: (@LoopActor () -> Void)?
+  /// Avoids parsing the same text several times in a row.
+  var lastRead = LastRead()
+  /// SQL functions of the local SQLite that call the session.
+  private lazy var functions = SessionFunctions(self)
+  /// Made with the first lock.
+  private var knownAdvisoryLocks: AdvisoryLocks?
+  package var advisoryLocks: AdvisoryLocks {
+    if let knownAdvisoryLocks { return knownAdvisoryLocks }
+    let locks = AdvisoryLocks(self)
+    knownAdvisoryLocks = locks
+    return locks
+  }
+  /// nil if the session has never had any.
+  var usedAdvisoryLocks: AdvisoryLocks? { knownAdvisoryLocks }
+  /// When the running statement began: microseconds since 2000-01-01 UTC.
+  var statementMicroseconds: Int64 = 0
+
+  init(
+    services: ExecutionServices, dialect: any Dialect, role: RoleDefinition, database: DatabaseDefinition,
+    client: any SessionClient
+  ) {
+    self.services = services
+    self.dialect = dialect
+    user = role.name
+    roleID = role.id
+    login = role
+    self.database = database.name
+    databaseID = database.id
+    reference = services.nextSession()
+    self.client = client
+  }
+
+  // MARK: SessionBackend
+
+  package var transactionStatus: TransactionStatus {
+    guard let transaction, transaction.isBlock else { return .idle }
+    return transaction.hasFailed ? .failed : .inTransaction
+  }
+
+  package var isInTransaction: Bool { transaction != nil }
+
+  package func splitStatements(_ sql: String) async throws(SQLError) -> [StatementText] {
+    statementsLeft = 0
+    let texts = try await plans.split(sql)
+    if texts.count > 1 { statementsLeft = texts.count }
+    return texts
+  }
+
+  package func parse(_ sql: String, parameterTypes: [UInt32]) async throws(SQLError) -> any ParsedStatement {
+    try await plans.command(sql, declaredTypes: parameterTypes) as PreparedCommand
+  }
+
+  package func execute(
+    _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool
+  ) async throws(SQLError) -> StatementResult {
+    guard let command = statement as? PreparedCommand else {
+      throw SQLError(.internalError, "a statement of another session")
+    }
+    guard let tree = command.tree else { return .empty }
+    try transactions.refuseWhereFailed(tree)
+    try admitStatement()
+    (routines.mayCommit, routines.hasCommitted) = (tree.runsProcedure && !isInBlock, false)
+    let scope = newScope()
+    self.scope = scope
+    began(command, parameters, scope)
+    // A statement that is a transaction of its own is repeated if a move has ended it: the client has seen nothing yet.
+    var repeats =
+      transaction == nil && endsTransaction
+        && ([.select, .insert, .update, .delete].contains(command.kind) || tree.runsProcedure) ? 3 : 0
+    while true {
+      do {
+        let result = try await run(command, tree, parameters, scope, endsTransaction: endsTransaction)
+        if endsTransaction { try await commit(with: result) }
+        if statementsLeft > 0 { statementsLeft -= 1 }
+        if case .done(let outcome) = result { scope.run?.outcome = outcome }
+        if !result.isUnderWay { finish(scope) }
+        return result
+      } catch {
+        guard repeats > 0, !routines.hasCommitted, error.cause == .tableMoved else {
+          finish(scope)
+          throw shown(error, scope)
+        }
+        repeats -= 1
+        await transactions.failed()
+      }
+    }
+  }
+
+  /// The checks and the fresh state with which each statement begins, also a `LookUp`.
+  func admitStatement() throws(SQLError) {
+    try knownAdvisoryLocks?.check()
+    statementMicroseconds = services.now
+    (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
+    hidesRows = false
+  }
+
+  package func commitImplicitTransaction() async throws(SQLError) { try await transactions.commitImplicitTransaction() }
+
+  package func transactionFailed() async { await transactions.failed() }
+
+  package func cancel() { scope?.cancel() }
+
+  package func close() {
+    guard !isClosed else { return }
+    isClosed = true
+    onClose?()
+    scope?.stop(SQLError(.adminShutdown, "the client has gone"))
+    scope = nil
+    // Does not wait for the shards.
+    if let transaction { transactions.rollback(transaction) }
+    transaction = nil
+    cursorCommands.closeAll()
+    knownAdvisoryLocks?.end()
+    temporaryObjects.end()
+    prepared = [:]
+  }
+
+  // MARK: Running
+
+  /// A statement's error as the role may see it.
+  func shown(_ error: SQLError, _ scope: StatementScope) -> SQLError {
+    var reason = scope.reason(for: error)
+    if hidesRows, reason.sqlState.rawValue.hasPrefix("23") { reason.detail = nil }
+    return reason
+  }
+
+  /// Commits an implicit transaction after its last statement, before the client is told that the statement succeeded.
+  /// If rows are still to be read, `ResultRows` commits after the last one, because reading can still fail.
+  private func commit(with result: StatementResult) async throws(SQLError) {
+    guard let transaction, !transaction.isBlock, !transaction.written.isEmpty else { return }
+    switch result {
+    case .copyIn: return
+    case .rows(let source), .copyOut(let source, _):
+      if let rows = source as? ResultRows, !rows.isInMemory {
+        rows.commitsAtEnd = true
+        return
+      }
+    case .empty, .done: break
+    }
+    try await commitImplicitTransaction()
+    scope?.settle()
+  }
+
+  func run(
+    _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
+    endsTransaction: Bool
+  ) async throws(SQLError) -> StatementResult {
+    switch tree {
+    case .select, .insert, .update, .delete, .merge, .call:
+      transactions.beginStatement(canRestart: true)
+      if tree.writesInWith { return try await WritesInWith(session: self).run(command, tree, parameters, scope) }
+      return try await runPlanned(command, tree, parameters, scope, endsTransaction: endsTransaction)
+    case .block(let text):
+      transactions.beginStatement(canRestart: false)
+      try await interpreting { try $0.run(block: text) }
+      return .done(.command("DO"))
+    case .listen, .unlisten, .notify: return .done(.command(try notifications.run(tree)))
+    case .transaction(let statement): return .done(.command(try await transactions.run(statement)))
+    case .copy(let statement):
+      transactions.beginStatement(canRestart: false)
+      return try await CopyCommands(session: self).run(statement, command, scope, endsTransaction: endsTransaction)
+    case .explain(let inner, let options):
+      return try await ExplainCommand(session: self).run(inner, options, command, parameters, scope)
+    case .prepare, .execute, .deallocate:
+      return try await preparedStatements.run(tree, command, scope, endsTransaction: endsTransaction)
+    case .cursor(let statement):
+      transactions.beginImplicitly()
+      transaction?.hasRun = true
+      return try await cursorCommands.run(statement, command, parameters, scope)
+    case .set, .reset, .setTransaction, .resetAll, .show, .discard: return try await settingCommands.run(tree, scope)
+    case .lockTables(let names, let mode, let isNoWait):
+      transactions.beginStatement(canRestart: false)
+      try await writes.lock(names, mode: mode, isNoWait: isNoWait, text: command.text, scope)
+      return .done(.command("LOCK TABLE"))
+    case .maintenance(let name):
+      if isInBlock, name == "VACUUM" {
+        throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block")
+      }
+      return .done(.command(name))
+    case .unsupported(let name, let location):
+      throw SQLError(
+        .featureNotSupported, "\(name) is not supported", position: command.text.characterPosition(of: location))
+    default:
+      transactions.beginImplicitly()
+      return .done(.command(try await services.definitions.run(tree, command, scope, in: self)))
+    }
+  }
+
+  /// Runs SELECT, INSERT, UPDATE or DELETE. Repeats it if a tablet has moved.
+  package func runPlanned(
+    _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
+    endsTransaction: Bool
+  ) async throws(SQLError) -> StatementResult {
+    try await withReplanning(scope) { () throws(AttemptFailure) in
+      try await transactions.takeClusterSnapshot(scope)
+      let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in
+        let current = try await plans.current(command, tree, parameters)
+        try catalog.checkAccess(current.analyzed.dependencies)
+        return current
+      }
+      let columns = analyzed.columns.map(\.resultColumn)
+      switch analyzed.plan {
+      case .query(let plan):
+        let source = try await queries.open(plan, of: analyzed, parameters, scope)
+        guard analyzed.command == .call else { return .rows(rows(columns, source, scope) { .selected(rows: $0) }) }
+        return columns.isEmpty ? .done(.command("CALL")) : .rows(rows(columns, source, scope) { _ in .command("CALL") })
+      case .write(let plan):
+        if !temporary.onCommit.isEmpty { temporary.writes(analyzed.dependencies.tables.keys) }
+        let written = try await writes.write(
+          analyzed, plan, parameters, scope,
+          mayCommit: endsTransaction && transaction?.isBlock != true && !hasOwnCatalog
+            && !analyzed.dependencies.runsRoutines)
+        let outcome = analyzed.outcome(rows: written.affected, firstID: sequences.firstOfStatement)
+        guard let rows = written.rows else { return .done(outcome) }
+        return .rows(self.rows(columns, StaticSource(rows), scope) { _ in outcome })
+      }
+    }
+  }
+
+  /// The result of the running statement.
+  func rows(
+    _ columns: [ResultColumn], _ source: any BatchSource, _ scope: StatementScope,
+    outcome: @escaping @Sendable (Int) -> StatementOutcome
+  ) -> any RowSource {
+    ResultRows(columns: columns, source: source, scope: scope, session: self, outcome: outcome)
+  }
+
+  /// Sends a notice unless `client_min_messages` suppresses it.
+  package func report(_ notice: SQLNotice) {
+    let threshold =
+      switch settings.known("client_min_messages") {
+      case "error": 4
+      case "warning": 3
+      case "notice": 2
+      case "log": 1
+      default: 0
+      }
+    let level =
+      switch notice.severity {
+      case .debug: 0
+      case .log: 1
+      case .notice: 2
+      case .warning: 3
+      // INFO is always sent.
+      case .info, .error, .fatal, .panic: 9
+      }
+    if level >= threshold { client?.report(notice) }
+  }
+}
+
+// MARK: What statements depend on
+
+extension ComputeSession {
+  /// A name for a transaction on the shards.
+  func transactionName() -> [UInt8] {
+    activity.lastName = knownAdvisoryLocks?.transactionName() ?? services.names.next()
+    return activity.lastName ?? []
+  }
+
+  /// The catalog, with what the running transaction block has defined.
+  package var image: Image {
+    let log = services.metadata.image
+    return visible(transaction?.definitions?.image(log) ?? log)
+  }
+
+  /// Whether the session sees another catalog than others, so that it cannot share plans.
+  package var hasOwnCatalog: Bool { transaction?.definitions != nil }
+
+  /// A planner for the current image.
+  ///
+  /// - Parameter isOwn: for a statement that the compute node itself has written.
+  package func planner(isOwn: Bool = false) -> any StatementPlanning {
+    var info = info
+    (info.variables, info.ignoresPolicies) = (isOwn ? nil : routines.statement?.variables, isOwn || isAltering)
+    info.transactionMicroseconds = transactionMicroseconds
+    return services.planning(image, info, .planning)
+  }
+
+  /// The session's state as planning needs it.
+  package var info: SessionInfo {
+    if let cachedInfo { return cachedInfo }
+    var info = SessionInfo(
+      user: user, database: database, searchPath: searchPath.map { $0 == "$user" ? user : $0 },
+      processID: client?.processID ?? 0,
+      timeZone: settings.known("TimeZone"), settings: settings.all)
+    info.timeZones = TimeZoneSource { TimeZones.found($0) }
+    cachedInfo = info
+    return info
+  }
+
+  /// The settings that affect how values are printed.
+  var formats: ValueFormats {
+    if let cachedFormats { return cachedFormats }
+    let formats = ValueFormats(info.settings)
+    cachedFormats = formats
+    return formats
+  }
+
+  package var conversionContext: ConversionContext {
+    let index = services.metadata.imageIndex
+    if let cachedConversion, cachedConversion.index == index, !hasOwnCatalog {
+      var context = cachedConversion.context
+      context.transactionTimestamp = transactionMicroseconds
+      return context
+    }
+    let context = CatalogNames(image: image, session: info)
+      .conversion(transactionTimeMicroseconds: transactionMicroseconds, formats: formats)
+    cachedConversion = hasOwnCatalog ? nil : (index, context)
+    return context
+  }
+
+  /// The result of now(): microseconds since 2000-01-01 UTC.
+  var transactionMicroseconds: Int64 { transaction?.startMicroseconds ?? statementMicroseconds }
+
+  /// The session's state for functions that run on shards.
+  package var shardSession: ShardSession {
+    var session = ShardSession(
+      transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
+      timeZone: info.timeZone, user: user, database: database)
+    session.formats = formats
+    session.workMemoryBytes = statementSettings.workMemoryBytes
+    if settings.role != nil || settings.isInFunction { session.sessionUser = settings.sessionUser ?? "" }
+    return session
+  }
+
+  /// The catalog as the session's statements read it.
+  package var catalogView: CatalogView { CatalogView(image: image, session: info, parse: CatalogText.parse) }
+
+  /// The session's state for functions that run in the compute node's SQLite.
+  package var localContext: LocalContext {
+    let catalog = catalogView
+    let schemas = settings.searchPath.map { $0 == "$user" ? user : $0 }.filter {
+      catalog.image.schema(named: $0) != nil
+    }
+    var context = LocalContext(
+      catalog: catalog, functions: functions, sessionUser: settings.sessionUser ?? user, currentSchemas: schemas,
+      transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
+      transactionNumber: transaction?.number ?? 0)
+    context.stamp = stamp
+    context.workMemoryBytes = statementSettings.workMemoryBytes
+    return context
+  }
+
+  /// Changes when `localContext` does.
+  var stamp: UInt64 { settingsVersion &+ services.metadata.imageIndex &+ UInt64(transaction?.number ?? 0) }
+
+  /// How long the client may be silent now, and the error when that time is over.
+  package var idleLimit: (milliseconds: Int, error: SQLError)? {
+    let isOpen = transactionStatus != .idle
+    let limit = isOpen ? statementSettings.idleInTransactionMilliseconds : statementSettings.idleMilliseconds
+    guard limit > 0 else { return nil }
+    return (
+      limit,
+      isOpen
+        ? SQLError(
+          SQLState(rawValue: "25P03"), "terminating connection due to idle-in-transaction timeout")
+        : SQLError(SQLState(rawValue: "57P05"), "terminating connection due to idle-session timeout")
+    )
+  }
+}
+
+extension StatementResult {
+  /// Whether rows are still to be sent or received.
+  fileprivate var isUnderWay: Bool {
+    switch self {
+    case .rows, .copyOut, .copyIn: true
+    case .empty, .done: false
+    }
+  }
+}

@@ -1,0 +1,39 @@
+import EventLoop
+import Metadata
+import SQLTypes
+
+/// How a statement's behaviour depends on the client's SQL dialect. All dialects share the trees of statements.
+@LoopActor
+package protocol Dialect {
+  /// The schema that the session has chosen with a statement, for the list of sessions; nil if there is none.
+  var chosenSchema: String? { get }
+  /// Where the session notes the keys that it generates; nil if it does not repeat statements whose keys are taken.
+  var generatedKeys: GeneratedKeys? { get }
+  /// Whether an upsert may change the same row twice.
+  var upsertsRowTwice: Bool { get }
+
+  /// Whether CREATE TABLE makes one key of several equal ones.
+  var mergesEqualKeys: Bool { get }
+  /// Whether the empty name in ALTER ROLE means the current user.
+  var emptyRoleNameIsCurrentUser: Bool { get }
+  /// Whether DROP ROLE revokes the role's privileges, instead of failing because of them.
+  var dropsPrivilegesWithRole: Bool { get }
+  /// Whether a privilege depends on its grantor. If not, it counts as granted by the owner, and REVOKE always cascades.
+  var tracksGrantors: Bool { get }
+  /// Whether GRANT and REVOKE only warn about privileges that the role may not pass on.
+  var allowsPartialGrants: Bool { get }
+
+  /// Calls a function that needs the dialect's state of the session. The first argument is its name.
+  func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue
+}
+
+/// The keys that AUTO_INCREMENT has generated in the running statement.
+@LoopActor
+package final class GeneratedKeys {
+  /// Those of rows that are not sent yet.
+  package var unsent: Set<Int64> = []
+  /// The sequence of the last rows that were sent.
+  package var sequence: ObjectID?
+
+  package init() {}
+}

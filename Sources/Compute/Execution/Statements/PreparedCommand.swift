@@ -1,0 +1,106 @@
+import EventLoop
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// A parsed statement.
+package final class PreparedCommand: ParsedStatement {
+  package let text: String
+  /// nil if the text has only blanks and comments.
+  package let tree: Statement?
+  /// Types declared by the client; 0 if it left them open.
+  let declaredTypes: [UInt32]
+  package let parameterTypes: [SQLType]
+  package let columns: [ResultColumn]?
+  /// The plan of SELECT, INSERT, UPDATE and DELETE. It is replaced when it becomes invalid.
+  package let analyzed: AnalyzedStatement?
+  /// The search path that the plan depends on.
+  let searchPath: [String]
+  /// The literals of `text`, if `tree` and `analyzed` have parameters in their place.
+  let literals: [StoredValue]?
+  /// Whether `text` is that of a statement around it, such as PREPARE. The plan cache must not find it by that text.
+  let isInner: Bool
+  /// The last metadata index at which `analyzed` was found to be valid.
+  @LoopActor var validAtIndex: UInt64?
+  /// `text` with parameters in place of `literals`.
+  @LoopActor var sharedText: String?
+  @LoopActor var tally: StatementTallies.Tally?
+
+  package init(
+    text: String, tree: Statement?, declaredTypes: [UInt32] = [], parameterTypes: [SQLType] = [],
+    columns: [ResultColumn]? = nil, analyzed: AnalyzedStatement? = nil,
+    searchPath: [String] = [], literals: [StoredValue]? = nil, isInner: Bool = false
+  ) {
+    self.text = text
+    self.tree = tree
+    self.declaredTypes = declaredTypes
+    self.parameterTypes = parameterTypes
+    self.columns = columns
+    self.analyzed = analyzed
+    self.searchPath = searchPath
+    self.literals = literals
+    self.isInner = isInner
+  }
+}
+
+extension PreparedCommand {
+  package var forwardMove: (cursor: String, rows: Int)? {
+    guard case .cursor(.fetch(let name, .forward(let rows), isMove: true))? = tree, rows > 0 else { return nil }
+    return (name, Int(rows))
+  }
+
+  package var kind: StatementKind {
+    switch tree {
+    case .select: .select
+    case .insert: .insert
+    case .update, .merge: .update
+    case .delete: .delete
+    case .copy: .copy
+    case .createTable, .alterTable, .alterObject, .createIndex, .createSequence, .alterSequence, .createView,
+      .createSchema, .createDatabase, .createTableAs, .refresh, .type, .createExtension, .comment, .drop, .truncate,
+      .createRole,
+      .alterRole, .dropRole, .grant, .dropOwned, .reassignOwned, .routine, .attachment, .storeSetting:
+      .definition
+    case .transaction: .transaction
+    default: .other
+    }
+  }
+}
+
+extension OutputColumn {
+  /// The column as clients see it.
+  var resultColumn: ResultColumn {
+    ResultColumn(name: name, type: type, tableOID: tableOID, columnNumber: Int16(clamping: columnNumber))
+  }
+}
+
+extension AnalyzedStatement {
+  /// nil for a write without RETURNING.
+  package var resultColumns: [ResultColumn]? {
+    command == .select || !columns.isEmpty ? columns.map(\.resultColumn) : nil
+  }
+
+  func outcome(rows: Int, firstID: Int64?) -> StatementOutcome {
+    switch command {
+    case .select: .selected(rows: rows)
+    case .insert: .inserted(rows: rows, firstID: firstID)
+    case .update: .updated(rows: rows)
+    case .delete: .deleted(rows: rows)
+    case .merge: .merged(rows: rows)
+    case .call: .command("CALL")
+    }
+  }
+
+  /// The name in errors: `INSERT`.
+  var commandName: String {
+    switch command {
+    case .select: "SELECT"
+    case .insert: "INSERT"
+    case .update: "UPDATE"
+    case .delete: "DELETE"
+    case .merge: "MERGE"
+    case .call: "CALL"
+    }
+  }
+}

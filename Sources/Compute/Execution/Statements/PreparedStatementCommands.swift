@@ -1,0 +1,93 @@
+import EventLoop
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// PREPARE, EXECUTE and DEALLOCATE as statements.
+@LoopActor
+package struct PreparedStatementCommands {
+  let session: ComputeSession
+
+  package func command(_ name: String) throws(SQLError) -> PreparedCommand {
+    if let command = session.client?.preparedStatement(named: name) as? PreparedCommand, command.analyzed != nil {
+      return command
+    }
+    guard let command = session.prepared[name] else {
+      throw SQLError(.invalidSQLStatementName, "prepared statement \"\(name)\" does not exist")
+    }
+    return command
+  }
+
+  func run(
+    _ tree: Statement, _ command: PreparedCommand, _ scope: StatementScope, endsTransaction: Bool
+  ) async throws(SQLError) -> StatementResult {
+    switch tree {
+    case .prepare(let name, let types, let inner):
+      try await prepare(name, types, inner, text: command.text)
+      return .done(.command("PREPARE"))
+    case .execute(let name, let arguments):
+      return try await execute(name, arguments, text: command.text, scope, endsTransaction: endsTransaction)
+    case .deallocate(let name):
+      return .done(.command(try deallocate(name)))
+    default: throw SQLError(.internalError, "not a statement about prepared statements")
+    }
+  }
+
+  private func prepare(
+    _ name: String, _ types: [TypeName], _ inner: Statement, text: String
+  ) async throws(SQLError) {
+    guard session.prepared[name] == nil else {
+      throw SQLError(.duplicatePreparedStatement, "prepared statement \"\(name)\" already exists")
+    }
+    switch inner {
+    case .select, .insert, .update, .delete, .merge: break
+    default:
+      throw SQLError(.featureNotSupported, "PREPARE of such a statement is not supported")
+    }
+    let planner = session.planner()
+    var oids: [UInt32] = []
+    for type in types {
+      let resolved = try planner.resolve(type, text: text)
+      oids.append(resolved.oid == SQLType.unknown.oid ? 0 : resolved.oid)
+    }
+    let analyzed = try await session.plans.plan(inner, text: text, declaredTypes: oids)
+    let command = PreparedCommand(
+      text: text, tree: inner, declaredTypes: oids, parameterTypes: analyzed.parameterTypes,
+      columns: analyzed.resultColumns, analyzed: analyzed, searchPath: session.info.searchPath, isInner: true)
+    session.prepared[name] = command
+  }
+
+  private func execute(
+    _ name: String, _ arguments: [Expression], text: String, _ scope: StatementScope, endsTransaction: Bool
+  ) async throws(SQLError) -> StatementResult {
+    let command = try command(name)
+    guard let tree = command.tree else { return .empty }
+    guard arguments.count == command.parameterTypes.count else {
+      throw SQLError(
+        .syntaxError, "wrong number of parameters for prepared statement \"\(name)\"",
+        detail: "Expected \(command.parameterTypes.count) parameters but got \(arguments.count).")
+    }
+    session.transactions.beginImplicitly()
+    session.transaction?.hasRun = true
+    let values = try await session.expressions.scalarValues(arguments, command.parameterTypes, text: text)
+    return try await session.runPlanned(command, tree, values, scope, endsTransaction: endsTransaction)
+  }
+
+  private func deallocate(_ name: String?) throws(SQLError) -> String {
+    guard let name else {
+      session.prepared = [:]
+      _ = session.client?.deallocatePreparedStatement(named: nil)
+      return "DEALLOCATE ALL"
+    }
+    guard session.prepared.removeValue(forKey: name) == nil else { return "DEALLOCATE" }
+    guard session.client?.deallocatePreparedStatement(named: name) == true else {
+      throw SQLError(.invalidSQLStatementName, "prepared statement \"\(name)\" does not exist")
+    }
+    return "DEALLOCATE"
+  }
+}
+
+extension ComputeSession {
+  package var preparedStatements: PreparedStatementCommands { PreparedStatementCommands(session: self) }
+}

@@ -1,0 +1,168 @@
+import EventLoop
+import SQLTypes
+import SessionModel
+
+/// What a client's protocol needs from the rest of the compute node. There is one backend per session.
+///
+/// The protocol's session makes one asynchronous call at a time. Only `cancel()` and `close()` may come during another
+/// call.
+@LoopActor
+package protocol SessionBackend: AnyObject {
+  /// The state of the transaction block; an implicit transaction counts as `idle`.
+  var transactionStatus: TransactionStatus { get }
+
+  /// The current settings that affect how values are printed (TimeZone, DateStyle, names of objects).
+  var conversionContext: ConversionContext { get }
+
+  /// How long the client may be silent now, and the error when that time is over; nil for no limit.
+  var idleLimit: (milliseconds: Int, error: SQLError)? { get }
+
+  /// Splits the text of a simple query into its statements, without empty ones.
+  ///
+  /// - Throws: a syntax error anywhere in the text, with its position in the whole text. Nothing of it runs then.
+  func splitStatements(_ sql: String) async throws(SQLError) -> [StatementText]
+
+  /// Parses one statement and resolves its names and the types of its parameters and columns.
+  ///
+  /// - Parameters:
+  ///   - sql: one statement. More than one throws 42601. An empty text gives a statement that returns `.empty`.
+  ///   - parameterTypes: type OIDs of `$1`, `$2` … as the client declares them; 0 or missing means to infer the type.
+  /// - Throws: the statement's error, with its position in characters of `sql`.
+  func parse(_ sql: String, parameterTypes: [UInt32]) async throws(SQLError) -> any ParsedStatement
+
+  /// Starts a statement.
+  ///
+  /// Outside of a transaction block this opens an implicit transaction, which lasts until `commitImplicitTransaction`
+  /// or `transactionFailed`.
+  ///
+  /// - Parameters:
+  ///   - statement: a result of this backend's `parse`, however old; the backend plans it again if necessary.
+  ///   - parameters: one value for each of `statement.parameterTypes`.
+  ///   - endsTransaction: no other statement follows in the implicit transaction, so the backend may commit at once and
+  ///     save a round trip.
+  func execute(
+    _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool
+  ) async throws(SQLError) -> StatementResult
+
+  /// Starts a query without a task, if one request to a shard answers it. `then` is called once, later, unless the
+  /// session is closed before. No other statement follows in the implicit transaction.
+  ///
+  /// - Returns: false if `execute` has to run the statement; `then` is not called.
+  func lookUp(
+    _ statement: any ParsedStatement, parameters: [StoredValue], then: @escaping @LoopActor (LookUpAnswer) -> Void
+  ) -> Bool
+
+  /// Whether there is a transaction, implicit or a block. If not, `commitImplicitTransaction` does nothing.
+  var isInTransaction: Bool { get }
+
+  /// Commits the implicit transaction at the end of a simple query or at Sync. Does nothing if there is none.
+  func commitImplicitTransaction() async throws(SQLError)
+
+  /// Called after any error, in the backend or before it. Rolls back an implicit transaction and marks a block as
+  /// failed.
+  func transactionFailed() async
+
+  /// The columns of a cursor that a statement has declared; nil if there is none of this name.
+  func cursorColumns(_ name: String) -> [ResultColumn]?
+
+  /// Whether cursors are open. They hold what their queries need.
+  var hasCursors: Bool { get }
+
+  /// Makes the running statement fail soon with 57014. Returns at once; does nothing if no statement runs.
+  func cancel()
+
+  /// The client is gone: rolls back and frees everything. This is the last call.
+  func close()
+}
+
+/// What `SessionBackend.lookUp` has found.
+package enum LookUpAnswer: Sendable {
+  /// All rows of the query.
+  case rows([ResultColumn], RowBatch)
+  case failed(SQLError)
+  /// Something unusual was met, such as a tablet that has moved: `execute` has to run the statement.
+  case again
+}
+
+extension SessionBackend {
+  package func lookUp(
+    _ statement: any ParsedStatement, parameters: [StoredValue], then: @escaping @LoopActor (LookUpAnswer) -> Void
+  ) -> Bool { false }
+
+  package var isInTransaction: Bool { true }
+
+  package var idleLimit: (milliseconds: Int, error: SQLError)? { nil }
+
+  package func cursorColumns(_ name: String) -> [ResultColumn]? { nil }
+
+  package var hasCursors: Bool { false }
+}
+
+/// Authenticates clients and opens their sessions.
+@LoopActor
+package protocol SessionBackendFactory: AnyObject {
+  /// The role's password verifier in PostgreSQL's form (`SCRAM-SHA-256$4096:salt$StoredKey:ServerKey`).
+  ///
+  /// nil if the role does not exist or has no password. The client then goes through a mock exchange that fails with
+  /// 28P01, so that it cannot tell these cases apart.
+  ///
+  /// - Throws: 57P03 if the catalog has not been read yet.
+  func authenticationVerifier(user: String) async throws(SQLError) -> String?
+
+  /// Opens a session for an authenticated role.
+  ///
+  /// - Parameters:
+  ///   - parameters: settings from the connection's start in the client's order, without `user` and `database`.
+  ///   - client: receives notices and reported settings; the backend holds it weakly.
+  /// - Throws: 3D000 for an unknown database, 28000 for a role that may not log in, 22023 or 42704 for a bad setting.
+  func makeSession(
+    user: String, database: String, parameters: [(name: String, value: String)], client: any SessionClient
+  ) async throws(SQLError) -> any SessionBackend
+}
+
+/// The client as the backend sees it.
+@LoopActor
+package protocol SessionClient: AnyObject {
+  /// The process ID that `pg_backend_pid()` returns and cancel requests carry.
+  var processID: Int32 { get }
+
+  /// The client's address as `host:port`, for `pg_stat_activity` and messages.
+  var peerAddress: String { get }
+
+  /// Sends a NOTICE or WARNING.
+  func report(_ notice: SQLNotice)
+
+  /// Tells the client the value of a setting. The backend calls this for each of `SettingTable.reportedNames` when the
+  /// session opens, and after each change.
+  func reportSetting(name: String, value: String)
+
+  /// `DEALLOCATE`: drops a statement that the client prepared by message; nil drops all.
+  ///
+  /// - Returns: whether there was one. If not, the backend looks for one made by PREPARE and throws 26000 if there is
+  ///   none.
+  func deallocatePreparedStatement(named name: String?) -> Bool
+
+  /// For `EXECUTE`: a statement that the client prepared by message.
+  func preparedStatement(named name: String) -> (any ParsedStatement)?
+
+  /// Cancels the session's statement, or ends the session with 57P01.
+  func stop(ends: Bool)
+
+  /// Passes on a NOTIFY.
+  func notify(_ channel: String, payload: String, from processID: Int32)
+
+  /// Sends pending output; false if the client does not read it.
+  func flushAndDrain() async -> Bool
+}
+
+extension SessionClient {
+  package func preparedStatement(named name: String) -> (any ParsedStatement)? { nil }
+  package func stop(ends: Bool) {}
+  package func notify(_ channel: String, payload: String, from processID: Int32) {}
+  package func flushAndDrain() async -> Bool { true }
+}
+
+extension String {
+  /// The host of `host:port`, without brackets.
+  package var hostOfAddress: String { self[..<(lastIndex(of: ":") ?? endIndex)].filter { $0 != "[" && $0 != "]" } }
+}

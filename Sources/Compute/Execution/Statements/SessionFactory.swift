@@ -1,0 +1,90 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import SessionModel
+
+/// Opens sessions for authenticated clients.
+@LoopActor
+package final class SessionFactory: SessionBackendFactory {
+  /// The default of `max_connections`.
+  package nonisolated static let standardSessions = 200
+
+  private let services: ExecutionServices
+  private let dialect: any Dialect
+  /// The value of `max_connections`.
+  private let maximumSessions: Int
+
+  package init(
+    _ services: ExecutionServices, dialect: any Dialect,
+    maximumSessions: Int = SessionFactory.standardSessions
+  ) {
+    self.services = services
+    self.dialect = dialect
+    self.maximumSessions = maximumSessions
+  }
+
+  package func authenticationVerifier(user: String) async throws(SQLError) -> String? {
+    try verifier(user: user).map { RoleVerifier.parts($0).scram }
+  }
+
+  package var image: Image { services.metadata.image }
+
+  /// The verifiers of both protocols.
+  package func verifier(user: String) throws(SQLError) -> String? {
+    guard image.clusterID != nil else {
+      throw SQLError(.cannotConnectNow, "the compute node has not read the catalog yet", hint: "Try again in a moment.")
+    }
+    guard let role = image.role(named: user),
+      image.option(OptionName.validUntil, of: role.id).flatMap({ Int64($0) }) ?? .max > services.now
+    else { return nil }
+    return role.verifier
+  }
+
+  package func makeSession(
+    user: String, database: String, parameters: [(name: String, value: String)], client: any SessionClient
+  ) async throws(SQLError) -> any SessionBackend {
+    try session(user: user, database: database, parameters: parameters, client: client)
+  }
+
+  package func session(
+    user: String, database: String, parameters: [(name: String, value: String)], client: any SessionClient
+  )
+    throws(SQLError) -> ComputeSession
+  {
+    guard let role = image.role(named: user) else {
+      throw SQLError(.invalidAuthorizationSpecification, "role \"\(user)\" does not exist")
+    }
+    guard role.canLogin else {
+      throw SQLError(.invalidAuthorizationSpecification, "role \"\(user)\" is not permitted to log in")
+    }
+    guard let opened = image.database(named: database) else {
+      throw SQLError(.invalidCatalogName, "database \"\(database)\" does not exist")
+    }
+    guard
+      role.connectionLimit < 0 || role.isSuperuser || services.openSessions[role.id, default: 0] < role.connectionLimit
+    else {
+      throw SQLError(.tooManyConnections, "too many connections for role \"\(user)\"")
+    }
+    let session = ComputeSession(services: services, dialect: dialect, role: role, database: opened, client: client)
+    try session.catalog.check(.connect, on: opened.id)
+    try session.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
+    try session.settings.setDefault("session_authorization", to: user, isTrusted: true)
+    try session.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)
+    session.settingCommands.takeStored()
+    for (name, value) in parameters {
+      try session.settingCommands.checkMaySet(name, to: value)
+      try session.settings.setDefault(name, to: value)
+    }
+    services.openSessions[role.id, default: 0] += 1
+    services.databaseSessions[opened.id, default: 0] += 1
+    session.activity.start = services.clock()
+    services.activity.sessions[session.reference] = session
+    session.onClose = { [services, reference = session.reference] in
+      services.activity.sessions[reference] = nil
+      services.openSessions[role.id, default: 1] -= 1
+      services.databaseSessions[opened.id, default: 1] -= 1
+    }
+    session.settingCommands.reportAllSettings()
+    return session
+  }
+}

@@ -1,0 +1,103 @@
+import EventLoop
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// The temporary objects of a session. They are in a schema of its own, which the metadata log knows by the session.
+package struct TemporaryObjects {
+  /// nil until the first one is created.
+  package var schemaID: ObjectID?
+  /// Tables with ON COMMIT DELETE ROWS and ON COMMIT DROP.
+  package var onCommit: [ObjectID: OnCommitAction] = [:]
+  /// Whether one of these tables may have rows that the transaction's end deletes.
+  private(set) var hasRows = false
+
+  /// Notes that rows of the tables are written.
+  mutating func writes(_ tables: some Sequence<ObjectID>) {
+    if tables.contains(where: { onCommit[$0] != nil }) { hasRows = true }
+  }
+
+  mutating func emptied() { hasRows = false }
+}
+
+/// Creates and drops a session's temporary schema.
+@LoopActor
+package struct TemporaryObjectCommands {
+  let session: ComputeSession
+
+  /// The session's temporary schema; creates it if there is none.
+  package func schema() async throws(SQLError) -> SchemaDefinition {
+    try session.catalog.check(.temporary, on: session.databaseID)
+    if let schema = session.temporary.schemaID.flatMap({ session.image.schemas[$0] }) { return schema }
+    // Not part of a transaction block: the schema stays for the next temporary object.
+    let events = try await session.appendAtOnce([
+      .createTemporarySchema(session.reference, ownerID: session.roleID, databaseID: session.databaseID)
+    ])
+    for case .schemaCreated(let schema) in events {
+      session.temporary.schemaID = schema.id
+      return schema
+    }
+    throw SQLError(.internalError, "the session's temporary schema was not created")
+  }
+
+  /// The schema for a new object: the temporary one if the statement says so.
+  package func creationSchema(_ name: RelationName, isTemporary: Bool) async throws(SQLError) -> SchemaDefinition {
+    guard isTemporary || name.schema == "pg_temp" else { return try session.catalog.allowedSchema(name) }
+    if let schema = name.schema, schema != "pg_temp", session.image.schema(named: schema)?.session != session.reference
+    {
+      throw SQLError(
+        .invalidTableDefinition, "cannot create temporary relation in non-temporary schema")
+    }
+    return try await schema()
+  }
+
+  /// Carries out ON COMMIT DELETE ROWS and ON COMMIT DROP.
+  func transactionEnded() async throws(SQLError) {
+    guard !session.temporary.onCommit.isEmpty else { return }
+    let tables = session.temporary.onCommit.filter { session.image.tables[$0.key] != nil }
+    let dropped = tables.filter { $0.value == .drop }.map(\.key).sorted()
+    let cleared = session.temporary.hasRows ? tables.filter { $0.value == .deleteRows }.map(\.key).sorted() : []
+    guard !dropped.isEmpty || !cleared.isEmpty else { return }
+    session.temporary.onCommit = tables.filter { $0.value == .deleteRows }
+    session.temporary.emptied()
+    var commands: [Command] = []
+    if !dropped.isEmpty { commands.append(.dropTables(dropped, isCascade: true)) }
+    if !cleared.isEmpty { commands.append(.truncateTables(cleared, restartsSequences: false)) }
+    if !commands.isEmpty { try await session.append(commands) }
+  }
+
+  /// DISCARD TEMP.
+  func discard() async throws(SQLError) {
+    guard let id = session.temporary.schemaID else { return }
+    session.temporary = TemporaryObjects()
+    if session.image.schemas[id] != nil { try await session.append([.dropSchema(id, isCascade: true)]) }
+  }
+
+  /// The client is gone: drops everything without waiting. If the log cannot be reached, the node's next start does it.
+  func end() {
+    guard let id = session.temporary.schemaID else { return }
+    session.temporary = TemporaryObjects()
+    let (metadata, user) = (session.services.metadata, session.principal)
+    LoopActor.start {
+      _ = try? await metadata.append(AppendRequest(principal: user, commands: [.dropSchema(id, isCascade: true)]))
+    }
+  }
+}
+
+extension ComputeSession {
+  package var temporaryObjects: TemporaryObjectCommands { TemporaryObjectCommands(session: self) }
+
+  /// The catalog as this session sees it, from an image of the whole cluster.
+  func visible(_ image: Image) -> Image {
+    guard temporary.schemaID != nil || image.databases.count > 1 else { return image }
+    return image.seen(from: databaseID, temporarySchema: temporary.schemaID)
+  }
+
+  /// The schemas searched for a name: the temporary one first, unless the setting names it.
+  package var searchPath: [String] {
+    let path = settings.searchPath
+    guard let id = temporary.schemaID, let schema = services.metadata.image.schemas[id], !path.contains("pg_temp")
+    else { return path }
+    return [schema.name] + path
+  }
+}

@@ -1,0 +1,159 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// What a transaction block has defined. The log keeps it (`TransactionDefinitions`), and only the block's own session
+/// sees it until the commit.
+@LoopActor
+final class BlockDefinitions {
+  /// The transaction's name in the log.
+  let id: GlobalTransactionID
+  /// Whether the log has recorded any.
+  var isRecorded = false
+  private var cached: Image?
+
+  init(id: GlobalTransactionID) { self.id = id }
+
+  /// The catalog as the block sees it.
+  func image(_ log: Image) -> Image {
+    if let cached, cached.index == log.index { return cached }
+    let image = log.including(id)
+    cached = image
+    return image
+  }
+}
+
+extension ComputeSession {
+  /// Whether definitions take effect with the commit of the running block, or of the query of several statements.
+  package var definesInBlock: Bool {
+    isInBlock && services.metadata.image.featureLevel >= FeatureLevel.transactionalDefinitions
+  }
+
+  /// Records definitions, in this role's name. In a transaction block they take effect with its commit, except those of
+  /// roles and databases.
+  @discardableResult
+  package func append(_ commands: [Command], preconditions: [Precondition] = []) async throws(SQLError) -> [Event] {
+    if !isSuperuser { for command in commands { try catalog.checkTypes(in: command) } }
+    let events: [Event]
+    if definesInBlock, let transaction, commands.allSatisfy(\.isDefinition) {
+      let definitions = transaction.definitions ?? BlockDefinitions(id: services.coordinator.beginDefinitions())
+      transaction.definitions = definitions
+      let command = Command.transaction(.addDefinitions(definitions.id, commands))
+      events = try await appendUnlessHeld([command]).flatMap(\.parts)
+      if !events.isEmpty { definitions.isRecorded = true }
+      if !transaction.altersTables { transaction.altersTables = altersTables(events) }
+    } else {
+      if let transaction, transaction.isBlock, !definesInBlock, !transaction.written.isEmpty { throw afterRows() }
+      // A later BEGIN of the same query may make a block of it.
+      transaction?.hasDefined = true
+      events = try await appendUnlessHeld(commands, preconditions: preconditions)
+    }
+    transaction?.definitionCount += 1
+    return events
+  }
+
+  private func afterRows() -> SQLError {
+    SQLError(
+      .featureNotSupported,
+      "\(definitionName) after changes of rows in the same transaction block is not supported",
+      hint: "Once all nodes run this version: kunlog cluster upgrade")
+  }
+
+  /// Whether tablets have another definition for the block from now on.
+  private func altersTables(_ events: [Event]) -> Bool {
+    let image = self.image
+    return events.contains { event in
+      switch event {
+      case .tableAltered(let table, _):
+        TableDefinition.isProvisional(image.tables[table.id]?.definitionIndex ?? 0)
+      case .indexCreated(let index): TableDefinition.isProvisional(image.tables[index.tableID]?.definitionIndex ?? 0)
+      case .indexDropped: true
+      default: false
+      }
+    }
+  }
+
+  // MARK: Tables that others use
+
+  /// Keeps others from writing tables that the running block defines anew, until it ends. They can read them as they
+  /// were.
+  package func lockForDefinition(_ ids: [ObjectID]) async throws(SQLError) {
+    guard definesInBlock, let transaction else { return }
+    try await inScope { (scope) throws(SQLError) in
+      try await withReplanning(scope) { () throws(AttemptFailure) in
+        let (known, image) = (services.metadata.image, self.image)
+        let tablets = ids.flatMap { PartitionTree($0, image: image).leaves }.filter {
+          known.tablets[$0.tabletID] != nil && !transaction.lockedTablets.contains($0.tabletID)
+        }
+        guard !tablets.isEmpty else { return }
+        try await writes.lock(tablets, scope)
+        transaction.lockedTablets.formUnion(tablets.map(\.tabletID))
+      }
+    }
+  }
+
+  /// Whether the table certainly has no rows, because the running block has created it and not written it.
+  package func isNew(_ table: ObjectID) -> Bool {
+    guard definesInBlock, let transaction, services.metadata.image.tables[table] == nil else { return false }
+    let image = self.image
+    return !image.leaves(of: table).contains { leaf in
+      image.tabletOfTable[leaf.id].map(transaction.mayHaveWritten) ?? false
+    }
+  }
+
+  /// Tells the shards what becomes of the altered tables with the commit. They keep writers away until it is decided.
+  func defineTablets(_ transaction: SessionTransaction) async throws(SQLError) {
+    guard let definitions = transaction.definitions, definitions.isRecorded else { return }
+    try await inScope { (scope) throws(SQLError) in
+      try await withReplanning(scope) { () throws(AttemptFailure) in
+        let (known, image) = (services.metadata.image, self.image)
+        var tablets: Set<TabletTarget> = []
+        for (table, record) in known.tablesAltered(by: definitions.id) {
+          for var tablet in PartitionTree(table, image: image).leaves where tablet.tableID == table {
+            if !TableDefinition.isProvisional(tablet.definitionIndex) {
+              // Nothing differs for the tablet, but what the block has found in its rows must hold until the commit.
+              guard transaction.lockedTablets.contains(tablet.tabletID) else { continue }
+              tablet.definitionIndex = TableDefinition.provisionalBit | record
+            } else if known.tablets[tablet.tabletID] == nil, !transaction.mayHaveWritten(tablet.tabletID),
+              !transaction.redefinedTablets.contains(tablet.tabletID)
+            {
+              continue
+            }
+            tablets.formUnion(tablet.everyCopy)
+          }
+        }
+        try await writes.lock(tablets.sorted { $0.tabletID < $1.tabletID }, scope)
+      }
+    }
+  }
+}
+
+extension TabletTarget {
+  /// The tablet on each shard that has a copy of it.
+  var everyCopy: [TabletTarget] {
+    guard !copies.isEmpty else { return [self] }
+    return copies.map { shard in
+      var copy = self
+      copy.shardID = shard
+      return copy
+    }
+  }
+}
+
+extension ComputeSession {
+  /// Runs definitions as one: in the running transaction block, or in one of their own.
+  package func atomically(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
+    guard !isInBlock, services.metadata.image.featureLevel >= FeatureLevel.transactionalDefinitions
+    else { return try await body() }
+    _ = try await transactions.run(TransactionStatement(kind: .begin))
+    do {
+      try await body()
+    } catch {
+      _ = try? await transactions.run(TransactionStatement(kind: .rollback))
+      throw error
+    }
+    _ = try await transactions.run(TransactionStatement(kind: .commit))
+  }
+}

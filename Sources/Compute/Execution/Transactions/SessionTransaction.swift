@@ -1,0 +1,239 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageModel
+
+/// A transaction of a session: a block (BEGIN … COMMIT), or an implicit one around one or more statements.
+///
+/// It joins a shard only when it needs state there: to write, to read its own writes, or under REPEATABLE READ. Other
+/// reads are single requests. If it wrote on one shard, it commits there. If it wrote on several, it commits in two
+/// phases (`TransactionCoordinator`).
+@LoopActor
+package final class SessionTransaction {
+  /// The globally unique ID by which shards know the transaction.
+  private(set) var id: [UInt8]
+  /// Whether it was started with BEGIN.
+  package var isBlock: Bool
+  /// Whether a statement of the block has failed. Then only the end of the block or ROLLBACK TO is accepted.
+  var hasFailed = false
+  var isRepeatableRead: Bool
+  /// SERIALIZABLE is REPEATABLE READ, and the shards check at the end what was read.
+  var isSerializable = false
+  /// Whether the running statement writes.
+  var isWriting = false
+  var isReadOnly: Bool
+  /// READ UNCOMMITTED: the same as READ COMMITTED, but shown.
+  var isReadUncommitted = false
+  /// DEFERRABLE has no effect but can be shown.
+  var isDeferrable = false
+  /// The result of now(): microseconds since 2000-01-01 UTC.
+  let startMicroseconds: Int64
+  /// The result of txid_current().
+  let number: Int64
+  /// Shards that know the transaction and must be told its end.
+  private(set) var joined: Set<ShardID> = []
+  /// The joined shards where it has written or taken write locks.
+  private(set) var written: Set<ShardID> = []
+  /// The written shards where it only keeps rows from being changed, for foreign keys.
+  private(set) var onlyLocked: Set<ShardID> = []
+  /// What foreign keys have to check before its end.
+  var references = DeferredReferences()
+  var pending = PendingWork()
+  /// Whether routines have run statements in it.
+  var hasNestedStatements = false
+  /// Whether several statements read one snapshot.
+  private var keepsSnapshot: Bool { isRepeatableRead && (isBlock || hasNestedStatements) }
+  /// Whether all shards have joined with one common snapshot (REPEATABLE READ).
+  var hasClusterSnapshot = false
+  /// Tables that it has named in LOCK TABLE, to read them as of one moment, as pg_dump does.
+  var announcedTables: Set<ObjectID> = []
+  /// Route epochs of the tablets that it has written and, under REPEATABLE READ, read.
+  private var epochs: [TabletID: UInt64] = [:]
+  /// Whether a statement has run. The isolation level can then no longer change.
+  package var hasRun = false
+  /// Whether the whole transaction can be repeated: it is a single statement outside of a block and returns nothing
+  /// before its end. If a tablet moves halfway, the transaction is rolled back and starts again.
+  var canRestart = false
+  /// Number of statements so far.
+  var statements = 0
+  /// Whether it has run definitions (DDL) that took effect at once, so that a rollback does not undo them.
+  var hasDefined = false
+  /// How many records of definitions it has made.
+  var definitionCount = 0
+  /// Tablets that it has locked because it defines their tables anew.
+  var lockedTablets: Set<TabletID> = []
+  /// Tablets for which shards may have been given a definition that only the transaction sees.
+  private(set) var redefinedTablets: Set<TabletID> = []
+  /// Whether tablets have definitions that only the transaction sees. Then it must read them itself.
+  var altersTables = false
+  /// Definitions that take effect with the commit.
+  var definitions: BlockDefinitions?
+  /// Ends when the log has dropped the definitions of a failed block.
+  var abandoning: Task<Void, Never>?
+  /// The open savepoints, outermost first.
+  var savepoints: [Savepoint] = []
+  private var lastSavepoint: UInt32 = 0
+
+  init(
+    id: [UInt8], isBlock: Bool, isRepeatableRead: Bool, isReadOnly: Bool, startMicroseconds: Int64, number: Int64
+  ) {
+    self.number = number
+    self.id = id
+    self.isBlock = isBlock
+    self.isRepeatableRead = isRepeatableRead
+    self.isReadOnly = isReadOnly
+    self.startMicroseconds = startMicroseconds
+  }
+
+  /// Whether a read of the shard must be part of the transaction.
+  func mustJoin(_ shard: ShardID) -> Bool {
+    keepsSnapshot || isSerializable && isWriting || written.contains(shard)
+      || altersTables
+  }
+
+  /// AND CHAIN.
+  func takeModes(of other: SessionTransaction) {
+    (isRepeatableRead, isSerializable, isReadUncommitted) = (
+      other.isRepeatableRead, other.isSerializable, other.isReadUncommitted
+    )
+    (isReadOnly, isDeferrable) = (other.isReadOnly, other.isDeferrable)
+  }
+
+  func knows(_ shard: ShardID) -> Bool { joined.contains(shard) }
+
+  func join(_ shard: ShardID) { joined.insert(shard) }
+
+  func wrote(_ shard: ShardID, onlyLocks: Bool = false) {
+    joined.insert(shard)
+    let isNew = written.insert(shard).inserted
+    if !onlyLocks { onlyLocked.remove(shard) } else if isNew { onlyLocked.insert(shard) }
+  }
+
+  /// Sets a savepoint. It hides an older one of the same name until it is released.
+  func setSavepoint(_ name: String, settings: SessionSettings, metadataIndex: UInt64) {
+    lastSavepoint += 1
+    savepoints.append(
+      Savepoint(
+        name: name, number: lastSavepoint, settings: settings, isReadOnly: isReadOnly, joined: joined, written: written,
+        onlyLocked: onlyLocked, references: references, pending: pending, hasDefined: hasDefined,
+        metadataIndex: metadataIndex))
+  }
+
+  /// The writes on the shard are undone; the shard still knows the transaction.
+  func forgetWrites(on shard: ShardID) {
+    written.remove(shard)
+    onlyLocked.remove(shard)
+  }
+
+  /// The changes since a savepoint are undone.
+  func returned(to savepoint: Savepoint) {
+    lockedTablets = []
+    (references, pending) = (savepoint.references, savepoint.pending)
+    onlyLocked.formUnion(savepoint.onlyLocked.intersection(written))
+  }
+
+  /// The first request to the shard was refused, so the shard does not know the transaction.
+  func leave(_ shard: ShardID) {
+    joined.remove(shard)
+    written.remove(shard)
+    onlyLocked.remove(shard)
+  }
+
+  /// Continues the transaction under a new ID, after its shards were told that the old one has ended.
+  func restart(id: [UInt8]) {
+    forgetShards()
+    self.id = id
+  }
+
+  /// Called when the shards were told that the transaction has ended.
+  func forgetShards() {
+    lockedTablets = []
+    joined = []
+    written = []
+    onlyLocked = []
+    epochs = [:]
+  }
+
+  /// Whether one of the tablets has moved since the transaction used it. Its new shard has neither the transaction's
+  /// writes nor its snapshot.
+  func hasMoved(_ fragments: [ShardFragment]) -> Bool {
+    !epochs.isEmpty
+      && fragments.contains { $0.tablets.contains { tablet in epochs[tablet.id].map { $0 != tablet.epoch } ?? false } }
+  }
+
+  /// Notes the altered tablets among those that a request names. Returns whether there are any.
+  @discardableResult
+  func redefines(_ fragments: [ShardFragment]) -> Bool {
+    guard altersTables || definitions != nil else { return false }
+    let altered = fragments.flatMap(\.tablets).filter { TableDefinition.isProvisional($0.definitionIndex) }
+    redefinedTablets.formUnion(altered.map(\.id))
+    return !altered.isEmpty
+  }
+
+  /// Whether the transaction may have written the tablet.
+  func mayHaveWritten(_ tablet: TabletID) -> Bool { epochs[tablet] != nil }
+
+  /// Records the route epochs of used tablets.
+  func used(_ fragments: [ShardFragment]) {
+    for fragment in fragments {
+      // A fragment that writes names the written tablet first.
+      let lasting =
+        keepsSnapshot
+        ? fragment.tablets[...] : fragment.tablets.prefix(fragment.isWrite ? 1 : 0)
+      for tablet in lasting { epochs[tablet.id] = tablet.epoch }
+    }
+  }
+}
+
+/// A savepoint and the state to which ROLLBACK TO returns.
+struct Savepoint {
+  var name: String
+  /// The number by which shards know it.
+  var number: UInt32
+  /// The session's settings at that time.
+  var settings: SessionSettings
+  /// Whether the transaction was read-only.
+  var isReadOnly: Bool
+  /// Shards that already knew the transaction.
+  var joined: Set<ShardID>
+  /// Shards that had already been written.
+  var written: Set<ShardID>
+  /// Shards where rows had only been locked.
+  var onlyLocked: Set<ShardID>
+  /// What foreign keys had to check.
+  var references: DeferredReferences
+  var pending: PendingWork
+  /// Whether definitions had already taken effect.
+  var hasDefined: Bool
+  /// The metadata at that time: later definitions are undone.
+  var metadataIndex: UInt64
+}
+
+/// Generates transaction IDs (`TransactionName`) of 24 bytes: node, start of the process, counter.
+@LoopActor
+final class TransactionNames {
+  private let prefix: [UInt8]
+  private var counter: UInt64 = 0
+  private let nodeID: NodeID
+  private var lastNumber: Int64 = 0
+
+  init(nodeID: NodeID, startMicroseconds: Int64) {
+    self.nodeID = nodeID
+    var bytes: [UInt8] = []
+    withUnsafeBytes(of: nodeID.rawValue.bigEndian) { bytes.append(contentsOf: $0) }
+    withUnsafeBytes(of: startMicroseconds.bigEndian) { bytes.append(contentsOf: $0) }
+    prefix = bytes
+  }
+
+  /// A number for txid_current(). It increases on each node, and across nodes as far as their clocks agree. It is
+  /// unique, unless two node IDs agree in their last ten bits.
+  func nextNumber(atMicroseconds now: Int64) -> Int64 {
+    lastNumber = max(lastNumber + 1, now)
+    return lastNumber << 10 | Int64(nodeID.rawValue & 1023)
+  }
+
+  func next() -> [UInt8] {
+    counter += 1
+    return withUnsafeBytes(of: counter.bigEndian) { prefix + $0 }
+  }
+}

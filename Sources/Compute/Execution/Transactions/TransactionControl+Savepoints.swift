@@ -1,0 +1,108 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import SessionModel
+
+// SAVEPOINT, RELEASE and ROLLBACK TO. Shards learn of a savepoint with the next write. Only ROLLBACK TO sends requests
+// of its own.
+extension TransactionControl {
+  package func setSavepoint(_ name: String) throws(SQLError) -> String {
+    try block("SAVEPOINT").setSavepoint(
+      name, settings: session.settings, metadataIndex: session.services.metadata.imageIndex)
+    return "SAVEPOINT"
+  }
+
+  package func releaseSavepoint(_ name: String) throws(SQLError) -> String {
+    let block = try block("RELEASE SAVEPOINT")
+    let place = try place(of: name, in: block)
+    block.isReadOnly = block.savepoints[place].isReadOnly
+    block.savepoints.removeSubrange(place...)
+    return "RELEASE"
+  }
+
+  /// Undoes everything since the savepoint, which stays open. A failed block can continue.
+  package func rollBack(toSavepoint name: String) async throws(SQLError) -> String {
+    let block = try block("ROLLBACK TO SAVEPOINT")
+    let place = try place(of: name, in: block)
+    let savepoint = block.savepoints[place]
+    if !block.isRepeatableRead, !block.written.isEmpty, savepoint.written.isEmpty, block.joined == block.written {
+      // Nothing on the shards is needed any more, not even locks.
+      rollBackRows(block)
+      block.restart(id: session.transactionName())
+    } else {
+      for shard in block.written.sorted() {
+        try await undo(since: savepoint, in: block, on: shard)
+        if !savepoint.written.contains(shard) { block.forgetWrites(on: shard) }
+      }
+    }
+    if let definitions = block.definitions {
+      try await session.appendAtOnce([
+        .transaction(.undoDefinitions(definitions.id, after: savepoint.metadataIndex))
+      ])
+    }
+    session.cursorCommands.rolledBack(toSavepoint: savepoint.number)
+    block.returned(to: savepoint)
+    block.savepoints.removeSubrange((place + 1)...)
+    block.hasFailed = false
+    block.isReadOnly = savepoint.isReadOnly
+    session.settings = savepoint.settings
+    session.settingCommands.reportAllSettings()
+    if block.hasDefined, !savepoint.hasDefined {
+      session.report(
+        .warning(
+          .warning, "definitions are not undone by ROLLBACK",
+          detail: "CREATE, ALTER, DROP and TRUNCATE take effect at once in this version."))
+    }
+    return "ROLLBACK"
+  }
+
+  /// Undoes writes on a shard. If the transaction joined it after the savepoint, it starts there from scratch, because
+  /// a stopped statement may never have reached the shard. Under REPEATABLE READ it must go on: the shard has its snapshot.
+  private func undo(
+    since savepoint: Savepoint, in block: SessionTransaction, on shard: ShardID
+  ) async throws(SQLError) {
+    let isContinuation = block.isRepeatableRead || savepoint.joined.contains(shard)
+    var request = ShardRequest(
+      shardID: shard, metadataIndex: session.services.metadata.schemaIndex, transactionID: block.id,
+      isContinuation: isContinuation, fragments: [], session: session.shardSession)
+    request.isRepeatableRead = block.isRepeatableRead
+    request.isSerializable = block.isSerializable
+    request.lockTimeoutMilliseconds = savepoint.settings.milliseconds("lock_timeout")
+    if isContinuation { request.rollbackToSavepoint = savepoint.number }
+    request.savepoints = block.savepoints.map(\.number).filter { $0 <= savepoint.number }
+    try await session.inScope { (scope) throws(SQLError) in
+      let reader = ShardReader(
+        request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+      do throws(ShardFailure) {
+        while try await reader.nextAnswer() != nil {}
+      } catch {
+        try scope.check()
+        throw undoFailure(error, shard)
+      }
+    }
+  }
+
+  private func undoFailure(_ error: ShardFailure, _ shard: ShardID) -> SQLError {
+    switch error {
+    case .unavailable(let reason), .interrupted(let reason):
+      SQLError(
+        .connectionFailure, "the transaction could not be rolled back to the savepoint",
+        detail: "The connection to shard \(shard) was lost: \(reason)", hint: "Roll the whole transaction back.")
+    default: commitError(error, shard: shard)
+    }
+  }
+
+  private func block(_ command: String) throws(SQLError) -> SessionTransaction {
+    guard let transaction = session.transaction, transaction.isBlock || !transaction.savepoints.isEmpty else {
+      throw SQLError(.noActiveSQLTransaction, "\(command) can only be used in transaction blocks")
+    }
+    return transaction
+  }
+
+  private func place(of name: String, in block: SessionTransaction) throws(SQLError) -> Int {
+    guard let place = block.savepoints.lastIndex(where: { $0.name == name }) else {
+      throw SQLError(.invalidSavepointSpecification, "savepoint \"\(name)\" does not exist")
+    }
+    return place
+  }
+}

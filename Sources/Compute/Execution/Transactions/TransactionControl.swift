@@ -1,0 +1,339 @@
+import EventLoop
+import Metadata
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// BEGIN, COMMIT and ROLLBACK, and how transactions end on the shards.
+@LoopActor
+package struct TransactionControl {
+  let session: ComputeSession
+
+  /// Opens an implicit transaction if there is none.
+  package func beginImplicitly() {
+    guard session.transaction == nil else { return }
+    session.transaction = makeTransaction(isBlock: false)
+  }
+
+  /// Called before each statement that reads or writes rows.
+  ///
+  /// - Parameter canRestart: whether the statement returns nothing before its end, so that it can be repeated.
+  func beginStatement(canRestart: Bool) {
+    beginImplicitly()
+    guard let transaction = session.transaction else { return }
+    transaction.hasRun = true
+    transaction.statements += 1
+    transaction.canRestart =
+      canRestart && !transaction.isBlock && transaction.statements == 1 && !transaction.hasNestedStatements
+  }
+
+  private func makeTransaction(isBlock: Bool) -> SessionTransaction {
+    let isolation = session.statementSettings.isolation
+    let transaction = SessionTransaction(
+      id: session.transactionName(), isBlock: isBlock,
+      isRepeatableRead: isolation == "repeatable read" || isolation == "serializable",
+      isReadOnly: session.statementSettings.isReadOnly, startMicroseconds: session.services.now,
+      number: session.services.names.nextNumber(atMicroseconds: session.services.now))
+    transaction.isSerializable = isolation == "serializable"
+    transaction.isReadUncommitted = isolation == "read uncommitted"
+    transaction.isDeferrable = session.settings.flag("default_transaction_deferrable")
+    return transaction
+  }
+
+  /// Runs the statement and returns the command's name.
+  package func run(_ statement: TransactionStatement) async throws(SQLError) -> String {
+    switch statement.kind {
+    case .begin: return try begin(statement)
+    case .commit: return try await endBlock(statement, wantsCommit: true)
+    case .rollback: return try await endBlock(statement, wantsCommit: false)
+    case .savepoint(let name): return try setSavepoint(name)
+    case .release(let name): return try releaseSavepoint(name)
+    case .rollbackTo(let name): return try await rollBack(toSavepoint: name)
+    case .setConstraints(let names, let isDeferred): return try await setConstraints(names, isDeferred: isDeferred)
+    case .prepare, .commitPrepared, .rollbackPrepared:
+      throw SQLError(.featureNotSupported, "PREPARE TRANSACTION is not supported")
+    }
+  }
+
+  private func begin(_ statement: TransactionStatement) throws(SQLError) -> String {
+    let name = statement.isStart ? "START TRANSACTION" : "BEGIN"
+    if let transaction = session.transaction, transaction.isBlock {
+      session.report(.warning(.activeSQLTransaction, "there is already a transaction in progress"))
+      try apply(statement.options, to: transaction)
+      return name
+    }
+    // Earlier statements of the same query text become part of the block.
+    let block: SessionTransaction
+    if let transaction = session.transaction {
+      block = transaction
+      block.isBlock = true
+    } else {
+      block = makeTransaction(isBlock: true)
+    }
+    try apply(statement.options, to: block)
+    session.transaction = block
+    return name
+  }
+
+  /// Applies ISOLATION LEVEL, READ ONLY and DEFERRABLE of BEGIN and SET TRANSACTION.
+  func apply(_ options: [DefinitionOption], to transaction: SessionTransaction) throws(SQLError) {
+    for option in options {
+      switch (option.name, option.value) {
+      case ("transaction_isolation", .string(let level)):
+        let isRepeatableRead = try Self.isRepeatableRead(level)
+        let isSerializable = level.lowercased() == "serializable"
+        if isRepeatableRead != transaction.isRepeatableRead || isSerializable != transaction.isSerializable {
+          try checkUnused(transaction, "SET TRANSACTION ISOLATION LEVEL", "must not be called in a subtransaction")
+        }
+        transaction.isRepeatableRead = isRepeatableRead
+        transaction.isSerializable = isSerializable
+        transaction.isReadUncommitted = level.lowercased() == "read uncommitted"
+      case ("transaction_read_only", .integer(let flag)):
+        if transaction.isReadOnly, flag == 0 {
+          guard transaction.savepoints.isEmpty else {
+            throw SQLError(
+              .activeSQLTransaction, "cannot set transaction read-write mode inside a read-only transaction")
+          }
+          guard !transaction.hasRun else {
+            throw SQLError(.activeSQLTransaction, "transaction read-write mode must be set before any query")
+          }
+        }
+        transaction.isReadOnly = flag != 0
+      case ("transaction_deferrable", .integer(let flag)):
+        try checkUnused(transaction, "SET TRANSACTION [NOT] DEFERRABLE", "cannot be called within a subtransaction")
+        transaction.isDeferrable = flag != 0
+      default: break
+      }
+    }
+  }
+
+  private func checkUnused(
+    _ transaction: SessionTransaction, _ command: String, _ subtransaction: String
+  ) throws(SQLError) {
+    if transaction.hasRun { throw SQLError(.activeSQLTransaction, "\(command) must be called before any query") }
+    if !transaction.savepoints.isEmpty { throw SQLError(.activeSQLTransaction, "\(command) \(subtransaction)") }
+  }
+
+  /// READ UNCOMMITTED means READ COMMITTED, as in PostgreSQL. SERIALIZABLE is REPEATABLE READ with checks at the end.
+  static func isRepeatableRead(_ level: String) throws(SQLError) -> Bool {
+    switch level.lowercased() {
+    case "read committed", "read uncommitted": return false
+    case "repeatable read", "serializable": return true
+    default:
+      throw SQLError(.invalidParameterValue, "invalid value for parameter \"transaction_isolation\": \"\(level)\"")
+    }
+  }
+
+  static let failedBlock = SQLError(
+    .inFailedSQLTransaction, "current transaction is aborted, commands ignored until end of transaction block")
+
+  /// In a failed block, throws 25P02 for everything except the end of the block or ROLLBACK TO.
+  func refuseWhereFailed(_ tree: Statement) throws(SQLError) {
+    guard session.transaction?.hasFailed == true else { return }
+    if case .transaction(let statement) = tree {
+      switch statement.kind {
+      case .commit, .rollback, .rollbackTo: return
+      default: break
+      }
+    }
+    throw Self.failedBlock
+  }
+
+  package func checkWritable(_ command: String) throws(SQLError) {
+    guard session.transaction?.isReadOnly == true else { return }
+    throw SQLError(.readOnlySQLTransaction, "cannot execute \(command) in a read-only transaction")
+  }
+
+  private func endBlock(_ statement: TransactionStatement, wantsCommit: Bool) async throws(SQLError) -> String {
+    guard let block = session.transaction, block.isBlock else {
+      if statement.isChained {
+        throw SQLError(
+          .noActiveSQLTransaction,
+          "\(wantsCommit ? "COMMIT" : "ROLLBACK") AND CHAIN can only be used in transaction blocks")
+      }
+      session.report(.warning(.noActiveSQLTransaction, "there is no transaction in progress"))
+      // This ends the implicit transaction of earlier statements in the same query.
+      if wantsCommit { try await commitImplicitTransaction() } else { await failed() }
+      return wantsCommit ? "COMMIT" : "ROLLBACK"
+    }
+    let commits = wantsCommit && !block.hasFailed
+    if commits { try await complete(block) }
+    session.transaction = nil
+    defer {
+      if statement.isChained {
+        let next = makeTransaction(isBlock: true)
+        next.takeModes(of: block)
+        session.transaction = next
+      }
+    }
+    if commits {
+      do {
+        try await commit(block)
+      } catch {
+        settingsAfterTransaction(isCommitted: false)
+        throw error
+      }
+      settingsAfterTransaction(isCommitted: true)
+      if !block.pending.isSilent { await session.notifications.committed(block.pending) }
+      try await transactionEnded()
+      return "COMMIT"
+    }
+    let abandoning = rollback(block) ?? block.abandoning
+    settingsAfterTransaction(isCommitted: false)
+    // The names of what it has defined are free for the next statement.
+    if let abandoning { try? await session.waiting { () throws(SQLError) in await abandoning.value } }
+    try await transactionEnded()
+    if block.hasDefined {
+      session.report(
+        .warning(
+          .warning, "definitions are not undone by ROLLBACK",
+          detail: "CREATE, ALTER, DROP and TRUNCATE take effect at once in this version."))
+    }
+    return "ROLLBACK"
+  }
+
+  func commitImplicitTransaction() async throws(SQLError) {
+    guard let implicit = session.transaction, !implicit.isBlock else { return }
+    try await complete(implicit)
+    session.transaction = nil
+    do {
+      try await commit(implicit)
+    } catch {
+      settingsAfterTransaction(isCommitted: false)
+      throw error
+    }
+    settingsAfterTransaction(isCommitted: true)
+    if !implicit.pending.isSilent { await session.notifications.committed(implicit.pending) }
+    try await transactionEnded()
+  }
+
+  private func transactionEnded() async throws(SQLError) {
+    try await session.usedAdvisoryLocks?.transactionEnded()
+    try await session.temporaryObjects.transactionEnded()
+  }
+
+  func failed() async {
+    session.statementsLeft = 0
+    guard let failed = session.transaction else { return }
+    failed.savepoints.removeAll { $0.name.hasPrefix(RoutineRequests.savepointPrefix) }
+    // The client may still roll back to a savepoint and keep what was written before it.
+    if failed.savepoints.isEmpty { rollback(failed) }
+    if failed.isBlock {
+      failed.hasFailed = true
+    } else {
+      session.transaction = nil
+      settingsAfterTransaction(isCommitted: false)
+      if let abandoning = failed.abandoning {
+        try? await session.waiting { () throws(SQLError) in await abandoning.value }
+      }
+      try? await session.usedAdvisoryLocks?.transactionEnded()
+    }
+  }
+
+  /// Commits on the written shards and tells the others that the transaction has ended.
+  private func commit(_ transaction: SessionTransaction) async throws(SQLError) {
+    let (written, onlyLocked) = (transaction.written, transaction.onlyLocked)
+    let definitions = lastingDefinitions(of: transaction)
+    for shard in transaction.joined.subtracting(written).sorted() {
+      session.services.shards.rollback(transaction.id, on: shard)
+    }
+    transaction.forgetShards()
+    guard !written.isEmpty || definitions != nil else { return }
+    let id = transaction.id
+    try await session.inScope { (scope) throws(SQLError) in
+      if let shard = written.first, written.count == 1, definitions == nil {
+        do throws(ShardFailure) {
+          return try await confirmCommit(id, on: shard, scope)
+        } catch {
+          throw commitError(error, shard: shard)
+        }
+      }
+      let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
+        () async -> Result<Void, SQLError> in
+        do throws(SQLError) {
+          return .success(
+            try await session.services.coordinator.commit(
+              id, on: written, onlyLocked: onlyLocked, definitions: definitions, failure: self.commitError))
+        } catch {
+          return .failure(error)
+        }
+      }
+      guard let answer else { throw scope.unknownOutcome(Self.whetherCommitted, of: "the cluster") }
+      try answer.get()
+    }
+  }
+
+  /// Commits on one shard, or finds out whether a commit happened there. Stops waiting when the statement is stopped,
+  /// because a shard without a majority can neither commit nor roll back.
+  func confirmCommit(_ id: [UInt8], on shard: ShardID, _ scope: StatementScope) async throws(ShardFailure) {
+    let shards = session.services.shards
+    let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
+      () async -> Result<Void, ShardFailure> in
+      do throws(ShardFailure) {
+        return .success(try await shards.commit(id, on: shard))
+      } catch {
+        return .failure(error)
+      }
+    }
+    guard let answer else { throw .statement(scope.unknownOutcome(Self.whetherCommitted, of: "shard \(shard)"), nil) }
+    try answer.get()
+  }
+
+  private static let whetherCommitted = "whether the transaction was committed"
+
+  /// The client's error for a failed commit.
+  func commitError(_ failure: ShardFailure, shard: ShardID) -> SQLError {
+    switch failure {
+    case .statement(let error, _): return error
+    case .transactionLost:
+      return SQLError(
+        .serializationFailure, "the transaction was rolled back because the leader of shard \(shard) changed",
+        hint: "Repeat the transaction.")
+    case .staleRoute:
+      return SQLError(
+        .serializationFailure, "the transaction was rolled back because a table moved", hint: "Repeat the transaction.")
+    case .unavailable(let reason), .interrupted(let reason):
+      return SQLError(
+        SQLState(rawValue: "08007"), "it is unknown whether the transaction was committed",
+        detail: "The connection to shard \(shard) was lost: \(reason)",
+        hint: "Look whether its changes are there before you repeat it.")
+    case .cancelled: return SQLError(.queryCanceled, "canceling statement due to user request")
+    }
+  }
+
+  /// The id of the definitions that take effect with the commit; nil if there are none.
+  private func lastingDefinitions(of transaction: SessionTransaction) -> GlobalTransactionID? {
+    guard let definitions = transaction.definitions else { return nil }
+    transaction.definitions = nil
+    if definitions.isRecorded { return definitions.id }
+    session.services.coordinator.abandon(definitions.id)
+    return nil
+  }
+
+  /// Rolls back rows and definitions. Returns a task that ends when the log has dropped the definitions; nil if there
+  /// were none.
+  @discardableResult
+  package func rollback(_ transaction: SessionTransaction) -> Task<Void, Never>? {
+    rollBackRows(transaction)
+    guard let definitions = transaction.definitions else { return nil }
+    transaction.definitions = nil
+    transaction.abandoning = session.services.coordinator.abandon(definitions.id)
+    return transaction.abandoning
+  }
+
+  func rollBackRows(_ transaction: SessionTransaction) {
+    for shard in transaction.joined.sorted() { session.services.shards.rollback(transaction.id, on: shard) }
+    transaction.forgetShards()
+  }
+
+  func settingsAfterTransaction(isCommitted: Bool) {
+    session.cursorCommands.transactionEnded(isCommitted: isCommitted)
+    // Assigning settings discards cached session state, so this is skipped if nothing can change.
+    guard session.settings.belongToTransaction else { return }
+    if session.settings.transactionEnded(isCommitted: isCommitted) { session.settingCommands.reportAllSettings() }
+  }
+}
+
+extension ComputeSession {
+  package var transactions: TransactionControl { TransactionControl(session: self) }
+}

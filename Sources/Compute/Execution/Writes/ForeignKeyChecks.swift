@@ -1,0 +1,309 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+import SessionModel
+import TabletSQL
+
+/// Enforces foreign keys after a statement has changed rows, in its transaction.
+///
+/// A referenced row is locked when a row refers to it. Whoever deletes it, or changes its key, holds the same lock, and
+/// looks for referring rows only then. So one of the two always sees the other.
+@LoopActor
+struct ForeignKeyChecks {
+  typealias Reference = ReferenceChecks.Reference
+
+  let session: ComputeSession
+
+  /// Checks what a statement has done, or notes it for the end of the transaction.
+  func check(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) {
+    guard let transaction = session.transaction, session.checksForeignKeys, !session.isReplica else { return }
+    // The statement's changes are there: it cannot begin again if a tablet moves.
+    transaction.canRestart = false
+    if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }
+    // Actions come first, because they may remove what NO ACTION would find.
+    for (check, changes) in zip(keys.checks.referenced, keys.changes) where !changes.isEmpty {
+      guard let reference = current(check.reference.key.id) else { continue }
+      try await act(on: changes, reference, scope)
+    }
+    for (check, changes) in zip(keys.checks.referenced, keys.changes) where !changes.isEmpty {
+      guard let reference = current(check.reference.key.id),
+        action(reference, isDelete: check.new == nil) == .noAction
+      else { continue }
+      if transaction.references.defers(reference.key) {
+        transaction.references.addGone(changes.map(\.old), for: reference.key)
+      } else {
+        try await checkGone(changes.map(\.old), reference, scope)
+      }
+    }
+    for (check, needed) in zip(keys.checks.referencing, keys.needed) where !needed.keys.isEmpty {
+      guard let reference = current(check.reference.key.id) else { continue }
+      if transaction.references.defers(reference.key) {
+        transaction.references.addNeeded(needed.keys, by: reference.key)
+      } else {
+        try await checkNeeded(needed.keys, reference, scope)
+      }
+    }
+  }
+
+  /// A foreign key as it is now; nil if it was dropped. Plans for the referenced table do not follow its changes.
+  private func current(_ id: ObjectID) -> Reference? {
+    guard let table = session.image.tableOfForeignKey[id].flatMap({ session.image.tables[$0] }) else { return nil }
+    return table.foreignKeys.first { $0.id == id }.map { Reference(tableID: table.id, key: $0) }
+  }
+
+  /// Carries out the checks that wait for the end of the transaction.
+  ///
+  /// - Parameter keys: only those of these foreign keys; nil for all.
+  func checkDeferred(_ keys: [ObjectID]? = nil) async throws(SQLError) {
+    guard let transaction = session.transaction, !transaction.references.isEmpty else { return }
+    transaction.canRestart = false
+    try await session.inScope { (scope) throws(SQLError) in
+      for id in transaction.references.pending where keys?.contains(id) != false {
+        let (needed, gone) = transaction.references.take(id)
+        guard let reference = current(id) else { continue }
+        try await checkGone(gone, reference, scope)
+        try await checkNeeded(needed, reference, scope)
+      }
+    }
+  }
+
+  private func action(_ reference: Reference, isDelete: Bool) -> ForeignKeyDefinition.Action {
+    isDelete ? reference.key.options.onDelete : reference.key.options.onUpdate
+  }
+
+  // MARK: Checks
+
+  /// Throws 23503 if one of the keys does not exist although rows refer to it. Locks the others.
+  private func checkNeeded(
+    _ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope
+  ) async throws(SQLError) {
+    let missing = try await missing(keys, reference.key, scope)
+    // The rows may have been changed since, or deleted.
+    guard !missing.isEmpty, let key = try await used(missing, reference, scope).first,
+      let table = session.image.tables[reference.tableID]
+    else { return }
+    let other = session.image.tables[reference.key.referencedTableID]?.name ?? ""
+    throw violation(
+      "insert or update on table \"\(table.name)\" violates foreign key constraint \"\(reference.key.name)\"",
+      detail: "\(shown(key, reference.key.columns, of: table)) is not present in table \"\(other)\".", reference)
+  }
+
+  /// Throws 23503 if rows refer to one of these keys, unless it exists again.
+  private func checkGone(
+    _ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope
+  ) async throws(SQLError) {
+    let used = try await used(keys, reference, scope)
+    guard let key = try await missing(used, reference.key, scope).first else { return }
+    throw stillReferenced(key, reference)
+  }
+
+  /// Those of the keys that the referenced table does not have. The rows of the others are locked.
+  private func missing(
+    _ keys: [[StoredValue]], _ key: ForeignKeyDefinition, _ scope: StatementScope
+  ) async throws(SQLError) -> [[StoredValue]] {
+    guard !keys.isEmpty else { return [] }
+    let found = try await session.withReplanning(scope) { () throws(AttemptFailure) in
+      guard let lookup = KeyLookup(key, image: session.image) else { return Set<[StoredValue]>() }
+      let fragments = lookup.fragments(keys, near: session.transaction?.joined ?? []).map { part in
+        WriteFragment(fragment: part.fragment, rows: part.rows.map { keys[$0] }, isLookup: true)
+      }
+      let rows = try await session.writes.send(
+        fragments, columnCount: key.columns.count, scope, mayCommit: false
+      ).rows
+      return Set((0..<(rows?.rowCount ?? 0)).map { Array(rows![$0]) })
+    }
+    return keys.filter { !found.contains($0) }
+  }
+
+  /// Those of the keys to which rows refer.
+  private func used(
+    _ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope
+  ) async throws(SQLError) -> [[StoredValue]] {
+    guard !keys.isEmpty, let table = session.image.tables[reference.tableID] else { return [] }
+    try await lockSnapshot(of: table)
+    let names = operands(reference.key, of: table)
+    var found: [[StoredValue]] = []
+    for part in KeyCondition.parts(keys) {
+      let condition = KeyCondition(names, keys: part)
+      let select = part.count == 1 ? "SELECT" : "SELECT DISTINCT"
+      let limit = part.count == 1 ? " LIMIT 1" : ""
+      let sql = "\(select) \(names.joined(separator: ", ")) FROM \(text(of: table)) WHERE \(condition.sql)\(limit)"
+      let rows = try await session.queries.rows(ofOwn: sql, condition.values, scope)
+      found += (0..<rows.rowCount).map { Array(rows[$0]) }
+    }
+    guard found.count > 1 else { return found }
+    // Errors name the first key, as in PostgreSQL.
+    let places = Dictionary(zip(keys, keys.indices), uniquingKeysWith: { first, _ in first })
+    return found.sorted { (places[$0] ?? .max) < (places[$1] ?? .max) }
+  }
+
+  /// A REPEATABLE READ transaction reads an old snapshot. Locking the tablets makes sure that nothing is newer.
+  private func lockSnapshot(of table: TableDefinition) async throws(SQLError) {
+    if session.transaction?.isRepeatableRead == true { try await session.writes.lock(table: table.id) }
+  }
+
+  // MARK: Actions
+
+  /// Carries out ON DELETE and ON UPDATE, except for NO ACTION.
+  private func act(
+    on changes: [CheckedKeys.Change], _ reference: Reference, _ scope: StatementScope
+  ) async throws(SQLError) {
+    guard let table = session.image.tables[reference.tableID], let isDelete = changes.first.map({ $0.new == nil })
+    else { return }
+    let old = changes.map(\.old)
+    let (key, operands) = (reference.key, operands(reference.key, of: table))
+    switch action(reference, isDelete: isDelete) {
+    case .noAction: return
+    case .restrict:
+      if let key = try await used(old, reference, scope).first { throw stillReferenced(key, reference) }
+    case .cascade where isDelete:
+      for part in KeyCondition.parts(old) {
+        let condition = KeyCondition(operands, keys: part)
+        try await change("DELETE FROM \(text(of: table)) WHERE \(condition.sql)", condition.values, scope)
+      }
+    case .cascade: try await cascade(changes, key, table, scope)
+    case .setNull: try await set(old, "NULL", key, table, isDelete: isDelete, scope)
+    case .setDefault: try await set(old, "DEFAULT", key, table, isDelete: isDelete, scope)
+    }
+  }
+
+  private func set(
+    _ old: [[StoredValue]], _ value: String, _ key: ForeignKeyDefinition, _ table: TableDefinition, isDelete: Bool,
+    _ scope: StatementScope
+  ) async throws(SQLError) {
+    let columns = isDelete && !key.setColumns.isEmpty ? key.setColumns : key.columns
+    let assignments = names(columns, of: table).map { "\($0) = \(value)" }.joined(separator: ", ")
+    let operands = operands(key, of: table)
+    for part in KeyCondition.parts(old) {
+      let condition = KeyCondition(operands, keys: part)
+      try await change(
+        "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values, scope)
+    }
+  }
+
+  /// Gives referring rows the new keys, one after another, as each has its own.
+  private func cascade(
+    _ changes: [CheckedKeys.Change], _ key: ForeignKeyDefinition, _ table: TableDefinition, _ scope: StatementScope
+  ) async throws(SQLError) {
+    guard let other = session.image.tables[key.referencedTableID] else { return }
+    let names = names(key.columns, of: table)
+    let assignments = names.enumerated().map { "\($1) = $\(names.count + $0 + 1)" }.joined(separator: ", ")
+    // New values have the types of the referenced columns, whose range may be larger.
+    let types = names.map { _ in UInt32(0) } + key.referencedColumns.map { other.columns[$0 - 1].type.oid }
+    let operands = operands(key, of: table)
+    for change in changes {
+      guard let new = change.new else { continue }
+      let condition = KeyCondition(operands, keys: [change.old])
+      try await self.change(
+        "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values + new, types: types,
+        scope)
+    }
+  }
+
+  /// Runs a statement that changes referring rows, with the checks that it needs itself.
+  private func change(
+    _ sql: String, _ values: [StoredValue], types: [UInt32] = [], _ scope: StatementScope
+  ) async throws(SQLError) {
+    try await session.withReplanning(scope) { () throws(AttemptFailure) in
+      let analyzed = try await failingAsync { () throws(SQLError) in
+        try await session.plans.own(sql, declaredTypes: types)
+      }
+      guard case .write(let plan) = analyzed.plan else { return }
+      _ = try await session.writes.write(analyzed, plan, values, scope, mayCommit: false)
+    }
+  }
+
+  // MARK: Texts
+
+  private func text(of table: TableDefinition) -> String {
+    let schema = session.image.schemas[table.schemaID]?.name ?? "public"
+    return "\(TabletSchema.quoted(schema)).\(TabletSchema.quoted(table.name))"
+  }
+
+  private func names(_ columns: [Int], of table: TableDefinition) -> [String] {
+    columns.map { TabletSchema.quoted(table.columns[$0 - 1].name) }
+  }
+
+  private func operands(_ key: ForeignKeyDefinition, of table: TableDefinition) -> [String] {
+    session.image.tables[key.referencedTableID].map { key.operands(in: table, referringTo: $0) }
+      ?? names(key.columns, of: table)
+  }
+
+  private func shown(_ key: [StoredValue], _ columns: [Int], of table: TableDefinition) -> String {
+    ViolationDetail(table: table, image: session.image, context: session.conversionContext)
+      .key(columns.map { IndexDefinition.Part(column: $0) }, key)
+  }
+
+  private func violation(_ message: String, detail: String, _ reference: Reference) -> SQLError {
+    let table = session.image.tables[reference.tableID]
+    return SQLError(
+      .foreignKeyViolation, message, detail: detail, schema: table.flatMap { session.image.schemas[$0.schemaID]?.name },
+      table: table?.name, constraint: reference.key.name)
+  }
+
+  private func stillReferenced(_ key: [StoredValue], _ reference: Reference) -> SQLError {
+    let table = session.image.tables[reference.tableID]?.name ?? ""
+    guard let other = session.image.tables[reference.key.referencedTableID] else {
+      return SQLError(.internalError, "a referenced table does not exist")
+    }
+    return violation(
+      "update or delete on table \"\(other.name)\" violates foreign key constraint \"\(reference.key.name)\" "
+        + "on table \"\(table)\"",
+      detail: "\(shown(key, reference.key.referencedColumns, of: other)) is still referenced from table \"\(table)\".",
+      reference)
+  }
+
+  private func halfNull(_ reference: Reference) -> SQLError {
+    let table = session.image.tables[reference.tableID]?.name ?? ""
+    return violation(
+      "insert or update on table \"\(table)\" violates foreign key constraint \"\(reference.key.name)\"",
+      detail: "MATCH FULL does not allow mixing of null and nonnull key values.", reference)
+  }
+}
+
+extension ForeignKeyDefinition {
+  /// Its columns as SQL that compares them as the referenced columns are compared: with or without letter case.
+  package func operands(in table: TableDefinition, referringTo other: TableDefinition) -> [String] {
+    zip(columns, referencedColumns).map { own, referenced in
+      let (name, isFolded) = (
+        TabletSchema.quoted(table.columns[own - 1].name), other.columns[referenced - 1].type.isFolded
+      )
+      guard table.columns[own - 1].type.isFolded != isFolded else { return name }
+      return "(\(name) COLLATE \(TabletSchema.quoted((isFolded ? TextCollation.folded : .binary).name)))"
+    }
+  }
+}
+
+/// `a = $1`, or the same for several keys.
+private struct KeyCondition {
+  /// One key, or as many as this: few texts mean few plans.
+  private static let size = 100
+
+  let sql: String
+  let values: [StoredValue]
+
+  init(_ names: [String], keys: [[StoredValue]]) {
+    let alternatives = keys.indices.map { place in
+      names.enumerated().map { "\($1) = $\(place * names.count + $0 + 1)" }.joined(separator: " AND ")
+    }
+    values = keys.flatMap { $0 }
+    guard names.count == 1, keys.count > 1 else {
+      sql = keys.count == 1 ? alternatives[0] : alternatives.map { "(\($0))" }.joined(separator: " OR ")
+      return
+    }
+    sql = "\(names[0]) IN (\((1...keys.count).map { "$\($0)" }.joined(separator: ", ")))"
+  }
+
+  /// The keys in parts for one statement each; the last key is repeated to fill a part.
+  static func parts(_ keys: [[StoredValue]]) -> [[[StoredValue]]] {
+    stride(from: 0, to: keys.count, by: size).map { start in
+      let part = Array(keys[start..<min(start + size, keys.count)])
+      return part.count == 1 ? part : part + Array(repeating: part[part.count - 1], count: size - part.count)
+    }
+  }
+}
+
+extension ComputeSession {
+  var foreignKeyChecks: ForeignKeyChecks { ForeignKeyChecks(session: self) }
+}

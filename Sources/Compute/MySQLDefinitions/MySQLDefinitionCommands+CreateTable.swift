@@ -1,0 +1,191 @@
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLSessions
+import MySQLValues
+import SQLParser
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+import SystemCatalog
+
+extension MySQLDefinitionCommands {
+  /// Creates the table with its columns and its primary key. The rest are changes of it.
+  func create(_ written: MySQLDefinition.Table) async throws(SQLError) {
+    let schema = try await session.temporaryObjects.creationSchema(
+      written.isTemporary ? RelationName(name: written.name.name) : written.name, isTemporary: written.isTemporary)
+    let name = RelationName(schema: schema.name, name: written.name.name)
+    if session.image.relation(named: name.name, in: schema.id) != nil {
+      guard written.orReplace else {
+        return try refuse(SQLError(mysql: 1050, "Table '\(name.name)' already exists"), onlyWarns: written.ifNotExists)
+      }
+      try await dropTables([name], ifExists: false, isTemporary: false)
+    }
+    let table = if let source = written.like { try copy(of: source) } else { written }
+    var statement = CreateTableStatement(name: written.isTemporary ? RelationName(name: name.name) : name)
+    statement.isTemporary = written.isTemporary
+    var collation = session.image.mysqlCollation(ofSchema: schema.id)
+    var (columns, others, key) = ([MySQLDefinition.Column](), [MySQLDefinition.Change](), [String]())
+    for change in table.changes {
+      switch change {
+      case .addColumn(let column): columns.append(column)
+      case .collation(let given, _): collation = given
+      case .option(let option): statement.options.append(option)
+      case .addKey(let given) where given.kind == .primary && key.isEmpty: key = given.columns
+      default: others.append(change)
+      }
+    }
+    let selected =
+      if let query = table.query { try await backend.plan(.select(query)).command.columns ?? [] } else {
+        [ResultColumn]()
+      }
+    columns += selected.filter { result in !columns.contains { $0.name.lowercased() == result.name.lowercased() } }.map(
+      column)
+    try check(columns, table.changes)
+    for (place, var column) in columns.enumerated() {
+      column.type = column.type.completed(collation)
+      statement.columns.append(try await declaration(of: column))
+      statement.options.append(.init(name: MySQLTable.columnOption(place + 1), value: .string(column.type.encoded)))
+    }
+    statement.options.append(.init(name: MySQLTable.collationOption, value: .string(collation.name)))
+    key = try Self.spelled(key, as: columns.map(\.name))
+    if !key.isEmpty { statement.constraints = [ConstraintDeclaration(kind: .primaryKey(key))] }
+    if let partitioning = table.partitioning {
+      let names = partitioning.columns.isEmpty ? key : try Self.spelled(partitioning.columns, as: columns.map(\.name))
+      statement.partitionBy = PartitionClause(strategy: partitioning.strategy, keys: names.map { .column($0) })
+      if let function = partitioning.function {
+        statement.options.append(.init(name: MySQLTable.partitionFunctionOption, value: .string(function)))
+      }
+      others.insert(.addPartitions(partitioning.partitions), at: 0)
+    }
+    try await run(.createTable(statement))
+    let changes = MySQLTableChanges(self, try session.catalog.table(name))
+    for column in columns { try await changes.setComment(of: column) }
+    try await changes.apply(others)
+    guard let query = table.query else { return }
+    var insert = InsertStatement(
+      table: name, columns: selected.map { AssignmentTarget(column: $0.name) }, source: .query(query))
+    insert.mysql = backend.variables.mode
+    try await backend.execute(backend.plan(.insert(insert)))
+  }
+
+  private func check(_ columns: [MySQLDefinition.Column], _ changes: [MySQLDefinition.Change]) throws(SQLError) {
+    var seen: Set<ExactText> = []
+    if let twice = columns.first(where: { !seen.insert($0.name.lowercased()).inserted }) {
+      throw SQLError(mysql: 1060, "Duplicate column name '\(twice.name)'")
+    }
+    let automatic = columns.filter(\.isAutoIncrement).map { $0.name.lowercased() }
+    let keyed = changes.flatMap {
+      if case .addKey(let key) = $0 { key.columns.map { $0.lowercased() } } else { [String]() }
+    }
+    guard automatic.count <= 1, automatic.allSatisfy(keyed.contains) else {
+      throw SQLError(mysql: 1075, "A table can have only one AUTO_INCREMENT column, which must be in a key")
+    }
+  }
+
+  /// The columns of a key in the letter case of their table.
+  static func spelled(_ names: [String], as columns: [String]) throws(SQLError) -> [String] {
+    try names.map { name throws(SQLError) in
+      guard let found = columns.first(where: { $0.lowercased() == name.lowercased() }) else {
+        throw SQLError(mysql: 1072, "Key column '\(name)' doesn't exist in table")
+      }
+      return found
+    }
+  }
+
+  /// A table's definition without its foreign keys and its counter.
+  func copy(of source: RelationName) throws(SQLError) -> MySQLDefinition.Table {
+    _ = try backend.describable(source, .select, command: "SELECT")
+    guard
+      case .definition(.createTable(var table)) = try MySQLParser.parse(
+        MySQLDefinitionText(session.catalogView).createTable(
+          of: session.catalog.table(source), context: session.conversionContext),
+        mode: []
+      ).statement
+    else {
+      throw SQLError(.internalError, "the definition of \"\(source.name)\" cannot be read")
+    }
+    table.changes.removeAll { change in
+      switch change {
+      case .addForeignKey, .autoIncrement: true
+      default: false
+      }
+    }
+    return table
+  }
+
+  private func column(_ result: ResultColumn) -> MySQLDefinition.Column {
+    var type =
+      result.origin(in: session.image).map { $0.type($1) }
+      ?? MySQLType(showing: result.type)
+    type.followsUpdates = false
+    return MySQLDefinition.Column(name: CharacterLength.name(result.name), type: type)
+  }
+
+  // MARK: Columns
+
+  func declaration(of column: MySQLDefinition.Column) async throws(SQLError) -> ColumnDeclaration {
+    var kinds: [ConstraintDeclaration.Kind] = column.isNotNull ? [.notNull] : []
+    if column.isAutoIncrement {
+      guard let range = column.type.range else {
+        throw SQLError(mysql: 1063, "AUTO_INCREMENT column '\(column.name)' must be an integer")
+      }
+      kinds.append(.identity(isAlways: false, options: [.init(name: "maxvalue", value: .integer(range.upperBound))]))
+    } else if let generation = column.generation {
+      kinds.append(.generated(generation.stored(as: column.type.stored)))
+    } else if let value = try await defaultValue(of: column) {
+      kinds.append(.defaultValue(value))
+    }
+    return ColumnDeclaration(
+      name: column.name, type: TypeName(column.type.stored), constraints: kinds.map { ConstraintDeclaration(kind: $0) },
+      collation: column.type.stored.collation.map { [$0.name] })
+  }
+
+  /// A literal becomes one of PostgreSQL's dialect.
+  func defaultValue(of column: MySQLDefinition.Column) async throws(SQLError) -> Expression? {
+    guard let written = column.defaultValue else { return nil }
+    let value: MySQLValue
+    switch written.expression {
+    case .constant(.null, _) where !column.isNotNull: return nil
+    case .constant(.bitString(let digits), _):
+      value = MySQLValue(.blob(try ByteaText.parseHexadecimal(Array(digits.utf8).dropFirst())), .hexadecimalLiteral)
+    case .constant: value = try await backend.evaluate([written.expression])[0]
+    default: return written.stored(as: column.type.stored)
+    }
+    let fit = ColumnFit(
+      column.type, column: column.name, isStrict: true, refusesZeroDates: backend.variables.mode.contains(.noZeroDate))
+    guard let fitted = try? fit.fitted(value, session.conversionContext),
+      let text = TypeOutput.text(fitted, as: column.type.stored, context: .standard), !text.utf8.contains(0)
+    else {
+      throw SQLError(mysql: 1067, "Invalid default value for '\(column.name)'")
+    }
+    // PostgreSQL's dialect has no literals for durations in this type.
+    let isDuration = column.type.name == .time && !(0...MySQLMoment.dayLength).contains(fitted.integerValue ?? 0)
+    return isDuration ? written.stored(as: column.type.stored) : .string(text)
+  }
+}
+
+extension MySQLDefinition.Key {
+  var columns: [String] { parts.compactMap { if case .column(let name) = $0.key { name } else { nil } } }
+}
+
+extension MySQLDefinition.Written {
+  /// As the catalog keeps it; see `Analyzer.enclosedMySQL`.
+  func stored(as type: SQLType) -> Expression {
+    .function(
+      FunctionCall(
+        name: ["mysql", "expression"],
+        arguments: [expression, .string(text), .cast(.null, TypeName(type), location: -1)]))
+  }
+}
+
+extension TypeName {
+  init(_ type: SQLType) {
+    let modifiers =
+      type.numericPrecision.map { [$0.precision, $0.scale] }
+      ?? [type.characterLength, type.fractionalSecondDigits].compactMap { $0 }
+    self.init(name: ["pg_catalog", type.entry?.name ?? ""], modifiers: modifiers.map(Expression.integer))
+  }
+}

@@ -1,0 +1,97 @@
+import Execution
+import Metadata
+import MySQLParser
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+// MySQL's views know their tables by name. The catalog's views know them by id, and follow a table that is renamed.
+extension MySQLDefinitionCommands {
+  /// A view that is out of the catalog while a table that it names is missing.
+  struct SavedView {
+    var name: RelationName
+    var definition: ViewDefinition
+    var grants: [PrivilegeGrant]
+
+    init(_ view: ViewDefinition, _ image: Image) {
+      name = RelationName(schema: image.schemas[view.schemaID]?.name, name: view.name)
+      (definition, grants) = (view, image.grants[view.id] ?? [])
+    }
+  }
+
+  /// Runs renames as one. Afterwards the views of MySQL's dialect read the relations that now have the old names.
+  func renaming(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
+    try await session.atomically { () throws(SQLError) in
+      let before = session.image
+      try await body()
+      var unbound: [ObjectID: String] = [:]
+      for old in before.views.values.sorted(by: { $0.id < $1.id }) where MySQLParser.isView(old.query) {
+        guard var view = session.image.views[old.id], view.query != old.query else { continue }
+        view.query = keepingColumns(of: old, before)
+        if let draft = draft(of: view), draft.columns == view.columns {
+          try await session.append([.createView(draft, orReplace: true)])
+        } else {
+          unbound[view.id] = view.query
+        }
+      }
+      guard !unbound.isEmpty else { return }
+      // Their columns change or a table is missing, so they are made anew, with the views that read them.
+      let image = session.image
+      try await session.append([.dropViews(unbound.keys.sorted(), isCascade: true)])
+      for var view in image.views.values.sorted(by: { $0.id < $1.id }) where session.image.views[view.id] == nil {
+        view.query = unbound[view.id] ?? view.query
+        let saved = SavedView(view, image)
+        if try await !restore(saved) { postpone(.view(saved)) }
+      }
+    }
+  }
+
+  /// The view's text, in which `*` stands for the same columns as before if another table has taken a name.
+  private func keepingColumns(of view: ViewDefinition, _ before: Image) -> String {
+    let (image, planner) = (session.image, session.alterationPlanner(session.image))
+    guard let names = planner.columns(ofQuery: view.query)?.map(\.name),
+      names != session.alterationPlanner(before).columns(ofQuery: view.query)?.map(\.name)
+    else { return view.query }
+    var columns: [ObjectID: [(old: String, new: String)]] = [:]
+    for old in view.dependencies.compactMap({ before.tables[$0] }) {
+      guard case .table(let new)? = image.relation(named: old.name, in: old.schemaID), new.id != old.id else {
+        continue
+      }
+      columns[new.id] = MySQLTable(old, before).order.map { (old.columns[$0].name, old.columns[$0].name) }
+    }
+    return (try? planner.query(of: view, writtenFor: image, columns: columns)) ?? view.query
+  }
+
+  /// The view over the relations that have its names now; nil if one of them or one of its columns is missing.
+  private func draft(of view: ViewDefinition) -> ViewDraft? {
+    guard session.image.schemas[view.schemaID] != nil,
+      case .select(let query)? = try? CatalogText.parse(view.query).first?.statement,
+      let planned = try? session.planner().view(query, columnNames: view.columns.map(\.name), text: "")
+    else { return nil }
+    return ViewDraft(
+      schemaID: view.schemaID, name: view.name, ownerID: view.ownerID, query: view.query, columns: planned.columns,
+      dependencies: planned.dependencies)
+  }
+
+  func canRestore(_ saved: SavedView) -> Bool { draft(of: saved.definition) != nil }
+
+  /// Creates the view again with its owner and its privileges, unless its name is taken.
+  ///
+  /// - Returns: false if it cannot be created yet.
+  @discardableResult
+  func restore(_ saved: SavedView) async throws(SQLError) -> Bool {
+    guard let draft = draft(of: saved.definition) else { return false }
+    guard session.image.relation(named: draft.name, in: draft.schemaID) == nil else { return true }
+    try await session.append([.createView(draft, orReplace: false)])
+    guard let id = session.image.relation(named: draft.name, in: draft.schemaID)?.id else { return true }
+    var commands: [Command] = []
+    for grant in saved.grants where grant.grantee.map({ session.image.roles[$0] != nil }) != false {
+      for (privileges, hasOption) in [(grant.privileges, false), (grant.grantOptions, true)] where !privileges.isEmpty {
+        commands.append(
+          .privilege(.grant(privileges, on: [id], to: [grant.grantee], withGrantOption: hasOption, scope: grant.scope)))
+      }
+    }
+    if !commands.isEmpty { try await session.append(commands) }
+    return true
+  }
+}

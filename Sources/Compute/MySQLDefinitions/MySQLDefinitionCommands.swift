@@ -1,0 +1,292 @@
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLSessions
+import MySQLValues
+import MySQLWire
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// Carries out a definition of MySQL's dialect by those of PostgreSQL's. Several of them run in one transaction.
+@LoopActor
+struct MySQLDefinitionCommands {
+  /// MySQL lets a view or foreign key name a table that is not there, and dumps rely on it. The catalog does not. So the
+  /// session keeps such a definition until it has created the table.
+  enum Postponed {
+    case foreignKey(RelationName, name: String?, ForeignKeyDeclaration)
+    case view(SavedView)
+  }
+
+  let runner: MySQLSessionDefinitions
+  let backend: MySQLBackend
+  /// For the history in the metadata log.
+  let text: String
+  var session: ComputeSession { backend.session }
+
+  func run(_ definition: MySQLDefinition) async throws(SQLError) {
+    switch definition {
+    case .createTable(let table) where table.isTemporary: break
+    case .dropTables(_, _, isTemporary: true): break
+    default: try await backend.end(.commit)
+    }
+    let former = runner.postponed
+    do {
+      try await backend.asStatement(usesTables: false) { () throws(SQLError) in try await define(definition) }
+    } catch {
+      runner.postponed = former
+      throw error
+    }
+    switch definition {
+    case .createTable, .createView, .renameTables, .alterTable: try await catchUp()
+    default: break
+    }
+  }
+
+  private func define(_ definition: MySQLDefinition) async throws(SQLError) {
+    switch definition {
+    case .createDatabase(let name, let ifNotExists, let collation):
+      let isNew = session.image.schema(named: name) == nil
+      try await run(.createSchema(CreateSchemaStatement(name: name, ifNotExists: ifNotExists)))
+      if isNew {
+        try await run(
+          .grant(
+            GrantStatement(isGrant: false, [], on: .schema, .named([RelationName(name: name)]), grantees: ["public"])))
+        try await define(.alterDatabase(name, collation))
+      }
+      backend.completion.affectedRows = isNew ? 1 : 0
+    case .alterDatabase(let name, let collation):
+      let schema = try session.catalog.creationSchema(RelationName(schema: name, name: ""))
+      guard let collation, collation != session.image.mysqlCollation(ofSchema: schema.id) else { return }
+      try await run(
+        .comment(CommentStatement(target: .schema(schema.name), text: Image.collationComment + collation.name)))
+    case .dropDatabase(let name, let ifExists): try await dropDatabase(name, ifExists: ifExists)
+    case .createTable(let table): try await session.atomically { () throws(SQLError) in try await create(table) }
+    case .alterTable(let name, let ifExists, let changes):
+      if ifExists, try session.catalog.optionalRelation(name) == nil { return }
+      let table = try session.catalog.table(name)
+      try session.catalog.checkOwner(of: .table(table))
+      try await MySQLTableChanges(self, table).apply(changes)
+    case .renameTables(let old, let new):
+      try await renaming { () throws(SQLError) in
+        for (old, new) in zip(old, new) { try await rename(old, to: new) }
+      }
+    case .dropTables(let names, let ifExists, let isTemporary):
+      try await dropTables(names, ifExists: ifExists, isTemporary: isTemporary)
+    case .truncate(let name): try await truncate(name)
+    case .createView(let view, let ifNotExists):
+      let existing = try session.catalog.optionalRelation(view.name)
+      if ifNotExists, existing != nil { return }
+      try await session.atomically { () throws(SQLError) in
+        if view.orReplace, case .view? = existing, let existing { try await drop(.view, [existing]) }
+        try await run(.createView(view))
+      }
+    case .dropViews(let names, let ifExists):
+      try await drop(
+        .view, existing(names, ifExists: ifExists, error: 4092) { if case .view = $0 { true } else { false } })
+    case .createUser(let name, let password, let ifNotExists):
+      if ifNotExists, session.image.role(named: name) != nil { return }
+      try await run(
+        .createRole(
+          name: name, isUser: true,
+          options: [DefinitionOption(name: "password", value: password.map { .string($0) } ?? .none)]))
+    case .setPassword(let user, let password):
+      try await run(
+        .alterRole(name: user ?? session.user, options: [DefinitionOption(name: "password", value: .string(password))]))
+    case .grant(let statement, let passwords):
+      for (name, password) in passwords.sorted(by: { $0.key < $1.key }) {
+        let user = name.text
+        try await define(
+          session.image.role(named: user) == nil
+            ? .createUser(user, password: password, ifNotExists: false) : .setPassword(user: user, password))
+      }
+      try await session.atomically { () throws(SQLError) in try await grant(statement) }
+    case .common(let statement): try await run(statement)
+    }
+  }
+
+  func run(_ statement: Statement) async throws(SQLError) {
+    _ = try await session.execute(
+      PreparedCommand(text: text, tree: statement, isInner: true), parameters: [], endsTransaction: true)
+    try await session.commitImplicitTransaction()
+  }
+
+  /// The same without its notices, which would tell of PostgreSQL's objects.
+  func quietly(_ statement: Statement) async throws(SQLError) {
+    let former = (backend.warnings, backend.completion.warnings)
+    try await run(statement)
+    (backend.warnings, backend.completion.warnings) = former
+  }
+
+  func name(of relation: Relation) -> RelationName {
+    RelationName(schema: session.image.schemas[relation.schemaID]?.name, name: relation.name)
+  }
+
+  /// Throws, or warns if the statement has IF EXISTS or IF NOT EXISTS.
+  func refuse(_ error: SQLError, onlyWarns: Bool) throws(SQLError) {
+    guard onlyWarns else { throw error }
+    backend.warn(error)
+  }
+
+  func rename(_ old: RelationName, to new: RelationName) async throws(SQLError) {
+    let relation = try session.catalog.relation(old)
+    let schema =
+      session.image.schemas[relation.schemaID]?.session == nil ? try session.catalog.creationSchema(new) : nil
+    let partitions = session.image.partitions(of: relation.id).map {
+      (Relation.table($0), MySQLQuoting.table(ofPartition: MySQLTable.name(ofPartition: $0), in: new.name))
+    }
+    for (part, newName) in [(relation, new.name)] + partitions {
+      var changes: [AlterObjectStatement.Change] = part.name == newName ? [] : [.name(newName)]
+      if let schema, schema.id != part.schemaID { changes.append(.schema(schema.name)) }
+      for change in changes {
+        try await run(
+          .alterObject(
+            AlterObjectStatement(
+              kind: .table, name: name(of: session.image.relation(part.id) ?? part), ifExists: false, change: change)))
+      }
+    }
+  }
+
+  private func truncate(_ name: RelationName) async throws(SQLError) {
+    let table = try session.catalog.table(name)
+    guard let reference = session.image.references(to: table.id).first(where: { $0.table.id != table.id }) else {
+      return try await run(.truncate([name], restartIdentity: true, isCascade: false))
+    }
+    guard !session.checksForeignKeys else {
+      throw SQLError(
+        mysql: 1701, "Cannot truncate a table referenced in a foreign key constraint (`\(reference.key.name)`)")
+    }
+    try await run(.delete(DeleteStatement(table: name)))
+    try await MySQLTableChanges(self, table).apply([.autoIncrement(1)])
+  }
+
+  // MARK: Dropping
+
+  private func dropDatabase(_ name: String, ifExists: Bool) async throws(SQLError) {
+    guard let schema = session.image.schema(named: name) else {
+      return try refuse(
+        SQLError(mysql: 1008, "Can't drop database '\(name)'; database doesn't exist"), onlyWarns: ifExists)
+    }
+    backend.completion.affectedRows = session.image.tables.values.count {
+      $0.schemaID == schema.id && $0.partition == nil
+    }
+    try await quietly(.drop(DropStatement(kind: .schema, names: [[name]], ifExists: false, isCascade: true)))
+    runner.postponed.removeAll { $0.relation.schema == name }
+    if backend.variables.database == name { backend.variables.database = nil }
+    try backend.applyVariables()
+  }
+
+  private func existing(_ names: [RelationName], ifExists: Bool, error: Int, where isMeant: (Relation) -> Bool)
+    throws(SQLError) -> [Relation]
+  {
+    var found: [Relation] = []
+    for name in names {
+      if let relation = try session.catalog.optionalRelation(name), isMeant(relation) {
+        found.append(relation)
+        continue
+      }
+      guard let schema = name.schema ?? backend.variables.database else {
+        throw SQLError(mysql: 1046, "No database selected")
+      }
+      let isPostponed =
+        error != 1051 && runner.postponed.contains { $0.relation == RelationName(schema: schema, name: name.name) }
+      if isPostponed {
+        runner.postponed.removeAll { $0.relation == RelationName(schema: schema, name: name.name) }
+      } else {
+        try refuse(
+          SQLError(mysql: error, "Unknown \(error == 1051 ? "table" : "view") '\(schema).\(name.name)'"),
+          onlyWarns: ifExists)
+      }
+    }
+    return found
+  }
+
+  func dropTables(_ names: [RelationName], ifExists: Bool, isTemporary: Bool) async throws(SQLError) {
+    try await drop(
+      .table,
+      existing(names, ifExists: ifExists, error: 1051) {
+        session.image.tables[$0.id] != nil && (!isTemporary || session.image.schemas[$0.schemaID]?.session != nil)
+      })
+  }
+
+  /// Drops relations, and postpones what depends on them.
+  private func drop(_ kind: DropStatement.Kind, _ relations: [Relation]) async throws(SQLError) {
+    guard !relations.isEmpty else { return }
+    let (image, ids, names) = (session.image, Set(relations.map(\.id)), relations.map(name))
+    runner.postponed.removeAll { names.contains($0.relation) }
+    for (parent, parentName) in zip(relations, names) {
+      for (child, key) in image.references(to: parent.id) where !ids.contains(child.id) {
+        guard !session.checksForeignKeys else {
+          throw SQLError(
+            mysql: 1451, "Cannot delete or update a parent row: a foreign key constraint fails (`\(key.name)`)")
+        }
+        var declaration = ForeignKeyDeclaration(
+          columns: child.names(of: key.columns), table: parentName,
+          referencedColumns: image.tables[parent.id]?.names(of: key.referencedColumns) ?? [])
+        (declaration.onDelete, declaration.onUpdate) = (key.options.onDelete.declared, key.options.onUpdate.declared)
+        postpone(.foreignKey(name(of: .table(child)), name: key.name, declaration))
+      }
+    }
+    try await quietly(
+      .drop(
+        DropStatement(kind: kind, names: names.map { [$0.schema ?? "", $0.name] }, ifExists: false, isCascade: true)))
+    for view in image.views.values.sorted(by: { $0.id < $1.id })
+    where !ids.contains(view.id) && session.image.views[view.id] == nil {
+      postpone(.view(SavedView(view, image)))
+    }
+  }
+
+  func postpone(_ definition: Postponed) {
+    runner.postponed.append(definition)
+    let what = if case .view = definition { "View" } else { "A foreign key of" }
+    backend.warn(
+      SQLError(
+        mysql: 1105,
+        "\(what) '\(definition.relation.name)' names a missing table. It exists only once this session has created that table"
+      ), level: "Warning")
+  }
+
+  /// Defines what has waited for a table.
+  private func catchUp() async throws(SQLError) {
+    var place = 0
+    while place < runner.postponed.count {
+      let definition = runner.postponed[place]
+      guard isPossible(definition) else {
+        place += 1
+        continue
+      }
+      runner.postponed.remove(at: exchange(&place, with: 0))
+      try await backend.asStatement(usesTables: false) { () throws(SQLError) in
+        switch definition {
+        case .view(let view): try await session.atomically { () throws(SQLError) in try await restore(view) }
+        case .foreignKey(let table, let name, let key):
+          try await define(.alterTable(table, ifExists: true, [.addForeignKey(name: name, key)]))
+        }
+      }
+    }
+  }
+
+  private func isPossible(_ definition: Postponed) -> Bool {
+    switch definition {
+    case .view(let view): canRestore(view)
+    case .foreignKey(_, _, let key): (try? session.catalog.table(key.table)) != nil
+    }
+  }
+}
+
+extension MySQLDefinitionCommands.Postponed {
+  /// The view, or the table that has the foreign key.
+  fileprivate var relation: RelationName {
+    switch self {
+    case .foreignKey(let table, _, _): table
+    case .view(let view): view.name
+    }
+  }
+}
+
+extension ForeignKeyDefinition.Action {
+  fileprivate var declared: ForeignKeyDeclaration.Action {
+    self == .cascade ? .cascade : self == .setNull ? .setNull : self == .setDefault ? .setDefault : .noAction
+  }
+}

@@ -1,0 +1,20 @@
+import EventLoop
+import MySQLParser
+import MySQLSessions
+import SQLTypes
+
+/// Runs the definitions of one session, and keeps those that wait for a table.
+@LoopActor
+package final class MySQLSessionDefinitions: MySQLDefinitionRunner {
+  var postponed: [MySQLDefinitionCommands.Postponed] = []
+
+  package init() {}
+
+  package func run(_ definition: MySQLDefinition, text: String, in backend: MySQLBackend) async throws(SQLError) {
+    try await MySQLDefinitionCommands(runner: self, backend: backend, text: text).run(definition)
+  }
+
+  package func run(_ show: MySQLStatement.Show, in backend: MySQLBackend) async throws(SQLError) {
+    try await MySQLShow(backend: backend, show: show).run()
+  }
+}

@@ -1,0 +1,201 @@
+import ClientConnections
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLSessions
+import MySQLValues
+import MySQLWire
+import ProtocolOperations
+import SQLParser
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SystemCatalog
+
+/// SHOW and DESCRIBE. Most are queries of `information_schema`.
+@LoopActor
+struct MySQLShow {
+  let backend: MySQLBackend
+  let show: MySQLStatement.Show
+  private var session: ComputeSession { backend.session }
+
+  func run() async throws(SQLError) {
+    let title = show.pattern.map { " (\($0))" } ?? ""
+    switch show.subject {
+    case "databases": try await list("schemata", "schema_name \(MySQLQuoting.name("Database" + title))", order: "1")
+    case "tables":
+      try await list(
+        "tables",
+        "table_name \(MySQLQuoting.name("Tables_in_\(database())" + title))" + (show.isFull ? ", Table_type" : ""),
+        where: ofDatabase(), order: "1")
+    case "table status": try await list("tables", Self.statusColumns, where: ofDatabase(), order: "1")
+    case "columns":
+      let (collation, more) =
+        show.isFull ? ("collation_name Collation,", ", Privileges, column_comment Comment") : ("", "")
+      try await list(
+        "columns",
+        "column_name Field, column_type Type, \(collation) is_nullable `Null`, column_key `Key`, default_value `Default`, Extra \(more)",
+        where: ofRelation())
+    case "index": try await list("statistics", Self.indexColumns, where: ofRelation())
+    case "engines": try await list("engines", "Engine, Support, Comment, Transactions, XA, Savepoints")
+    case "collation":
+      try await list(
+        "collations",
+        "collation_name Collation, character_set_name Charset, Id, is_default `Default`, is_compiled Compiled, Sortlen")
+    case "character set":
+      try await list(
+        "character_sets", "character_set_name Charset, Description, default_collate_name `Default collation`, Maxlen")
+    case "triggers":
+      try await list(
+        "triggers",
+        "trigger_name `Trigger`, event_manipulation Event, event_object_table `Table`, action_statement Statement, action_timing Timing"
+      )
+    case "events": try await list("events", "event_schema Db, event_name Name")
+    case "function status", "procedure status", "package status", "package body status":
+      try await list("routines", "routine_schema Db, routine_name Name, routine_type Type")
+    case "slave status", "replica status", "master status", "plugins": try await backend.send(["Name"], [])
+    case "variables": try await list(backend.variables.shown(isGlobal: show.isGlobal))
+    case "status":
+      try await list([
+        ["Threads_connected", "\(backend.client.listener.sessionCount)"],
+        ["Uptime", "\(backend.client.uptimeSeconds)"],
+      ])
+    case "warnings", "errors", "count warnings", "count errors": try await warnings()
+    case "processlist": try await processes()
+    case "create table", "create view", "create sequence": try await definition()
+    case "create database":
+      try backend.checkAccess(toDatabase: show.name)
+      let collation = session.image.mysqlCollation(ofSchema: try session.catalog.schema(show.name).id)
+      let text =
+        "CREATE DATABASE \(show.isFull ? "/*!32312 IF NOT EXISTS*/ " : "")\(MySQLQuoting.name(show.name)) /*!40100 DEFAULT CHARACTER SET \(collation.characterSet) COLLATE \(collation.name) */"
+      try await backend.send(["Database", "Create Database"], [[.text(show.name), .text(text)]])
+    case "grants":
+      let isOwn = session.image.role(named: show.name).map { session.image.isMember(session.roleID, of: $0.id) }
+      guard show.name.isEmpty || isOwn == true || session.image.readsMySQLUsers(session.roleID) else {
+        throw SQLError(mysql: 1044, "Access denied for user '\(session.user)'@'%' to database 'mysql'")
+      }
+      guard let role = session.image.role(named: show.name.isEmpty ? session.user : show.name) else {
+        throw SQLError(mysql: 1141, "There is no user '\(show.name)'")
+      }
+      try await backend.send(["Grants for \(role.name)@%"], session.image.mysqlGrants(of: role).map { [.text($0)] })
+    default: throw SQLError(.featureNotSupported, "SHOW \(show.subject.uppercased()) is not supported")
+    }
+  }
+
+  private static let statusColumns = """
+    table_name Name, Engine, Version, Row_format, table_rows `Rows`, Avg_row_length, Data_length, Max_data_length, Index_length,
+    Data_free, Auto_increment, Create_time, Update_time, Check_time, table_collation Collation, Checksum, Create_options,
+    table_comment Comment, Max_index_length, Temporary
+    """
+  private static let indexColumns = """
+    table_name `Table`, Non_unique, index_name Key_name, Seq_in_index, Column_name, Collation, Cardinality, Sub_part, Packed,
+    nullable `Null`, Index_type, Comment, Index_comment, Ignored
+    """
+
+  private func database() throws(SQLError) -> String {
+    if let name = show.database {
+      try backend.checkAccess(toDatabase: name)
+      return name.lowercased() == "information_schema" ? name : try session.catalog.schema(name).name
+    }
+    guard let name = backend.variables.database else { throw SQLError(mysql: 1046, "No database selected") }
+    return name
+  }
+
+  private func relation(_ need: MySQLBackend.Need, command: String) throws(SQLError) -> Relation {
+    try backend.describable(RelationName(schema: show.database, name: show.name), need, command: command)
+  }
+  private func ofDatabase() throws(SQLError) -> String { "table_schema = " + MySQLQuoting.text(try database()) }
+
+  private func ofRelation() throws(SQLError) -> String {
+    let schema = session.image.schemas[try relation(.anyOnColumn, command: "SELECT").schemaID]?.name ?? ""
+    return "table_schema = \(MySQLQuoting.text(schema)) AND table_name = \(MySQLQuoting.text(show.name))"
+  }
+
+  private func list(_ relation: String, _ columns: String, where condition: String = "1", order: String = "NULL")
+    async throws(SQLError)
+  {
+    let sql = "SELECT \(columns) FROM information_schema.\(relation) WHERE \(condition) ORDER BY \(order)"
+    guard case .planned(.select(let query)) = try MySQLParser.parse(sql, mode: []).statement,
+      case .select(let core) = query.body
+    else { return }
+    try await filter(query, core.targets.map { $0.alias ?? "" })
+  }
+
+  private func list(_ variables: [[String]]) async throws(SQLError) {
+    var query = SelectStatement(body: .values(variables.map { $0.map(Expression.string) }))
+    query.mysql = []
+    try await filter(query, ["Variable_name", "Value"])
+  }
+
+  /// LIKE concerns the first column.
+  private func filter(_ query: SelectStatement, _ names: [String]) async throws(SQLError) {
+    let condition =
+      show.pattern.map { Expression.call("like", .column([names[0]], isStar: false, location: -1), .string($0)) }
+      ?? show.condition
+    let rows = FromItem.subquery(
+      query, isLateral: false, alias: TableAlias(name: "shown", columnNames: names), location: -1)
+    try await backend.run(
+      backend.plan(
+        .select(SelectStatement([.column([], isStar: true, location: -1)], from: [rows], where: condition, mode: []))))
+  }
+
+  private func warnings() async throws(SQLError) {
+    let noun = show.subject.hasSuffix("errors") ? "error" : "warning"
+    let all = backend.warnings.filter { noun == "warning" || $0.level == "Error" }
+    if show.subject.hasPrefix("count") {
+      return try await backend.send(["@@session.\(noun)_count"], [[.integer(Int64(all.count))]])
+    }
+    try await backend.send(
+      ["Level", "Code", "Message"],
+      all.map { [.text($0.level), .integer(Int64($0.error.number)), .text($0.error.message)] })
+  }
+
+  private func processes() async throws(SQLError) {
+    let rows = await session.services.activity.allSessions().filter { session.sees($0.user) }.map {
+      other -> [StoredValue] in
+      let isActive = other.state == "active"
+      return [
+        .integer(Int64(other.pid)), .text(other.user), .text(other.client),
+        other.schema.isEmpty ? .null : .text(other.schema), .text(isActive ? "Query" : "Sleep"),
+        .integer((session.services.clock() - other.stateChange) / 1_000_000), .text(other.state),
+        isActive ? .text(other.query) : .null,
+      ]
+    }
+    try await backend.send(["Id", "User", "Host", "db", "Command", "Time", "State", "Info"], rows)
+  }
+
+  private func definition() async throws(SQLError) {
+    switch try relation(.anyOnRelation, command: "SHOW") {
+    case .table(let table) where show.subject == "create table":
+      try await backend.send(
+        ["Table", "Create Table"],
+        [
+          [
+            .text(table.name),
+            .text(MySQLDefinitionText(session.catalogView).createTable(of: table, context: session.conversionContext)),
+          ]
+        ])
+    case .sequence(let sequence):
+      let text =
+        "CREATE SEQUENCE \(MySQLQuoting.name(sequence.name)) start with \(sequence.start) minvalue \(sequence.minimum) maxvalue \(sequence.maximum)"
+        + " increment by \(sequence.increment) cache \(sequence.cache) \(sequence.isCycle ? "" : "no")cycle ENGINE=InnoDB"
+      try await backend.send(["Table", "Create Table"], [[.text(sequence.name), .text(text)]])
+    case .view(let view):
+      try session.catalog.check(.select, on: view.id)
+      let schema = session.image.schemas[view.schemaID]?.name
+      let owner = session.image.roles[view.ownerID]?.name ?? ""
+      let isRenamed =
+        session.alterationPlanner(session.image).columns(ofQuery: view.query)?.map(\.name) != view.columns.map(\.name)
+      let columns =
+        isRenamed ? " (" + view.columns.map { MySQLQuoting.name($0.name) }.joined(separator: ", ") + ")" : ""
+      let query = MySQLScript.shown(view: view.query, in: schema == backend.variables.database ? schema : nil)
+      let text =
+        "CREATE ALGORITHM=UNDEFINED DEFINER=\(MySQLQuoting.name(owner))@`%` SQL SECURITY DEFINER VIEW \(MySQLQuoting.name(view.name))\(columns) AS \(query)"
+      try await backend.send(
+        ["View", "Create View", "character_set_client", "collation_connection"],
+        [[view.name, text, "utf8mb4", MySQLCollation.standard.name].map(StoredValue.text)])
+    default: throw SQLError(.wrongObjectType, "'\(show.name)' is not a \(show.subject.dropFirst(7))")
+    }
+  }
+}

@@ -1,0 +1,252 @@
+import Definitions
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLSessions
+import MySQLValues
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+extension MySQLTableChanges {
+  func column(_ name: String) throws(SQLError) -> Int {
+    guard let index = seen.column(named: name) else {
+      throw SQLError(mysql: 1054, "Unknown column '\(name)' in '\(table.name)'")
+    }
+    return index
+  }
+
+  private func checkIsFree(column name: String, besides index: Int? = nil) throws(SQLError) {
+    if let other = seen.column(named: name), other != index {
+      throw SQLError(mysql: 1060, "Duplicate column name '\(name)'")
+    }
+  }
+
+  func add(_ written: MySQLDefinition.Column) async throws(SQLError) {
+    var column = written
+    column.type = column.type.completed(seen.collation)
+    try checkIsFree(column: column.name)
+    if case .after(let other)? = column.position { _ = try self.column(other) }
+    var declaration = try await definitions.declaration(of: column)
+    var actions: [AlterTableAction] = []
+    // Rows that are there get zero or the empty text, unless the mode refuses that value.
+    let refusesZero =
+      [.date, .datetime, .timestamp].contains(column.type.name)
+      && definitions.backend.variables.mode.isSuperset(of: [.strict, .noZeroDate])
+    if declaration.constraints.map(\.kind) == [.notNull], !refusesZero, let text = implicitDefault(column.type) {
+      declaration.constraints.append(ConstraintDeclaration(kind: .defaultValue(.string(text))))
+      actions = [.setDefault(column.name, nil)]
+    }
+    try await keepCheck(named: column.name)
+    // Generated values for existing rows must fit the declared type, so that is recorded first.
+    let option = MySQLTable.columnOption(table.attributeCount + 1)
+    if column.generation != nil { try await setOptions([option: column.type.encoded]) }
+    do { try await alter([.addColumn(declaration, ifNotExists: false)] + actions) } catch {
+      if column.generation != nil { try? await setOptions([option: nil]) }
+      throw error
+    }
+    try await note(column)
+  }
+
+  func change(_ index: Int, to written: MySQLDefinition.Column) async throws(SQLError) {
+    var column = written
+    column.type = column.type.completed(seen.collation)
+    let old = table.columns[index]
+    guard old.name == column.name else {
+      return try await session.atomically { () throws(SQLError) in
+        try await rename(index, to: column.name)
+        try await change(index, to: column)
+      }
+    }
+    guard column.generation == nil else {
+      throw SQLError(
+        .featureNotSupported, "changing a generated column is not supported", hint: "Drop it and add it again.")
+    }
+    if case .after(let other)? = column.position, try self.column(other) == index {
+      throw SQLError(mysql: 1054, "Unknown column '\(other)' in '\(table.name)'")
+    }
+    // A new counter needs the table locked until it is above all rows.
+    guard column.isAutoIncrement, old.identity == nil else { return try await redefine(index, as: column) }
+    try await session.atomically { () throws(SQLError) in try await redefine(index, as: column) }
+  }
+
+  private func redefine(_ index: Int, as column: MySQLDefinition.Column) async throws(SQLError) {
+    let old = table.columns[index]
+    let declaration = try await definitions.declaration(of: column)
+    var actions: [AlterTableAction] = []
+    // The new definition brings its own check.
+    if seen.isColumnCheck(old.name) {
+      actions.append(.dropConstraint(old.name, ifExists: false, isCascade: false))
+    }
+    if old.isGenerated {
+      actions.append(.dropExpression(old.name, ifExists: false))
+    } else if old.identity != nil, !column.isAutoIncrement {
+      actions.append(.dropIdentity(old.name, ifExists: false))
+    } else if old.defaultExpression != nil {
+      actions.append(.setDefault(old.name, nil))
+    }
+    let replacesNull = try await column.isNotNull && !column.isAutoIncrement ? replacesNull(in: index) : false
+    actions += retyping(index, to: column.type, replacingNull: replacesNull)
+    actions.append(.setNotNull(old.name, column.isNotNull || column.isAutoIncrement || seen.keyKind(index) == "PRI"))
+    for kind in declaration.constraints.map(\.kind) {
+      if case .defaultValue(let value) = kind { actions.append(.setDefault(old.name, value)) }
+      guard case .identity(_, let options) = kind else { continue }
+      let type = DefinitionOption(name: "as", value: .name(TypeName(column.type.stored).name))
+      actions.append(
+        old.identity == nil
+          ? .addIdentity(old.name, isAlways: false, options: options)
+          : .setIdentity(old.name, isAlways: nil, options: [type] + options))
+    }
+    try await alter(actions)
+    try await note(column)
+    if column.isAutoIncrement, old.identity == nil { try await restartCounter(at: 1) }
+  }
+
+  /// Outside strict mode, a column that becomes NOT NULL gets zero or the empty text where it has NULL.
+  func replacesNull(in index: Int) async throws(SQLError) -> Bool {
+    guard !definitions.backend.variables.mode.contains(.strict), !table.columns[index].isNotNull,
+      !table.columns[index].isGenerated, !session.isNew(table.id)
+    else { return false }
+    let value = Expression.column([table.columns[index].name], isStar: false, location: -1)
+    return try await aggregate(.call("max", .isNull(value, isNegated: false, location: -1))) == 1
+  }
+
+  /// An integer that is computed from all rows; 0 for NULL.
+  private func aggregate(_ expression: Expression) async throws(SQLError) -> Int64 {
+    let query = SelectStatement([expression], from: [.table(name, alias: nil)], mode: [])
+    var result: Int64 = 0
+    try await session.atomically { () throws(SQLError) in
+      result = try await definitions.backend.evaluate([.subquery(Subquery(kind: .scalar, query: query))])[0].integer()
+    }
+    return result
+  }
+
+  /// Values are looked at only if some might not fit.
+  func retyping(_ index: Int, to type: MySQLType, replacingNull: Bool) -> [AlterTableAction] {
+    let (old, stored) = (table.columns[index], type.stored)
+    let isWider =
+      type.contains(seen.type(index)) && MySQLValue.Kind(old.type) == MySQLValue.Kind(stored) && old.type != .bool
+    if isWider, !replacingNull, old.type == stored, old.type.collation == stored.collation { return [] }
+    func fitted(_ value: Expression, to type: MySQLType) -> Expression {
+      let mode = Expression.integer(Int(definitions.backend.variables.mode.rawValue))
+      let arguments = [value, .string(type.encoded), .string(old.name), mode]
+      return .function(FunctionCall(name: ["mysql", "fitted"], arguments: arguments))
+    }
+    var value = Expression.column([old.name], isStar: false, location: -1)
+    // INSERT takes a text's bytes for the bits, but MODIFY reads it as a number.
+    if type.name == .bit, MySQLValue.Kind(old.type) == .text { value = fitted(value, to: MySQLType(.bigint)) }
+    value = fitted(value, to: type)
+    // MariaDB gives a timestamp the present time; MySQL 8 and Kunlog refuse its NULL.
+    if replacingNull, type.name != .timestamp, let text = type.name == .enumeration ? "" : implicitDefault(type) {
+      value = .coalesce([value, .string(text)], location: -1)
+    }
+    return [
+      .setType(
+        old.name, TypeName(stored), collation: stored.collation.map { [$0.name] },
+        using: isWider && !replacingNull ? nil : value)
+    ]
+  }
+
+  /// Zero or the empty text, as a literal of PostgreSQL's dialect.
+  private func implicitDefault(_ type: MySQLType) -> String? {
+    TypeOutput.text(ColumnFit(type, column: "", isStrict: false).implicitDefault, as: type.stored, context: .standard)
+  }
+
+  /// Records what PostgreSQL's dialect has no words for.
+  private func note(_ column: MySQLDefinition.Column) async throws(SQLError) {
+    let index = try self.column(column.name)
+    var options: [String: String?] = [
+      MySQLTable.columnOption(table.attributeNumber(ofColumn: index + 1)): column.type.encoded
+    ]
+    if let position = column.position {
+      var order = seen.order.filter { $0 != index }
+      let previous =
+        if case .after(let other) = position { order.firstIndex(of: try self.column(other)) ?? -1 } else { -1 }
+      order.insert(index, at: previous + 1)
+      options[MySQLTable.orderOption] = order.map { String(table.attributeNumber(ofColumn: $0 + 1)) }.joined(
+        separator: ",")
+    }
+    try await setOptions(options)
+    try await setComment(of: column)
+  }
+
+  func setComment(of column: MySQLDefinition.Column) async throws(SQLError) {
+    let number = table.attributeNumber(ofColumn: try self.column(column.name) + 1)
+    guard session.image.comment(on: table.id, .column(number)) != column.comment else { return }
+    try await definitions.run(
+      .comment(CommentStatement(target: .column(name, name: column.name), text: column.comment)))
+  }
+
+  func rename(_ index: Int, to new: String) async throws(SQLError) {
+    let old = table.columns[index].name
+    try checkIsFree(column: new, besides: index)
+    guard old != new else { return }
+    let hasCheck = seen.isColumnCheck(old)
+    try await keepCheck(named: new)
+    for change in [AlterObjectStatement.Change.columnName(old, to: new)]
+      + (hasCheck ? [.constraintName(old, to: new)] : [])
+    {
+      try await definitions.run(
+        .alterObject(AlterObjectStatement(kind: .table, name: name, ifExists: false, change: change)))
+    }
+  }
+
+  /// Indexes keep their other columns.
+  func dropColumn(_ name: String) async throws(SQLError) {
+    guard let index = seen.column(named: name) else {
+      throw SQLError(mysql: 1091, "Can't DROP COLUMN `\(name)`; check that it exists")
+    }
+    if let key = table.foreignKeys.first(where: { $0.columns.contains(index + 1) }) {
+      throw SQLError(
+        mysql: 1828, "Cannot drop column '\(name)': the foreign key '\(key.name)' needs it; drop that first")
+    }
+    for check in table.checks where !seen.isColumnCheck(check.name) {
+      let text = CheckText(check.expression)
+      let named = table.columns.map(\.name).filter { text.names($0) }
+      guard named.count > 1, named.contains(table.columns[index].name) else { continue }
+      throw SQLError(mysql: 1054, "Cannot drop column '\(name)': the check '\(check.name)' needs it; drop that first")
+    }
+    let (before, indexes) = (table, seen.indexes.filter { $0.definition.parts.contains { $0.column == index + 1 } })
+    let remaining = indexes.filter { $0.definition.parts.count > 1 }
+    if let unique = remaining.first(where: \.definition.isUnique) {
+      throw SQLError(mysql: 1072, "Column '\(name)' is a part of the unique key '\(unique.name)'; drop that first")
+    }
+    try await alter(.dropColumn(before.columns[index].name, ifExists: false, isCascade: false))
+    let options =
+      [MySQLTable.columnOption(before.attributeNumber(ofColumn: index + 1))]
+      + indexes.map { MySQLTable.indexOption($0.definition.name) }
+    try await setOptions(Dictionary(uniqueKeysWithValues: options.map { ($0, nil) }))
+    for old in remaining {
+      let columns = before.names(of: old.definition.parts.map(\.column).filter { $0 != index + 1 })
+      if !columns.isEmpty {
+        try await add(MySQLDefinition.Key(old.isFulltext ? .fulltext : .plain, name: old.name, columns: columns))
+      }
+    }
+  }
+
+  func convert(to collation: MySQLCollation) async throws(SQLError) {
+    var changes: [MySQLDefinition.Change] = []
+    let all = try definitions.copy(of: name).changes
+    for case .addColumn(var column) in all where column.type.isText {
+      column.type.collation = collation
+      changes.append(.changeColumn(column.name, column))
+      for case .addColumnCheck(column.name, let check) in all { changes.append(.addColumnCheck(column.name, check)) }
+    }
+    try await apply(changes)
+  }
+
+  /// Never below what the rows have.
+  func restartCounter(at wanted: Int64) async throws(SQLError) {
+    guard let (index, sequence) = seen.autoIncrement else { return }
+    var next = max(1, wanted)
+    if !session.isNew(table.id) {
+      let highest = try await aggregate(.call("max", .column([table.columns[index].name], isStar: false, location: -1)))
+      next = max(next, min(highest, .max - 1) + 1)
+    }
+    try await definitions.run(
+      .alterSequence(
+        definitions.name(of: .sequence(sequence)), ifExists: false,
+        options: [.init(name: "restart", value: .integer(min(next, sequence.maximum)))]))
+  }
+}

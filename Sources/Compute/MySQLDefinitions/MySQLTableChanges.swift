@@ -1,0 +1,312 @@
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLValues
+import SQLPlan
+import SQLTree
+import SQLTypes
+
+/// The changes of MySQL's ALTER TABLE, one after another. A single one runs beside the table's writers; several lock it.
+@LoopActor
+struct MySQLTableChanges {
+  let definitions: MySQLDefinitionCommands
+  private let first: TableDefinition
+
+  init(_ definitions: MySQLDefinitionCommands, _ table: TableDefinition) {
+    (self.definitions, first) = (definitions, table)
+  }
+
+  var session: ComputeSession { definitions.session }
+  /// As it is by now.
+  var table: TableDefinition { session.image.tables[first.id] ?? first }
+  var seen: MySQLTable { MySQLTable(table, session.image) }
+  var name: RelationName { definitions.name(of: .table(table)) }
+
+  func apply(_ changes: [MySQLDefinition.Change]) async throws(SQLError) {
+    guard changes.count > 1 else {
+      for change in changes { try await apply(change) }
+      return
+    }
+    try await session.atomically { () throws(SQLError) in
+      for change in changes.sorted(by: { $0.turn < $1.turn }) { try await apply(change) }
+    }
+  }
+
+  func apply(_ change: MySQLDefinition.Change) async throws(SQLError) {
+    switch change {
+    case .addColumn(let column): try await add(column)
+    case .changeColumn(let old, let column): try await self.change(self.column(old), to: column)
+    case .renameColumn(let old, let new): try await rename(column(old), to: new)
+    case .dropColumn(let name): try await dropColumn(name)
+    case .setDefault(let name, let value):
+      let index = try column(name)
+      var column = MySQLDefinition.Column(name: table.columns[index].name, type: seen.type(index))
+      column.defaultValue = value
+      if table.columns[index].sequenceID == nil {
+        try await alter(.setDefault(column.name, definitions.defaultValue(of: column)))
+      }
+    case .addKey(let key): try await add(key)
+    case .renameKey(let old, let new):
+      let index = try index(old)
+      try checkIsFree(new)
+      try await setOptions([
+        MySQLTable.indexOption(index.definition.name): MySQLTable.indexValue(
+          name: new, isFulltext: index.isFulltext, lengths: index.lengths)
+      ])
+    case .dropKey(let name): try await drop(index(name))
+    case .addForeignKey(let name, let key): try await add(key, named: name)
+    case .addCheck(let name, let check):
+      let name = name ?? Self.numbered("CONSTRAINT_", besides: table.checks.map(\.name))
+      try await add(check, named: name, isOfColumn: false)
+    case .addColumnCheck(let name, let check): try await add(check, named: name, isOfColumn: true)
+    case .dropConstraint(let name):
+      let own = (table.checks.map(\.name) + table.foreignKeys.map(\.name)).first {
+        $0.lowercased() == name.lowercased()
+      }
+      if let own {
+        try await alter(.dropConstraint(own, ifExists: false, isCascade: false))
+      } else {
+        try await drop(index(name))
+      }
+    case .ifPossible(let inner):
+      do { try await apply(inner) } catch {
+        try definitions.refuse(error, onlyWarns: [1054, 1060, 1061, 1068, 1091, 1826].contains(error.mysqlNumber))
+      }
+    case .collation(let collation, let converts):
+      if converts { try await convert(to: collation) }
+      try await setOptions([MySQLTable.collationOption: collation.name])
+    case .autoIncrement(let next): try await restartCounter(at: next)
+    case .comment(let text):
+      try await definitions.run(.comment(CommentStatement(target: .relation(name, kind: "table"), text: text)))
+    case .option(let option): try await setOptions([option.name: option.value.text])
+    case .rename(let new):
+      try await definitions.renaming { () throws(SQLError) in try await definitions.rename(name, to: new) }
+    case .addPartitions(let partitions):
+      try await session.atomically { () throws(SQLError) in try await add(partitions) }
+    case .dropPartitions(let names, let onlyRows): try await dropPartitions(names, onlyRows: onlyRows)
+    }
+  }
+
+  func alter(_ actions: AlterTableAction...) async throws(SQLError) { try await alter(actions) }
+
+  func alter(_ actions: [AlterTableAction]) async throws(SQLError) {
+    var statement = AlterTableStatement(name: name, ifExists: false)
+    statement.actions = actions
+    if !actions.isEmpty { try await definitions.quietly(.alterTable(statement)) }
+  }
+
+  /// nil removes an option.
+  func setOptions(_ options: [String: String?]) async throws(SQLError) {
+    var statement = AlterTableStatement(name: name, ifExists: false)
+    for (name, value) in options where table.options[name] != value {
+      if let value {
+        statement.set.append(.init(name: name, value: .string(value)))
+      } else {
+        statement.reset.append(.init(name: name, value: .none))
+      }
+    }
+    if !statement.set.isEmpty || !statement.reset.isEmpty { try await definitions.run(.alterTable(statement)) }
+  }
+
+  static func numbered(_ prefix: String, from first: Int = 1, besides taken: [String]) -> String {
+    (first...).lazy.map { prefix + String($0) }.first { name in !taken.contains { $0.lowercased() == name.lowercased() }
+    }!
+  }
+
+  // MARK: Checks
+
+  private func add(_ check: MySQLDefinition.Written, named name: String, isOfColumn: Bool) async throws(SQLError) {
+    guard !table.checks.contains(where: { $0.name == name }) else {
+      throw SQLError(mysql: 1826, "Duplicate CHECK constraint name '\(name)'")
+    }
+    let isAmbiguous = !isOfColumn && table.columnNumber(name) != nil
+    try await setOptions([MySQLTable.checkOption(name): isAmbiguous ? "table" : nil])
+    try await alter(.addConstraint(ConstraintDeclaration(name: name, kind: .check(check.stored(as: .bool)))))
+  }
+
+  /// Keeps a check with the table before a column takes its name.
+  func keepCheck(named name: String) async throws(SQLError) {
+    guard table.checks.contains(where: { $0.name == name }) else { return }
+    try await setOptions([MySQLTable.checkOption(name): "table"])
+  }
+
+  // MARK: Keys
+
+  /// Names of constraints are cut to 63 bytes.
+  private func index(_ name: String) throws(SQLError) -> MySQLTable.Index {
+    guard
+      let index = seen.indexes.first(where: {
+        [$0.name, CharacterLength.name($0.name)].contains { $0.lowercased() == name.lowercased() }
+      })
+    else { throw SQLError(mysql: 1091, "Can't DROP '\(name)'; check that it exists") }
+    return index
+  }
+
+  private func checkIsFree(_ name: String) throws(SQLError) {
+    guard (try? index(name)) == nil else {
+      throw name == "PRIMARY"
+        ? SQLError(mysql: 1068, "Multiple primary key defined") : SQLError(mysql: 1061, "Duplicate key name '\(name)'")
+    }
+  }
+
+  func add(_ key: MySQLDefinition.Key) async throws(SQLError) {
+    let columns = try MySQLDefinitionCommands.spelled(key.columns, as: table.columns.map(\.name))
+    let shown =
+      key.kind == .primary
+      ? "PRIMARY"
+      : key.name
+        ?? ((try? index(columns[0])) == nil
+          ? columns[0] : Self.numbered(columns[0] + "_", from: 2, besides: seen.indexes.map(\.name)))
+    try checkIsFree(shown)
+    if key.kind == .primary {
+      var actions: [AlterTableAction] = []
+      for index in columns.compactMap(seen.column(named:)) where try await replacesNull(in: index) {
+        actions += retyping(index, to: seen.type(index), replacingNull: true)
+      }
+      return try await alter(actions + [.addConstraint(ConstraintDeclaration(kind: .primaryKey(columns)))])
+    }
+    // Indexes share the names of their schema with tables, none of which has such a name in MySQL.
+    var stem = "\(table.name).\(shown)"
+    while stem.utf8.count > 58 { stem.removeLast() }
+    let own = (0...).lazy.map { $0 == 0 ? stem : "\(stem).\($0)" }.first {
+      session.image.relation(named: $0, in: table.schemaID) == nil
+    }!
+    let parts = zip(columns, key.parts).map {
+      CreateIndexStatement.Part(key: .column($0), isDescending: $1.isDescending)
+    }
+    var statement = CreateIndexStatement(
+      name: own, table: name, parts: parts, isUnique: key.kind == .unique, ifNotExists: false)
+    // MATCH reads the rows themselves, so this index stays empty.
+    if key.kind == .fulltext { statement.condition = .constant(.boolean(false), location: -1) }
+    try await definitions.run(.createIndex(statement))
+    let lengths = zip(columns, key.lengths).map { name, length in
+      length == seen.column(named: name).flatMap { seen.type($0).length } ? nil : length
+    }
+    try await setOptions([
+      MySQLTable.indexOption(own): MySQLTable.indexValue(
+        name: shown, isFulltext: key.kind == .fulltext, lengths: lengths)
+    ])
+  }
+
+  private func drop(_ index: MySQLTable.Index) async throws(SQLError) {
+    let own = index.definition.name
+    if index.definition.constraint == nil {
+      try await definitions.run(
+        .drop(DropStatement(kind: .index, names: [[name.schema ?? "", own]], ifExists: false, isCascade: false)))
+    } else {
+      try await alter(.dropConstraint(own, ifExists: false, isCascade: false))
+    }
+    try await setOptions([MySQLTable.indexOption(own): nil])
+  }
+
+  /// As in MySQL, its columns get an index if they have none.
+  private func add(_ written: ForeignKeyDeclaration, named given: String?) async throws(SQLError) {
+    var key = written
+    key.columns = try MySQLDefinitionCommands.spelled(key.columns, as: table.columns.map(\.name))
+    key.table.schema = key.table.schema ?? name.schema
+    guard !table.foreignKeys.contains(where: { $0.name == given }) else {
+      throw SQLError(mysql: 1826, "Duplicate FOREIGN KEY constraint name '\(given ?? "")'")
+    }
+    if let parent = try? session.catalog.table(key.table) {
+      key.referencedColumns = try MySQLDefinitionCommands.spelled(key.referencedColumns, as: parent.columns.map(\.name))
+      var constraint = ConstraintDeclaration(
+        name: given
+          ?? Self.numbered(
+            "\(String(table.name.unicodeScalars.prefix(54)))_ibfk_", besides: table.foreignKeys.map(\.name)),
+        kind: .foreignKey(key))
+      constraint.isNotValid = !session.checksForeignKeys
+      try await alter(.addConstraint(constraint))
+    } else {
+      guard !session.checksForeignKeys else {
+        throw SQLError(
+          .invalidForeignKey,
+          "A foreign key of '\(table.name)' refers to table '\(key.table.name)', which doesn't exist")
+      }
+      definitions.postpone(.foreignKey(name, name: given, key))
+    }
+    guard
+      !seen.indexes.contains(where: { table.names(of: $0.definition.parts.map(\.column)).starts(with: key.columns) })
+    else { return }
+    try await add(
+      MySQLDefinition.Key(.plain, name: given.flatMap { (try? index($0)) == nil ? $0 : nil }, columns: key.columns))
+  }
+
+  // MARK: Partitions
+
+  private func add(_ partitions: [MySQLDefinition.Partition]) async throws(SQLError) {
+    guard let key = table.partitioning else { throw SQLError(mysql: 1505, "Table '\(table.name)' is not partitioned") }
+    let types = key.columns.map { table.columns[$0 - 1].type }
+    var lower = types.map { _ in PartitionBoundDeclaration.RangeDatum.minimum }
+    if case .range(_, let ends)? = session.image.partitions(of: table.id).max(by: { $0.id < $1.id })?.partition?.bound {
+      lower = zip(ends, types).map {
+        if case .value(let value) = $0 {
+          .value(.string(TypeOutput.text(value, as: $1, context: session.conversionContext) ?? ""))
+        } else {
+          .maximum
+        }
+      }
+    }
+    for (place, partition) in partitions.enumerated() {
+      var statement = CreateTableStatement(name: self.partition(partition.name))
+      (statement.partitionOf, statement.options) = (name, partition.options)
+      switch key.strategy {
+      case .hash: statement.bound = .hash(modulus: partitions.count, remainder: place, location: -1)
+      case .list:
+        statement.bound =
+          partition.values.isEmpty
+          ? .standard(location: -1) : .list(partition.values.map { bound($0 ?? .null, types[0]) }, location: -1)
+      case .range:
+        let upper = zip(partition.values, types).map { value, type in
+          value.map { PartitionBoundDeclaration.RangeDatum.value(bound($0, type)) } ?? .maximum
+        }
+        statement.bound = .range(from: exchange(&lower, with: upper), to: upper, location: -1)
+      }
+      try await definitions.run(.createTable(statement))
+    }
+  }
+
+  /// A bound of `YEAR(column)` and the like becomes one of the column.
+  private func bound(_ value: Expression, _ type: SQLType) -> Expression {
+    let inverse: [String?: Expression] = [
+      "year": .call("makedate", value, .integer(1)), "to_days": .call("from_days", value),
+      "unix_timestamp": .call("from_unixtime", value),
+    ]
+    return MySQLDefinition.Written(
+      expression: inverse[table.options[MySQLTable.partitionFunctionOption]] ?? value, text: ""
+    ).stored(as: type)
+  }
+
+  private func partition(_ partition: String) -> RelationName {
+    RelationName(schema: name.schema, name: MySQLQuoting.table(ofPartition: partition, in: table.name))
+  }
+
+  private func dropPartitions(_ names: [String], onlyRows: Bool) async throws(SQLError) {
+    if onlyRows {
+      return try await definitions.run(.truncate(names.map(partition), restartIdentity: false, isCascade: false))
+    }
+    guard table.partitioning?.strategy != .hash else {
+      throw SQLError(mysql: 1512, "DROP PARTITION can only be used on RANGE/LIST partitions")
+    }
+    try await definitions.run(
+      .drop(
+        DropStatement(
+          kind: .table, names: names.map { [name.schema ?? "", partition($0).name] }, ifExists: false, isCascade: false)
+      ))
+  }
+}
+
+extension MySQLDefinition.Change {
+  /// MySQL looks at all changes together. Here, what is needed by others comes before them.
+  fileprivate var turn: Int {
+    switch self {
+    case .ifPossible(let change): change.turn
+    case .dropConstraint, .collation(_, converts: false): 0
+    case .dropKey: 1
+    case .dropColumn: 2
+    case .addKey, .addCheck, .addColumnCheck: 4
+    case .addForeignKey, .autoIncrement, .rename: 5
+    default: 3
+    }
+  }
+}

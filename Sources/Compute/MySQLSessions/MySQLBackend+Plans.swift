@@ -1,0 +1,117 @@
+import EventLoop
+import Execution
+import MySQLParser
+import MySQLValues
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+// From a text to a plan. Literals and the values of prepared statements are parameters of a plan that all sessions share.
+// If that would change the statement's meaning, or if it fails, the statement is planned with its values.
+extension MySQLBackend {
+  package struct Bound: Sendable {
+    package var command: PreparedCommand
+    var parameters: [StoredValue] = []
+  }
+
+  /// Saves a prepared statement the look into the plan cache.
+  @LoopActor
+  final class LastPlan {
+    fileprivate var entry: (mode: MySQLMode, types: [UInt32], command: PreparedCommand)?
+  }
+
+  func script(_ bytes: [UInt8]) -> MySQLScript {
+    MySQLScript(variables.clientEncoding.isConverted ? Array(MySQLLatin1.text(bytes).utf8) : bytes)
+  }
+
+  /// The script's next statement, and the script if more follow.
+  func next(of script: MySQLScript, mayHaveMore: Bool) async throws(SQLError) -> (text: MySQLText, rest: MySQLScript?) {
+    let mode = variables.mode
+    return try await session.plans.apart(bytes: script.remainingBytes) { () throws(SQLError) in
+      var rest = script
+      let text = try rest.next(mode)
+      guard rest.hasMore else { return (text, nil) }
+      guard mayHaveMore else {
+        throw SQLError(
+          mysql: 1064,
+          "You have an error in your SQL syntax (only one statement is expected) near '\(try rest.next(mode).text.prefix(80))'"
+        )
+      }
+      return (text, rest)
+    }
+  }
+
+  func parse(_ text: String, arguments: [MySQLValue]?) async throws(SQLError) -> MySQLParser.Parsed {
+    let (variables, isInBlock, levels) = (variables, session.isInBlock, warnings.map(\.level))
+    return try await session.plans.apart(bytes: text.utf8.count) { () throws(SQLError) in
+      try MySQLParser.parse(text, mode: variables.mode, arguments: arguments) { name in
+        switch name {
+        case "@@in_transaction": .integer(isInBlock ? 1 : 0)
+        case "@@warning_count": .integer(levels.count)
+        case "@@error_count": .integer(levels.count { $0 == "Error" })
+        default: variables.value(name)
+        }
+      }
+    }
+  }
+
+  /// The plan cache knows statements by their texts. None of PostgreSQL's dialect begins with a zero.
+  private func cacheText(_ text: MySQLText) -> String { "\0\(variables.mode.rawValue) \(text.template)" }
+
+  /// The statement with a plan that is there already.
+  func sharedPlan(_ text: MySQLText, last: LastPlan?) -> Bound? {
+    guard variables.selectLimit == nil else { return nil }
+    let types = text.values.map(\.type.oid)
+    if let entry = last?.entry, entry.mode == variables.mode, entry.types == types,
+      session.plans.valid(entry.command) != nil
+    {
+      return bind(entry.command, text.values)
+    }
+    guard text.template.utf8.count <= StatementPlans.largeTextBytes,
+      let command = session.plans.cachedCommand(cacheText(text), declaredTypes: types)
+    else { return nil }
+    last?.entry = (variables.mode, types, command)
+    return bind(command, text.values)
+  }
+
+  func newSharedPlan(_ text: MySQLText) async -> Bound? {
+    guard variables.selectLimit == nil, text.template.utf8.count <= StatementPlans.largeTextBytes,
+      let parsed = try? await parse(text.template, arguments: nil), case .planned(let tree) = parsed.statement,
+      !parsed.readsSession, !parsed.countsAllRows, parsed.parameterCount == text.values.count,
+      let command = try? await session.plans.command(
+        tree, text: cacheText(text), declaredTypes: text.values.map(\.type.oid))
+    else { return nil }
+    return bind(command, text.values)
+  }
+
+  private func bind(_ command: PreparedCommand, _ values: [MySQLValue]) -> Bound? {
+    // A shared plan knows only the oids of its parameters.
+    guard !values.contains(where: { $0.type == .latin1Literal }) else { return nil }
+    let parameters = zip(values, command.parameterTypes).compactMap {
+      $0.type == .unknown ? $0.exactly(as: $1, session.conversionContext) : $0.value
+    }
+    return parameters.count == values.count ? Bound(command: command, parameters: parameters) : nil
+  }
+
+  /// A plan for this one time. All such plans take the same place in the cache, where nobody looks for them.
+  ///
+  /// - Parameter text: only its length matters.
+  package func plan(_ tree: Statement, text: String = "") async throws(SQLError) -> Bound {
+    Bound(
+      command: try await session.plans.command(
+        tree, text: text.utf8.count > StatementPlans.largeTextBytes ? text : "\0", declaredTypes: []))
+  }
+
+  /// What is known before the values of the parameters. Each execution describes its columns again.
+  func describe(_ text: String) async throws(SQLError) -> (parameterCount: Int, columns: [ResultColumn]) {
+    let parsed = try await parse(text, arguments: nil)
+    let count = parsed.parameterCount
+    guard case .planned(let tree) = try await parse(text, arguments: Array(repeating: .null, count: count)).statement
+    else { return (count, []) }
+    let command = try await plan(tree, text: text).command
+    try checkSystemTables(command)
+    if let dependencies = command.analyzed?.dependencies { try session.catalog.checkAccess(dependencies) }
+    return (count, command.columns ?? [])
+  }
+}

@@ -1,0 +1,222 @@
+import ClientConnections
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLValues
+import MySQLWire
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+// Running plans. In MySQL's transactions an error undoes only its statement, and without autocommit the first statement
+// on a table begins one.
+extension MySQLBackend {
+  /// No client can name it: theirs are in lower case.
+  private static let savepoint = "STATEMENT"
+  /// How often a statement is repeated because rows have the values that AUTO_INCREMENT generates.
+  private static let maximumRepeats = 8
+
+  package func run(_ bound: Bound) async throws(SQLError) {
+    kind = bound.command.kind
+    try await execute(bound) { rows, columns throws(SQLError) in try await client.send(rows, columns, self) }
+  }
+
+  /// - Parameter deliver: called at least once if the statement has a result.
+  package func execute(_ bound: Bound, deliver: (RowBatch, [ResultColumn]) async throws(SQLError) -> Void = { _, _ in })
+    async throws(SQLError)
+  {
+    let former = variables.values
+    for repeats in 0... {
+      defer { generatedKeys.unsent = [] }
+      do { return try await executeOnce(bound, deliver: deliver) } catch {
+        guard error.sqlState == .generatedValueTaken, repeats < Self.maximumRepeats,
+          let sequence = generatedKeys.sequence
+        else {
+          throw error
+        }
+        // The statement is undone. Its next values come from a new range above all rows.
+        session.services.sequences.discard(sequence)
+        variables.values = former
+      }
+    }
+  }
+
+  /// After an UPDATE of an AUTO_INCREMENT column, the next generated value is above those that it has set.
+  private func noteUpdatedCounters(_ command: PreparedCommand) {
+    for access in command.analyzed?.dependencies.access ?? [] where access.privileges.contains(.update) {
+      guard let table = session.image.tables[access.relation],
+        let column = table.columns.firstIndex(where: { $0.sequenceID != nil }),
+        access.updates(attribute: table.attributeNumber(ofColumn: column + 1)),
+        let sequence = table.columns[column].sequenceID
+      else { continue }
+      session.services.sequences.caughtUp.remove(sequence)
+    }
+  }
+
+  private func executeOnce(_ bound: Bound, deliver: (RowBatch, [ResultColumn]) async throws(SQLError) -> Void)
+    async throws(SQLError)
+  {
+    defer { if bound.command.kind == .update { noteUpdatedCounters(bound.command) } }
+    let usesTables = bound.command.analyzed?.dependencies.tables.isEmpty != true
+    if usesTables, completion.warnings == 0 { warnings = [] }
+    try checkTableLocks(bound.command)
+    try checkSystemTables(bound.command)
+    try await asStatement(usesTables: usesTables) { () throws(SQLError) in
+      switch try await session.execute(bound.command, parameters: bound.parameters, endsTransaction: true) {
+      case .done(let outcome): note(outcome)
+      case .rows(let source):
+        defer { source.close() }
+        var count = 0
+        while let rows = try await source.nextBatch(maximumRows: ClientLimits.batchRows) {
+          count += rows.rowCount
+          try await deliver(rows, source.columns)
+        }
+        if count == 0 { try await deliver(RowBatch(columnCount: source.columns.count), source.columns) }
+        note(source.outcome(rowCount: count))
+      case .empty, .copyIn, .copyOut: break
+      }
+    }
+  }
+
+  private func note(_ outcome: StatementOutcome) {
+    switch outcome {
+    case .selected(let rows): variables.foundRows = rows
+    case .updated(let rows), .deleted(let rows), .merged(let rows), .copied(let rows): completion.affectedRows += rows
+    case .inserted(let rows, let first):
+      completion.affectedRows += rows
+      if completion.insertID == 0, let first { variables.lastInsertID = first }
+      if completion.insertID == 0 { completion.insertID = first ?? session.sequences.givenInStatement ?? 0 }
+    case .command: break
+    }
+  }
+
+  /// All of the body takes effect or nothing. Outside of a transaction it may run only one statement of the session.
+  package func asStatement(usesTables: Bool = true, _ body: () async throws(SQLError) -> Void) async throws(SQLError) {
+    if usesTables, !variables.isAutocommit, session.transaction == nil { try await begin([]) }
+    let block = session.transaction
+    if block != nil { _ = try session.transactions.setSavepoint(Self.savepoint) }
+    defer { if block != nil { _ = try? session.transactions.releaseSavepoint(Self.savepoint) } }
+    do {
+      try await body()
+      try await session.commitImplicitTransaction()
+    } catch {
+      await session.transactionFailed()
+      guard block != nil, session.transaction === block else { throw error }
+      let endsTransaction =
+        error.sqlState == .serializationFailure || error.sqlState == .deadlockDetected || error.endsSession
+      if !endsTransaction, (try? await session.transactions.rollBack(toSavepoint: Self.savepoint)) != nil {
+        throw error
+      }
+      try await end(.rollback)
+      // Clients know from this number that the whole transaction is gone.
+      throw endsTransaction ? error : SQLError(.serializationFailure, error.message)
+    }
+  }
+
+  private func begin(_ options: [DefinitionOption]) async throws(SQLError) {
+    _ = try await session.transactions.run(TransactionStatement(kind: .begin, options: nextOptions + options))
+    nextOptions = []
+  }
+
+  /// Commits or rolls back, if there is a transaction.
+  package func end(_ kind: TransactionStatement.Kind) async throws(SQLError) {
+    guard session.transaction != nil else { return }
+    do {
+      _ = try await session.transactions.run(TransactionStatement(kind: kind))
+    } catch {
+      if session.transaction != nil { _ = try? await session.transactions.run(TransactionStatement(kind: .rollback)) }
+      throw error
+    }
+  }
+
+  func run(_ statement: TransactionStatement, takesSnapshot: Bool) async throws(SQLError) {
+    kind = .transaction
+    switch statement.kind {
+    case .begin:
+      try await lockTables(read: [], write: [])
+      try await end(.commit)
+      try await begin(
+        (takesSnapshot ? [DefinitionOption(name: "transaction_isolation", value: .string("repeatable read"))] : [])
+          + statement.options)
+      guard takesSnapshot else { return }
+      // The first query takes it.
+      try session.settingCommands.change("kunlog.snapshot", to: "cluster", isLocal: true)
+      try await execute(plan(.select(SelectStatement([.null], mode: []))))
+    case .commit, .rollback:
+      try await end(statement.kind)
+      if statement.isChained { try await begin([]) }
+    case .savepoint where session.transaction == nil && variables.isAutocommit: break
+    default:
+      if session.transaction == nil, !variables.isAutocommit { try await begin([]) }
+      // Variables are no part of transactions.
+      let settings = session.settings
+      _ = try await session.transactions.run(statement)
+      session.settings = settings
+    }
+  }
+
+  // MARK: Values
+
+  /// The rows of a query that has few.
+  private func rows(of query: SelectStatement) async throws(SQLError) -> [[MySQLValue]] {
+    var all: [[MySQLValue]] = []
+    let found = variables.foundRows
+    defer { variables.foundRows = found }
+    try await execute(plan(.select(query))) { rows, columns throws(SQLError) in
+      guard all.count + rows.rowCount <= 1 else { throw SQLError(mysql: 1172, "Result consisted of more than one row") }
+      for row in 0..<rows.rowCount { all.append(zip(rows[row], columns).map { kept(MySQLValue($0, $1.type)) }) }
+    }
+    return all
+  }
+
+  /// A variable holds a number, bytes or a text.
+  func kept(_ value: MySQLValue) -> MySQLValue {
+    let kind = MySQLValue.Kind(value.type)
+    if value.value.isNull { return .null }
+    return kind == .integer
+      ? .integer(value.integer())
+      : kind.isNumber || kind == .bytes
+        ? MySQLValue(value.value, value.type.base) : .text(value.text(session.conversionContext))
+  }
+
+  package func evaluate(_ expressions: [Expression]) async throws(SQLError) -> [MySQLValue] {
+    let literals = expressions.compactMap { expression -> MySQLValue? in
+      if case .constant(.string(let text), _) = expression { return .text(text) }
+      if case .constant(.integer(let number), _) = expression { return .integer(number) }
+      return nil
+    }
+    return literals.count == expressions.count
+      ? literals
+      : try await rows(of: SelectStatement(expressions, mode: variables.mode)).first ?? expressions.map { _ in .null }
+  }
+
+  func select(_ query: SelectStatement, into names: [String]) async throws(SQLError) {
+    guard let row = try await rows(of: query).first else {
+      return warn(SQLError(mysql: 1329, "No data - zero rows fetched, selected, or processed"), level: "Warning")
+    }
+    guard !names.isEmpty else { return }
+    guard names.count == row.count, !names.contains(where: { $0.hasPrefix("@@") }) else {
+      throw SQLError(mysql: 1222, "INTO needs one user variable for each column")
+    }
+    for (name, value) in zip(names, row) { variables.values[name] = value }
+    completion.affectedRows = 1
+  }
+
+  /// SQL_CALC_FOUND_ROWS.
+  func countAllRows(of query: SelectStatement) async throws(SQLError) {
+    guard query.limit != nil else { return }
+    if case .constant(.integer(let limit), _)? = query.limit, variables.foundRows < limit,
+      query.offset ?? .integer(0) == .integer(0)
+    {
+      return
+    }
+    var all = query
+    (all.limit, all.offset, all.orderBy, all.locking) = (nil, nil, [], [])
+    let count = SelectStatement(
+      [.call("count", .integer(1))],
+      from: [.subquery(all, isLateral: false, alias: TableAlias(name: "found"), location: -1)], mode: variables.mode)
+    variables.foundRows = Int(try await rows(of: count)[0][0].integer())
+  }
+}

@@ -1,0 +1,77 @@
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLValues
+import MySQLWire
+import SQLTypes
+
+extension MySQLBackend {
+  func use(_ name: String) throws(SQLError) {
+    let isSystem = ["information_schema", "mysql"].contains(name.lowercased())
+    guard isSystem || session.image.schema(named: name) != nil else {
+      throw SQLError(mysql: 1049, "Unknown database '\(name)'")
+    }
+    try checkAccess(toDatabase: name)
+    variables.database = isSystem ? name.lowercased() : name
+    let collation = session.image.schema(named: name).map { session.image.mysqlCollation(ofSchema: $0.id) } ?? .standard
+    variables.values["@@collation_database"] = .text(collation.name)
+    variables.values["@@character_set_database"] = .text(collation.characterSet)
+    completion.changes.append(.database(name))
+    try applyVariables()
+  }
+
+  /// All values are computed before one is assigned.
+  func set(_ settings: [MySQLStatement.Setting]) async throws(SQLError) {
+    var values = try await evaluate(settings.compactMap(\.value))[...]
+    var changed = variables
+    for setting in settings {
+      let value = setting.value == nil ? nil : values.popFirst()
+      guard setting.name.hasPrefix("@@") else {
+        changed.values[setting.name] = value
+        continue
+      }
+      let name = setting.name.dropFirst(2)
+      try changed.set(name, to: value, session.conversionContext)
+      completion.changes.append(.variable(String(name), changed.shown(String(name))))
+    }
+    if changed.isAutocommit, !variables.isAutocommit { try await end(.commit) }
+    variables = changed
+    try applyVariables()
+  }
+
+  /// Gives the session the settings that variables stand for.
+  package func applyVariables() throws(SQLError) {
+    let timeout = min(max(Double(variables.text("max_statement_time")) ?? 0, 0), 2_000_000)
+    var settings = session.settings
+    for (name, value) in [
+      "search_path": variables.database.map { MySQLQuoting.name($0, quote: "\"") } ?? "",
+      "TimeZone": session.conversionContext.zone(mysqlName: variables.text("time_zone"))?.name ?? "UTC",
+      "default_transaction_isolation": variables.text("tx_isolation").lowercased().replacing("-", with: " "),
+      "default_transaction_read_only": variables.text("tx_read_only"),
+      "lock_timeout": "\(variables.seconds("innodb_lock_wait_timeout"))s",
+      "statement_timeout": "\(Int(exactly: (timeout * 1000).rounded(.up)) ?? 0)",
+    ] {
+      try settings.setDefault(name, to: value)
+    }
+    session.settings = settings
+    session.checksForeignKeys = variables.text("foreign_key_checks") == "1"
+  }
+
+  /// The functions that change the session while a statement runs. The first argument is the name.
+  func call(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue {
+    let a = arguments + [.null, .null, .null]
+    func type(_ place: Int) -> SQLType { SQLType(oid: UInt32(clamping: a[place].integerValue ?? 0)) }
+    let name = a[1].textValue ?? ""
+    switch a[0].textValue {
+    case "_assign":
+      variables.values[name] = kept(MySQLValue(a[2], type(3)))
+      return a[2]
+    case "_variable": return try (variables.value(name) ?? .null).converted(to: type(2), session.conversionContext)
+    case "last_insert_id":
+      (variables.lastInsertID, completion.insertID) = (a[1].integerValue ?? 0, a[1].integerValue ?? 0)
+      return a[1]
+    case let function: return try await namedLock(function ?? "", name, seconds: MySQLValue(a[2], .text).double())
+    }
+  }
+}

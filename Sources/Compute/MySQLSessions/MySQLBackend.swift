@@ -1,0 +1,233 @@
+import ClientConnections
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLValues
+import MySQLWire
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// Runs the statements of MySQL's dialect in a `ComputeSession`. MySQL's databases are the schemas of the first database.
+@LoopActor
+package final class MySQLBackend {
+  nonisolated static let maximumPrepared = 16_382
+
+  package let session: ComputeSession
+  package unowned let client: MySQLSession
+  /// That of the login.
+  let firstCollation: MySQLCollation
+  package var variables = MySQLVariables()
+  /// Of the running statement.
+  package var completion = Completion()
+  var kind = StatementKind.unknown
+  /// For SHOW WARNINGS.
+  package var warnings: [(level: String, error: MySQLError)] = []
+  /// Texts of PREPARE, with the numbers of their parameters.
+  private var prepared: [ExactText: (text: String, count: Int)] = [:]
+  /// What SET TRANSACTION has said.
+  var nextOptions: [DefinitionOption] = []
+  var tableLocks = TableLocks()
+  let generatedKeys = GeneratedKeys()
+  private lazy var definitions = client.logins.makeDefinitions()
+
+  init(user: String, client: MySQLSession, collation: MySQLCollation) throws(SQLError) {
+    let factory = client.logins.factory
+    guard factory.image.featureLevel >= FeatureLevel.mysql else {
+      throw SQLError(
+        .featureNotSupported, "MySQL's protocol needs feature level \(FeatureLevel.mysql)",
+        hint: "Once all nodes run this version: kunlog cluster upgrade")
+    }
+    session = try factory.session(
+      user: user, database: factory.image.databases[WellKnown.firstDatabase]?.name ?? "", parameters: [], client: client
+    )
+    (self.client, firstCollation) = (client, collation)
+    session.dialect = MySQLDialect(backend: self)
+    if client.capabilities.contains(.foundRows) { variables.mode.insert(.foundRows) }
+    let initial: KeyValuePairs<String, MySQLValue> = [
+      "connection_id()": .integer(client.processID), "current_user()": .text(user + "@%"),
+      "@@collation_connection": .text(collation.name),
+      "@@max_connections": .integer(client.listener.configuration.maximumSessions),
+      "@@port": .integer(client.logins.port),
+    ]
+    for (name, value) in initial { variables.values[name] = value }
+    for name in ["user()", "session_user()", "system_user()"] {
+      variables.values[name] = .text("\(user)@\(client.host)")
+    }
+    for name in ["client", "connection", "results"] {
+      try variables.set("character_set_\(name)", to: .text(collation.characterSet), .standard)
+    }
+    try applyVariables()
+  }
+
+  func cancel() {
+    session.cancel()
+    tableLocks.holder?.cancel()
+  }
+
+  func close() {
+    session.close()
+    tableLocks.holder?.close()
+  }
+
+  var status: ServerStatus {
+    var status: ServerStatus = variables.isAutocommit ? .autocommit : []
+    if session.transaction?.isBlock == true { status.insert(.inTransaction) }
+    if variables.mode.contains(.noBackslashEscapes) { status.insert(.noBackslashEscapes) }
+    return status
+  }
+
+  func takeCompletion() -> Completion {
+    completion.status = status
+    defer { completion = Completion() }
+    return completion
+  }
+
+  // MARK: Errors and warnings
+
+  package func warn(_ warning: SQLError, level: String = "Note") {
+    if completion.warnings == 0 { warnings = [] }
+    completion.warnings += 1
+    if warnings.count < 64 { warnings.append((level, MySQLError(warning, database: variables.database))) }
+  }
+
+  /// Ends the statement with an error.
+  func failed(_ failure: SQLError) -> MySQLError {
+    var error = failure
+    if error.sqlState == .uniqueViolation,
+      case .index(var index)? = try? session.catalog.optionalRelation(
+        RelationName(schema: error.schema, name: error.constraint ?? ""))
+    {
+      while let parent = index.parentID.flatMap({ session.image.indexes[$0] }) { index = parent }
+      error.constraint =
+        session.image.tables[index.tableID].flatMap {
+          MySQLTable($0, session.image).indexes.first { $0.definition.id == index.id }
+        }?.name
+    }
+    let worded = MySQLError(error, database: variables.database)
+    (completion, warnings, variables.rowCount) = (Completion(), [("Error", worded)], -1)
+    return worded
+  }
+
+  // MARK: Statements
+
+  /// - Parameter bound: the result of `sharedPlan`.
+  func run(_ text: MySQLText, _ bound: Bound?) async throws(SQLError) {
+    kind = bound?.command.kind ?? .unknown
+    if let bound {
+      try await run(bound)
+    } else if let bound = await newSharedPlan(text) {
+      try await run(bound)
+    } else {
+      let parsed = try await parse(text.text, arguments: text.text == text.template ? text.values : [])
+      kind = .other
+      try await run(parsed.statement, text.text)
+      if parsed.countsAllRows, case .planned(.select(let query)) = parsed.statement {
+        try await countAllRows(of: query)
+      }
+    }
+    variables.rowCount = client.format == nil ? completion.affectedRows : -1
+  }
+
+  func lookedUp(rows: Int) { (variables.foundRows, variables.rowCount, warnings) = (rows, -1, []) }
+
+  private func run(_ statement: MySQLStatement, _ text: String) async throws(SQLError) {
+    switch statement {
+    case .planned(.select(var query)):
+      query.limit = query.limit ?? variables.selectLimit.map(Expression.integer)
+      try await run(plan(.select(query), text: text))
+    case .planned(let tree): try await run(plan(tree, text: text))
+    case .explain(let tree, let options): try await run(plan(.explain(tree, options: options), text: text))
+    case .into(let names, let query): try await select(query, into: names)
+    case .transaction(let statement, let takesSnapshot): try await run(statement, takesSnapshot: takesSnapshot)
+    case .setTransaction(let options):
+      guard session.transaction == nil else {
+        throw SQLError(mysql: 1568, "Transaction characteristics can't be changed while a transaction is in progress")
+      }
+      nextOptions += options
+    case .set(let settings): try await set(settings)
+    case .with(let settings, let inner):
+      let former = settings.map { ($0.name.dropFirst(2), variables.value($0.name)) }
+      try await set(settings)
+      completion.changes = []
+      defer {
+        for (name, value) in former { try? variables.set(name, to: value, session.conversionContext) }
+        try? applyVariables()
+      }
+      try await run(inner, text)
+    case .use(let name): try use(name)
+    case .show(let show): try await definitions.run(show, in: self)
+    case .prepare(let name, let source):
+      prepared[name] = nil
+      try Self.checkPrepared(count: prepared.count)
+      prepared[name] = try await preparedText(source)
+    case .execute(let name, let arguments): try await execute(statement: preparedText(name), arguments)
+    case .executeImmediate(let source, let arguments): try await execute(statement: preparedText(source), arguments)
+    case .deallocate(let name):
+      _ = try preparedText(name)
+      prepared[name] = nil
+    case .lockTables(let read, let write): try await lockTables(read: read, write: write)
+    case .kill(let id, let onlyQuery): try await kill(evaluate([id])[0].integer(), onlyQuery: onlyQuery)
+    case .load(let load): try await self.load(load)
+    case .maintenance(let verb, let names):
+      var rows: [[String]] = []
+      for name in names {
+        rows.append([
+          "\(name.schema ?? variables.database ?? "").\(try describable(name, .anyOnColumn, command: verb.uppercased()).name)",
+          verb, "status", "OK",
+        ])
+      }
+      try await send(["Table", "Op", "Msg_type", "Msg_text"], rows.map { $0.map(StoredValue.text) })
+    case .definition(let definition):
+      (kind, warnings) = (.definition, [])
+      try await definitions.run(definition, text: text, in: self)
+    case .nothing: break
+    }
+  }
+
+  /// Sends a result that needs no query.
+  package func send(_ names: [String], _ rows: [[StoredValue]]) async throws(SQLError) {
+    let columns = names.enumerated().map {
+      ResultColumn(name: $1, type: rows.first?[$0].integerValue == nil ? .text : .int8)
+    }
+    try await client.send(RowBatch(columnCount: names.count, rows: rows), columns, self)
+  }
+
+  func kill(_ id: Int64, onlyQuery: Bool) async throws(SQLError) {
+    guard let isFound = try? await session.services.activity.stop(id, ends: !onlyQuery, by: session) else {
+      throw SQLError(mysql: 1095, "You are not owner of thread \(id)")
+    }
+    guard isFound else { throw SQLError(mysql: 1094, "Unknown thread id: \(id)") }
+  }
+
+  // MARK: PREPARE and EXECUTE
+
+  static func checkPrepared(count: Int) throws(SQLError) {
+    guard count < maximumPrepared else {
+      throw SQLError(mysql: 1461, "A session has at most \(maximumPrepared) prepared statements")
+    }
+  }
+
+  private func preparedText(_ name: String) throws(SQLError) -> (text: String, count: Int) {
+    guard let statement = prepared[name] else {
+      throw SQLError(mysql: 1243, "Unknown prepared statement handler (\(name))")
+    }
+    return statement
+  }
+
+  private func preparedText(_ source: Expression) async throws(SQLError) -> (text: String, count: Int) {
+    let text = try await next(of: MySQLScript(evaluate([source])[0].bytes(.standard)), mayHaveMore: false).text.text
+    switch try await parse(text, arguments: nil).statement {
+    case .prepare, .execute, .executeImmediate, .with: throw SQLError(mysql: 1295, "This statement cannot be prepared")
+    default: return (text, try await describe(text).parameterCount)
+    }
+  }
+
+  private func execute(statement: (text: String, count: Int), _ arguments: [Expression]) async throws(SQLError) {
+    guard arguments.count == statement.count else { throw SQLError(mysql: 1210, "Incorrect arguments to EXECUTE") }
+    let text = MySQLText(statement.text, values: try await evaluate(arguments))
+    try await run(text, sharedPlan(text, last: nil))
+  }
+}

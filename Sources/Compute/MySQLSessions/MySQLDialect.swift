@@ -1,0 +1,23 @@
+import Execution
+import SQLTypes
+
+/// The behaviour of MySQL.
+struct MySQLDialect: Dialect {
+  /// Weak, because it owns the session.
+  weak var backend: MySQLBackend?
+
+  var chosenSchema: String? { backend?.variables.database }
+  var generatedKeys: GeneratedKeys? { backend?.generatedKeys }
+  var upsertsRowTwice: Bool { true }
+  var mergesEqualKeys: Bool { false }
+  /// The empty name is the anonymous user, who does not exist here.
+  var emptyRoleNameIsCurrentUser: Bool { false }
+  var dropsPrivilegesWithRole: Bool { true }
+  var tracksGrantors: Bool { false }
+  var allowsPartialGrants: Bool { false }
+
+  func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue {
+    guard let backend else { throw MySQLSession.gone }
+    return try await backend.call(arguments)
+  }
+}

@@ -1,0 +1,158 @@
+import MySQLValues
+import MySQLWire
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// What a session of MySQL's dialect remembers between statements: system variables, user variables, and the results of
+/// functions such as LAST_INSERT_ID().
+package struct MySQLVariables: Sendable {
+  /// `@name`, `@@name` and `name()`, where they differ from the defaults.
+  var values: [ExactText: MySQLValue] = [:]
+  package var database: String?
+  var lastInsertID: Int64 = 0
+  var foundRows = 0
+  var rowCount = 0
+
+  // What follows from system variables.
+  package var mode: MySQLMode = [.strict, .noZeroDate, .errorForDivisionByZero]
+  private(set) var isAutocommit = true
+  /// For queries without a LIMIT.
+  private(set) var selectLimit: Int?
+  private(set) var clientEncoding = ClientEncoding.utf8
+  private(set) var resultEncoding = ClientEncoding.utf8
+  private(set) var resultCollation = MySQLCollation.standard
+
+  func value(_ name: String) -> MySQLValue? {
+    switch name {
+    case "last_insert_id()", "@@last_insert_id", "@@identity": return .integer(lastInsertID)
+    case "found_rows()": return .integer(foundRows)
+    case "row_count()": return .integer(rowCount)
+    case "database()", "schema()": return .text(database)
+    case "version()": return .text(Greeting.version)
+    case _ where name.hasPrefix("@@global."): return Self.defaults[Self.canonical(name.dropFirst(9))]
+    case _ where name.hasPrefix("@@"):
+      return values["@@" + Self.canonical(name.dropFirst(2))] ?? Self.defaults[Self.canonical(name.dropFirst(2))]
+    default: return values[name] ?? (name.hasPrefix("@") ? .null : nil)
+    }
+  }
+
+  func text(_ variable: String) -> String { value("@@" + variable)?.text() ?? "" }
+  func seconds(_ variable: String) -> Int { min(max(Int(text(variable)) ?? 0, 1), 2_000_000) }
+
+  /// The rows of SHOW VARIABLES.
+  package func shown(isGlobal: Bool) -> [[String]] {
+    (Array(Self.defaults.keys) + Self.synonyms.keys).sorted().map { [$0, shown(isGlobal ? "global." + $0 : $0)] }
+  }
+
+  func shown(_ variable: String) -> String {
+    guard let value = value("@@" + variable), value.type == .bool else { return text(variable) }
+    return value.integer() == 0 ? "OFF" : "ON"
+  }
+
+  /// Sets a system variable; nil is its default.
+  mutating func set(_ written: Substring, to given: MySQLValue?, _ context: ConversionContext) throws(SQLError) {
+    let name = Self.canonical(written)
+    guard let standard = Self.defaults[name] else { throw SQLError(mysql: 1193, "Unknown system variable '\(name)'") }
+    guard Self.fixed[name] == nil else { throw SQLError(mysql: 1238, "Variable '\(name)' is a read only variable") }
+    var value = given ?? standard
+    let text = value.text()
+    let refusal = SQLError(
+      mysql: 1231, "Variable '\(name)' can't be set to the value of '\(value.value.isNull ? "NULL" : text)'")
+    switch name {
+    case _ where standard.type == .bool:
+      guard let place = ["0", "1", "off", "on", "false", "true"].firstIndex(of: text.lowercased()) else {
+        throw refusal
+      }
+      value = MySQLValue(.boolean(place % 2 == 1), .bool)
+      if name == "autocommit" { isAutocommit = place % 2 == 1 }
+    case _ where standard.type == .int8:
+      guard MySQLValue.Kind(value.type).isNumber else {
+        throw SQLError(mysql: 1232, "Incorrect argument type to variable '\(name)'")
+      }
+      if name == "sql_select_limit" { selectLimit = value.integer() == .max ? nil : max(0, Int(value.integer())) }
+    case "sql_mode":
+      let names = Set(
+        text.uppercased().split(separator: ",").flatMap { [String($0)] + (Self.combinedModes[String($0)] ?? []) })
+      let known = Self.modes.filter { names.contains($0.key) }
+      guard known.count == names.count else { throw refusal }
+      mode = known.reduce(mode.intersection([.foundRows, .latin1Client])) { $0.union($1.value) }
+      value = .text(known.map(\.key).joined(separator: ","))
+    case "tx_isolation":
+      guard ["READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ", "SERIALIZABLE"].contains(text.uppercased()) else {
+        throw refusal
+      }
+      value = .text(text.uppercased())
+    case "time_zone":
+      guard context.zone(mysqlName: text) != nil else {
+        throw SQLError(mysql: 1298, "Unknown or incorrect time zone: '\(text)'")
+      }
+    case "character_set_client":
+      clientEncoding = ClientEncoding(try .of(characterSet: text))
+      mode = clientEncoding.isConverted ? mode.union(.latin1Client) : mode.subtracting(.latin1Client)
+    case "character_set_results":
+      resultCollation = value.value.isNull || text == "binary" ? .standard : try .of(characterSet: text)
+      resultEncoding = ClientEncoding(resultCollation)
+    default: break
+    }
+    values["@@" + name] = value
+  }
+
+  private static let synonyms = [
+    "transaction_isolation": "tx_isolation", "transaction_read_only": "tx_read_only",
+    "storage_engine": "default_storage_engine",
+  ]
+  private static func canonical(_ name: Substring) -> String { synonyms[String(name)] ?? String(name) }
+
+  /// In the order in which they are shown.
+  private static let modes: KeyValuePairs<String, MySQLMode> = [
+    "REAL_AS_FLOAT": [], "PIPES_AS_CONCAT": .pipesAsConcat, "ANSI_QUOTES": .ansiQuotes, "IGNORE_SPACE": [],
+    "ONLY_FULL_GROUP_BY": .onlyFullGroupBy, "NO_UNSIGNED_SUBTRACTION": .noUnsignedSubtraction,
+    "NO_DIR_IN_CREATE": [], "ANSI": [], "NO_AUTO_VALUE_ON_ZERO": .noAutoValueOnZero,
+    "NO_BACKSLASH_ESCAPES": .noBackslashEscapes, "STRICT_TRANS_TABLES": .strict, "STRICT_ALL_TABLES": .strict,
+    "NO_ZERO_IN_DATE": [], "NO_ZERO_DATE": .noZeroDate, "ERROR_FOR_DIVISION_BY_ZERO": .errorForDivisionByZero,
+    "TRADITIONAL": [], "NO_AUTO_CREATE_USER": [], "NO_ENGINE_SUBSTITUTION": [],
+  ]
+  private static let combinedModes = [
+    "ANSI": ["REAL_AS_FLOAT", "PIPES_AS_CONCAT", "ANSI_QUOTES", "IGNORE_SPACE"],
+    "TRADITIONAL": [
+      "STRICT_TRANS_TABLES", "STRICT_ALL_TABLES", "NO_ZERO_IN_DATE", "NO_ZERO_DATE", "ERROR_FOR_DIVISION_BY_ZERO",
+      "NO_AUTO_CREATE_USER", "NO_ENGINE_SUBSTITUTION",
+    ],
+  ]
+
+  private static let fixed = table(
+    """
+    auto_increment_increment=1 auto_increment_offset=1 character_set_database=utf8mb4 character_set_server=utf8mb4
+    character_set_system=utf8mb3 collation_database=utf8mb4_general_ci collation_server=utf8mb4_general_ci
+    div_precision_increment=4 error_count=0 explicit_defaults_for_timestamp=ON ft_min_word_len=1 have_query_cache=NO have_ssl=YES
+    hostname=kunlog in_transaction=0 init_connect= license= local_infile=ON log_bin=OFF lower_case_file_system=OFF
+    lower_case_table_names=0 max_allowed_packet=\(PacketStream.maximumMessageBytes) max_connections=0 max_prepared_stmt_count=\(MySQLBackend.maximumPrepared)
+    net_buffer_length=16384 performance_schema=OFF port=0 protocol_version=10 query_cache_size=0 read_only=OFF server_id=1 socket=
+    system_time_zone=UTC version=\(Greeting.version) version_comment=Kunlog version_compile_os=Linux warning_count=0
+    binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=1 innodb_file_per_table=ON
+    """)
+
+  /// docs/reference/mysql.md says which of them have an effect. Clients set the others as a matter of course.
+  private static let defaults = table(
+    """
+    autocommit=ON big_tables=OFF character_set_client=utf8mb4 character_set_connection=utf8mb4 character_set_results=utf8mb4
+    collation_connection=utf8mb4_general_ci default_storage_engine=InnoDB foreign_key_checks=ON group_concat_max_len=1048576
+    innodb_lock_wait_timeout=50 innodb_strict_mode=ON interactive_timeout=28800 lc_messages=en_US lock_wait_timeout=86400
+    max_statement_time=0 net_read_timeout=30 net_write_timeout=60 note_verbosity=basic optimizer_switch= query_cache_type=OFF
+    session_track_schema=ON session_track_state_change=OFF session_track_system_variables=* sql_auto_is_null=OFF sql_big_selects=ON
+    sql_log_bin=ON sql_notes=ON sql_quote_show_create=ON sql_select_limit=9223372036854775807 sql_warnings=OFF time_zone=SYSTEM
+    sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
+    tx_isolation=READ-COMMITTED tx_read_only=OFF unique_checks=ON wait_timeout=28800
+    """
+  ).merging(fixed) { first, _ in first }
+
+  private static func table(_ text: String) -> [String: MySQLValue] {
+    text.split(whereSeparator: \.isWhitespace).reduce(into: [:]) { all, entry in
+      let parts = entry.split(separator: "=", omittingEmptySubsequences: false).map(String.init)
+      all[parts[0]] =
+        parts[1] == "ON" || parts[1] == "OFF"
+        ? MySQLValue(.boolean(parts[1] == "ON"), .bool) : Int(parts[1]).map { .integer($0) } ?? .text(parts[1])
+    }
+  }
+}

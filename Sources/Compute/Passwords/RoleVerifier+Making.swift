@@ -1,0 +1,19 @@
+import Metadata
+import MySQLWire
+import PostgresWire
+
+extension RoleVerifier {
+  /// What the catalog keeps instead of a password, for both protocols. A verifier, as in a dump, is kept as it is.
+  package static func make(password: String) -> String {
+    guard SCRAMVerifier(password) == nil else { return password }
+    let salt = SecureRandom.bytes(SCRAMVerifier.saltLengthBytes)
+    return SCRAMVerifier(password: password, salt: salt, cryptography: .openSSL).text + " "
+      + Authentication.nativeVerifier(password.utf8)
+  }
+
+  /// The verifier that a cluster at the image's feature level can keep.
+  package static func make(password: String, for image: Image) -> String {
+    let verifier = make(password: password)
+    return image.featureLevel >= FeatureLevel.mysql ? verifier : parts(verifier).scram
+  }
+}

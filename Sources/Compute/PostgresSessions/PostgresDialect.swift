@@ -1,0 +1,23 @@
+import Execution
+import SQLTypes
+
+/// The behaviour of PostgreSQL.
+package struct PostgresDialect: Dialect {
+  package var chosenSchema: String? { nil }
+  package var generatedKeys: GeneratedKeys? { nil }
+  package var upsertsRowTwice: Bool { false }
+  package var mergesEqualKeys: Bool { true }
+  package var emptyRoleNameIsCurrentUser: Bool { true }
+  package var dropsPrivilegesWithRole: Bool { false }
+  package var tracksGrantors: Bool { true }
+  package var allowsPartialGrants: Bool { true }
+
+  package func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue {
+    throw SQLError(.featureNotSupported, "this function needs a session of MySQL's protocol")
+  }
+}
+
+extension Dialect where Self == PostgresDialect {
+  /// The dialect in which every session begins.
+  package static var postgres: Self { Self() }
+}

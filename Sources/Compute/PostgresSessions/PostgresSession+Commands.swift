@@ -1,0 +1,231 @@
+import ClientConnections
+import EventLoop
+import Execution
+import PostgresWire
+import SQLParser
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// The open session: carries out the effects of `SessionMachine`.
+extension PostgresSession {
+  /// Serves the client until either side ends the session.
+  func serve() async {
+    isServing = true
+    defer { isServing = false }
+    while true {
+      switch takeHalt() ?? proceed() {
+      case .waiting: guard await waitForInput() else { return }
+      case .unread: guard await drain() else { return }
+      case .effect(let effect):
+        guard let backend, let next = await perform(effect, backend), !isGone else { return }
+        nextStep = next
+      case .end: return
+      }
+    }
+  }
+
+  /// Carries out an effect and reports the result to the machine; nil if the client is gone.
+  private func perform(
+    _ effect: SessionMachine.Effect, _ backend: any SessionBackend
+  ) async -> SessionMachine.Step? {
+    do throws(SQLError) {
+      switch effect {
+      case .split(let sql):
+        simpleStatements = try await backend.splitStatements(sql)
+        return machine.querySplit(count: simpleStatements.count)
+      case .runSimple(let index, let endsTransaction):
+        return try await runSimple(simpleStatements[index], endsTransaction, backend)
+      case .parse(let id, let sql, let parameterTypes):
+        let statement = try await backend.parse(sql, parameterTypes: parameterTypes)
+        statements[id] = statement
+        return machine.parsed(parameterTypes: statement.parameterTypes, columns: statement.columns)
+      case .execute(let request): return try await execute(request, backend)
+      case .resume(let portal, let rowLimit):
+        guard let cursor = cursors.removeValue(forKey: portal) else {
+          throw SQLError(.invalidCursorName, "portal has no rows left to fetch")
+        }
+        return try await sendRows(cursor, rowLimit: rowLimit, portal: portal)
+      case .copyData(let bytes): return try await takeCopyData(bytes)
+      case .copyDone: return try await finishCopy(backend)
+      case .copyAbort(let error): throw error
+      case .commit:
+        try await backend.commitImplicitTransaction()
+        return machine.transactionEnded(status: backend.transactionStatus)
+      case .abort:
+        await backend.transactionFailed()
+        return machine.transactionEnded(status: backend.transactionStatus)
+      case .awaitMessage, .flush, .close: preconditionFailure("`proceed` does \(effect)")
+      }
+    } catch {
+      copy?.sink.fail()
+      copy = nil
+      if isGone { return nil }
+      return error.endsSession ? machine.fatal(error) : machine.failed(error)
+    }
+  }
+
+  private func runSimple(
+    _ text: StatementText, _ endsTransaction: Bool, _ backend: any SessionBackend
+  ) async throws(SQLError) -> SessionMachine.Step? {
+    var kind = StatementKind.unknown
+    let startedAt = Loop.now
+    do throws(SQLError) {
+      let statement = try await backend.parse(text.text, parameterTypes: [])
+      if isGone { return nil }
+      kind = statement.kind
+      // A simple query cannot bind parameters.
+      guard statement.parameterTypes.isEmpty else { throw Self.noParameter(in: text.text) }
+      let result =
+        if let moved = try await movePortal(statement, backend) { moved } else {
+          try await backend.execute(statement, parameters: [], endsTransaction: endsTransaction)
+        }
+      let step = try await deliver(result, formats: [], rowLimit: 0, portal: nil, backend)
+      listener.statistics.ended(kind, nil, startedAt: startedAt)
+      return step
+    } catch {
+      listener.statistics.ended(kind, error, startedAt: startedAt)
+      // The position must count from the start of the whole query.
+      var error = error
+      if let position = error.position { error.position = position + text.characterOffset }
+      throw error
+    }
+  }
+
+  /// Runs MOVE FORWARD on a portal, as drivers with cursors send it; nil for other statements.
+  private func movePortal(_ statement: any ParsedStatement, _ backend: any SessionBackend) async throws(SQLError)
+    -> StatementResult?
+  {
+    guard let move = statement.forwardMove else { return nil }
+    let portal: Int
+    switch machine.suspendPortal(move.cursor) {
+    case .resume(let id, _)?: portal = id
+    case .execute(let request)?:
+      guard let query = statements[request.statement],
+        case .rows(let source) = try await backend.execute(
+          query, parameters: request.parameters, endsTransaction: false)
+      else { return nil }
+      portal = request.portal
+      cursors[portal] = RowCursor(source, formats: request.resultFormats, context: backend.conversionContext)
+    default: return nil
+    }
+    guard let cursor = cursors.removeValue(forKey: portal) else { return nil }
+    var moved = 0
+    do {
+      while moved < move.rows,
+        let batch = try await cursor.source.nextBatch(maximumRows: min(ClientLimits.batchRows, move.rows - moved))
+      {
+        moved += batch.rowCount
+      }
+      if moved == move.rows { try cursor.source.pause() }
+    } catch {
+      cursor.close()
+      throw error
+    }
+    if moved == move.rows { cursors[portal] = cursor } else { machine.portalEnded(move.cursor) }
+    return .done(.command("MOVE \(moved)"))
+  }
+
+  private static func noParameter(in text: String) -> SQLError {
+    let first = SQLParser.firstParameter(in: text)
+    return SQLError(
+      .undefinedParameter, "there is no parameter $\(first?.number ?? 1)",
+      position: first.flatMap { text.characterPosition(of: $0.location) })
+  }
+
+  private func execute(
+    _ request: SessionMachine.ExecuteRequest, _ backend: any SessionBackend
+  ) async throws(SQLError) -> SessionMachine.Step? {
+    guard let statement = statements[request.statement] else {
+      preconditionFailure("the machine drops a statement after its last portal")
+    }
+    // Drivers send Sync in the same packet, so the backend can commit together with the statement.
+    let endsTransaction = request.rowLimit == 0 && decoder.nextIsSync
+    let startedAt = Loop.now
+    do throws(SQLError) {
+      let result = try await backend.execute(
+        statement, parameters: request.parameters, endsTransaction: endsTransaction)
+      let step = try await deliver(
+        result, formats: request.resultFormats, rowLimit: request.rowLimit, portal: request.portal, backend)
+      listener.statistics.ended(statement.kind, nil, startedAt: startedAt)
+      return step
+    } catch {
+      listener.statistics.ended(statement.kind, error, startedAt: startedAt)
+      throw error
+    }
+  }
+
+  private func deliver(
+    _ result: StatementResult, formats: [FormatCode], rowLimit: Int, portal: Int?, _ backend: any SessionBackend
+  ) async throws(SQLError) -> SessionMachine.Step? {
+    switch result {
+    case .empty: return machine.completedEmpty(status: backend.transactionStatus)
+    case .done(let outcome): return machine.completed(outcome, status: backend.transactionStatus)
+    case .rows(let source):
+      let cursor = RowCursor(source, formats: formats, context: backend.conversionContext)
+      do {
+        for message in try machine.rowsBegin(source.columns) { output.append(message) }
+      } catch {
+        cursor.close()
+        throw error
+      }
+      return try await sendRows(cursor, rowLimit: rowLimit, portal: portal)
+    case .copyOut(let source, let options): return try await sendCopy(source, options, backend)
+    case .copyIn(let sink):
+      copy = CopyInProgress(sink, context: backend.conversionContext, clientEncoding: output.encoding)
+      return machine.copyInBegins(format: sink.options.formatCode, columnCount: sink.columns.count)
+    }
+  }
+
+  /// Sends rows up to the limit (0 for all); nil if the client is gone.
+  private func sendRows(
+    _ cursor: RowCursor, rowLimit: Int, portal: Int?
+  ) async throws(SQLError) -> SessionMachine.Step? {
+    var sent = 0
+    do {
+      while rowLimit == 0 || sent < rowLimit {
+        let wanted = rowLimit == 0 ? ClientLimits.batchRows : min(ClientLimits.batchRows, rowLimit - sent)
+        guard let batch = try await cursor.source.nextBatch(maximumRows: wanted) else {
+          return machine.rowsEnded(cursor.source.outcome(rowCount: sent), status: status)
+        }
+        for row in 0..<batch.rowCount {
+          try cursor.encoder.append(batch[row], to: &output)
+          if isOutputFull, await !flushAndDrain() {
+            cursor.close()
+            return nil
+          }
+        }
+        sent += batch.rowCount
+      }
+      try cursor.source.pause()
+    } catch {
+      cursor.close()
+      throw error
+    }
+    if let portal { cursors[portal] = cursor }
+    return machine.rowsSuspended(status: status)
+  }
+
+  /// The backend's current transaction status.
+  private var status: TransactionStatus { backend?.transactionStatus ?? .idle }
+}
+
+/// The rows of one execution.
+@LoopActor
+final class RowCursor {
+  let source: any RowSource
+  let encoder: DataRowEncoder
+  private var isClosed = false
+
+  init(_ source: any RowSource, formats: [FormatCode], context: ConversionContext) {
+    self.source = source
+    encoder = DataRowEncoder(columns: source.columns, formats: formats, context: context)
+  }
+
+  /// Closes the source before its end.
+  func close() {
+    guard !isClosed else { return }
+    isClosed = true
+    source.close()
+  }
+}

@@ -1,0 +1,80 @@
+import ClientConnections
+import EventLoop
+import Execution
+import PostgresWire
+import SQLTypes
+import SessionModel
+
+/// A running COPY FROM STDIN.
+@LoopActor
+final class CopyInProgress {
+  let sink: any CopySink
+  var decoder: CopyDecoder
+
+  init(_ sink: any CopySink, context: ConversionContext, clientEncoding: ClientEncoding) {
+    self.sink = sink
+    decoder = CopyDecoder(
+      options: sink.options, columns: sink.columns, tableName: sink.tableName, context: context,
+      clientEncoding: clientEncoding)
+  }
+
+  /// Decodes and passes on all complete rows.
+  func writeRows() async throws(SQLError) {
+    var batch = RowBatch(columnCount: sink.columns.count)
+    while true {
+      let mayHaveMore = try decoder.decode(into: &batch, maximumRows: ClientLimits.batchRows)
+      if batch.rowCount > 0 { try await sink.write(batch) }
+      guard mayHaveMore else { return }
+      batch.removeAll()
+    }
+  }
+}
+
+/// COPY in both directions.
+extension PostgresSession {
+  /// Handles a CopyData message.
+  func takeCopyData(_ bytes: [UInt8]) async throws(SQLError) -> SessionMachine.Step? {
+    guard let copy else { preconditionFailure("data comes while COPY is under way") }
+    copy.decoder.append(bytes)
+    // Small messages (psql sends one per line) are collected as long as more are already buffered.
+    if bytes.count >= 8 << 10 || !decoder.nextIsCopyData { try await copy.writeRows() }
+    return isGone ? nil : machine.copyContinues()
+  }
+
+  /// Handles the end of the data.
+  func finishCopy(_ backend: any SessionBackend) async throws(SQLError) -> SessionMachine.Step? {
+    guard let copy else { preconditionFailure("data ends while COPY is under way") }
+    copy.decoder.finish()
+    try await copy.writeRows()
+    let outcome = try await copy.sink.finish()
+    self.copy = nil
+    return machine.completed(outcome, status: backend.transactionStatus)
+  }
+
+  /// Sends all rows in COPY's format; nil if the client is gone.
+  func sendCopy(
+    _ source: any RowSource, _ options: CopyOptions, _ backend: any SessionBackend
+  ) async throws(SQLError) -> SessionMachine.Step? {
+    var encoder = CopyEncoder(options: options, columns: source.columns, context: backend.conversionContext)
+    output.append(.copyOutResponse(format: options.formatCode, columnCount: source.columns.count))
+    var sent = 0
+    do {
+      try encoder.appendStart(to: &output)
+      while let batch = try await source.nextBatch(maximumRows: ClientLimits.batchRows) {
+        for row in 0..<batch.rowCount {
+          try encoder.append(batch[row], to: &output)
+          if isOutputFull, await !flushAndDrain() {
+            source.close()
+            return nil
+          }
+        }
+        sent += batch.rowCount
+      }
+    } catch {
+      source.close()
+      throw error
+    }
+    encoder.appendEnd(to: &output)
+    return machine.copyOutEnded(source.outcome(rowCount: sent), status: backend.transactionStatus)
+  }
+}
