@@ -185,7 +185,7 @@ let package = Package(
         tests(
           "MetaFaultTests",
           [
-            "kunlog", "AccessControl", "EventLoop", "Metadata", "MetadataClient", "ProtocolMetadata", "RPC", "SQLTypes",
+            "AccessControl", "EventLoop", "Metadata", "MetadataClient", "ProtocolMetadata", "RPC", "SQLTypes",
             "Simulator",
           ],
           exclude: ["Network"]),
@@ -320,7 +320,7 @@ let package = Package(
           ], optimizedForSize),
         target("OperationsWire", ["EventLoop", "Metadata", "ProtocolOperations", "RPC"], unoptimized),
         target("ProtocolOperations", [protobuf], unoptimized),
-        tests("ClusterTests", ["kunlog"], exclude: ["Clients", "Clusters", "Releases"]),
+        tests("ClusterTests", exclude: ["Clients", "Clusters", "Releases"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
       ]),
     [

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// What an auditor asks of a running cluster, on the command line.
   @Suite
   struct AuditTests {
@@ -14,7 +14,7 @@ extension RealProcesses {
     @Test(
       "Heads and proofs are checked by a script of Python that rejects forged ones; the log is verified and replayed")
     func proofs() throws {
-      let cluster = try Cluster(nodePort: 16901, postgresPort: 15491)
+      let cluster = try Cluster()
       _ = try cluster.query("CREATE TABLE audited (id int PRIMARY KEY)")
       let data = ["--data", cluster.data]
       let script = #filePath.split(separator: "/").dropLast(4).map { "/" + $0 }.joined() + "/examples/verify-proof.py"
@@ -27,7 +27,7 @@ extension RealProcesses {
         try Program.run("/usr/bin/python3", [script] + arguments)
       }
       let early = try save("early.json", try cluster.kunlog(["log", "head", "--json"] + data))
-      let record = try index(cluster)
+      let record = try cluster.metadataIndex()
       try cluster.kunlog(["log", "note", "after the head"] + data)
       let head = try save("head.json", try cluster.kunlog(["log", "head", "--json"] + data))
 
@@ -93,13 +93,13 @@ extension RealProcesses {
 
     @Test("Blame, at, diff, listings, show and export tell of tables that were made, changed, dropped and made again")
     func audit() throws {
-      let cluster = try Cluster(nodePort: 16801, postgresPort: 15481)
+      let cluster = try Cluster()
       _ = try cluster.query(
         """
         CREATE TABLE customers (id serial PRIMARY KEY, name text) WITH (shard = 1);
         CREATE INDEX by_name ON customers (name);
         """)
-      let before = try index(cluster)
+      let before = try cluster.metadataIndex()
       _ = try cluster.query(
         """
         DROP TABLE customers;
@@ -178,12 +178,6 @@ extension RealProcesses {
       #expect(roles.records.map { $0.events[0].kind } == ["RoleCreated"])
       try export(cluster)
       try refusals(cluster)
-    }
-
-    private func index(_ cluster: Cluster) throws -> UInt64 {
-      struct Report: Decodable { var metadataIndex: UInt64 }
-      let text = try cluster.kunlog(["cluster", "status", "--json", "--data", cluster.data])
-      return try Self.decoder.decode(Report.self, from: Data(text.utf8)).metadataIndex
     }
 
     private func export(_ cluster: Cluster) throws {

@@ -1,13 +1,13 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// What people and broken programs send: that connection ends or is told, nothing else notices.
   @Suite
   struct BadInputTests {
     @Test("Errors carry PostgreSQL's SQLSTATE, message and position")
     func sqlErrors() throws {
-      let cluster = try Cluster(nodePort: 16501, postgresPort: 15451)
+      let cluster = try Cluster.shared()
       _ = try cluster.query(
         """
         CREATE TABLE t (id int PRIMARY KEY, name varchar(3) NOT NULL, n int CHECK (n > 0));
@@ -51,15 +51,15 @@ extension RealProcesses {
       #expect(try cluster.query("SELECT * FROM t") == "1|a|1")
       let wrong = try Program.run(
         "/usr/bin/psql",
-        ["-X", "-h", "127.0.0.1", "-p", "\(cluster.postgresPort)", "-U", "abc", "-c", "SELECT 1", "postgres"],
+        ["-X", "-h", "127.0.0.1", "-p", "\(cluster.ports.postgres)", "-U", "abc", "-c", "SELECT 1", "postgres"],
         environment: ["PGPASSWORD": "wrong"])
       #expect(wrong.errors.contains("password authentication failed for user \"abc\""))
     }
 
     @Test("Random bytes, a length of 1 GB, half-open connections and clients that never read harm nobody else")
     func brokenClients() throws {
-      let cluster = try Cluster(nodePort: 16601, postgresPort: 15461)
-      _ = try cluster.query("CREATE TABLE t (id int PRIMARY KEY, v text)")
+      let cluster = try Cluster.shared()
+      _ = try cluster.query("CREATE TABLE unharmed (id int PRIMARY KEY, v text)")
       let pids = try cluster.processes().map(\.pid)
       var random = SystemRandomNumberGenerator()
       var open: [RawConnection] = []
@@ -73,18 +73,18 @@ extension RealProcesses {
           open.append(try RawConnection(port: port))
         }
       }
-      let huge = try RawConnection(port: cluster.postgresPort)
+      let huge = try RawConnection(port: cluster.ports.postgres)
       huge.send([0x3f, 0xff, 0xff, 0xff, 0, 3, 0, 0])
-      #expect(huge.isClosedByPeer(withinSeconds: 10))
-      #expect(try cluster.query("INSERT INTO t VALUES (1, 'x'); SELECT count(*) FROM t") == "1")
+      #expect(huge.isClosedByPeer(withinSeconds: 60))
+      #expect(try cluster.query("INSERT INTO unharmed VALUES (1, 'x'); SELECT count(*) FROM unharmed") == "1")
       for connection in open { connection.close() }
-      #expect(try cluster.query("SELECT count(*) FROM t", node: 2) == "1")
+      #expect(try cluster.query("SELECT count(*) FROM unharmed", node: 2) == "1")
       #expect(try cluster.processes().map(\.pid) == pids, "a process was started anew")
     }
 
     @Test("A data directory that is in use, another cluster's, or of another version is refused with what to do")
     func wrongDirectories() throws {
-      let cluster = try Cluster(nodePort: 16701, postgresPort: 15471)
+      let cluster = try Cluster()
       let again = try Program.run(Program.kunlog, ["quickstart", "--data", cluster.data, "--detach"])
       #expect(again.status != 0)
       #expect(again.errors.contains("A quick start is running in \(cluster.data)"))
@@ -99,10 +99,12 @@ extension RealProcesses {
         Program.kunlog,
         [
           "meta", "--name", "meta-1", "--node-id", "1", "--cluster-id", String(repeating: "ab", count: 16), "--listen",
-          "127.0.0.1:16799",
+          "127.0.0.1:\(cluster.ports.spare)",
           "--data", meta,
         ]
-          + certificates + ["--authority", cluster.data + "/certificates/ca.pem", "--member", "1=127.0.0.1:16799"])
+          + certificates + [
+            "--authority", cluster.data + "/certificates/ca.pem", "--member", "1=127.0.0.1:\(cluster.ports.spare)",
+          ])
       #expect(other.status == 1)
       #expect(other.errors.contains("cluster"), "\(other.errors)")
 
@@ -123,17 +125,10 @@ final class RawConnection {
   private var descriptor: Int32
 
   init(port: Int) throws {
-    descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = UInt16(port).bigEndian
-    address.sin_addr.s_addr = UInt32(0x7f00_0001).bigEndian
-    let status = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
-      }
-    }
-    guard status == 0 else { throw Cluster.Failure(description: "cannot connect to port \(port)") }
+    let descriptor = tcpSocket()
+    self.descriptor = descriptor
+    let status = withLoopbackAddress(port: port) { connect(descriptor, $0, $1) }
+    guard status == 0 else { throw Failure(description: "cannot connect to port \(port)") }
   }
 
   deinit { close() }

@@ -1,72 +1,8 @@
 import Foundation
+import Testing
 
-/// What a program printed, and how it ended.
-struct ProgramResult {
-  var output: String
-  var errors: String
-  var status: Int32
-}
-
-/// Runs programs to their end.
-enum Program {
-  /// The sources of these tests.
-  static let folder = URL(filePath: #filePath).deletingLastPathComponent().path
-
-  /// The programs that play clients.
-  static let clients = folder + "/Clients"
-
-  /// The package.
-  static let root = URL(filePath: folder + "/../../..").standardized.path
-
-  /// The executable under test, built beside the tests, unless `KUNLOG_PROGRAM` names another one.
-  static let kunlog: String = {
-    if let named = ProcessInfo.processInfo.environment["KUNLOG_PROGRAM"] { return named }
-    let folder =
-      Bundle.main.bundlePath.hasSuffix(".xctest")
-      ? URL(filePath: Bundle.main.bundlePath).deletingLastPathComponent().path
-      : URL(filePath: CommandLine.arguments[0]).deletingLastPathComponent().path
-    for candidate in [folder, root + "/.build/debug"]
-    where FileManager.default.isExecutableFile(atPath: candidate + "/kunlog") {
-      return candidate + "/kunlog"
-    }
-    return root + "/.build/debug/kunlog"
-  }()
-
-  static let python = root + "/.build/python/bin/python3"
-
-  static func run(
-    _ executable: String, _ arguments: [String], input: String? = nil, environment: [String: String] = [:]
-  ) throws -> ProgramResult {
-    let process = Process()
-    process.executableURL = URL(filePath: executable)
-    process.arguments = arguments
-    process.environment = ProcessInfo.processInfo.environment.merging(environment) { _, new in new }
-    let folder = FileManager.default.temporaryDirectory.appending(path: "kunlog-run-\(UUID().uuidString)")
-    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-    defer { try? FileManager.default.removeItem(at: folder) }
-    // Files, not pipes: a pipe that nobody empties stops the program.
-    let output = folder.appending(path: "output")
-    let errors = folder.appending(path: "errors")
-    let inputFile = folder.appending(path: "input")
-    try Data((input ?? "").utf8).write(to: inputFile)
-    for file in [output, errors] { _ = FileManager.default.createFile(atPath: file.path, contents: nil) }
-    process.standardInput = try FileHandle(forReadingFrom: inputFile)
-    process.standardOutput = try FileHandle(forWritingTo: output)
-    process.standardError = try FileHandle(forWritingTo: errors)
-    try process.run()
-    process.waitUntilExit()
-    return ProgramResult(
-      output: String(decoding: try Data(contentsOf: output), as: UTF8.self),
-      errors: String(decoding: try Data(contentsOf: errors), as: UTF8.self), status: process.terminationStatus)
-  }
-}
-
-/// A quick start of its own, on ports of its own, that ends with the test.
+/// A quick start on ports of its own, which ends with this object. The test fails if one of its processes has crashed.
 final class Cluster {
-  struct Failure: Error, CustomStringConvertible {
-    var description: String
-  }
-
   struct ProcessStatus: Codable {
     var role: String
     var name: String
@@ -75,40 +11,64 @@ final class Cluster {
     var state: String
   }
 
-  let data: String
-  let nodePort: Int
-  let postgresPort: Int
+  let data = temporaryPath("cluster")
+  let ports: Ports
+  private var isRunning = false
 
   /// Starts 13 processes and returns when psql can connect.
-  ///
-  /// - Parameter archive: a stopped quick start with these ports, as the folder `data` in a .tar.xz.
-  init(nodePort: Int, postgresPort: Int, archive: String? = nil) throws {
-    data = FileManager.default.temporaryDirectory.appending(path: "kunlog-cluster-\(UUID().uuidString)").path
-    self.nodePort = nodePort
-    self.postgresPort = postgresPort
-    if let archive {
-      try FileManager.default.createDirectory(
-        atPath: data, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
-      let result = try Program.run("/usr/bin/tar", ["-C", data, "--strip-components=1", "-xJf", archive])
-      guard result.status == 0 else { throw Failure(description: result.errors) }
-    }
+  init() throws {
+    ports = try .free()
+    try start()
+  }
+
+  /// Starts a stopped quick start: the folder `data` in a .tar.xz.
+  init(archive: String) throws {
+    ports = try .stored()
+    try unpack("data", of: archive, into: data)
+    for log in try logs() { try FileManager.default.removeItem(atPath: log) }
+    try start()
+  }
+
+  /// Restores a backup, the folder `backup` in a .tar.xz, and starts it.
+  init(backupArchive: String) throws {
+    ports = try .free()
+    let folder = temporaryPath("backup")
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    try unpack("backup", of: backupArchive, into: folder)
+    try kunlog(["backup", "restore", "--folder", folder, "--into", data] + portOptions)
     try start()
   }
 
   deinit {
-    _ = try? Program.run(Program.kunlog, ["quickstart", "stop", "--data", data])
+    do {
+      if isRunning { try stop() }
+      if FileManager.default.fileExists(atPath: data + "/log") { try expectNoCrash() }
+    } catch { Issue.record(error) }
     if ProcessInfo.processInfo.environment["KUNLOG_KEEP_DATA"] == nil {
       try? FileManager.default.removeItem(atPath: data)
     }
   }
 
-  func start() throws {
-    try kunlog([
-      "quickstart", "--data", data, "--detach", "--node-port", "\(nodePort)", "--postgres-port", "\(postgresPort)",
-    ])
+  private var portOptions: [String] { ["--node-port", "\(ports.node)", "--postgres-port", "\(ports.postgres)"] }
+
+  private func unpack(_ member: String, of archive: String, into folder: String) throws {
+    try FileManager.default.createDirectory(
+      atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+    let result = try Program.run("/usr/bin/tar", ["-C", folder, "--strip-components=1", "-xJf", archive, member])
+    guard result.status == 0 else { throw Failure(description: result.errors) }
   }
 
-  func stop() throws { try kunlog(["quickstart", "stop", "--data", data]) }
+  func start() throws {
+    try kunlog(["quickstart", "--data", data, "--detach"] + portOptions)
+    isRunning = true
+  }
+
+  func stop() throws {
+    isRunning = false
+    #expect(try kunlog(["quickstart", "stop", "--data", data]) == "Stopped.\n", "the supervisor has crashed or hangs")
+  }
+
+  // MARK: Commands
 
   /// Runs an operator's command, which must succeed; answers its standard output.
   @discardableResult
@@ -120,17 +80,33 @@ final class Cluster {
     return result.output
   }
 
-  /// psql at compute node `node` (from 1): statements from `sql`, unaligned, tuples only.
-  func psql(_ sql: String, node: Int = 1, options: [String] = []) throws -> ProgramResult {
-    try Program.run(
+  /// Runs an operator's command on this cluster, which must fail; answers its standard error.
+  func refused(_ arguments: String...) throws -> String {
+    let result = try Program.run(Program.kunlog, arguments + ["--data", data])
+    #expect(result.status != 0, "\(arguments): \(result.output)")
+    return result.errors
+  }
+
+  /// The index of the metadata log's last record.
+  func metadataIndex() throws -> UInt64 {
+    struct List: Codable { var index: UInt64 }
+    let text = try kunlog(["migration", "list", "--json", "--data", data])
+    return try JSONDecoder().decode(List.self, from: Data(text.utf8)).index
+  }
+
+  /// Starts psql at compute node `node` (from 1): unaligned, tuples only.
+  func startPsql(node: Int, input: String = "", inputDescriptor: Int32? = nil) throws -> Program {
+    try Program(
       "/usr/bin/psql",
       [
-        "-X", "-A", "-t", "-q", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", "\(postgresPort + node - 1)", "-U",
-        "abc",
-      ]
-        + options + ["postgres"],
-      input: sql, environment: ["PGPASSWORD": "abc", "PGCONNECT_TIMEOUT": "10"])
+        "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", "\(ports.postgres + node - 1)", "-U", "abc",
+        "postgres",
+      ],
+      input: input, inputDescriptor: inputDescriptor, environment: ["PGPASSWORD": "abc"])
   }
+
+  /// Runs statements in psql.
+  func psql(_ sql: String, node: Int = 1) throws -> ProgramResult { try startPsql(node: node, input: sql).wait() }
 
   /// What psql prints; an error of psql's is an error of the test.
   func query(_ sql: String, node: Int = 1) throws -> String {
@@ -138,6 +114,33 @@ final class Cluster {
     guard result.status == 0 else { throw Failure(description: result.errors) }
     return result.output.trimmingCharacters(in: .newlines)
   }
+
+  /// The same during a fault. A statement is repeated only after an error that a lost node or a full disk explains.
+  func queryRepeating(_ sql: String, node: Int = 1) throws -> String {
+    var errors = ""
+    return try eventually("\(sql): \(errors)") {
+      let result = try psql("\\set VERBOSITY verbose\n" + sql, node: node)
+      errors = result.errors
+      if result.status == 0 { return result.output.trimmingCharacters(in: .newlines) }
+      guard errors.contains(#/ERROR:  (08|40|53|57)/#) else { throw Failure(description: errors) }
+      return nil
+    }
+  }
+
+  /// Waits until moves have left nothing behind, and all replicas of each shard hold the same rows.
+  ///
+  /// - Parameter comparingRows: false while clients write, because replicas then differ for a moment.
+  func waitUntilReplicasAgree(comparingRows: Bool = true) throws {
+    struct Leftovers: Codable { var problems: [String] }
+    var problems: [String] = []
+    try waitUntil("replicas agree: \(problems)") {
+      let text = try Program.script("leftovers", "--data", data)
+      problems = try JSONDecoder().decode(Leftovers.self, from: Data(text.utf8)).problems
+      return problems.allSatisfy { !comparingRows && $0.contains("rows of") }
+    }
+  }
+
+  // MARK: Processes
 
   func processes() throws -> [ProcessStatus] {
     struct Report: Codable { var processes: [ProcessStatus] }
@@ -152,21 +155,64 @@ final class Cluster {
     return process
   }
 
+  func pid(of name: String) throws -> Int32 { try eventually("\(name) runs") { try process(named: name).pid } }
+
   /// kill -9 of one process; answers the id that it had.
   @discardableResult
   func kill(_ name: String) throws -> Int32 {
-    guard let pid = try process(named: name).pid else { throw Failure(description: "\(name) does not run") }
+    let pid = try pid(of: name)
+    try allowKill(of: name)
     Foundation.kill(pid, SIGKILL)
     return pid
   }
 
-  /// Waits until the condition holds; the limit only ends a test that would hang.
-  func eventually(within seconds: Double = 30, _ what: String, _ condition: () throws -> Bool) throws {
-    let end = Date().addingTimeInterval(seconds)
-    while true {
-      if (try? condition()) == true { return }
-      guard Date() < end else { throw Failure(description: "not within \(seconds) s: \(what)") }
-      Thread.sleep(forTimeInterval: 0.1)
+  /// Kills a process, and waits until the supervisor has started another one in its place.
+  func restart(_ name: String) throws { try waitUntilBack(name, after: try kill(name)) }
+
+  func waitUntilBack(_ name: String, after pid: Int32) throws {
+    try waitUntil("\(name) is back") {
+      let process = try process(named: name)
+      return process.state == "running" && process.pid != pid
+    }
+  }
+
+  /// Kills a process and takes its files away; answers the id that it had. A storage node refuses to start after that.
+  @discardableResult
+  func loseDisk(of name: String) throws -> Int32 {
+    if try process(named: name).role == "storage" { try allowEnd("\(name) ended (exited with 1)") }
+    // Stopped first, so that neither this process nor its successor sees the files go.
+    Foundation.kill(try pid(of: name), SIGSTOP)
+    try FileManager.default.moveItem(atPath: "\(data)/\(name)", toPath: "\(data)/lost-\(name)")
+    return try kill(name)
+  }
+
+  // MARK: Crashes
+
+  /// Says that the test kills this process, which is then no crash.
+  func allowKill(of name: String) throws { try allowEnd("\(name) ended (killed by signal 9)") }
+
+  /// The ends that tests cause, in the supervisor's words. Scripts add to the file too: see `operating.py`.
+  private var allowedEndsFile: String { data + "/allowed-ends" }
+
+  private func allowEnd(_ line: String) throws {
+    try (text(ofFile: allowedEndsFile) + line + "\n").write(toFile: allowedEndsFile, atomically: true, encoding: .utf8)
+  }
+
+  private func logs() throws -> [String] {
+    try FileManager.default.contentsOfDirectory(atPath: data + "/log").sorted().map { "\(data)/log/\($0)" }
+  }
+
+  /// The supervisor restarts a process that has ended, so only the logs show a crash.
+  private func expectNoCrash() throws {
+    let allowed = text(ofFile: allowedEndsFile).split(separator: "\n")
+    let events = text(ofFile: data + "/log/supervisor.log")
+    for line in events.split(separator: "\n") where line.contains(" ended (") && !line.contains("(exited with 0)") {
+      if !allowed.contains(where: line.hasPrefix) { Issue.record("\(line). The supervisor's log:\n\(events)") }
+    }
+    // The supervisor does not report how a process ends that it stops.
+    for log in try logs() {
+      let found = try Program.run("/bin/grep", ["-aE", "-m1", "-B5", "-A40", #"Fatal error|\*\*\* Signal"#, log])
+      if found.status == 0 { Issue.record("\(log) shows a crash:\n\(found.output)") }
     }
   }
 }

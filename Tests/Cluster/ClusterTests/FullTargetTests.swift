@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// Moves to a shard whose disks are small: each of its replicas has a file system of its own.
   @Suite(.enabled(if: SmallDisk.missing == nil, Comment(rawValue: SmallDisk.missing ?? "")))
   struct FullTargetTests {
@@ -28,12 +28,6 @@ extension RealProcesses {
       var shards: [Shard]
     }
 
-    private func refused(_ cluster: Cluster, _ arguments: String...) throws -> String {
-      let result = try Program.run(Program.kunlog, arguments + ["--data", cluster.data])
-      #expect(result.status != 0, "\(arguments): \(result.output)")
-      return result.errors
-    }
-
     /// A table on shard 1 with rows of about 16 kB.
     private func fill(_ cluster: Cluster, _ table: String, megabytes: Int) throws {
       _ = try cluster.query("CREATE TABLE \(table) (id int PRIMARY KEY, pad text) WITH (shard = 1)")
@@ -56,12 +50,12 @@ extension RealProcesses {
       try cluster.kunlog([
         "table", "move", "heavy", "--to", "2", "--throttle", "3MiB", "--no-wait", "--data", cluster.data,
       ])
-      try cluster.eventually(within: 60, "rows come") {
+      try waitUntil("rows come") {
         let open = try cluster.kunlog(["log", "show", "--kind", "migration", "--data", cluster.data])
         return open.components(separatedBy: "MigrationProgressed").count > seen
       }
       try body()
-      try cluster.eventually(within: 90, "the move ends") {
+      try waitUntil("the move ends") {
         try cluster.kunlog(["migration", "list", "--open", "--data", cluster.data]) == "no migrations\n"
       }
       return try lastMigration(cluster)
@@ -72,7 +66,7 @@ extension RealProcesses {
       .long
     )
     func fullTarget() throws {
-      try SmallDisk.underShard2(nodePort: 18601, postgresPort: 15861) { cluster, disks in
+      try SmallDisk.underShard2 { cluster, disks in
         let report = try Moving.load(cluster, connections: 4) {
           try fill(cluster, "heavy", megabytes: 16)
           try fill(cluster, "big", megabytes: 80)
@@ -111,8 +105,6 @@ extension RealProcesses {
           #expect(try cluster.query("SELECT count(*), sum(length(pad)) FROM heavy") == "1024|16384000")
           _ = try cluster.query("DROP TABLE heavy; DROP TABLE big")
         }
-        #expect(report.errors == [])
-        #expect(report.violations == [])
         #expect(report.rows > 0)
         try Moving.expectNoOrphans(cluster)
       }
@@ -126,7 +118,7 @@ extension RealProcesses {
         #expect(result.errors.contains("Shard 2 has no room for it: 8"), "\(result.errors)")
         #expect(result.errors.contains("its replica storage-2-"), "\(result.errors)")
       }
-      let drain = try refused(cluster, "shard", "drain", "1")
+      let drain = try cluster.refused("shard", "drain", "1")
       #expect(drain.contains("Shard 1 is not drained: 1 of its"), "\(drain)")
       let text = try cluster.kunlog(["shard", "list", "--data", cluster.data, "--json"])
       let second = try JSONDecoder().decode(Shards.self, from: Data(text.utf8)).shards.first { $0.id == 2 }
@@ -139,7 +131,7 @@ extension RealProcesses {
 
     /// Shard 2 has the one table that is its own, on each disk.
     private func expectClean(_ cluster: Cluster, besides full: String = "") throws {
-      try cluster.eventually("nothing of the move is left at the target") {
+      try waitUntil("nothing of the move is left at the target") {
         try Moving.tabletFiles(cluster, shard: 2).enumerated().allSatisfy { place, files in
           files == ["t3.sqlite"] || "storage-2-\(place + 1)" == full
         }

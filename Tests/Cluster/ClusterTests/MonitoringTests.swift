@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// What a running cluster tells of itself.
   @Suite
   struct MonitoringTests {
@@ -33,16 +33,20 @@ extension RealProcesses {
 
     @Test("Metrics of every role are as promtool, the documentation, the dashboard and the alert rules want them")
     func metrics() throws {
-      let cluster = try Cluster(nodePort: 16601, postgresPort: 15461)
+      let cluster = try Cluster.shared()
       // Something of everything that is counted by kind: on both shards, and an error.
       _ = try cluster.query(
         """
-        CREATE TABLE a (id int PRIMARY KEY) WITH (shard = 1); CREATE TABLE b (id int PRIMARY KEY) WITH (shard = 2);
-        INSERT INTO a VALUES (1); INSERT INTO b VALUES (1); SELECT count(*) FROM a, b;
+        CREATE TABLE counted_1 (id int PRIMARY KEY) WITH (shard = 1); CREATE TABLE counted_2 (id int PRIMARY KEY) WITH (shard = 2);
+        INSERT INTO counted_1 VALUES (1); INSERT INTO counted_2 VALUES (1); SELECT count(*) FROM counted_1, counted_2;
         """)
-      #expect(try cluster.psql("INSERT INTO a VALUES (1)").status != 0)
-      // The manager asks its nodes once a second; what it has not asked yet it does not tell.
-      Thread.sleep(forTimeInterval: 2.5)
+      #expect(try cluster.psql("INSERT INTO counted_1 VALUES (1)").status != 0)
+      // The manager asks its nodes once counted_1 second; what it has not asked yet it does not tell.
+      let address = "http://127.0.0.1:\(try #require(try cluster.process(named: "manager-1").ports["metrics"]))/metrics"
+      let fetch = "import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())"
+      try waitUntil("the manager has asked its nodes") {
+        try Program.run(Program.python, ["-c", fetch, address]).output.contains("kunlog_manager_node_up{")
+      }
       let result = try Program.run(
         "/usr/bin/python3", [Program.root + "/tools/monitoring/check", "--data", cluster.data])
       #expect(result.status == 0, "\(result.output)\(result.errors)")
@@ -50,8 +54,8 @@ extension RealProcesses {
 
     @Test("kunlog meta status shows each meta node, and names those that do not answer where nobody leads")
     func metaStatus() throws {
-      let cluster = try Cluster(nodePort: 16801, postgresPort: 15471)
-      try cluster.eventually("a leader is seen by all") {
+      let cluster = try Cluster()
+      try waitUntil("a leader is seen by all") {
         let status = try self.status(cluster)
         return status.leader != nil && status.votersAnswering == 3
       }
@@ -63,10 +67,10 @@ extension RealProcesses {
       let table = try cluster.kunlog(["meta", "status", "--data", cluster.data])
       #expect(table.contains("3 of 3 voters answer"))
 
-      let stopped = try ["meta-2", "meta-3"].map { try #require(try cluster.process(named: $0).pid) }
+      let stopped = try ["meta-2", "meta-3"].map { try cluster.pid(of: $0) }
       for pid in stopped { kill(pid, SIGSTOP) }
       defer { for pid in stopped { kill(pid, SIGCONT) } }
-      try cluster.eventually("nobody leads") { try self.status(cluster).leader == nil }
+      try waitUntil("nobody leads") { try self.status(cluster).leader == nil }
       let rest = try status(cluster)
       #expect(rest.voters == 3)
       #expect(rest.votersAnswering == 1)
@@ -74,14 +78,14 @@ extension RealProcesses {
       #expect(rest.nodes.dropFirst().allSatisfy { $0.failure?.contains("DEADLINE_EXCEEDED") == true })
       let without = try cluster.kunlog(["meta", "status", "--data", cluster.data, "--timeout-ms", "500"])
       #expect(without.hasPrefix("no leader: 1 of 3 voters answer"))
-      #expect(without.contains("meta-2 at 127.0.0.1:16802 does not answer: DEADLINE_EXCEEDED"))
+      #expect(without.contains("meta-2 at 127.0.0.1:\(cluster.ports.node + 1) does not answer: DEADLINE_EXCEEDED"))
       for pid in stopped { kill(pid, SIGCONT) }
-      try cluster.eventually("somebody leads again") { try self.status(cluster).leader != nil }
+      try waitUntil("somebody leads again") { try self.status(cluster).leader != nil }
     }
 
     @Test("A node logs JSON, one object per line, with who it is")
     func jsonLog() throws {
-      let cluster = try Cluster(nodePort: 17001, postgresPort: 15481)
+      let cluster = try Cluster.shared()
       let certificates = cluster.data + "/certificates"
       struct Layout: Decodable { var clusterId: String }
       let layout = try decoder.decode(
@@ -91,8 +95,10 @@ extension RealProcesses {
         Program.kunlog,
         [
           "manager", "--name", "manager-9", "--node-id", "209", "--cluster-id", layout.clusterId, "--listen",
-          "127.0.0.1:17013", "--certificate", certificates + "/operator.pem", "--key", certificates + "/operator.key",
-          "--authority", certificates + "/ca.pem", "--metadata", "127.0.0.1:17001", "--log-format", "json",
+          "127.0.0.1:\(cluster.ports.node + 12)", "--certificate", certificates + "/operator.pem", "--key",
+          certificates + "/operator.key",
+          "--authority", certificates + "/ca.pem", "--metadata", "127.0.0.1:\(cluster.ports.node)", "--log-format",
+          "json",
         ])
       #expect(result.status == 1)
       let lines = result.errors.split(separator: "\n")

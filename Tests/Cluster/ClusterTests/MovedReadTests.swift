@@ -1,29 +1,29 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension SecondLane {
   /// Transactions that used a table before it moved.
   @Suite
   struct MovedReadTests {
     @Test("REPEATABLE READ does not see a table's later moment where it has moved to; READ COMMITTED goes on")
     func moved() throws {
-      let cluster = try Cluster(nodePort: 17301, postgresPort: 15531)
+      let cluster = try Cluster.shared()
       _ = try cluster.query(
         """
-        CREATE TABLE a (id int PRIMARY KEY, v int) WITH (shard = 1);
-        CREATE TABLE b (id int PRIMARY KEY, v int) WITH (shard = 2);
-        INSERT INTO a VALUES (1, 10); INSERT INTO b VALUES (1, 20);
+        CREATE TABLE moved (id int PRIMARY KEY, v int) WITH (shard = 1);
+        CREATE TABLE unmoved (id int PRIMARY KEY, v int) WITH (shard = 2);
+        INSERT INTO moved VALUES (1, 10); INSERT INTO unmoved VALUES (1, 20);
         """)
       func session(_ begin: String, moves target: Int, then statement: String) throws -> (
         output: String, errors: String
       ) {
-        let move = "\(Program.kunlog) table move a --to \(target) --data \(cluster.data) > /dev/null"
+        let move = "\(Program.kunlog) table move moved --to \(target) --data \(cluster.data) > /dev/null"
         let result = try cluster.psql(
-          "\\set VERBOSITY verbose\n\(begin);\nSELECT 'a', v FROM a;\n\\! \(move)\n\(statement);\nSELECT 'b', v FROM b;\nCOMMIT;"
+          "\\set VERBOSITY verbose\n\(begin);\nSELECT 'a', v FROM moved;\n\\! \(move)\n\(statement);\nSELECT 'b', v FROM unmoved;\nCOMMIT;"
         )
         return (result.output, result.errors)
       }
-      for (target, statement) in [(2, "SELECT 'a', v FROM a"), (1, "UPDATE a SET v = v + 1")] {
+      for (target, statement) in [(2, "SELECT 'a', v FROM moved"), (1, "UPDATE moved SET v = v + 1")] {
         let result = try session("BEGIN ISOLATION LEVEL REPEATABLE READ", moves: target, then: statement)
         #expect(result.errors.contains("40001"), "\(result)")
         #expect(
@@ -31,11 +31,12 @@ extension RealProcesses {
           "\(result)")
         #expect(result.output == "a|10\n", "\(result)")
       }
-      let result = try session("BEGIN", moves: 2, then: "UPDATE a SET v = v + 1 RETURNING 'now', v")
+      let result = try session("BEGIN", moves: 2, then: "UPDATE moved SET v = v + 1 RETURNING 'now', v")
       #expect(result.errors == "", "\(result)")
       #expect(result.output == "a|10\nnow|11\nb|20\n", "\(result)")
       #expect(
-        try cluster.query("SELECT a.v, b.v, (SELECT relshardid FROM pg_class WHERE relname = 'a') FROM a, b")
+        try cluster.query(
+          "SELECT moved.v, unmoved.v, (SELECT relshardid FROM pg_class WHERE relname = 'moved') FROM moved, unmoved")
           == "11|20|2")
     }
   }

@@ -6,8 +6,6 @@ enum Moving {
   struct Report: Codable {
     var statements: Int
     var rows: Int
-    var errors: [String]
-    var violations: [String]
   }
   struct Migrations: Codable {
     struct Migration: Codable {
@@ -25,12 +23,12 @@ enum Moving {
     var shards: [Shard]
   }
 
-  /// Clients that write and read while the body runs.
+  /// Clients that write and read while the body runs. The test fails if they get a wrong answer or lose a row.
   static func load(
     _ cluster: Cluster, connections: Int, kills: Bool = false, grouped: Bool = false, _ body: () throws -> Void
   ) throws -> Report {
     let options =
-      ["--seconds", "900", "--rows", "5000"] + (kills ? ["--kills"] : []) + (grouped ? ["--group"] : [])
+      ["--seconds", "3600", "--rows", "5000"] + (kills ? ["--kills"] : []) + (grouped ? ["--group"] : [])
     return try load(cluster, by: "moving.py", options + ["--connections", "\(connections)"], body)
   }
 
@@ -38,26 +36,24 @@ enum Moving {
   static func load(
     _ cluster: Cluster, by program: String, _ options: [String], _ body: () throws -> Void
   ) throws -> Report {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "kunlog-load-\(UUID().uuidString)")
-    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-    defer { try? FileManager.default.removeItem(at: folder) }
-    let (stop, ready, output) = (folder.path + "/stop", folder.path + "/ready", folder.path + "/output")
-    _ = FileManager.default.createFile(atPath: output, contents: nil)
-    let process = Process()
-    process.executableURL = URL(filePath: Program.python)
-    process.arguments =
-      [
-        Program.clients + "/\(program)", "--port", "\(cluster.postgresPort)", "--until-file",
-        stop, "--ready-file", ready,
-      ] + options
-    process.standardOutput = try FileHandle(forWritingTo: URL(filePath: output))
-    try process.run()
-    defer { if process.isRunning { process.terminate() } }
-    try cluster.eventually(within: 60, "the tables are there") { FileManager.default.fileExists(atPath: ready) }
-    try body()
-    _ = FileManager.default.createFile(atPath: stop, contents: nil)
-    process.waitUntilExit()
-    return try JSONDecoder().decode(Report.self, from: try Data(contentsOf: URL(filePath: output)))
+    let (stop, ready) = (cluster.data + "/load-stop", cluster.data + "/load-ready")
+    let clients = try Program(
+      Program.python,
+      ["-B", Program.clients + "/\(program)", "--port", "\(cluster.ports.postgres)"]
+        + ["--until-file", stop, "--ready-file", ready] + options)
+    try waitUntil("the tables are there") { FileManager.default.fileExists(atPath: ready) || !clients.isRunning }
+    if clients.isRunning { try body() }
+    try Data().write(to: URL(filePath: stop))
+    let result = try clients.wait()
+    guard result.status == 0 else { throw Failure(description: "\(program): \(result.errors)\(result.output)") }
+    return try JSONDecoder().decode(Report.self, from: Data(result.output.utf8))
+  }
+
+  /// Waits until the clients have added more rows to the table.
+  static func waitForWrites(to table: String, _ cluster: Cluster) throws {
+    func count() throws -> Int { try #require(Int(try cluster.queryRepeating("SELECT count(*) FROM \(table)"))) }
+    let before = try count()
+    try waitUntil("clients write to \(table)") { try count() > before + 50 }
   }
 
   static func migrations(_ cluster: Cluster) throws -> [Migrations.Migration] {
@@ -89,7 +85,7 @@ enum Moving {
     }
     for shard in 1...2 {
       let expected = places.filter { $0.shard == shard }.map(\.file)
-      try cluster.eventually("shard \(shard) has \(expected) on each disk") {
+      try waitUntil("shard \(shard) has \(expected) on each disk") {
         try tabletFiles(cluster, shard: shard) == [expected, expected, expected]
       }
     }

@@ -1,29 +1,34 @@
 import Testing
 
-extension RealProcesses {
-  /// Scripts that do what operators and applications do. Each says in its first line what it shows.
+extension FirstLane {
+  /// Scripts that do what operators do. Each says in its first line what it shows.
   @Suite
   struct OperationsTests {
-    @Test(
-      "Scripts on a quick start",
-      arguments: [["watching", "queues", "orders", "continuous", "dumps", "upgrade"], ["backups"]])
-    func scripts(_ names: [String]) throws {
-      let cluster = try Cluster(nodePort: 19101, postgresPort: 15941)
-      for name in names {
-        let result = try Program.run(
-          Program.python,
-          ["-B", "\(Program.clients)/\(name).py", Program.kunlog, cluster.data, "\(cluster.postgresPort)"])
-        #expect(result.status == 0, "\(name): \(result.errors)")
-      }
-    }
+    @Test("Scripts that stop or reconfigure a quick start", arguments: ["backups", "upgrade"])
+    func scripts(_ name: String) throws { try Cluster().run(script: name) }
+  }
+}
+
+extension SecondLane {
+  /// Scripts that do what applications do. Each says in its first line what it shows.
+  @Suite
+  struct ApplicationTests {
+    @Test("Scripts on a shared quick start", arguments: ["watching", "queues", "dumps"])
+    func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
+
+    @Test("Scripts that kill processes of a quick start", arguments: ["orders", "continuous"])
+    func killing(_ name: String) throws { try Cluster().run(script: name) }
+  }
+}
+
+extension Cluster {
+  fileprivate func run(script name: String) throws {
+    try Program.script(name, Program.kunlog, data, "\(ports.postgres)")
   }
 }
 
 /// It mostly waits, and has a network of its own, so it runs beside the others.
 @Test(
-  "The guide to installation, on machines that are namespaces", .long,
-  .enabled(if: (try? Program.run("/usr/bin/unshare", ["-rnm", "true"]).status) == 0))
-func machines() throws {
-  let result = try Program.run(Program.python, ["-B", Program.clients + "/machines.py", Program.kunlog])
-  #expect(result.status == 0, "\(result.errors)")
-}
+  "The guide to installation, on machines that are namespaces", .long, Lane(),
+  .enabled(if: (try? Program.run("/usr/bin/unshare", ["-rnm", "true"]).status) == 0, "namespaces cannot be made"))
+func machines() throws { try Program.script("machines", Program.kunlog) }

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension SecondLane {
   /// The quick start as a newcomer meets it: real processes, Debian's psql.
   @Suite
   struct QuickstartTests {
@@ -16,7 +16,7 @@ extension RealProcesses {
 
     @Test("The seed's steps run verbatim, and ten thousand rows are there at every compute node at once")
     func seed() throws {
-      let cluster = try Cluster(nodePort: 16001, postgresPort: 15401)
+      let cluster = try Cluster()
       #expect(try cluster.query(Self.seedTables) == "")
       // Verbatim: the pattern ends in a blank, so it matches nothing.
       #expect(
@@ -45,7 +45,7 @@ extension RealProcesses {
 
     @Test("What was acknowledged survives kill -9 of one process of each role in turn, and each comes back")
     func killOne() throws {
-      let cluster = try Cluster(nodePort: 16101, postgresPort: 15411)
+      let cluster = try Cluster()
       _ = try cluster.query("CREATE TABLE t (id int PRIMARY KEY, v text) WITH (shard = 1)")
       var acknowledged = 0
       for victim in ["meta-1", "storage-1-1", "compute-1", "manager-1", "meta-2", "storage-1-2"] {
@@ -53,15 +53,10 @@ extension RealProcesses {
         // Another compute node goes on inserting; a statement that fails was not acknowledged and is sent again.
         for _ in 0..<20 {
           let next = acknowledged + 1
-          try cluster.eventually("insert \(next) after the death of \(victim)") {
-            try cluster.psql("INSERT INTO t VALUES (\(next), '\(victim)') ON CONFLICT DO NOTHING", node: 2).status == 0
-          }
+          _ = try cluster.queryRepeating("INSERT INTO t VALUES (\(next), '\(victim)') ON CONFLICT DO NOTHING", node: 2)
           acknowledged = next
         }
-        try cluster.eventually("\(victim) is back") {
-          let process = try cluster.process(named: victim)
-          return process.state == "running" && process.pid != pid
-        }
+        try cluster.waitUntilBack(victim, after: pid)
       }
       #expect(try cluster.query("SELECT count(*), max(id) FROM t", node: 1) == "\(acknowledged)|\(acknowledged)")
       #expect(
@@ -69,7 +64,7 @@ extension RealProcesses {
 
       // One of them leads when it falls silent. The statement that waits for it goes to the next leader, and counts once.
       for replica in 1...3 {
-        let pid = try #require(try cluster.process(named: "storage-1-\(replica)").pid)
+        let pid = try cluster.pid(of: "storage-1-\(replica)")
         kill(pid, SIGSTOP)
         defer { kill(pid, SIGCONT) }
         #expect(try cluster.psql("INSERT INTO t VALUES (-\(replica), 'silent')").status == 0)
@@ -79,7 +74,7 @@ extension RealProcesses {
 
     @Test("What was acknowledged survives kill -9 of all processes at once")
     func killAll() throws {
-      let cluster = try Cluster(nodePort: 16201, postgresPort: 15421)
+      let cluster = try Cluster()
       _ = try cluster.query(
         "CREATE TABLE a (id int PRIMARY KEY) WITH (shard = 1); CREATE TABLE b (id int PRIMARY KEY) WITH (shard = 2)")
       _ = try cluster.query((1...200).map { "INSERT INTO a VALUES (\($0)); INSERT INTO b VALUES (\($0));" }.joined())
@@ -91,53 +86,45 @@ extension RealProcesses {
       let pids = [supervisor] + (try cluster.processes().compactMap(\.pid))
       #expect(pids.count == 14)
       for pid in pids { kill(pid, SIGKILL) }
-      try cluster.eventually("all are gone") { try cluster.processes().allSatisfy { $0.pid == nil } }
+      try waitUntil("all are gone") { try cluster.processes().allSatisfy { $0.pid == nil } }
       try cluster.start()
       #expect(try cluster.query("SELECT (SELECT count(*) FROM a), (SELECT count(*) FROM b)") == "200|200")
     }
 
     @Test("A compute node that starts with an empty directory serves the whole catalog")
     func emptyCompute() throws {
-      let cluster = try Cluster(nodePort: 16301, postgresPort: 15431)
+      let cluster = try Cluster()
       _ = try cluster.query(
         "CREATE TABLE t (id serial PRIMARY KEY, v text); CREATE VIEW w AS SELECT v FROM t; INSERT INTO t (v) VALUES ('x')"
       )
-      let pid = try cluster.kill("compute-3")
-      try? FileManager.default.removeItem(atPath: cluster.data + "/compute-3")
-      try cluster.eventually("compute-3 is back") {
-        let process = try cluster.process(named: "compute-3")
-        return process.state == "running" && process.pid != pid
-      }
+      try cluster.waitUntilBack("compute-3", after: try cluster.loseDisk(of: "compute-3"))
       #expect(try cluster.query("SELECT v FROM w", node: 3) == "x")
       #expect(try cluster.query("INSERT INTO t (v) VALUES ('y') RETURNING v", node: 3) == "y")
     }
 
     @Test(
-      "Drivers create, insert with parameters and read every type back; SQL is answered as PostgreSQL 15 answers it")
+      "Drivers create, insert with parameters and read every type back; generated statements get the answers of PostgreSQL 15"
+    )
     func drivers() throws {
-      let cluster = try Cluster(nodePort: 16401, postgresPort: 15441)
-      let result = try Program.run(
-        Program.python, [Program.clients + "/drivers.py", "\(cluster.postgresPort)"])
-      #expect(result.status == 0, "\(result.errors)")
+      let cluster = try Cluster.shared()
+      let output = try Program.script("drivers", "\(cluster.ports.postgres)")
       #expect(
-        result.output.split(separator: "\n") == [
+        output.split(separator: "\n") == [
           "asyncpg: every type went there and back", "psycopg: every type went there and back",
           "sqlalchemy: every type went there and back",
         ])
-      // On the same cluster, whose start takes longer than many statements.
       let answers = try Program.run(
         Program.root + "/tools/compat",
-        ["--port", "\(cluster.postgresPort)", "--layouts", "partitions", "--generated", "300", "--seconds", "15"])
+        ["--port", "\(cluster.ports.postgres)", "--layouts", "partitions", "--generated", "300", "--seconds", "15"])
       #expect(answers.status == 0, "\(answers.output)\(answers.errors)")
     }
 
-    @Test("MySQL's clients share rows and locks with PostgreSQL's, and get the answers of MariaDB")
+    @Test("MySQL's clients share rows and locks with PostgreSQL's, and a dump goes to MariaDB and back")
     func mysql() throws {
-      let cluster = try Cluster(nodePort: 16401, postgresPort: 15441)
-      let clients = try Program.run(Program.python, [Program.clients + "/mysql_clients.py", "\(cluster.postgresPort)"])
-      #expect(clients.status == 0, "\(clients.output)\(clients.errors)")
+      let cluster = try Cluster.shared()
+      try Program.script("mysql_clients", "\(cluster.ports.postgres)")
       let answers = try Program.run(
-        Program.root + "/tools/compat", ["--mysql", "--port", "\(cluster.postgresPort + 3)"])
+        Program.root + "/tools/compat", ["--mysql", "--port", "\(cluster.ports.postgres + 3)"])
       #expect(answers.status == 0, "\(answers.output)\(answers.errors)")
     }
   }

@@ -1,18 +1,10 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension SecondLane {
   /// A cluster that grows from one shard to three and shrinks to two, under load.
   @Suite
   struct RebalanceTests {
-    private struct Report: Codable {
-      var statements: Int
-      var rows: Int
-      var retried: Int
-      var errors: [String]
-      var violations: [String]
-      var longestMilliseconds: Double
-    }
     private struct Shards: Codable {
       struct Shard: Codable {
         var id: UInt32
@@ -25,35 +17,6 @@ extension RealProcesses {
     private func shards(_ cluster: Cluster) throws -> [Shards.Shard] {
       let text = try cluster.kunlog(["shard", "list", "--data", cluster.data, "--json"])
       return try JSONDecoder().decode(Shards.self, from: Data(text.utf8)).shards
-    }
-
-    private func refused(_ cluster: Cluster, _ arguments: String...) throws -> String {
-      let result = try Program.run(Program.kunlog, arguments + ["--data", cluster.data])
-      #expect(result.status != 0, "\(arguments): \(result.output)")
-      return result.errors
-    }
-
-    /// Clients that write and read while the body runs.
-    private func load(_ cluster: Cluster, _ body: () throws -> Void) throws -> Report {
-      let folder = FileManager.default.temporaryDirectory.appending(path: "kunlog-story-\(UUID().uuidString)")
-      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-      defer { try? FileManager.default.removeItem(at: folder) }
-      let (stop, ready, output) = (folder.path + "/stop", folder.path + "/ready", folder.path + "/output")
-      _ = FileManager.default.createFile(atPath: output, contents: nil)
-      let process = Process()
-      process.executableURL = URL(filePath: Program.python)
-      process.arguments = [
-        Program.clients + "/moving.py", "--port", "\(cluster.postgresPort)", "--seconds", "240",
-        "--until-file", stop, "--ready-file", ready, "--rows", "6000", "--connections", "16", "--partitions", "12",
-      ]
-      process.standardOutput = try FileHandle(forWritingTo: URL(filePath: output))
-      try process.run()
-      defer { if process.isRunning { process.terminate() } }
-      try cluster.eventually(within: 60, "the tables are there") { FileManager.default.fileExists(atPath: ready) }
-      try body()
-      _ = FileManager.default.createFile(atPath: stop, contents: nil)
-      process.waitUntilExit()
-      return try JSONDecoder().decode(Report.self, from: try Data(contentsOf: URL(filePath: output)))
     }
 
     /// Two tables move, are written for what is an hour at ten rows a second, and go back: with all that was written since.
@@ -82,14 +45,15 @@ extension RealProcesses {
 
     @Test("One shard becomes three, evenly filled, and then two, under load: nothing fails, nothing is lost", .long)
     func story() throws {
-      let cluster = try Cluster(nodePort: 17801, postgresPort: 15581)
+      let cluster = try Cluster()
       // The quick start has two shards: an empty one is removed without more.
       let removed = try cluster.kunlog(["shard", "remove", "2", "--data", cluster.data])
       #expect(removed.contains("shard 2 is removed"))
       #expect(removed.contains("storage-2-1, storage-2-2, storage-2-3 have ended; their files are in"))
       #expect(
-        try refused(cluster, "shard", "drain", "1").contains("shard 1 cannot be drained: no other shard takes tablets"))
-      let report = try load(cluster) {
+        try cluster.refused("shard", "drain", "1").contains("shard 1 cannot be drained: no other shard takes tablets"))
+      let options = ["--seconds", "3600", "--rows", "6000", "--connections", "16", "--partitions", "12"]
+      let report = try Moving.load(cluster, by: "moving.py", options) {
         for number in [3, 4] {
           #expect(
             try cluster.kunlog(["shard", "add", "--replicas", "1", "--data", cluster.data]).contains(
@@ -104,10 +68,10 @@ extension RealProcesses {
         #expect(filled.allSatisfy { (3...7).contains($0.tablets) }, "\(filled)")
         let again = try cluster.kunlog(["rebalance", "--data", cluster.data])
         #expect(again.contains("nothing to move"), "\(again)")
-        #expect(try refused(cluster, "shard", "remove", "3").contains("Drain it first: kunlog shard drain 3."))
+        #expect(try cluster.refused("shard", "remove", "3").contains("Drain it first: kunlog shard drain 3."))
         try cluster.kunlog(["shard", "drain", "3", "--no-wait", "--data", cluster.data])
         #expect(
-          try refused(cluster, "table", "move", "counter", "moving_0", "moving_1", "--to", "3").contains(
+          try cluster.refused("table", "move", "counter", "moving_0", "moving_1", "--to", "3").contains(
             "Shard 3 is being drained: it takes no tablets"))
         #expect(try cluster.kunlog(["shard", "drain", "3", "--data", cluster.data]).contains("shard 3 is empty"))
         try cluster.kunlog(["shard", "remove", "3", "--data", cluster.data])
@@ -117,13 +81,11 @@ extension RealProcesses {
         #expect(left.allSatisfy { (5...9).contains($0.tablets) }, "\(left)")
         try thereAndBack(cluster)
       }
-      #expect(report.errors == [])
-      #expect(report.violations == [])
       #expect(report.rows > 0 && report.statements > report.rows, "\(report)")
       print("story: \(report)")
-      #expect(try refused(cluster, "table", "move", "counter", "--to", "3").contains("Shard 3 was removed"))
+      #expect(try cluster.refused("table", "move", "counter", "--to", "3").contains("Shard 3 was removed"))
       #expect(
-        try refused(cluster, "shard", "add", "--number", "3").contains(
+        try cluster.refused("shard", "add", "--number", "3").contains(
           "Shard 3 was removed, and its number is never used again. The next one is 5."))
       #expect(FileManager.default.fileExists(atPath: cluster.data + "/removed/storage-3-1"))
       #expect(!FileManager.default.fileExists(atPath: cluster.data + "/storage-3-1"))
@@ -138,7 +100,7 @@ extension RealProcesses {
 
     @Test("A drain can be taken back; with automatic rebalancing on, the manager evens a new shard out by itself")
     func automatic() throws {
-      let cluster = try Cluster(nodePort: 17901, postgresPort: 15591)
+      let cluster = try Cluster()
       for number in 1...8 {
         _ = try cluster.query(
           "CREATE TABLE t\(number) (id int PRIMARY KEY, v text) WITH (shard = 1); "
@@ -150,7 +112,7 @@ extension RealProcesses {
       #expect(
         try cluster.kunlog(["rebalance", "--automatic", "on", "--migrations", "2", "--data", cluster.data])
           == "automatic rebalancing is on, 2 moves at a time\n")
-      try cluster.eventually(within: 90, "both shards have four") { try shards(cluster).map(\.tablets) == [4, 4] }
+      try waitUntil("both shards have four") { try shards(cluster).map(\.tablets) == [4, 4] }
       #expect(
         try cluster.query("SELECT (SELECT count(*) FROM t1) + (SELECT count(*) FROM t8)") == "1000")
     }

@@ -1,14 +1,14 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// What earlier releases promised to programs and stored on disks; each has a folder under `Releases`, named by its commit:
   /// `commands.txt` and `messages.txt` (one line per command, option, field, method), `data.tar.xz` (a stopped quick start on ports
-  /// 5801 and 9101 on), `check.sql` and what it answered.
+  /// 5801 and 9101 on; in later releases also its backup), `check.sql` and what it answered. `load.sql` made the data.
   @Suite("Earlier releases")
   struct ReleaseTests {
     static let folder = Program.folder + "/Releases"
-    static let releases = (try? FileManager.default.contentsOfDirectory(atPath: folder))?.sorted() ?? []
+    static let releases = ["f831f23", "a3b5e6f"]
 
     private func lines(_ release: String, _ name: String) throws -> Set<String> {
       let text = try String(contentsOfFile: "\(Self.folder)/\(release)/\(name)", encoding: .utf8)
@@ -34,17 +34,24 @@ extension RealProcesses {
 
     @Test("A stored cluster opens whole, and answers as it did", arguments: releases)
     func data(release: String) throws {
-      let scratch = FileManager.default.temporaryDirectory.appending(path: "kunlog-release-\(UUID().uuidString)").path
-      try FileManager.default.createDirectory(atPath: scratch, withIntermediateDirectories: true)
-      defer { try? FileManager.default.removeItem(atPath: scratch) }
+      try check(try Cluster(archive: "\(Self.folder)/\(release)/data.tar.xz"), release)
+    }
+
+    /// The first release had no backups of rows.
+    @Test(
+      "A stored backup with archived logs is restored, and answers as its cluster did", arguments: releases.dropFirst())
+    func backup(release: String) throws {
+      try check(try Cluster(backupArchive: "\(Self.folder)/\(release)/data.tar.xz"), release)
+    }
+
+    private func check(_ cluster: Cluster, _ release: String) throws {
       let files = "\(Self.folder)/\(release)"
-      #expect(try Program.run("/usr/bin/tar", ["-C", scratch, "-xJf", "\(files)/data.tar.xz"]).status == 0)
-      let start = try Program.run(Program.kunlog, ["quickstart", "--data", "\(scratch)/data", "--detach"])
-      defer { _ = try? Program.run(Program.kunlog, ["quickstart", "stop", "--data", "\(scratch)/data"]) }
-      try #require(start.status == 0, "\(start.errors)\(start.output)")
       let answer = try Program.run(
         "/bin/sh",
-        ["-c", "exec psql -X -q -A -h 127.0.0.1 -p 5801 -U abc -f '\(files)/check.sql' postgres 2>&1"],
+        [
+          "-c",
+          "exec psql -X -q -A -h 127.0.0.1 -p \(cluster.ports.postgres) -U abc -f '\(files)/check.sql' postgres 2>&1",
+        ],
         environment: ["PGPASSWORD": "abc"])
       let expected = try String(contentsOfFile: "\(files)/expected.txt", encoding: .utf8)
       #expect(answer.output.split(separator: "\n") == expected.split(separator: "\n"))

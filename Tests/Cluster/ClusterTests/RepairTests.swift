@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// Tables that conflict with their log, and replicas that differ.
   @Suite
   struct RepairTests {
@@ -25,8 +25,7 @@ extension RealProcesses {
     /// The archive is of a version in which two transactions could enter one value into a partial unique index.
     @Test("A shard whose log conflicts starts and is recovered; replicas that differ are rebuilt from a majority only")
     func repair() throws {
-      let cluster = try Cluster(
-        nodePort: 9101, postgresPort: 5801, archive: Program.folder + "/Clusters/conflicting-log.tar.xz")
+      let cluster = try Cluster(archive: Program.folder + "/Clusters/conflicting-log.tar.xz")
       #expect(try cluster.query("SELECT count(*) FROM other") == "100")
       #expect(try cluster.psql("SELECT * FROM card").errors.contains("table \"card\" is set aside"))
       let status = try command(cluster, "cluster", "status")
@@ -51,7 +50,7 @@ extension RealProcesses {
       // With a majority again, the manager repairs it by itself.
       try byHand(cluster, [2: "DELETE FROM t1 WHERE id > 3"])
       try cluster.kunlog(["cluster", "failures", "--verify-every", "1", "--data", cluster.data])
-      try cluster.eventually(within: 60, "the log tells of both rebuilds") {
+      try waitUntil("the log tells of both rebuilds") {
         try command(cluster, "log", "show", "--kind", "NoteRecorded").output.ranges(of: "It was rebuilt on").count == 2
       }
     }

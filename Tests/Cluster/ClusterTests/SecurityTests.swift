@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// The operator's commands about certificates and tokens, against a running cluster.
   @Suite
   struct SecurityTests {
@@ -20,7 +20,7 @@ extension RealProcesses {
 
     @Test("A reader's token reads and does not write; a renewed certificate is used by the node that runs")
     func tokensAndRenewal() throws {
-      let cluster = try Cluster(nodePort: 16501, postgresPort: 15451)
+      let cluster = try Cluster()
       let certificates = cluster.data + "/certificates"
       let storage = try show(cluster, "storage-1-2")
       #expect(storage.role == "storage")
@@ -35,7 +35,7 @@ extension RealProcesses {
       let mode = try FileManager.default.attributesOfItem(atPath: file)[.posixPermissions] as? Int
       #expect(mode == 0o600)
       let access = [
-        "--endpoints", "127.0.0.1:16501", "--authority", certificates + "/ca.pem", "--token-file", file,
+        "--endpoints", "127.0.0.1:\(cluster.ports.node)", "--authority", certificates + "/ca.pem", "--token-file", file,
       ]
       #expect(try cluster.kunlog(["access", "token", "list"] + access).contains("grafana  reader"))
       let note = ["log", "note", "--topic", "t", "text"]
@@ -58,7 +58,7 @@ extension RealProcesses {
       let seen = try Program.run(
         "/usr/bin/openssl",
         [
-          "s_client", "-connect", "127.0.0.1:\(process.ports["grpc"] ?? 16501)", "-CAfile", certificates + "/ca.pem",
+          "s_client", "-connect", "127.0.0.1:\(cluster.ports.node)", "-CAfile", certificates + "/ca.pem",
           "-showcerts",
         ])
       let pem = try String(contentsOfFile: certificates + "/meta-1.pem", encoding: .utf8)

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension FirstLane {
   /// Partitions that expire and move to a cold shard, on real processes.
   @Suite
   struct ShardClassTests {
@@ -11,12 +11,6 @@ extension RealProcesses {
         SELECT string_agg(relname || ':' || relshardid, ' ' ORDER BY relname) FROM pg_class
         WHERE relname IN ('e2020', 'e2021', 'later')
         """)
-    }
-
-    private func refused(_ cluster: Cluster, _ arguments: String...) throws -> String {
-      let result = try Program.run(Program.kunlog, arguments + ["--data", cluster.data])
-      #expect(result.status != 0, "\(arguments): \(result.output)")
-      return result.errors
     }
 
     /// Of all rows, in their order.
@@ -45,7 +39,7 @@ extension RealProcesses {
 
     @Test("Expired partitions move to a cold shard, stay readable and writable, and come back when they are to be hot")
     func coldShard() throws {
-      let cluster = try Cluster(nodePort: 18701, postgresPort: 15671)
+      let cluster = try Cluster()
       let data = ["--data", cluster.data]
       try createEvents(cluster)
       #expect(try shards(cluster) == "e2020:1 e2021:2 later:1")
@@ -64,10 +58,11 @@ extension RealProcesses {
       }
       try cluster.kunlog(["rebalance", "--apply", "--no-wait"] + data)
       var written = 0
-      while try cluster.kunlog(["migration", "list", "--open"] + data) != "no migrations\n" || written < 20 {
+      try waitUntil("the moves end") {
         written += 1
         _ = try cluster.query("INSERT INTO events VALUES ('2020-06-01', \(10_000 + written), 'meanwhile')")
         #expect(try cluster.query("SELECT count(*) FROM events WHERE id > 10000") == "\(written)")
+        return try written >= 20 && cluster.kunlog(["migration", "list", "--open"] + data) == "no migrations\n"
       }
       #expect(try shards(cluster) == "e2020:3 e2021:3 later:1")
       _ = try cluster.query("DELETE FROM events WHERE id > 10000")
@@ -88,10 +83,10 @@ extension RealProcesses {
       #expect(
         try cluster.query("SELECT count(*) FROM pg_class WHERE relname IN ('a', 'b', 'c') AND relshardid = 3") == "0")
       #expect(
-        try refused(cluster, "table", "move", "a", "--to", "3").contains(
+        try cluster.refused("table", "move", "a", "--to", "3").contains(
           "table \"a\" belongs on shards of class hot, and shard 3 is of class cold"))
       #expect(
-        try refused(cluster, "shard", "drain", "3").contains(
+        try cluster.refused("shard", "drain", "3").contains(
           "shard 3 cannot be drained: it is the last one of class cold, and has 2 tablets"))
       #expect(try cluster.kunlog(["shard", "list"] + data).contains("cold"))
 
@@ -99,9 +94,9 @@ extension RealProcesses {
       expected = try checksum(cluster)
       try cluster.kunlog(["rebalance", "--automatic", "on"] + data)
       _ = try cluster.query("ALTER TABLE e2021 SET (shard_class = hot)")
-      try cluster.eventually(within: 90, "e2021 is on a hot shard") { try shards(cluster).contains("e2021:3") == false }
+      try waitUntil("e2021 is on a hot shard") { try shards(cluster).contains("e2021:3") == false }
       _ = try cluster.query("ALTER TABLE e2021 RESET (shard_class)")
-      try cluster.eventually(within: 90, "e2021 is on the cold shard again") {
+      try waitUntil("e2021 is on the cold shard again") {
         try shards(cluster).contains("e2021:3")
           && cluster.kunlog(["migration", "list", "--open"] + data) == "no migrations\n"
       }

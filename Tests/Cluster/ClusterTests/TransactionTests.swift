@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension RealProcesses {
+extension SecondLane {
   /// Transactions over both shards, on real processes.
   @Suite
   struct TransactionTests {
@@ -14,7 +14,8 @@ extension RealProcesses {
     @Test(
       "psql and the Python drivers write both shards in one transaction, savepoints included; a deadlock ends for one")
     func clients() throws {
-      let cluster = try Cluster(nodePort: 17101, postgresPort: 15511)
+      let cluster = try Cluster.shared()
+      let before = try cluster.metadataIndex()
       _ = try cluster.query(Self.tables)
       _ = try cluster.query(
         """
@@ -29,17 +30,17 @@ extension RealProcesses {
         "SET idle_in_transaction_session_timeout = 200; BEGIN; UPDATE a SET v = 1;\n\\! sleep 1\nCOMMIT")
       #expect(idle.errors.contains("terminating connection due to idle-in-transaction timeout"))
       #expect(try cluster.query("SELECT a.v, b.v FROM a, b") == "90|110")
-      let result = try Program.run(
-        Program.python, [Program.clients + "/transactions.py", "\(cluster.postgresPort)"])
-      #expect(result.status == 0, "\(result.errors)")
+      let output = try Program.script("transactions", "\(cluster.ports.postgres)")
       #expect(
-        result.output.split(separator: "\n") == [
+        output.split(separator: "\n") == [
           "asyncpg: both shards, or none", "psycopg: both shards, or none", "a snapshot outlives ROLLBACK TO",
           "deadlock: one of two got 40P01",
         ])
-      let events = try cluster.kunlog(["log", "show", "--data", cluster.data, "--family", "transactions"])
+      let events = try cluster.kunlog([
+        "log", "show", "--data", cluster.data, "--family", "transactions", "--from", "\(before)",
+      ])
       #expect(events.contains("TransactionDecided") && events.contains("commit, shards 1, 2"))
-      try cluster.eventually("the log has forgotten all decisions") {
+      try waitUntil("the log has forgotten all decisions") {
         try cluster.kunlog(["txn", "list", "--data", cluster.data]) == "no transactions\n"
       }
       #expect(try cluster.query("SELECT count(*) FROM kunlog.transactions") == "0")
@@ -48,23 +49,20 @@ extension RealProcesses {
     @Test(
       "The bank: random processes die, the total stays, what was acknowledged is there, nothing is in doubt afterwards")
     func bank() throws {
-      let cluster = try Cluster(nodePort: 17201, postgresPort: 15521)
-      let result = try Program.run(
-        Program.python,
-        [
-          Program.clients + "/bank.py", "--kunlog", Program.kunlog, "--data", cluster.data,
-          "--port", "\(cluster.postgresPort)", "--seconds", "25", "--kill-every", "4", "--connections", "8",
-        ])
-      #expect(result.status == 0, "\(result.errors)\n\(result.output)")
+      let cluster = try Cluster()
+      let output = try Program.script(
+        "bank", "--kunlog", Program.kunlog, "--data", cluster.data, "--port", "\(cluster.ports.postgres)", "--kills",
+        "5",
+        "--connections", "8")
       struct Report: Codable {
         var acknowledged: Int
         var consistentReads: Int
         var kills: [String]
         var violations: [String]
       }
-      let report = try JSONDecoder().decode(Report.self, from: Data(result.output.utf8))
+      let report = try JSONDecoder().decode(Report.self, from: Data(output.utf8))
       #expect(report.violations == [])
-      #expect(report.acknowledged > 0 && report.consistentReads > 0 && report.kills.count >= 3, "\(result.output)")
+      #expect(report.acknowledged > 0 && report.consistentReads > 0 && report.kills.count == 5, "\(output)")
     }
   }
 }

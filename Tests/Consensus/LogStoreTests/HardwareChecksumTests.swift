@@ -3,9 +3,9 @@ import SegmentedLog
 import Testing
 
 @Suite struct HardwareChecksumTests {
-  @Test func theProcessorsChecksumIsTheOneInSwift() {
-    // A machine without the instruction has nothing to compare.
-    guard let hardware = HardwareChecksum.crc32c else { return }
+  @Test(.enabled(if: HardwareChecksum.crc32c != nil, "the processor has no instruction for CRC-32C"))
+  func theProcessorsChecksumIsTheOneInSwift() throws {
+    let hardware = try #require(HardwareChecksum.crc32c)
     let digits = Array("123456789".utf8)
     #expect(~digits.withUnsafeBytes { hardware(~0, $0) } == 0xE306_9283)
     let bytes = (0..<300).map { UInt8(truncatingIfNeeded: $0 &* 31) }

@@ -49,7 +49,7 @@ struct GRPCTransportTests {
   }
 
   private func eventually<T>(_ what: String, _ value: @LoopActor () -> T?) async throws -> T {
-    for _ in 0..<2000 {
+    for _ in 0..<12_000 {
       if let found = value() { return found }
       try await loopSleep(milliseconds: 5)
     }

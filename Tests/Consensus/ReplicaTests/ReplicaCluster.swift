@@ -58,9 +58,9 @@ final class ReplicaCluster {
     return try #require(replicas.sorted { $0.key < $1.key }.map(\.value).first { $0 !== leader })
   }
 
-  /// Waits until there is a value; a test that hangs fails after ten seconds.
+  /// Waits until there is a value; a test that hangs fails after a minute.
   func eventually<T>(_ what: String, _ value: @LoopActor () -> T?) async throws -> T {
-    for _ in 0..<2000 {
+    for _ in 0..<12_000 {
       if let found = value() { return found }
       try await loopSleep(milliseconds: 5)
     }

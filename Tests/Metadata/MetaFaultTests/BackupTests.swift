@@ -47,7 +47,7 @@ extension MetaFaults {
         #expect(again.code == .code(1))
         #expect(again.errors.contains("A backup overwrites nothing"))
 
-        let ports = [UInt64(11): MetaProcesses.freePort(), 12: MetaProcesses.freePort(), 13: MetaProcesses.freePort()]
+        let ports = try [UInt64(11): Ports.next(), 12: Ports.next(), 13: Ports.next()]
         let members = ports.keys.sorted().flatMap { ["--member", "\($0)=127.0.0.1:\(ports[$0]!)"] }
         let target = group.directory + "/restored"
         let line = ["meta", "restore", file, "--into", target, "--principal", "erika", "--json"] + members
@@ -96,11 +96,11 @@ extension MetaFaults {
 
         // One that still has the old identity is told so, be it a node or a client.
         try await group.kill(1)
-        let stranger = try group.startForeign(
+        try group.startForeign(
           1, port: group.nodes[1]!.endpoint.port, data: group.nodes[1]!.data, cluster: new.clusterId,
           members + ["--member", "1=127.0.0.1:\(group.nodes[1]!.endpoint.port)"])
-        try await group.eventually("the old node ends") { stranger.exit != nil }
-        #expect(stranger.exit == .code(1))
+        try await group.eventually("the old node ends") { group.exit(1) != nil }
+        #expect(group.exit(1) == .code(1))
         let text = try FileSystem.readText(group.logFile(1))
         #expect(text.contains("belongs to cluster") || text.contains(new.clusterId), "\(text.suffix(500))")
         let foreigner = group.foreignClient(
@@ -154,10 +154,7 @@ extension MetaFaults {
 @LoopActor
 extension MetaProcesses {
   /// Starts a node of another cluster.
-  @discardableResult
-  func startForeign(
-    _ id: UInt64, port: Int, data: String, cluster: String, _ members: [String]
-  ) throws -> ChildProcess {
+  func startForeign(_ id: UInt64, port: Int, data: String, cluster: String, _ members: [String]) throws {
     try certifyNode(id)
     let process = try ChildProcess.spawn(
       executable: Self.executable,
@@ -168,7 +165,6 @@ extension MetaProcesses {
         "--authority", directory + "/ca.pem", "--parent", "\(getpid())",
       ] + members, output: .append(logFile(id)), errors: .append(logFile(id)))
     adopt(process, id)
-    return process
   }
 }
 

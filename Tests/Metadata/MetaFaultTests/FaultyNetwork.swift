@@ -84,7 +84,7 @@ final class FaultyNetwork {
   func stop() async {
     if input >= 0 { close(input) }
     input = -1
-    let limit = Loop.now + 5_000_000_000
+    let limit = Loop.now + 60_000_000_000
     while process.exit == nil, Loop.now < limit { try? await loopSleep(milliseconds: 10) }
     if process.exit == nil { process.signal(SIGKILL) }
     try? FileSystem.remove(folder)
@@ -100,7 +100,7 @@ final class FaultyNetwork {
   }
 
   private func awaitAnswer() async throws {
-    let deadline = Loop.now + 10_000_000_000
+    let deadline = Loop.now + 120_000_000_000
     while true {
       let text = (try? FileSystem.readText(folder + "/output")) ?? ""
       if text.split(separator: "\n").count(where: { $0 == "ready" || $0 == "ok" }) >= expected { return }

@@ -24,7 +24,7 @@ extension MetaFaults {
         try disks[leader]!.empty()
         // It has everything again: nothing is left that only the others have.
         let operators = group.group()
-        try await group.eventually("node \(leader) has caught up", seconds: 30) {
+        try await group.eventually("node \(leader) has caught up") {
           let membership = try await operators.membership()
           return membership.member(NodeID(rawValue: leader))?.matchIndex ?? 0 >= membership.commitIndex
         }
@@ -44,7 +44,7 @@ extension MetaFaults {
         #expect("\(error.map(String.init(describing:)) ?? "no error")".contains("disk"))
         for id in UInt64(1)...3 { #expect(group.exit(id) == nil, "node \(id) lives on") }
         for disk in disks.values { try disk.empty() }
-        try await load.progress(20, seconds: 30)
+        try await load.progress(20)
         try await load.check()
         print("all disks full: \(load.summary)")
       }

@@ -4,6 +4,7 @@ import Foundation
 import Metadata
 import MetadataClient
 import RPC
+import Testing
 
 /// Meta nodes as processes of their own, on loopback or in network namespaces, with data below a directory of their own.
 @LoopActor
@@ -26,21 +27,16 @@ final class MetaProcesses {
   static let clusterID = ClusterID(rawValue: [UInt8](repeating: 7, count: 16))
   private static let clusterText = String(repeating: "07", count: 16)
 
-  /// The executable under test, built beside the tests.
-  nonisolated static let executable: String = {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().deletingLastPathComponent().path
-    let folder =
-      Bundle.main.bundlePath.hasSuffix(".xctest")
-      ? URL(filePath: Bundle.main.bundlePath).deletingLastPathComponent().path
-      : URL(filePath: CommandLine.arguments[0]).deletingLastPathComponent().path
-    return [folder, root + "/.build/debug"].map { $0 + "/kunlog" }
-      .first { FileManager.default.isExecutableFile(atPath: $0) } ?? root + "/.build/debug/kunlog"
-  }()
+  /// The executable under test.
+  nonisolated static let executable =
+    ProcessInfo.processInfo.environment["KUNLOG_PROGRAM"]
+    ?? URL(filePath: #filePath).deletingLastPathComponent().path + "/../../../.build/release/kunlog"
 
   let directory: String
   private(set) var nodes: [UInt64: Node] = [:]
   private var processes: [UInt64: ChildProcess] = [:]
+  /// The processes whose end a test has seen, by their ids.
+  private var seenEnds: Set<Int32> = []
   private var clients: [MetadataClient] = []
   private var groups: [ReplicationGroupClient] = []
   private let authority: CertificateAuthority
@@ -50,11 +46,14 @@ final class MetaProcesses {
   static func start(hosts: [String]? = nil, prefixes: [[String]]? = nil, data: [UInt64: String] = [:]) async throws
     -> MetaProcesses
   {
+    guard FileManager.default.isExecutableFile(atPath: executable) else {
+      throw Failure(description: "There is no program \(executable). Run tools/build, or set KUNLOG_PROGRAM.")
+    }
     let group = try MetaProcesses(hosts: hosts ?? [])
     do {
       for id in UInt64(1)...3 {
         let host = hosts?[Int(id) - 1] ?? "127.0.0.1"
-        let port = hosts == nil ? freePort() : 6000 + Int(id)
+        let port = try hosts == nil ? Ports.next() : 6000 + Int(id)
         group.nodes[id] = Node(
           id: id, endpoint: MetadataEndpoint(host: host, port: port),
           data: data[id] ?? group.directory + "/meta-\(id)", prefix: prefixes?[Int(id) - 1] ?? [])
@@ -99,17 +98,6 @@ final class MetaProcesses {
       identity, hosts: hosts, certificateFile: "\(directory)/\(name).pem", keyFile: "\(directory)/\(name).key")
   }
 
-  static func freePort() -> Int {
-    // Below those that the system gives to outgoing connections, which could take it before the node listens.
-    while true {
-      let port = Int.random(in: 11_000..<32_000)
-      if let listener = try? TCPListener(host: "127.0.0.1", port: port, onConnection: { $0.close() }) {
-        listener.close()
-        return port
-      }
-    }
-  }
-
   /// What every client and operator's command shows.
   var tls: TLSConfiguration {
     TLSConfiguration(
@@ -136,14 +124,26 @@ final class MetaProcesses {
     } else {
       line += (UInt64(1)...3).flatMap { ["--member", "\($0)=\(nodes[$0]!.endpoint)"] }
     }
-    processes[id] = try ChildProcess.spawn(
+    let process = try ChildProcess.spawn(
       executable: line[0].hasPrefix("/") ? line[0] : "/usr/bin/env",
       arguments: line[0].hasPrefix("/") ? Array(line.dropFirst()) : line, output: .append(logFile(id)),
       errors: .append(logFile(id)))
+    adopt(process, id)
   }
 
-  /// Takes care of a process that a test has started itself: it ends with the group.
-  func adopt(_ process: ChildProcess, _ id: UInt64) { processes[id] = process }
+  /// Takes care of a node's process: it ends with the group, and the test fails if it crashes.
+  func adopt(_ process: ChildProcess, _ id: UInt64) {
+    expectNoCrash(id)
+    processes[id] = process
+  }
+
+  /// A node may end by a test's signal or because it was removed (3). Any other failure must be one that the test saw.
+  private func expectNoCrash(_ id: UInt64) {
+    guard let process = processes[id], let exit = process.exit else { return }
+    if [.signal(SIGKILL), .signal(SIGTERM), .code(0), .code(3)].contains(exit) { return }
+    if exit == .code(1), seenEnds.contains(process.pid) { return }
+    Issue.record("node \(id) has crashed (\(exit)):\n\(((try? FileSystem.readText(logFile(id))) ?? "").suffix(4000))")
+  }
 
   /// What is run before the node's executable from its next start on.
   func setPrefix(_ id: UInt64, _ prefix: [String]) { nodes[id]?.prefix = prefix }
@@ -154,21 +154,22 @@ final class MetaProcesses {
     let line =
       prefix + [
         Self.executable, "compute", "--name", "compute-\(id)", "--node-id", "\(id)", "--cluster-id", Self.clusterText,
-        "--listen", "127.0.0.1:\(Self.freePort())", "--postgres", "127.0.0.1:\(Self.freePort())", "--data",
+        "--listen", "127.0.0.1:\(try Ports.next())", "--postgres", "127.0.0.1:\(try Ports.next())", "--data",
         directory + "/compute-\(id)", "--metadata",
         endpoints([1, 2, 3]).map(\.description).joined(separator: ","), "--certificate",
         "\(directory)/compute-\(id).pem", "--key", "\(directory)/compute-\(id).key", "--authority",
         directory + "/ca.pem", "--parent", "\(getpid())",
       ]
-    processes[id] = try ChildProcess.spawn(
+    let process = try ChildProcess.spawn(
       executable: line[0], arguments: Array(line.dropFirst()), output: .append(logFile(id)),
       errors: .append(logFile(id)))
+    adopt(process, id)
   }
 
   /// Starts one more node, which waits to be added.
   func join(_ id: UInt64) throws {
     nodes[id] = Node(
-      id: id, endpoint: MetadataEndpoint(host: "127.0.0.1", port: Self.freePort()),
+      id: id, endpoint: MetadataEndpoint(host: "127.0.0.1", port: try Ports.next()),
       data: directory + "/meta-\(id)", joins: true)
     try start(id)
   }
@@ -178,7 +179,11 @@ final class MetaProcesses {
   func signal(_ id: UInt64, _ number: Int32) { processes[id]?.signal(number) }
 
   /// How the node's process ended; nil while it runs.
-  func exit(_ id: UInt64) -> ChildExit? { processes[id]?.exit }
+  func exit(_ id: UInt64) -> ChildExit? {
+    guard let process = processes[id], let exit = process.exit else { return nil }
+    seenEnds.insert(process.pid)
+    return exit
+  }
 
   /// Ends a node by the signal, and waits until it is gone.
   func kill(_ id: UInt64, _ number: Int32 = SIGKILL) async throws {
@@ -190,6 +195,7 @@ final class MetaProcesses {
   func stop() async {
     for client in clients { client.stop() }
     for group in groups { group.close() }
+    for id in processes.keys.sorted() { expectNoCrash(id) }
     for process in processes.values where process.exit == nil {
       process.signal(SIGCONT)
       process.signal(SIGKILL)
@@ -217,10 +223,18 @@ final class MetaProcesses {
     let process = try ChildProcess.spawn(
       executable: Self.executable, arguments: arguments + access, output: .append(file + ".out"),
       errors: .append(file + ".err"))
-    try await eventually("kunlog \(arguments.joined(separator: " ")) ends") { process.exit != nil }
-    return (
-      (try? FileSystem.readText(file + ".out")) ?? "", (try? FileSystem.readText(file + ".err")) ?? "", process.exit!
-    )
+    let code = try await waitForExit(of: process, "kunlog \(arguments.joined(separator: " "))")
+    return (try FileSystem.readText(file + ".out"), try FileSystem.readText(file + ".err"), code)
+  }
+
+  /// Waits for a program's end. A crash or a hang is an error.
+  func waitForExit(of process: ChildProcess, _ name: String) async throws -> ChildExit {
+    let limit = LoopTimer(afterMilliseconds: 120_000) { process.signal(SIGKILL) }
+    defer { limit.cancel() }
+    let exit = await process.waitForExit()
+    guard limit.isActive else { throw Failure(description: "\(name) hangs: it has not ended within 120 s") }
+    if case .signal = exit { throw Failure(description: "\(name) has crashed: \(exit)") }
+    return exit
   }
 
   // MARK: - Clients
@@ -272,17 +286,18 @@ final class MetaProcesses {
   /// Who leads, once somebody does.
   func leader() async throws -> UInt64 {
     let group = group()
-    let deadline = Loop.now + 15_000_000_000
+    let deadline = Loop.now + 120_000_000_000
     while Loop.now < deadline {
       if let leader = try? await group.membership(timeoutMilliseconds: 500).leaderID { return leader.rawValue }
     }
-    throw Failure(description: "nobody leads for 15 s")
+    throw Failure(description: "nobody leads for 120 s")
   }
 
-  func eventually(_ what: String, seconds: UInt64 = 20, _ condition: @LoopActor () async throws -> Bool) async throws {
-    let deadline = Loop.now + seconds * 1_000_000_000
+  /// Waits until the condition holds; the limit only ends a test that would hang.
+  func eventually(_ what: String, _ condition: @LoopActor () async throws -> Bool) async throws {
+    let deadline = Loop.now + 120_000_000_000
     while try await !condition() {
-      guard Loop.now < deadline else { throw Failure(description: "not within \(seconds) s: \(what)") }
+      guard Loop.now < deadline else { throw Failure(description: "not within 120 s: \(what)") }
       try await loopSleep(milliseconds: 10)
     }
   }

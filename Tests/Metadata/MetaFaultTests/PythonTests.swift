@@ -34,7 +34,7 @@ extension MetaFaults {
           }
         }
         func arrive(_ when: String) async throws {
-          try await group.eventually("all \(tables) routes are seen \(when)", seconds: 40) {
+          try await group.eventually("all \(tables) routes are seen \(when)") {
             try python.routes().count >= tables
           }
         }
@@ -153,7 +153,7 @@ private final class PythonExample {
     let child = try ChildProcess.spawn(
       executable: python, arguments: self.arguments(name, arguments, endpoints.map(\.description)),
       output: .pipe { text += $0 }, errors: .append(errors))
-    guard await child.waitForExit() == .code(0) else {
+    guard try await group.waitForExit(of: child, name) == .code(0) else {
       throw MetaProcesses.Failure(description: "\(name): \((try? FileSystem.readText(errors)) ?? "")")
     }
     return String(decoding: text, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)

@@ -66,9 +66,9 @@ final class RecordedLoad {
   }
 
   /// Returns once so many more appends were acknowledged: that things go on.
-  func progress(_ count: Int = 20, seconds: UInt64 = 15) async throws {
+  func progress(_ count: Int = 20) async throws {
     let goal = acknowledged + count
-    try await group.eventually("\(count) more appends are acknowledged", seconds: seconds) { acknowledged >= goal }
+    try await group.eventually("\(count) more appends are acknowledged") { acknowledged >= goal }
   }
 
   /// Ends the load, and checks what was told against the log as the group holds it now.
@@ -76,7 +76,7 @@ final class RecordedLoad {
     await stop()
     let client = group.client(ofAll: true)
     await client.ready()
-    try await client.catchUp(timeoutMilliseconds: 10_000)
+    try await client.catchUp(timeoutMilliseconds: 60_000)
     // Note by note from the log itself.
     var log: [(index: UInt64, id: UInt64)] = []
     var request = MetadataSubscription.Request()

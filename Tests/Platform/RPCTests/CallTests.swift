@@ -157,9 +157,11 @@ struct CallTests {
         $0.payloadBytes = 10_000
       })
     #expect(try await reader.next()?.text == "0")
+    while fixture.service.counted <= 5 { try await loopSleep(milliseconds: 1) }
+    // Time in which the server would go on, if nothing held it back.
     try await loopSleep(milliseconds: 50)
     let counted = fixture.service.counted
-    #expect(counted > 5 && counted < 25)
+    #expect(counted < 25)
     let answer = try await fixture.channel.unary(Echo.unary, .with { $0.text = "on" }, timeoutMilliseconds: 5000)
     #expect(answer.text == "on")
     var last = ""

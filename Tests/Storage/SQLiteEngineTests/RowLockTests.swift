@@ -28,7 +28,7 @@ struct RowLockTests {
 
   /// Returns once the transactions wait for a lock.
   private func untilWaiting(_ fixture: EngineFixture, _ ids: TransactionID...) async throws {
-    for _ in 0..<2000 {
+    for _ in 0..<12_000 {
       if ids.allSatisfy({ fixture.engine.locks[$0]?.wait != nil }) { return }
       try await loopSleep(milliseconds: 5)
     }

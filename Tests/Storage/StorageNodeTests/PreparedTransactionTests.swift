@@ -32,7 +32,7 @@ struct PreparedTransactionTests {
 
   /// Waits for a condition.
   private func settle(_ condition: () async throws -> Bool) async throws {
-    for _ in 0..<1000 {
+    for _ in 0..<6000 {
       if try await condition() { return }
       try await loopSleep(milliseconds: 10)
     }

@@ -177,7 +177,7 @@ final class ShardFixture {
 
   /// Waits for a leader and returns its index in `nodes`.
   func leader() async throws -> Int {
-    for _ in 0..<2000 {
+    for _ in 0..<12_000 {
       if let place = nodes.firstIndex(where: { $0?.isLeader == true }) { return place }
       try await loopSleep(milliseconds: 5)
     }

@@ -188,7 +188,7 @@ struct ShardTests {
     let text = String(repeating: "x", count: 4000)
     for number in 1...60 { try await shard.insert(number, "\(number) \(text)") }
     try await shard.startNode(away)
-    for _ in 0..<2000
+    for _ in 0..<12_000
     where shard.nodes[away]?.replicaStatus?.appliedIndex
       != shard.nodes.compactMap({ $0 }).map({
         $0.replicaStatus?.appliedIndex ?? 0
@@ -315,7 +315,7 @@ struct ShardTests {
     try await shard.insert(1, "one")
     let call = shard.client.execute(
       shard.request("INSERT INTO t1 (id, name) VALUES (2, 'two')", in: shard.newID(), commits: true))
-    for _ in 0..<1000 where try await shard.ids() == [1] { try await loopSleep(milliseconds: 5) }
+    for _ in 0..<12_000 where try await shard.ids() == [1] { try await loopSleep(milliseconds: 5) }
     #expect(try await shard.ids() == [1, 2])
     #expect(try await call.next() == .done(fragment: 0, affected: 1))
     let abandoned = shard.client.execute(

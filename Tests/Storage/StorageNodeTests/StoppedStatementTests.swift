@@ -21,7 +21,8 @@ import Testing
     waiting.savepoints = [1]
     let call = shard.client.execute(waiting)
     let stopped = Task { @LoopActor in _ = try await call.next() }
-    try await loopSleep(milliseconds: 100)
+    let engine = try #require(shard.nodes[try await shard.leader()]).engine
+    while engine.locks.values.allSatisfy({ $0.wait == nil }) { try await loopSleep(milliseconds: 2) }
     call.cancel()
     await #expect(throws: ShardFailure.cancelled) { try await stopped.value }
     var back = shard.request("", in: id, continues: true)

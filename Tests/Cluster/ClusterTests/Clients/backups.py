@@ -7,13 +7,13 @@ import os
 import pathlib
 import shutil
 import sys
-import time
 
-from operating import TOTAL, Writers, connect, eventually, run
+from operating import TOTAL, Writers, allow_end, connect, eventually, is_transient, run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 folder = pathlib.Path(data, "backups")
 HERE, CLUSTER = ("--folder", folder), ("--data", data)
+# Ports.swift keeps these free for a second cluster.
 PORTS = ("--postgres-port", port + 20, "--node-port", port + 30)
 os.environ["PGPASSWORD"] = "abc"
 
@@ -30,6 +30,8 @@ def restored(*options):
         run(kunlog, "backup", "create", *HERE, "--data", place, status=1, says="another cluster")
     finally:
         run(kunlog, "quickstart", "stop", "--data", place)
+    events = pathlib.Path(place, "log/supervisor.log").read_text()
+    assert " ended (" not in events, events
     shutil.rmtree(place)
 
 
@@ -46,7 +48,8 @@ def mistake():
     db.execute("create table later1 partition of later for values from (0) to (1000000); insert into later default values")
     writers.go_on()
     moment = datetime.datetime.now(datetime.UTC)
-    time.sleep(1)
+    writers.go_on()
+    assert all(is_transient(state) for _, state, _ in writers.errors), writers.errors
     db.execute("drop table ledger")
     writers.stop()
     when = ("--time", moment.strftime("%Y-%m-%dT%H:%M:%S.%fZ"))
@@ -114,6 +117,7 @@ def lost_quorum():
     run(kunlog, "quickstart", "stop", *CLUSTER)
     for name in ("storage-1-2", "storage-1-3"):
         shutil.rmtree(f"{data}/{name}")
+        allow_end(data, name, "exited with 1")
     run(kunlog, "quickstart", "--detach", *CLUSTER)
     run(kunlog, "cluster", "status", *CLUSTER, status=3, says="Shard 1 has no leader")
     run(kunlog, "quickstart", "stop", *CLUSTER)

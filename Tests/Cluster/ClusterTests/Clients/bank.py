@@ -2,22 +2,20 @@
 
 Each client moves money between two accounts and writes a line into a ledger, in one transaction. What holds, and is checked:
 the total is the same in every consistent read and at the end; every acknowledged transfer is in the ledger, none that was
-refused is; each account's balance is what the ledger makes of it; nothing is in doubt five seconds after the last kill.
+refused is; each account's balance is what the ledger makes of it; nothing stays in doubt after the last kill.
 
-Usage: bank.py --kunlog PROGRAM --data DIR --port PORT [--seconds 20] [--kill-every 5] [--connections 16] [--seed 1]
+Usage: bank.py --kunlog PROGRAM --data DIR --port PORT [--kills 5] [--connections 16] [--seed 1]
 Prints one JSON line; exit status 1 where something does not hold.
 """
 import argparse
 import asyncio
 import json
-import os
 import random
-import signal
-import subprocess
 import sys
 import time
 
 import asyncpg
+from operating import eventually, is_transient, kill, processes, run, wait_until_all_run
 
 ACCOUNTS = 200
 START = 1000
@@ -46,7 +44,8 @@ class Bank:
     def __init__(self, options):
         self.options = options
         self.random = random.Random(options.seed)
-        self.deadline = 0.0
+        self.victims = random.Random(options.seed)
+        self.is_over = False
         self.acknowledged, self.refused, self.unknown = set(), set(), set()
         self.reads = 0
         self.violations = []
@@ -69,7 +68,7 @@ class Bank:
         """One connection after another, transfer after transfer."""
         connection, count = None, 0
         draw = random.Random(self.options.seed * 1000 + number)
-        while time.monotonic() < self.deadline:
+        while not self.is_over:
             count += 1
             name = f"{number}-{count}"
             source, target = draw.sample(range(1, ACCOUNTS + 1), 2)
@@ -93,6 +92,7 @@ class Bank:
                 self.acknowledged.add(name)
                 self.longest = max(self.longest, time.monotonic() - began)
             except asyncpg.PostgresError as error:
+                self.expect_transient(error)
                 if error.sqlstate in REFUSED or not asked_commit:
                     self.refused.add(name)
                 else:
@@ -107,6 +107,11 @@ class Bank:
         if connection is not None:
             await self.give_up(connection)
 
+    def expect_transient(self, error):
+        state = getattr(error, "sqlstate", None)
+        if state not in REFUSED and not is_transient(state):
+            self.violations.append(f"no kill explains {state}: {error}")
+
     @staticmethod
     async def give_up(connection):
         if connection is None:
@@ -119,7 +124,7 @@ class Bank:
     async def reader(self):
         """Consistent reads: the total is constant, whatever is under way."""
         connection = None
-        while time.monotonic() < self.deadline:
+        while not self.is_over:
             try:
                 if connection is None or connection.is_closed():
                     connection = await self.connect(self.random.randrange(3))
@@ -128,42 +133,36 @@ class Bank:
                 self.reads += 1
                 if total != ACCOUNTS * START:
                     self.violations.append(f"a consistent read saw {total} in all, not {ACCOUNTS * START}")
-            except (asyncpg.PostgresError, OSError, asyncio.TimeoutError, asyncpg.InterfaceError):
+            except (asyncpg.PostgresError, OSError, asyncio.TimeoutError, asyncpg.InterfaceError) as error:
+                self.expect_transient(error)
                 await self.give_up(connection)
                 connection = None
             await asyncio.sleep(0.02)
         await self.give_up(connection)
 
-    async def killer(self):
-        """kill -9 of a random process, again and again."""
-        if self.options.kill_every <= 0:
-            return
-        while time.monotonic() + self.options.kill_every < self.deadline:
-            await asyncio.sleep(self.options.kill_every)
-            victims = [p for p in self.processes() if p.get("pid") and p["state"] == "running"]
-            if not victims:
-                continue
-            victim = self.random.choice(victims)
-            os.kill(victim["pid"], signal.SIGKILL)
-            self.kills.append(victim["name"])
+    def go_on(self):
+        transfers, reads = len(self.acknowledged), self.reads
+        eventually("transfers and reads go on", lambda: len(self.acknowledged) > transfers + 200 and self.reads > reads + 5)
 
-    def processes(self):
-        text = subprocess.run(
-            [self.options.kunlog, "quickstart", "status", "--data", self.options.data, "--json"], check=True,
-            capture_output=True, text=True).stdout
-        return json.loads(text)["processes"]
+    def killer(self):
+        """kill -9 of a random process, whenever the clients have got over the last one."""
+        try:
+            for _ in range(self.options.kills):
+                self.go_on()
+                names = [p["name"] for p in processes(self.options.kunlog, self.options.data) if p["state"] == "running"]
+                self.kills.append(self.victims.choice(names))
+                kill(self.options.kunlog, self.options.data, self.kills[-1])
+            self.go_on()
+        finally:
+            self.is_over = True
 
     def in_doubt(self):
-        text = subprocess.run(
-            [self.options.kunlog, "txn", "list", "--data", self.options.data, "--json"], check=True,
-            capture_output=True, text=True).stdout
+        text = run(self.options.kunlog, "txn", "list", "--data", self.options.data, "--json")
         return [t for t in json.loads(text)["transactions"] if t["state"] in ("prepared", "in doubt")]
 
     async def check(self):
-        await asyncio.sleep(5)
-        doubt = self.in_doubt()
-        if doubt:
-            self.violations.append(f"in doubt 5 s after the end: {doubt}")
+        wait_until_all_run(self.options.kunlog, self.options.data)
+        eventually("nothing is in doubt", lambda: not self.in_doubt())
         connection = await self.connect(0)
         rows = {r["id"]: r for r in await connection.fetch("SELECT * FROM ledger")}
         accounts = {r["id"]: r["balance"] for r in await connection.fetch("SELECT * FROM account")}
@@ -186,9 +185,9 @@ class Bank:
 
     async def run(self):
         await self.setup()
-        self.deadline = time.monotonic() + self.options.seconds
         await asyncio.gather(
-            self.killer(), self.reader(), *(self.client(number) for number in range(self.options.connections)))
+            asyncio.to_thread(self.killer), self.reader(),
+            *(self.client(number) for number in range(self.options.connections)))
         await self.check()
         print(json.dumps({
             "acknowledged": len(self.acknowledged), "refused": len(self.refused), "unknown": len(self.unknown),
@@ -202,8 +201,7 @@ def main():
     parser.add_argument("--kunlog", required=True)
     parser.add_argument("--data", required=True)
     parser.add_argument("--port", type=int, required=True)
-    parser.add_argument("--seconds", type=float, default=20)
-    parser.add_argument("--kill-every", type=float, default=5)
+    parser.add_argument("--kills", type=int, default=5)
     parser.add_argument("--connections", type=int, default=16)
     parser.add_argument("--seed", type=int, default=1)
     sys.exit(0 if asyncio.run(Bank(parser.parse_args()).run()) else 1)

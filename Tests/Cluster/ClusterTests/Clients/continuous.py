@@ -1,13 +1,11 @@
 """Continuous views beside their queries, with writers, a move and kills: continuous.py KUNLOG DATA PORT [ROUNDS]"""
 import concurrent.futures
 import json
-import os
 import random
-import signal
 import sys
 
 import psycopg
-from operating import connect, eventually, refused, run
+from operating import connect, eventually, is_transient, kill, refused, run, wait_until_all_run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 ROUNDS = int(sys.argv[4]) if len(sys.argv) > 4 else 16
@@ -29,13 +27,15 @@ sessions: dict[int, psycopg.Connection] = {}
 
 
 def attempt(number, sql):
-    """The rows; None after an error."""
+    """The rows; None after an error that a kill, a conflict or the statement itself explains."""
     try:
         if number not in sessions or sessions[number].closed:
             sessions[number] = connect(port + number % 3)
         cursor = sessions[number].execute(sql)
         return sorted(cursor, key=str) if cursor.description else []
-    except psycopg.Error:
+    except psycopg.Error as error:
+        if not is_transient(error.sqlstate) and not (error.sqlstate in ("22012", "23505") and sql.startswith("update")):
+            raise
         return None
 
 
@@ -45,15 +45,17 @@ def write(number, seed):
         attempt(number, chance.choice(WRITES).format(chance.randrange(300), chance.randrange(30), chance.randrange(100)))
 
 
-def kill(is_wanted):
-    nodes = json.loads(run(kunlog, "cluster", "status", "--data", data, "--json"))["nodes"]
-    name = next(node["name"] for node in nodes if is_wanted(node))
-    processes = json.loads(run(kunlog, "quickstart", "status", "--data", data, "--json"))["processes"]
-    os.kill(next(process["pid"] for process in processes if process["name"] == name), signal.SIGKILL)
+def kill_node(is_wanted):
+    def find():
+        nodes = json.loads(run(kunlog, "cluster", "status", "--data", data, "--json"))["nodes"]
+        return next((node["name"] for node in nodes if is_wanted(node)), None)
+
+    kill(kunlog, data, eventually("there is a node to kill", find))
 
 
 def rows(sql):
-    return eventually(sql, lambda: attempt(0, sql))
+    """The first answer counts, also an empty one."""
+    return eventually(sql, lambda: None if (found := attempt(0, sql)) is None else [found])[0]
 
 
 db = connect(port)
@@ -73,11 +75,14 @@ with concurrent.futures.ThreadPoolExecutor() as pool:
             assert rows("select max(full_refreshes) from kunlog.continuous_views") <= [(2,)], "only changed parts are computed"
             move = pool.submit(run, kunlog, "table", "move", "sale1", "--to", 2, "--data", data)
         elif turn == ROUNDS // 2:
-            kill(lambda node: node.get("shard") == 2 and "leader" in node.values())
+            kill_node(lambda node: node.get("shard") == 2 and "leader" in node.values())
         elif turn == ROUNDS * 3 // 4:
-            kill(lambda node: (node["id"],) in rows("select node from kunlog.continuous_views"))
-        concurrent.futures.wait(writers)
-        rows(f"select 'no lag' from kunlog.continuous_views where lag_milliseconds = 0 having count(*) = {len(VIEWS)}")
+            wait_until_all_run(kunlog, data)
+            kill_node(lambda node: (node["id"],) in rows("select node from kunlog.continuous_views"))
+        for writer in writers:
+            writer.result()
+        current = "select count(*) from kunlog.continuous_views where lag_milliseconds = 0"
+        eventually("no view lags", lambda sql=current: rows(sql) == [(len(VIEWS),)])
         for view, query in VIEWS.items():
             assert rows(f"table {view}") == rows(query), (turn, view)
 move.result()

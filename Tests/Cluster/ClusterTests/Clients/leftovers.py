@@ -67,9 +67,15 @@ def main():
             elif float(value[1]) > 0:
                 problems.append(f"{name}: {gauge} is {value[1]}")
         folder = os.path.join(data, name, "tablets", "tablets")
-        files = sorted(file for file in os.listdir(folder) if file.endswith(".sqlite"))
-        shards.setdefault(str(process["shard"]), []).append(
-            (name, {file: digest(os.path.join(folder, file)) for file in files}))
+        tablets = {}
+        for file in sorted(file for file in os.listdir(folder) if file.endswith(".sqlite")):
+            try:
+                tablets[file] = digest(os.path.join(folder, file))
+            except (FileNotFoundError, sqlite3.DatabaseError) as error:
+                # The node has changed the file while it was copied.
+                tablets[file] = None
+                problems.append(f"the rows of {file} at {name} cannot be read: {error}")
+        shards.setdefault(str(process["shard"]), []).append((name, tablets))
     for shard, replicas in sorted(shards.items()):
         first, tablets = replicas[0]
         for name, others in replicas[1:]:

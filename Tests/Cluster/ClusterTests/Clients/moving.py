@@ -19,6 +19,7 @@ import sys
 import time
 
 import asyncpg
+from operating import is_transient
 
 TABLES = """
 CREATE TABLE moving (id text PRIMARY KEY, client int NOT NULL, n int NOT NULL, pad text) WITH (shard = 1);
@@ -86,9 +87,9 @@ class Load:
         await connection.close()
 
     def failed(self, what, error):
-        """Whether the statement certainly left nothing; with kills, errors are part of the game."""
+        """Whether the statement certainly left nothing; only the errors that a kill explains are allowed."""
         state = getattr(error, "sqlstate", None) or type(error).__name__
-        if not self.options.kills:
+        if not self.options.kills or not is_transient(getattr(error, "sqlstate", None)):
             self.errors.append(f"{what}: {state} {error}")
         return state in ("40001", "40P01", "25P02")
 

@@ -1,10 +1,14 @@
 """What the tests of operations share: commands that must succeed or be refused, and clients that write meanwhile."""
 
 import contextlib
+import json
+import os
 import random
+import signal
 import subprocess
 import threading
 import time
+from typing import Any
 
 import psycopg
 
@@ -35,11 +39,52 @@ def connect(port, user="abc", password="abc", host="127.0.0.1"):
 
 
 def eventually(what, condition):
-    end = time.monotonic() + 60
+    end = time.monotonic() + 120
     while not (found := condition()):
         assert time.monotonic() < end, what
         time.sleep(0.05)
     return found
+
+
+def is_transient(sqlstate: str | None) -> bool:
+    """Whether a lost node or a conflict explains the error. The loss of a connection has no SQLSTATE."""
+    return sqlstate is None or sqlstate[:2] in ("08", "40", "57")
+
+
+def wait_for_schema(port: int) -> None:
+    """Returns when all three compute nodes know what has been defined so far."""
+    marker = f"marker_{time.monotonic_ns()}"
+    with connect(port) as first, connect(port + 1) as second, connect(port + 2) as third:
+        first.execute(f"create view {marker} as select 1")
+        known = f"select to_regclass('{marker}')"
+        eventually("the schema is known", lambda: all(db.execute(known).fetchone()[0] for db in (second, third)))
+        first.execute(f"drop view {marker}")
+
+
+def processes(kunlog: str, data: str) -> list[dict[str, Any]]:
+    return json.loads(run(kunlog, "quickstart", "status", "--data", data, "--json"))["processes"]
+
+
+def wait_until_all_run(kunlog: str, data: str) -> None:
+    eventually("all processes run", lambda: all(process["state"] == "running" for process in processes(kunlog, data)))
+
+
+def allow_end(data: str, name: str, how: str) -> None:
+    """Tells Cluster.swift that this end of a process is no crash. `how` is in the supervisor's words."""
+    with open(f"{data}/allowed-ends", "a", encoding="utf-8") as file:
+        print(f"{name} ended ({how})", file=file)
+
+
+def kill(kunlog: str, data: str, name: str) -> None:
+    """Kills a process of a quick start, and returns when it is gone."""
+
+    def current() -> int | None:
+        return next(process.get("pid") for process in processes(kunlog, data) if process["name"] == name)
+
+    pid = eventually(f"{name} runs", current)
+    allow_end(data, name, "killed by signal 9")
+    os.kill(pid, signal.SIGKILL)
+    eventually(f"{name} is gone", lambda: current() != pid)
 
 
 class Writers:

@@ -3,16 +3,13 @@
 import collections
 import concurrent.futures
 import itertools
-import json
-import os
 import pathlib
 import random
-import signal
 import sys
 import threading
 
 import psycopg
-from operating import connect, eventually, run
+from operating import connect, eventually, is_transient, kill, processes, run, wait_for_schema, wait_until_all_run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 tickets, is_over = itertools.count(), threading.Event()
@@ -56,7 +53,7 @@ def client(number):
         except psycopg.Error as error:
             state = error.sqlstate or "lost"
             errors[state] += 1
-            assert state in ("lost", "P0002") or state[:2] in ("08", "40", "57"), error
+            assert state == "P0002" or is_transient(error.sqlstate), error
         if sql.startswith("call p"):
             outcomes[ticket] = state
 
@@ -66,31 +63,23 @@ def go_on():
     eventually("transactions succeed", lambda: any(one.done() for one in clients) or list(outcomes.values()).count("done") > goal)
 
 
-def processes():
-    found = json.loads(run(kunlog, "quickstart", "status", "--data", data, "--json"))["processes"]
-    return all(process["state"] == "running" for process in found) and found
-
-
 connect(port).execute(pathlib.Path(__file__).with_suffix(".sql").read_text())
-for node in (1, 2):
-    eventually("the schema is known", lambda at=port + node: connect(at).execute("select to_regclass('history')").fetchone()[0])
+wait_for_schema(port)
 with concurrent.futures.ThreadPoolExecutor(6) as pool:
     clients = [pool.submit(client, number) for number in range(6)]
     try:
         for turn in range(int(sys.argv[4]) if len(sys.argv) > 4 else 4):
             go_on()
-            victims = [
-                process
-                for process in eventually("all run", processes)
-                if process["name"].startswith(("storage", "compute", "storage", "meta")[turn % 4])
-            ]
-            os.kill(victims[turn // 2 % len(victims)]["pid"], signal.SIGKILL)
+            wait_until_all_run(kunlog, data)
+            role = ("storage", "compute", "storage", "meta")[turn % 4]
+            victims = [process["name"] for process in processes(kunlog, data) if process["role"] == role]
+            kill(kunlog, data, victims[turn // 2 % len(victims)])
         go_on()
     finally:
         is_over.set()
 for one in clients:
     one.result()
-eventually("all run", processes)
+wait_until_all_run(kunlog, data)
 eventually("nothing is in doubt", lambda: run(kunlog, "txn", "list", "--data", data) == "no transactions\n")
 checker = connect(port)
 for pair in EQUAL:

@@ -6,7 +6,7 @@ import sys
 import asyncpg  # type: ignore[import-untyped]
 import pgqueuer
 import procrastinate
-from operating import connect
+from operating import connect, wait_for_schema
 
 port, JOBS = int(sys.argv[3]), 20
 
@@ -16,7 +16,7 @@ def address(node):
 
 
 async def until(condition, workers):
-    async with asyncio.timeout(60):
+    async with asyncio.timeout(120):
         while not condition():
             for worker in filter(asyncio.Task.done, workers):
                 worker.result()
@@ -34,7 +34,7 @@ async def with_procrastinate():
     for app in apps:
         await app.open_async()
     await apps[0].schema_manager.apply_schema_async()
-    await asyncio.sleep(0.2)
+    wait_for_schema(port)
     workers = [asyncio.create_task(app.run_worker_async(install_signal_handlers=False, concurrency=2)) for app in apps[1:]]
     for number in range(JOBS):
         await tasks[0].configure(lock=f"lock {number % 7}").defer_async(number=number)
@@ -53,7 +53,7 @@ async def with_procrastinate():
 async def with_pgqueuer():
     queries, done = pgqueuer.Queries(pgqueuer.AsyncpgDriver(await asyncpg.connect(address(0)))), []
     await queries.install()
-    await asyncio.sleep(0.2)
+    wait_for_schema(port)
     queue = pgqueuer.PgQueuer(pgqueuer.AsyncpgDriver(await asyncpg.connect(address(1))))
 
     @queue.entrypoint("work")

@@ -13,8 +13,6 @@ kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 HOSTS, PORTS = "127.0.0.1,127.0.0.1,127.0.0.1", f"{port},{port + 1},{port + 2}"
 UPGRADE = (kunlog, "cluster", "upgrade", "--data", data)
 os.environ["PGPASSWORD"] = "abc"
-# Swift's tests start programs with signals blocked, and pgbench ends by SIGALRM.
-signal.pthread_sigmask(signal.SIG_SETMASK, [])
 
 
 def pgbench():

@@ -16,14 +16,14 @@ def value(db, sql, *values):
     return db.execute(sql, values or None).fetchone()[0]
 
 
-holder.execute("create table watched (id int primary key, n int); insert into watched values (1, 0)")
+holder.execute("create table observed (id int primary key, n int); insert into observed values (1, 0)")
 holder.execute("create user guest password 'hidden'")
 pids = [db.info.backend_pid for db in (holder, waiter)]
 guest = connect(port, "guest", "hidden")
 waiter.execute("set lock_timeout = 20000")
-holder.execute("begin; update watched set n = 1")
+holder.execute("begin; update observed set n = 1")
 with concurrent.futures.ThreadPoolExecutor() as pool:
-    waiting = pool.submit(refused, waiter, "update watched set n = 2")
+    waiting = pool.submit(refused, waiter, "update observed set n = 2")
     eventually("the wait is seen", lambda: value(watcher, "select pg_blocking_pids(%s)", pids[1]) == pids[:1])
     assert [value(watcher, "select state from pg_stat_activity where pid = %s", pid) for pid in pids] == [
         "idle in transaction",
@@ -31,7 +31,7 @@ with concurrent.futures.ThreadPoolExecutor() as pool:
     ]
     listed = json.loads(run(kunlog, "txn", "list", "--json", "--data", data))["transactions"]
     assert any(one["waits_for"] and one["waits_for"] == one["waitsFor"] for one in listed), listed
-    run(kunlog, "top", "--count", 1, "--data", data, says="update watched set n = 2")
+    run(kunlog, "top", "--count", 1, "--data", data, says="update observed set n = 2")
     assert value(guest, "select count(*) from pg_stat_activity where query like 'update%'") == 0
     assert refused(guest, f"select pg_cancel_backend({pids[1]})") == "42501"
     watcher.execute("grant pg_monitor, pg_signal_backend to guest")
@@ -39,18 +39,18 @@ with concurrent.futures.ThreadPoolExecutor() as pool:
     assert refused(guest, f"select pg_cancel_backend({pids[1]})") == "42501", "that is a superuser's session"
     assert value(watcher, "select pg_cancel_backend(%s)", pids[1]) and waiting.result() == "57014"
 assert value(watcher, "select pg_terminate_backend(%s)", pids[0])
-assert value(waiter, "update watched set n = n + 5 returning n") == 5
+assert value(waiter, "update observed set n = n + 5 returning n") == 5
 
 COUNTS = "select xact_commit, xact_rollback, tup_updated, numbackends from pg_stat_database where datname = 'postgres'"
 before = watcher.execute(COUNTS).fetchone()
-for sql in ("begin", "update watched set n = 6", "commit", "begin", "rollback", "select 1 / (n - 6) from watched"):
+for sql in ("begin", "update observed set n = 6", "commit", "begin", "rollback", "select 1 / (n - 6) from observed"):
     refused(waiter, sql)
 after = watcher.execute(COUNTS).fetchone()
 assert [new - old for old, new in zip(before, after)][:3] == [2, 2, 1] and after[3] == 3, (before, after)
 
 for key, db in enumerate((waiter, watcher, watcher)):
-    db.execute(f"select n from watched where id = {key}")
-assert value(waiter, "select calls from pg_stat_statements where query like 'select n from watched%'") == 3
+    db.execute(f"select n from observed where id = {key}")
+assert value(waiter, "select calls from pg_stat_statements where query like 'select n from observed%'") == 3
 assert value(waiter, "select count(*) from pg_stat_statements where query like 'create%hidden%'") == 0
 waiter.execute("set log_min_duration_statement = 50; select pg_sleep(0.06), 'slow one'")
 eventually(

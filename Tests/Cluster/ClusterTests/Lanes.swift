@@ -1,0 +1,53 @@
+import Foundation
+import Testing
+
+/// The tests of a lane run one after another, beside those of the other lane. Add a suite to the lane that ends first.
+@Suite(.serialized, Lane())
+enum FirstLane {}
+
+@Suite(.serialized, Lane())
+enum SecondLane {}
+
+/// Gives tests a thread of their own, and a shared cluster that is stopped after the last of them.
+struct Lane: SuiteTrait, TestTrait, TestScoping {
+  /// Only the lane's thread uses it.
+  fileprivate final class State: @unchecked Sendable {
+    var cluster: Cluster?
+  }
+
+  /// The tests block their thread, and Swift's pool has only one for each core.
+  private final class Executor: TaskExecutor {
+    private let queue = DispatchQueue(label: "lane")
+
+    func enqueue(_ job: UnownedJob) { queue.async { job.runSynchronously(on: self.asUnownedTaskExecutor()) } }
+  }
+
+  @TaskLocal fileprivate static var state: State?
+
+  func provideScope(
+    for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void
+  ) async throws {
+    let state = State()
+    try await withTaskExecutorPreference(Executor()) {
+      defer { state.cluster = nil }
+      try await Self.$state.withValue(state) { try await function() }
+    }
+  }
+}
+
+extension Cluster {
+  /// The lane's cluster for tests that kill, stop and reconfigure nothing. Each test needs table names of its own.
+  static func shared() throws -> Cluster {
+    let state = try #require(Lane.state, "only the tests of a lane share a cluster")
+    let cluster = try state.cluster ?? Cluster()
+    state.cluster = cluster
+    return cluster
+  }
+}
+
+extension Trait where Self == ConditionTrait {
+  /// For a test for which the usual run has no time.
+  static var long: Self {
+    .enabled(if: ProcessInfo.processInfo.environment["KUNLOG_LONG_TESTS"] != nil, "only with tools/test --long")
+  }
+}
