@@ -10,14 +10,24 @@ extension FirstLane {
 }
 
 extension SecondLane {
-  /// Scripts that do what applications do. Each says in its first line what it shows.
+  /// Scripts that do what users do. Each says in its first line what it shows.
   @Suite
-  struct ApplicationTests {
+  struct UsageTests {
     @Test("Scripts on a shared quick start", arguments: ["watching", "queues", "dumps"])
     func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
 
     @Test("Scripts that kill processes of a quick start", arguments: ["orders", "continuous"])
     func killing(_ name: String) throws { try Cluster().run(script: name) }
+
+    @Test("Commands say what has happened, and advise what works")
+    func advice() throws { try Cluster().run(script: "advice") }
+
+    @Test("The tutorial's commands do what it says")
+    func tutorial() throws {
+      let ports = try Ports.free()
+      defer { withExtendedLifetime(ports) {} }
+      try Program.script("tutorial", Program.kunlog, "\(ports.postgres)", "\(ports.node)")
+    }
   }
 }
 

@@ -4,17 +4,19 @@ import shutil
 import subprocess
 import sys
 
-from operating import connect, eventually, run
+from operating import allow_end, connect, eventually, run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 CLUSTER = ("--data", data)
 
 
 def output(*words: str) -> str:
-    """What a command prints on both streams, however it ends."""
-    return subprocess.run(
+    """What a command prints on both streams, whatever its exit status. It must not crash."""
+    done = subprocess.run(
         [kunlog, *words, *CLUSTER], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=200, check=False
-    ).stdout
+    )
+    assert done.returncode >= 0, done
+    return done.stdout
 
 
 def execute(*statements: str) -> None:
@@ -77,6 +79,7 @@ def lost_majority() -> None:
     run(kunlog, "quickstart", "stop", *CLUSTER)
     for name in ("storage-1-2", "storage-1-3"):
         shutil.rmtree(f"{data}/{name}")
+        allow_end(data, name, "exited with 1")
     run(kunlog, "quickstart", "--detach", *CLUSTER)
     eventually("a lost replica is marked", lambda: "storage-1-2 has failed" in output("cluster", "status"))
     text = run(kunlog, "cluster", "status", *CLUSTER, status=3, says="stop storage-1-1 and run: kunlog storage recover")

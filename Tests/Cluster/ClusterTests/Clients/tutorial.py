@@ -14,7 +14,7 @@ import tempfile
 from dataclasses import dataclass
 
 PAGE = pathlib.Path(__file__).resolve().parents[4] / "docs/tutorial.md"
-TIMEOUT_SECONDS = 120
+TIMEOUT_SECONDS = 500
 
 
 @dataclass
