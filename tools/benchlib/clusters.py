@@ -220,5 +220,5 @@ def find_kunlog(given, root):
     path = given or os.path.join(root, ".build", "release", "kunlog")
     if not os.access(path, os.X_OK):
         raise Failure(
-            f"{path} is missing: swift build -c release --static-swift-stdlib --product kunlog, or name one with --kunlog")
+            f"{path} is missing: run tools/build, or name one with --kunlog")
     return path

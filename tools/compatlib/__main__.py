@@ -1,13 +1,12 @@
 """Compares Kunlog's answers with PostgreSQL 15's: rows, types, tags, SQLSTATEs.
 
-  tools/compat                      the project's SQL files, then generated statements, in each layout of Kunlog's tables
-  tools/compat types joins          only these files
+  tools/compat                      generated statements, in each layout of Kunlog's tables
+  tools/compat --generated 5000 --seed 7
   tools/compat --files DIR [NAME…]  the SQL files of a folder, such as PostgreSQL's own regression tests
-  tools/compat --generated 5000 --seed 7 --no-files
-  tools/compat --mysql [NAME…]      through MySQL's protocol, with MariaDB 10.11: the files of mysql_cases
+  tools/compat --mysql              a dump of MariaDB 10.11, to Kunlog and back
 
-It starts a quick start of Kunlog (or uses one: --port) and a scratch PostgreSQL, and ends them. Known differences stand in
-known.toml beside the SQL files; the exit status is 1 where another one is found, or where one of them has gone.
+It starts a quick start of Kunlog (or uses one: --port) and a scratch PostgreSQL, and ends them. The exit status is 1 if a
+difference is found. The project's own SQL files have their answers in them, and tools/test-sql runs those.
 """
 
 import argparse
@@ -28,12 +27,10 @@ from benchlib.sharded import quick_start
 from . import mysql
 from .comparison import KINDS, failure
 from .connection import Connection, Lost
-from .known import KnownDifferences
 from .layouts import LAYOUTS
 from .runs import Generated, run_file
 from .sessions import Outcome, Sessions
 
-CASES = Path(__file__).parent / "cases"
 # What is shown of a difference.
 SHOWN = 400
 
@@ -43,14 +40,13 @@ class Report:
 
     def __init__(self, path: str | None) -> None:
         self.counts: Counter[str] = Counter()
-        self.unknown = 0
         # What Kunlog has said already, where it fails: a function that is missing is missing in many statements.
         self.said: set[str] = set()
         self.file = open(path, "w", encoding="utf-8") if path else None
 
-    def add(self, place: str, outcome: Outcome, known: bool = False) -> None:
+    def add(self, place: str, outcome: Outcome) -> None:
         difference = outcome.difference
-        self.counts["same" if difference is None else "known" if known else difference.kind] += 1
+        self.counts["same" if difference is None else difference.kind] += 1
         if self.file and difference:
             self.file.write(
                 json.dumps(
@@ -59,7 +55,6 @@ class Report:
                         "kind": difference.kind,
                         "detail": difference.detail,
                         "sql": outcome.sql,
-                        "known": known,
                         "postgresql": [answer.text() for answer in outcome.expected],
                         "kunlog": [answer.text() for answer in outcome.found],
                     },
@@ -67,9 +62,8 @@ class Report:
                 )
                 + "\n"
             )
-        if difference is None or known:
+        if difference is None:
             return
-        self.unknown += 1
         failed = failure(outcome.found)
         if failed and failed.message in self.said:
             return
@@ -81,7 +75,7 @@ class Report:
         sys.stdout.flush()
 
     def summary(self) -> str:
-        return ", ".join(f"{self.counts[kind]} {kind}" for kind in ["same", "known", *KINDS] if self.counts[kind])
+        return ", ".join(f"{self.counts[kind]} {kind}" for kind in ["same", *KINDS] if self.counts[kind])
 
 
 @contextlib.contextmanager
@@ -111,13 +105,11 @@ def parse() -> argparse.Namespace:
         prog="tools/compat", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("names", nargs="*", metavar="NAME", help="SQL files, without .sql (all)")
-    parser.add_argument(
-        "--files", type=Path, default=CASES, metavar="DIR", help="the folder of SQL files (the project's own)"
-    )
+    parser.add_argument("--files", type=Path, metavar="DIR", help="a folder of SQL files")
     parser.add_argument("--mysql", action="store_true", help="compare with MariaDB; --port is one of MySQL's protocol then")
     parser.add_argument("--no-files", action="store_true", help="only generated statements")
     parser.add_argument(
-        "--generated", type=int, metavar="N", help="generated statements per layout (1000; with names or --files: 0)"
+        "--generated", type=int, metavar="N", help="generated statements per layout (1000; with --files: 0)"
     )
     parser.add_argument("--seed", type=int, default=1, help="of the generated statements (1)")
     parser.add_argument("--seconds", type=float, default=3600, help="no new generated statement after so long")
@@ -129,8 +121,10 @@ def parse() -> argparse.Namespace:
     arguments = parser.parse_args()
     if unknown := set(arguments.layouts.split(",")) - set(LAYOUTS):
         parser.error(f"--layouts knows no {', '.join(sorted(unknown))}")
+    if arguments.names and not arguments.files:
+        parser.error("names need --files; tools/test-sql runs the project's own files")
     if arguments.generated is None:
-        arguments.generated = 0 if arguments.names or arguments.files != CASES else 1000
+        arguments.generated = 0 if arguments.files else 1000
     return arguments
 
 
@@ -138,26 +132,23 @@ def main() -> int:
     arguments = parse()
     if arguments.mysql:
         return mysql.compare(arguments)
-    names = arguments.names or sorted(path.stem for path in arguments.files.glob("*.sql"))
-    known, report = KnownDifferences(arguments.files), Report(arguments.json)
+    names = []
+    if arguments.files and not arguments.no_files:
+        names = arguments.names or sorted(path.stem for path in arguments.files.glob("*.sql"))
+    report = Report(arguments.json)
     deadline = time.monotonic() + arguments.seconds
     with systems(arguments) as (postgresql, kunlog):
         for layout in arguments.layouts.split(","):
             sessions = Sessions(postgresql, kunlog, LAYOUTS[layout]())
-            for name in [] if arguments.no_files else names:
+            for name in names:
                 for line, outcome in run_file(sessions, arguments.files / f"{name}.sql"):
-                    difference = outcome.difference
-                    expected = difference is not None and known.expects(name, outcome.sql, difference.kind)
-                    report.add(f"{layout}, {name}.sql:{line}", outcome, expected)
+                    report.add(f"{layout}, {name}.sql:{line}", outcome)
             generated = Generated(sessions, arguments.seed)
             for outcome in generated.run(arguments.generated, deadline):
                 report.add(f"{layout}, seed {arguments.seed}, statement {generated.ran}", outcome)
             report.counts["same"] += generated.ran
-    gone = [] if arguments.no_files else known.gone(set(names), set(arguments.layouts.split(",")))
-    for entry in gone:
-        print(f"{entry.file}.sql: no difference any more, take it off {arguments.files}/known.toml: {entry.sql}")
     print(f"compat: {report.summary()}")
-    return 1 if report.unknown or gone else 0
+    return 1 if set(report.counts) - {"same"} else 0
 
 
 if __name__ == "__main__":

@@ -1,9 +1,4 @@
-"""Compares the answers through MySQL's protocol with MariaDB's: columns, rows, counts, insert ids, error numbers.
-
-Each file of mysql_cases has a statement per line and runs in an empty database. `-- differs: why` ends the line of a known
-difference; docs/reference/mysql.md names them all. Queries run a second time as prepared statements, in the binary protocol.
-What dump.sql leaves in MariaDB goes to Kunlog and back by mysqldump.
-"""
+"""A scratch MariaDB, and the check that what the SQL file `dump` leaves in it goes to Kunlog and back by mysqldump."""
 
 import argparse
 import contextlib
@@ -12,7 +7,6 @@ import os
 import re
 import subprocess
 import tempfile
-from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -21,7 +15,8 @@ import mysql.connector
 from benchlib.clusters import find_kunlog
 from benchlib.sharded import MariaDBServer, quick_start, require_mariadb
 
-CASES = Path(__file__).parent / "mysql_cases"
+ROOT = Path(__file__).parents[2]
+TABLES = ROOT / "Tests/SQLTests/Files/mysql/dump.sql"
 # Kunlog's defaults, which differ from MariaDB's in zero dates and isolation.
 SQL_MODE = "STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
 SERVER_OPTIONS = [
@@ -36,34 +31,6 @@ def connect(port: int, timeout: int = 60) -> Any:
     # Otherwise each cursor begins with a ping, which resets ROW_COUNT().
     vars(connection)["is_connected"] = lambda: True
     return connection
-
-
-class Session:
-    def __init__(self, port: int) -> None:
-        self.connection = connect(port)
-        self.message = ""
-        for sql in ("DROP DATABASE IF EXISTS compat", "CREATE DATABASE compat", "USE compat"):
-            self.connection.cursor().execute(sql)
-
-    def answer(self, sql: str, is_prepared: bool) -> str:
-        self.message = ""
-        try:
-            with contextlib.closing(self.connection.cursor(prepared=is_prepared)) as cursor:
-                cursor.execute(sql)
-                if not cursor.with_rows:
-                    # MariaDB counts the rows that ALTER TABLE copies.
-                    return "ok" if sql.startswith("ALTER") else f"{cursor.rowcount} rows, id {cursor.lastrowid or 0}"
-                rows = [repr([plain(value) for value in row]) for row in cursor.fetchall()]
-                return f"{cursor.column_names} {' '.join(rows if re.search('ORDER BY|^SHOW|^DESC', sql) else sorted(rows))}"
-        except mysql.connector.Error as error:
-            if error.errno < 0 or 2000 <= error.errno < 3000:
-                raise SystemExit(f"compat: the client has failed ({error.msg}) at: {sql}") from error
-            self.message = f" {error.msg}"
-            return f"error {error.errno} {error.sqlstate}"
-
-    def answers(self, sql: str) -> list[str]:
-        is_repeatable = sql.startswith(("SELECT", "WITH", "(")) and not re.search(r"@|%s|_ROWS|ROW_COUNT|_LOCK|_ID\(", sql)
-        return [self.answer(sql, is_prepared) for is_prepared in ([False, True] if is_repeatable else [False])]
 
 
 def plain(value: object) -> object:
@@ -90,7 +57,7 @@ def ports(arguments: argparse.Namespace) -> Iterator[tuple[int, int]]:
         mariadb, port = stack.enter_context(scratch_mariadb(arguments.scratch)), arguments.port
         if port is None:
             directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-compat-", dir=arguments.scratch))
-            port = stack.enter_context(quick_start(find_kunlog(arguments.kunlog, str(CASES.parents[2])), directory))[1] + 3
+            port = stack.enter_context(quick_start(find_kunlog(arguments.kunlog, str(ROOT)), directory))[1] + 3
         yield mariadb, port
 
 
@@ -121,25 +88,11 @@ def dump_differences(mariadb: int, kunlog: int) -> list[str]:
 
 
 def compare(arguments: argparse.Namespace) -> int:
-    counts: Counter[str] = Counter()
-    with ports(arguments) as both:
-        for name in arguments.names or sorted(path.stem for path in CASES.glob("*.sql")):
-            mariadb, kunlog = map(Session, both)
-            for number, line in enumerate((CASES / f"{name}.sql").read_text(encoding="utf-8").splitlines(), 1):
-                sql, is_known, _ = line.partition(" -- differs: ")
-                pairs = [pair for pair in zip(mariadb.answers(sql), kunlog.answers(sql)) if pair[0] != pair[1]]
-                counts["unexpected" if bool(pairs) != bool(is_known) else "known" if pairs else "same"] += 1
-                if is_known and not pairs:
-                    print(f"{name}.sql:{number}: no difference any more: {sql}")
-                elif pairs and not is_known:
-                    start = max(0, len(os.path.commonprefix(pairs[0])) - 40)
-                    print(f"{name}.sql:{number}: {sql}")
-                    for title, answer, session in zip(("MariaDB", "Kunlog"), pairs[0], (mariadb, kunlog)):
-                        print(f"  {title:8}{'…' if start else ''}{answer[start:start + 200]}{session.message}", flush=True)
-            for session in (mariadb, kunlog):
-                session.connection.close()
-            if name == "dump" and (differences := dump_differences(*both)):
-                counts["unexpected"] += 1
-                print("dump.sql: the way to Kunlog and back has changed it:", *differences, sep="\n  ")
-    print(f"compat: {', '.join(f'{count} {kind}' for kind, count in counts.most_common())}")
-    return 1 if counts["unexpected"] else 0
+    with ports(arguments) as (mariadb, kunlog):
+        statements = [line for line in TABLES.read_text(encoding="utf-8").splitlines() if not line.startswith("--")]
+        with contextlib.closing(connect(mariadb)) as connection:
+            for sql in ["CREATE DATABASE compat", "USE compat", *statements]:
+                connection.cursor(buffered=True).execute(sql)
+        differences = dump_differences(mariadb, kunlog)
+    print(f"compat: the way to Kunlog and back has {'changed' if differences else 'kept'} the dump", *differences, sep="\n  ")
+    return 1 if differences else 0

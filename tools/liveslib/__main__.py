@@ -45,7 +45,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--stages", metavar="NAME,…", help=f"after each batch: {', '.join(STAGES)} (all); or none")
     parser.add_argument("--findings", type=int, default=1, metavar="N", help="stops after so many (%(default)s)")
     parser.add_argument("--shrink-seconds", type=float, default=120, help="for each finding (%(default)s)")
-    parser.add_argument("--kunlog", default=str(ROOT / ".build/debug/kunlog"), help="the program (.build/debug/kunlog)")
+    parser.add_argument("--kunlog", default=str(ROOT / ".build/release/kunlog"), help="the program (.build/release/kunlog)")
     parser.add_argument("--port", type=int, help="of a running compute node, for the dialect's protocol")
     parser.add_argument("--data", help="with --port: the quick start's directory; without it, the only stage is the dump")
     parser.add_argument("--reference-port", type=int, help="of a running PostgreSQL or MariaDB with the user and password abc")

@@ -43,7 +43,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument(
         "--without", default="", metavar="KIND,…", help=f"what clients do not do, to find a cause: {', '.join(KINDS)}")
     parser.add_argument("--data", help="a directory for the cluster, kept after a fault (default: a temporary one)")
-    parser.add_argument("--kunlog", default=os.path.join(ROOT, ".build", "debug", "kunlog"), help="default: %(default)s")
+    parser.add_argument("--kunlog", default=os.path.join(ROOT, ".build", "release", "kunlog"), help="default: %(default)s")
     parser.add_argument("--node-port", type=int, default=19001, help="the first of 13 (default: %(default)s)")
     parser.add_argument("--postgres-port", type=int, default=15951, help="the first of 3 (default: %(default)s)")
     parser.add_argument(

@@ -32,10 +32,10 @@ import Testing
 
   @Test("A damaged statement is parsed, or refused with an error of the dialect")
   func damaged() throws {
-    let folder = URL(filePath: #filePath).appending(path: "../../../../tools/compatlib/mysql_cases").standardized
+    let folder = URL(filePath: #filePath).appending(path: "../../../SQLTests/Files/mysql").standardized
     let lines = try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted().flatMap {
       try String(contentsOf: folder.appending(path: $0), encoding: .utf8).split(separator: "\n")
-    }.map { $0.replacing("(", with: "( ").replacing(")", with: " )").split(separator: " ") }
+    }.filter { !$0.hasPrefix("--") }.map { $0.replacing("(", with: "( ").replacing(")", with: " )").split(separator: " ") }
     var (chance, accepted) = (Chance(), 0)
     for _ in 0..<5000 * Chance.factor {
       var words = chance.pick(lines)
