@@ -78,7 +78,7 @@ enum SettingTable {
       summary: "Memory for the rows that a statement brings to the compute node."),
   ]
 
-  /// Accepted, stored and shown, but without effect.
+  /// Shown as PostgreSQL has them. docs/reference/settings.md says which of them have an effect.
   private static let accepted: [SettingDefinition] =
     booleans.map { SettingDefinition(name: $0.0, kind: .boolean, standard: $0.1) } + [
       SettingDefinition(name: "bytea_output", kind: .choice(["hex", "escape"]), standard: "hex"),
