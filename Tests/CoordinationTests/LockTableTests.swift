@@ -1,8 +1,7 @@
+import Coordination
 import Metadata
 import SQLTypes
 import Testing
-
-@testable import Coordination
 
 @Suite("Lock table")
 struct LockTableTests {

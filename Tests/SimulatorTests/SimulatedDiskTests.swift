@@ -1,7 +1,6 @@
+import SegmentedLog
+import Simulator
 import Testing
-
-@testable import SegmentedLog
-@testable import Simulator
 
 @Suite("Simulated disk")
 struct SimulatedDiskTests {

@@ -1,6 +1,6 @@
 /// Cuts bytes into pieces where their content says so (a gear hash, as in FastCDC by Xia and others, 2016). What has not
 /// changed since the last backup gives the same pieces, even if it has moved.
-struct PieceCutter {
+package struct PieceCutter {
   private static let gear = (1...UInt64(256)).map { byte in
     let mixed = byte &* 0x9e37_79b9_7f4a_7c15
     return (mixed ^ mixed >> 31) &* 0xbf58_476d_1ce4_e5b9
@@ -8,14 +8,14 @@ struct PieceCutter {
 
   /// Pieces have between 1 and 8 times 2^bits bytes, and twice that on average.
   var bits = 20
-  private(set) var rest: [UInt8] = []
+  package private(set) var rest: [UInt8] = []
   private var scanned = 0
   private var hash: UInt64 = 0
 
-  init(bits: Int = 20) { self.bits = bits }
+  package init(bits: Int = 20) { self.bits = bits }
 
   /// Returns the pieces that are complete with these bytes.
-  mutating func add(_ bytes: UnsafeRawBufferPointer) -> [[UInt8]] {
+  package mutating func add(_ bytes: UnsafeRawBufferPointer) -> [[UInt8]] {
     rest.append(contentsOf: bytes)
     var pieces: [[UInt8]] = []
     while let end = nextEnd() {

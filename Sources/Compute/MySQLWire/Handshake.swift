@@ -20,7 +20,7 @@ package struct Capabilities: OptionSet, Sendable {
   static let noEOF = Capabilities(rawValue: 1 << 24)
 
   /// All bits up to `noEOF`, but TLS and expired passwords.
-  static let offered = Capabilities(rawValue: 0x01bf_f7ff)
+  package static let offered = Capabilities(rawValue: 0x01bf_f7ff)
 }
 
 /// The server's first message.

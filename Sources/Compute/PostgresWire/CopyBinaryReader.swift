@@ -2,7 +2,7 @@ import SQLTypes
 import SessionModel
 
 /// Reads COPY's binary format incrementally (PostgreSQL 15 manual, COPY, Binary Format).
-struct CopyBinaryReader: Sendable {
+package struct CopyBinaryReader: Sendable {
   private enum Stage: Sendable {
     case header
     case rows
@@ -10,7 +10,7 @@ struct CopyBinaryReader: Sendable {
   }
 
   /// The first eleven bytes of the data.
-  static let signature: [UInt8] = Array("PGCOPY\n".utf8) + [0xff, 0x0d, 0x0a, 0x00]
+  package static let signature: [UInt8] = Array("PGCOPY\n".utf8) + [0xff, 0x0d, 0x0a, 0x00]
 
   private let columns: [CopyColumn]
   private let context: ConversionContext

@@ -120,6 +120,14 @@ package struct SessionMachine: Sendable {
     package let resultFormats: [FormatCode]
     /// Maximum number of rows; 0 for all.
     package let rowLimit: Int
+
+    package init(portal: Int, statement: Int, parameters: [StoredValue], resultFormats: [FormatCode], rowLimit: Int) {
+      self.portal = portal
+      self.statement = statement
+      self.parameters = parameters
+      self.resultFormats = resultFormats
+      self.rowLimit = rowLimit
+    }
   }
 
   /// The result of an input.

@@ -3,7 +3,7 @@ import Raft
 
 /// Entries on the wire: the message EntryBatch of raft.proto, coded by hand, because entries come by the hundred
 /// thousand and the generated code allocates several times for each.
-enum EntryBatch {
+package enum EntryBatch {
   // Tags of protobuf: the field's number and the wire type (0 varint, 2 bytes).
   private static let entryTag: UInt8 = 1 << 3 | 2
   private static let termTag: UInt8 = 1 << 3
@@ -11,7 +11,7 @@ enum EntryBatch {
   private static let payloadTag: UInt8 = 3 << 3 | 2
 
   /// Encodes the batch; fields with default values are omitted, as in protobuf.
-  static func encode(_ entries: [Entry]) -> Data {
+  package static func encode(_ entries: [Entry]) -> Data {
     guard !entries.isEmpty else { return Data() }
     let count = entries.reduce(0) { $0 + 1 + prefixedSize(bodySize($1)) }
     let memory = UnsafeMutableRawBufferPointer.allocate(byteCount: count, alignment: 1)
@@ -37,7 +37,7 @@ enum EntryBatch {
   }
 
   /// Decodes entries that follow the one at an index.
-  static func decode(_ data: Data, after previousIndex: UInt64) throws(MalformedMessage) -> [Entry] {
+  package static func decode(_ data: Data, after previousIndex: UInt64) throws(MalformedMessage) -> [Entry] {
     let result = data.withUnsafeBytes { bytes in
       Result { () throws(MalformedMessage) in try decode(bytes, after: previousIndex) }
     }
@@ -170,15 +170,17 @@ enum EntryBatch {
 }
 
 /// Caches the last encoded batch: followers that keep up are sent the same entries.
-struct EncodedEntries {
+package struct EncodedEntries {
   // By the log matching property, the first index and the last entry's index and term identify the batch.
   private var firstIndex: UInt64 = 0
   private var lastIndex: UInt64 = 0
   private var lastTerm: UInt64 = 0
   private var data = Data()
 
+  package init() {}
+
   /// Encodes the entries, unless they are those encoded last.
-  mutating func data(of entries: [Entry]) -> Data {
+  package mutating func data(of entries: [Entry]) -> Data {
     guard let first = entries.first, let last = entries.last else { return Data() }
     guard first.index != firstIndex || last.index != lastIndex || last.term != lastTerm else { return data }
     (firstIndex, lastIndex, lastTerm) = (first.index, last.index, last.term)

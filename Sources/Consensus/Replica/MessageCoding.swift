@@ -2,14 +2,18 @@ import ProtocolRaft
 import Raft
 
 /// A malformed message from a peer.
-struct MalformedMessage: Error, Sendable, Equatable, CustomStringConvertible {
-  var description: String
+package struct MalformedMessage: Error, Sendable, Equatable, CustomStringConvertible {
+  package var description: String
+
+  package init(description: String) {
+    self.description = description
+  }
 }
 
 /// Converts the core's messages to and from `kunlog.raft.v1`. The stream identifies both members and the sender's disk.
 extension Message {
   /// The protobuf message. Reuses the last encoded entries if they are the same.
-  func wire(_ encoded: inout EncodedEntries) -> Kunlog_Raft_V1_Message {
+  package func wire(_ encoded: inout EncodedEntries) -> Kunlog_Raft_V1_Message {
     var wire = Kunlog_Raft_V1_Message()
     wire.term = term
     switch body {
@@ -55,7 +59,7 @@ extension Message {
   }
 
   /// Decodes a received message.
-  init(wire: Kunlog_Raft_V1_Message, from: NodeID, to: NodeID, fromDisk: UInt64 = 0) throws(MalformedMessage) {
+  package init(wire: Kunlog_Raft_V1_Message, from: NodeID, to: NodeID, fromDisk: UInt64 = 0) throws(MalformedMessage) {
     self.init(from: from, to: to, term: wire.term, body: try Body(wire: wire), fromDisk: fromDisk)
   }
 }

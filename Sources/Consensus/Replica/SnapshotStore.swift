@@ -7,16 +7,16 @@ import SegmentedLog
 import SwiftProtobuf
 
 /// A snapshot that is stored durably.
-struct StoredSnapshot: Sendable, Equatable {
-  var metadata: SnapshotMetadata
-  var path: String
+package struct StoredSnapshot: Sendable, Equatable {
+  package var metadata: SnapshotMetadata
+  package var path: String
   var sizeBytes: Int
   var checksum: UInt32
 }
 
 /// Why a snapshot cannot be stored or read.
-struct SnapshotError: Error, Sendable, CustomStringConvertible {
-  var description: String
+package struct SnapshotError: Error, Sendable, CustomStringConvertible {
+  package var description: String
 }
 
 /// A replica's snapshots: files `<index>.snapshot`, each with an `<index>.description`, which is written last and so
@@ -24,17 +24,17 @@ struct SnapshotError: Error, Sendable, CustomStringConvertible {
 ///
 /// The two latest are kept: one may still be read while the next one arrives. A separate thread does the file work.
 @LoopActor
-final class SnapshotStore {
-  nonisolated let directory: String
+package final class SnapshotStore {
+  package nonisolated let directory: String
   private var thread: WorkerThread?
   private var kept: [StoredSnapshot] = []
   private var incoming: (offer: SnapshotOffer, receivedBytes: Int)?
   private var temporaries = 0
 
-  nonisolated init(directory: String) { self.directory = directory }
+  package nonisolated init(directory: String) { self.directory = directory }
 
   /// The latest; nil if there is none.
-  var latest: StoredSnapshot? { kept.last }
+  package var latest: StoredSnapshot? { kept.last }
 
   /// All snapshots, oldest first.
   var all: [SnapshotMetadata] { kept.map(\.metadata) }
@@ -43,10 +43,10 @@ final class SnapshotStore {
   var stored: [StoredSnapshot] { kept }
 
   /// The snapshot at an entry.
-  func stored(at index: UInt64) -> StoredSnapshot? { kept.first { $0.metadata.index == index } }
+  package func stored(at index: UInt64) -> StoredSnapshot? { kept.first { $0.metadata.index == index } }
 
   /// A path for a new snapshot.
-  var temporaryPath: String {
+  package var temporaryPath: String {
     temporaries += 1
     return directory + "/new-\(temporaries).temporary"
   }
@@ -58,20 +58,20 @@ final class SnapshotStore {
     return started
   }
 
-  func close() {
+  package func close() {
     thread?.shutdown()
     thread = nil
   }
 
   /// Reads the directory and deletes temporary files. The snapshots' bytes are not read: see `verify`.
-  func open() async throws {
+  package func open() async throws {
     let directory = directory
     kept = try await worker.run { try Self.read(directory) }
     release()
   }
 
   /// Forgets the snapshots whose bytes are damaged. It reads all of them, beside the store's other work.
-  func verify() async {
+  package func verify() async {
     for stored in kept {
       let found = try? await WorkerThread(name: "verify", isBackground: true).run { try Self.measure(stored.path) }
       guard found?.checksum != stored.checksum || found?.sizeBytes != stored.sizeBytes, kept.contains(stored) else {
@@ -89,7 +89,7 @@ final class SnapshotStore {
   }
 
   /// Stores a written file as a snapshot.
-  func adopt(_ path: String, metadata: SnapshotMetadata) async throws {
+  package func adopt(_ path: String, metadata: SnapshotMetadata) async throws {
     let directory = directory
     let stored = try await worker.run { () throws -> StoredSnapshot in
       let (size, checksum) = try Self.measure(path)
@@ -105,7 +105,7 @@ final class SnapshotStore {
   }
 
   /// Prepares to receive a snapshot from the leader; returns how many of its bytes are here from an earlier attempt.
-  func beginIncoming(_ offer: SnapshotOffer) async throws -> Int {
+  package func beginIncoming(_ offer: SnapshotOffer) async throws -> Int {
     if let current = incoming, current.offer.metadata == offer.metadata, current.offer.checksum == offer.checksum {
       incoming?.offer = offer
       return current.receivedBytes
@@ -123,7 +123,7 @@ final class SnapshotStore {
   }
 
   /// Writes the next bytes, which must continue the earlier ones.
-  func receive(_ offer: SnapshotOffer, _ bytes: [UInt8], at offset: Int) async throws {
+  package func receive(_ offer: SnapshotOffer, _ bytes: [UInt8], at offset: Int) async throws {
     guard let current = incoming, current.offer == offer else {
       throw SnapshotError(description: "another snapshot is being received")
     }
@@ -139,7 +139,7 @@ final class SnapshotStore {
   }
 
   /// Verifies the received snapshot and stores it.
-  func finishIncoming(_ offer: SnapshotOffer) async throws {
+  package func finishIncoming(_ offer: SnapshotOffer) async throws {
     guard let current = incoming, current.offer == offer, current.receivedBytes == offer.sizeBytes else {
       throw SnapshotError(description: "the snapshot is not complete")
     }
@@ -203,7 +203,7 @@ final class SnapshotStore {
   private nonisolated static let logger = Logger(label: "snapshots")
 
   /// Decodes a description file; nil if it is damaged.
-  nonisolated static func described(_ bytes: [UInt8], name: String, in directory: String) -> StoredSnapshot? {
+  package nonisolated static func described(_ bytes: [UInt8], name: String, in directory: String) -> StoredSnapshot? {
     guard let header = try? Kunlog_Raft_V1_SnapshotHeader(serializedBytes: bytes), header.unknownFields.data.isEmpty,
       let configuration = Configuration(encoded: Array(header.configuration)), name == "\(header.index).description"
     else { return nil }

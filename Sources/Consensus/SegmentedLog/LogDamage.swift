@@ -9,6 +9,12 @@ package struct LogDamage: Sendable, Equatable, CustomStringConvertible {
   /// Its length, in bytes.
   package var lengthBytes: Int
 
+  package init(path: String, offset: Int, lengthBytes: Int) {
+    self.path = path
+    self.offset = offset
+    self.lengthBytes = lengthBytes
+  }
+
   package var description: String { "\(path) is damaged from byte \(offset) to byte \(offset + lengthBytes)" }
 }
 

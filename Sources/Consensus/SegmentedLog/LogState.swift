@@ -2,11 +2,11 @@ import Raft
 
 /// Data that must survive damage to a single record: a second copy, separate from the segments. Written when it
 /// changes, which is rare: a vote, a new segment, a snapshot.
-struct LogState: Sendable, Equatable {
+package struct LogState: Sendable, Equatable {
   /// The last segment started, so that a missing file is noticed.
   var lastSegment: UInt64
   /// Term and vote.
-  var hardState: HardState
+  package var hardState: HardState
   /// The log's start and snapshot; nil if they do not fit into the file.
   var base: LogBase?
   /// The position that the log had promised to hold, while it does not.
@@ -57,24 +57,24 @@ struct LogState: Sendable, Equatable {
 
 /// The file `state`: two slots, written alternately, so that a torn write leaves the previous one. A slot: checksum
 /// (UInt32), length (UInt32), number of the write (UInt64), the log's identity, the state.
-final class StateFile: Sendable {
+package final class StateFile: Sendable {
   static let name = "state"
   static let slotBytes = 32 * 1024
   private static let blockBytes = 4096
 
   /// The file's contents.
-  struct Found {
-    var state: LogState?
+  package struct Found {
+    package var state: LogState?
     var identity: LogIdentity?
     /// The number of the latest write.
     var writes: UInt64 = 0
     /// Whether a slot is neither empty nor valid: torn by a crash, or damaged.
-    var isDamaged = false
+    package var isDamaged = false
   }
 
   private let file: any LogFile
 
-  init(file: any LogFile) { self.file = file }
+  package init(file: any LogFile) { self.file = file }
 
   /// Creates the file, empty.
   static func create(on disk: any LogDisk) throws(LogStoreError) -> StateFile {
@@ -111,7 +111,7 @@ final class StateFile: Sendable {
   }
 
   /// Reads the state of the latest valid write.
-  func read(path: String) -> Found {
+  package func read(path: String) -> Found {
     var found = Found()
     for slot in 0..<2 {
       var bytes = [UInt8](repeating: 0, count: Self.slotBytes)

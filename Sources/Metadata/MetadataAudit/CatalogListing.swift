@@ -35,6 +35,15 @@ package struct TableDetails: Sendable, Equatable, Codable {
     /// Of a mirror table.
     package var copies: [UInt32]?
 
+    package init(id: UInt64, table: String, shard: UInt32, epoch: UInt64, generation: UInt64, copies: [UInt32]? = nil) {
+      self.id = id
+      self.table = table
+      self.shard = shard
+      self.epoch = epoch
+      self.generation = generation
+      self.copies = copies
+    }
+
     /// For people: `shard 2`, `shards 1, 2`.
     package var places: String {
       guard let copies else { return "shard \(shard)" }
@@ -67,6 +76,18 @@ package struct ShardSummary: Sendable, Equatable, Codable {
   /// The purpose of its storage.
   package var shardClass: String
 
+  package init(
+    id: UInt32, name: String, replicas: [String], tablets: Int, tables: Int, draining: Bool, shardClass: String
+  ) {
+    self.id = id
+    self.name = name
+    self.replicas = replicas
+    self.tablets = tablets
+    self.tables = tables
+    self.draining = draining
+    self.shardClass = shardClass
+  }
+
   enum CodingKeys: String, CodingKey {
     case id, name, replicas, tablets, tables, draining
     case shardClass = "class"
@@ -79,6 +100,12 @@ package struct ShardDetails: Sendable, Equatable, Codable {
     package var id: UInt64
     package var name: String
     package var address: String
+
+    package init(id: UInt64, name: String, address: String) {
+      self.id = id
+      self.name = name
+      self.address = address
+    }
   }
   package var shard: ShardSummary
   package var replicas: [Replica]

@@ -276,7 +276,7 @@ package final class HistoryAudit: Sendable {
   }
 
   /// SHA-256 of an image's parts, as stated in its last part.
-  static func digest(_ image: Image) -> [UInt8]? {
+  package static func digest(_ image: Image) -> [UInt8]? {
     guard let last = try? ImageEncoder.parts(of: image).last,
       let part = try? Kunlog_Metadata_V1_ImagePart(serializedBytes: last)
     else { return nil }

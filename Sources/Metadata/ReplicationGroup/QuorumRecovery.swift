@@ -53,7 +53,7 @@ package struct QuorumRecovery: Sendable, Equatable {
     isOut(id, node: replica.configuration.nodeID) && replica.status.lastIndex >= index && replica.status.term >= term
   }
 
-  func isOut(_ id: UInt64, node: UInt64) -> Bool {
+  package func isOut(_ id: UInt64, node: UInt64) -> Bool {
     id != node && (formerMembers.contains(id) || members.contains { $0.id == id })
   }
 
@@ -61,7 +61,7 @@ package struct QuorumRecovery: Sendable, Equatable {
 
   private static let firstLine = "kunlog quorum recovery 1"
 
-  var text: String {
+  package var text: String {
     var lines = [
       Self.firstLine, "entry \(index) \(term)", "last \(last.index) \(last.term)", "time \(timeMicroseconds)",
       "principal \(principal.filter { !$0.isNewline })", "recorded \(isRecorded ? 1 : 0)",
@@ -71,7 +71,7 @@ package struct QuorumRecovery: Sendable, Equatable {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  init?(text: String) {
+  package init?(text: String) {
     self.init(
       index: 0, term: 0, principal: "", timeMicroseconds: 0, last: LogPosition(index: 0, term: 0), members: [],
       formerMembers: [])
@@ -98,7 +98,7 @@ package struct QuorumRecovery: Sendable, Equatable {
     guard index > 0, term > 0, !members.isEmpty else { return nil }
   }
 
-  init(
+  package init(
     index: UInt64, term: UInt64, principal: String, timeMicroseconds: Int64, last: LogPosition, members: [Member],
     formerMembers: [UInt64]
   ) {

@@ -33,7 +33,7 @@ package struct HistogramBounds: Sendable {
 
   /// The bucket of a value. At most three comparisons: there are at most two bounds between two powers of two.
   @inline(__always)
-  func bucket(of value: UInt64) -> Int {
+  package func bucket(of value: UInt64) -> Int {
     var index = first[UInt64.bitWidth - value.leadingZeroBitCount]
     while index < bounds.count, bounds[index] < value { index += 1 }
     return index

@@ -66,7 +66,7 @@ package enum PrometheusText {
   }
 
   /// Formats a value: integers without a fraction, others so that parsing returns the same value.
-  static func number(_ value: Double) -> String {
+  package static func number(_ value: Double) -> String {
     if value.isNaN { return "NaN" }
     if value.isInfinite { return value < 0 ? "-Inf" : "+Inf" }
     // Integers below 2^53 are exact.

@@ -1,23 +1,30 @@
 /// A request without its body.
-struct HTTPRequestHead: Equatable {
+package struct HTTPRequestHead: Equatable {
   var method: String
   /// Without the query.
   var path: String
   /// Whether the client may send another request on the connection.
-  var keepsAlive: Bool
+  package var keepsAlive: Bool
   /// Whether a body follows, which no path here accepts.
-  var hasBody: Bool
+  package var hasBody: Bool
+
+  package init(method: String, path: String, keepsAlive: Bool, hasBody: Bool) {
+    self.method = method
+    self.path = path
+    self.keepsAlive = keepsAlive
+    self.hasBody = hasBody
+  }
 }
 
 /// Why a request is invalid.
-enum HTTPRequestError: Error, Equatable {
+package enum HTTPRequestError: Error, Equatable {
   /// Not HTTP/1.
   case malformed(String)
   case lineTooLong
   case headTooLarge
 
   /// The HTTP status code (RFC 9110, section 15).
-  var status: Int {
+  package var status: Int {
     switch self {
     case .malformed: 400
     case .lineTooLong: 414
@@ -37,21 +44,23 @@ enum HTTPRequestError: Error, Equatable {
 
 /// Parses HTTP/1.1 requests (RFC 9112) incrementally. Only heads: requests here have no body. Never holds more than
 /// `maximumHeadBytes` plus one read.
-struct HTTPRequestParser {
+package struct HTTPRequestParser {
   static let maximumLineBytes = 4096
-  static let maximumHeadBytes = 16 * 1024
+  package static let maximumHeadBytes = 16 * 1024
 
   private var buffer: [UInt8] = []
   /// The offset up to which the buffer was searched for the end of the head.
   private var searched = 0
 
-  /// Whether part of a request has arrived.
-  var isInRequest: Bool { !buffer.isEmpty }
+  package init() {}
 
-  mutating func append(_ bytes: UnsafeRawBufferPointer) { buffer += bytes }
+  /// Whether part of a request has arrived.
+  package var isInRequest: Bool { !buffer.isEmpty }
+
+  package mutating func append(_ bytes: UnsafeRawBufferPointer) { buffer += bytes }
 
   /// The next request; nil if more bytes are needed.
-  mutating func next() throws(HTTPRequestError) -> HTTPRequestHead? {
+  package mutating func next() throws(HTTPRequestError) -> HTTPRequestHead? {
     // Ignore empty lines before a request (section 2.2).
     let blanks = buffer.prefix { $0 == UInt8(ascii: "\r") || $0 == UInt8(ascii: "\n") }.count
     if blanks > 0 {

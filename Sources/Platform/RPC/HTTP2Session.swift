@@ -6,8 +6,8 @@ import EventLoop
 /// Frames produced in a turn of the loop leave at its end. While the socket is full, no more are produced: the data
 /// stays with the streams, whose writers wait.
 @LoopActor
-final class HTTP2Session: TurnParticipant {
-  enum Role {
+package final class HTTP2Session: TurnParticipant {
+  package enum Role {
     case client
     /// Makes a stream for each client request.
     case server(makeStream: @LoopActor (HTTP2Session) -> RPCStream)
@@ -38,10 +38,10 @@ final class HTTP2Session: TurnParticipant {
   /// Called when the peer accepts no new streams.
   var onGoingAway: (@LoopActor () -> Void)?
   /// Called once, after the connection has ended and the streams were told.
-  var onClosed: (@LoopActor (NetworkError?) -> Void)?
+  package var onClosed: (@LoopActor (NetworkError?) -> Void)?
 
   /// Takes over an established connection.
-  init(_ connection: Connection, _ role: Role, _ options: RPCOptions) {
+  package init(_ connection: Connection, _ role: Role, _ options: RPCOptions) {
     self.connection = connection
     self.role = role
     self.options = options
@@ -63,7 +63,7 @@ final class HTTP2Session: TurnParticipant {
   }
 
   /// Whether new requests can be opened.
-  var acceptsRequests: Bool { raw != nil && !isGoingAway && connection.isOpen }
+  package var acceptsRequests: Bool { raw != nil && !isGoingAway && connection.isOpen }
 
   /// The caller according to the connection's certificate.
   func certificateIdentity(_ gate: any RPCGate) throws(RPCError) -> any RPCIdentity {
@@ -159,7 +159,7 @@ final class HTTP2Session: TurnParticipant {
     Loop.callAtEndOfTurn(self)
   }
 
-  func endOfTurn() {
+  package func endOfTurn() {
     isScheduled = false
     guard let raw else { return }
     while connection.queuedBytes < Connection.highWaterMarkBytes {

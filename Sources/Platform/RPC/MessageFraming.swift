@@ -76,12 +76,14 @@ func decodeMessage<M: Message>(_ type: M.Type, _ bytes: UnsafeRawBufferPointer) 
 }
 
 /// Splits a stream's bytes into messages.
-struct MessageDeframer {
+package struct MessageDeframer {
   /// The start of an incomplete message.
   private var partial: [UInt8] = []
 
+  package init() {}
+
   /// Whether the stream is between two messages.
-  var isAtBoundary: Bool { partial.isEmpty }
+  package var isAtBoundary: Bool { partial.isEmpty }
 
   /// Size of the incomplete message so far.
   var partialBytes: Int { partial.count }
@@ -90,7 +92,7 @@ struct MessageDeframer {
   mutating func reset() { partial = [] }
 
   /// Takes bytes and calls the closure with each complete message.
-  mutating func receive(
+  package mutating func receive(
     _ bytes: UnsafeRawBufferPointer, maximumBytes: Int,
     _ body: (UnsafeRawBufferPointer) throws(RPCError) -> Void
   ) throws(RPCError) {

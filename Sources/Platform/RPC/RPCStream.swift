@@ -4,7 +4,7 @@ import EventLoop
 /// One call as an HTTP/2 stream, either side: outbound messages with back-pressure, inbound messages with credit.
 /// `ServerCall` and `ClientCall` handle the headers.
 @LoopActor
-class RPCStream {
+package class RPCStream {
   enum ReadResult {
     case bytes(Int)
     case nothingYet

@@ -1,5 +1,5 @@
 /// gRPC's text formats over HTTP/2 (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
-enum StatusText {
+package enum StatusText {
   /// Longest `grpc-message`: peers limit header lists to about 8 KiB.
   private static let maximumBytes = 4096
 
@@ -7,7 +7,7 @@ enum StatusText {
   private static let longestNanoseconds: UInt64 = 10 * 365 * 86_400 * 1_000_000_000
 
   /// Encodes a `grpc-message`: UTF-8, with `%` and non-printable bytes as `%` and two hexadecimal digits.
-  static func percentEncode(_ text: String) -> [UInt8] {
+  package static func percentEncode(_ text: String) -> [UInt8] {
     let digits = Array("0123456789ABCDEF".utf8)
     var encoded: [UInt8] = []
     for byte in text.utf8 {
@@ -22,7 +22,7 @@ enum StatusText {
   }
 
   /// Decodes a `grpc-message`; invalid escapes stay as they are.
-  static func percentDecode(_ bytes: UnsafeBufferPointer<UInt8>) -> String {
+  package static func percentDecode(_ bytes: UnsafeBufferPointer<UInt8>) -> String {
     func value(_ digit: UInt8) -> UInt8? {
       switch digit {
       case UInt8(ascii: "0")...UInt8(ascii: "9"): digit - UInt8(ascii: "0")
@@ -48,7 +48,7 @@ enum StatusText {
   }
 
   /// Parses a `grpc-timeout` (up to 8 digits and a unit) into nanoseconds, at most 10 years; nil if it is malformed.
-  static func timeoutNanoseconds(_ bytes: UnsafeBufferPointer<UInt8>) -> UInt64? {
+  package static func timeoutNanoseconds(_ bytes: UnsafeBufferPointer<UInt8>) -> UInt64? {
     guard (2...9).contains(bytes.count) else { return nil }
     var number: UInt64 = 0
     for digit in bytes.dropLast() {

@@ -11,7 +11,7 @@ package enum PostgresFunctions {
     context.connection = database
   }
 
-  static let scalars: [ScalarFunction] =
+  package static let scalars: [ScalarFunction] =
     NumberFunctions.all + FloatFunctions.all + DegreeFunctions.all + TextScalarFunctions.all
     + DateTimeScalarFunctions.all
     + TimeWithZoneFunctions.all + SessionFunctions.all + JSONFunctions.all + ArrayFunctions.all + RegexFunctions.all
@@ -19,7 +19,7 @@ package enum PostgresFunctions {
     + EnumFunctions.all + NetworkFunctions.all + JSONPathFunctions.all + RangeFunctions.all
     + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all + MySQLCalls.all
     + RecordedSessionFunctions.all
-  static let aggregates: [AggregateFunction] = AggregateFunctions.all
+  package static let aggregates: [AggregateFunction] = AggregateFunctions.all
 
   /// Collations for types whose stored text does not sort by its bytes. Texts that are no valid values are sorted by
   /// their bytes.

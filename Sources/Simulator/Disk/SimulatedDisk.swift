@@ -7,7 +7,7 @@ import SegmentedLog
 /// node calls `settle` when its synchronizations are complete.
 ///
 /// Confined to one world, which runs on one thread; that makes it sendable.
-final class SimulatedDisk: LogDisk, @unchecked Sendable {
+package final class SimulatedDisk: LogDisk, @unchecked Sendable {
   /// A change that is not durable yet.
   private enum Change {
     case write(SimulatedFile, offset: Int, old: [UInt8], new: [UInt8])
@@ -36,13 +36,13 @@ final class SimulatedDisk: LogDisk, @unchecked Sendable {
   }
 
   /// Errors to inject into later calls.
-  struct Trouble {
+  package struct Trouble {
     /// Writes fail with this error; 0: they succeed.
     var writeErrno: Int32 = 0
     /// The next synchronization fails.
     var failsSynchronization = false
     /// Synchronizations find no space for written data and drop it (thin volumes, NFS).
-    var isFullAtSynchronization = false
+    package var isFullAtSynchronization = false
     /// No space for new files, except space freed since.
     var isFull = false
     /// Bytes freed since the disk became full.
@@ -50,7 +50,7 @@ final class SimulatedDisk: LogDisk, @unchecked Sendable {
     /// Reads fail.
     var failsReads = false
     /// The next write is lost but reported as successful.
-    var losesNextWrite = false
+    package var losesNextWrite = false
     /// The next write goes to a wrong offset.
     var misdirectsNextWrite = false
   }
@@ -67,8 +67,8 @@ final class SimulatedDisk: LogDisk, @unchecked Sendable {
     var isFollowed = false
   }
 
-  let path: String
-  var trouble = Trouble()
+  package let path: String
+  package var trouble = Trouble()
   /// The number of synchronizations.
   private(set) var synchronizations: UInt64 = 0
   // In no particular order; there are few.
@@ -83,20 +83,20 @@ final class SimulatedDisk: LogDisk, @unchecked Sendable {
 
   private static let sectorBytes = 512
 
-  init(path: String) { self.path = path }
+  package init(path: String) { self.path = path }
 
   // MARK: - Log operations
 
-  func lock() throws(LogStoreError) -> any Sendable { 0 }
+  package func lock() throws(LogStoreError) -> any Sendable { 0 }
 
-  func list() throws(LogStoreError) -> [String] { files.map(\.name).sorted() }
+  package func list() throws(LogStoreError) -> [String] { files.map(\.name).sorted() }
 
-  func open(_ name: String) throws(LogStoreError) -> any LogFile {
+  package func open(_ name: String) throws(LogStoreError) -> any LogFile {
     guard let file = file(name) else { throw .io(operation: "open", path: path + "/" + name, errno: 2) }
     return file
   }
 
-  func create(_ name: String, sizeBytes: Int) throws(LogStoreError) -> any LogFile {
+  package func create(_ name: String, sizeBytes: Int) throws(LogStoreError) -> any LogFile {
     if trouble.isFull, trouble.freeBytes < sizeBytes {
       throw .io(operation: "reserve space for", path: path + "/" + name, errno: 28)
     }
@@ -111,23 +111,23 @@ final class SimulatedDisk: LogDisk, @unchecked Sendable {
     return file
   }
 
-  func rename(_ name: String, to newName: String) throws(LogStoreError) {
+  package func rename(_ name: String, to newName: String) throws(LogStoreError) {
     guard let renamed = file(name) else { throw .io(operation: "rename", path: path + "/" + name, errno: 2) }
     let change = Change.renamed(renamed, from: name, to: newName, replaced: file(newName))
     redo(change)
     journal.append(change)
   }
 
-  func remove(_ name: String) throws(LogStoreError) {
+  package func remove(_ name: String) throws(LogStoreError) {
     guard let file = file(name) else { throw .io(operation: "remove", path: path + "/" + name, errno: 2) }
     journal.append(.removed(file))
     forget(file)
     if trouble.isFull { trouble.freeBytes += file.contents.count }
   }
 
-  func synchronizeDirectory() throws(LogStoreError) { journal.append(.directorySynchronized) }
+  package func synchronizeDirectory() throws(LogStoreError) { journal.append(.directorySynchronized) }
 
-  func replace(_ name: String, with bytes: [UInt8]) throws(LogStoreError) {
+  package func replace(_ name: String, with bytes: [UInt8]) throws(LogStoreError) {
     let temporary = name + ".new"
     let created = try create(temporary, sizeBytes: bytes.count)
     try created.write(bytes, at: 0)
@@ -136,7 +136,7 @@ final class SimulatedDisk: LogDisk, @unchecked Sendable {
     try synchronizeDirectory()
   }
 
-  func file(_ name: String) -> SimulatedFile? { files.first { $0.name == name } }
+  package func file(_ name: String) -> SimulatedFile? { files.first { $0.name == name } }
 
   private func forget(_ file: SimulatedFile) { files.removeAll { $0 === file } }
 
@@ -209,10 +209,10 @@ final class SimulatedDisk: LogDisk, @unchecked Sendable {
   // MARK: - Durability
 
   /// Whether everything written is durable.
-  var isSettled: Bool { journal.isEmpty }
+  package var isSettled: Bool { journal.isEmpty }
 
   /// Completes the requested synchronizations.
-  func settle() {
+  package func settle() {
     guard !journal.isEmpty else { return }
     defer { if journal.isEmpty, astray?.isFollowed == true { astray = nil } }
     // The usual case: one write, one synchronization.
@@ -230,7 +230,7 @@ final class SimulatedDisk: LogDisk, @unchecked Sendable {
 
   /// The process or the machine dies during an operation. What a process wrote remains, though not durable. Of
   /// unsynchronized data, a machine may keep all, none or parts.
-  func crash(losesPower: Bool, _ chance: inout Chance) {
+  package func crash(losesPower: Bool, _ chance: inout Chance) {
     trouble = Trouble(
       isFullAtSynchronization: trouble.isFullAtSynchronization, isFull: trouble.isFull, freeBytes: trouble.freeBytes)
     if let astray {

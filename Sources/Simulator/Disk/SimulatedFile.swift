@@ -3,7 +3,7 @@ import SegmentedLog
 /// A file of a simulated disk, with the bytes that a reader sees now. The disk decides what remains after a crash.
 ///
 /// Confined to one world, which runs on one thread; that makes it sendable.
-final class SimulatedFile: LogFile, @unchecked Sendable {
+package final class SimulatedFile: LogFile, @unchecked Sendable {
   // The disk lives as long as the node whose log writes here.
   private unowned let disk: SimulatedDisk
   let contents: UnsafeMutableRawBufferPointer
@@ -29,13 +29,13 @@ final class SimulatedFile: LogFile, @unchecked Sendable {
 
   deinit { contents.deallocate() }
 
-  var sizeBytes: Int { length }
+  package var sizeBytes: Int { length }
 
-  func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws(LogStoreError) {
+  package func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws(LogStoreError) {
     try disk.write(bytes, at: offset, of: self)
   }
 
-  func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(LogStoreError) -> Int {
+  package func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(LogStoreError) -> Int {
     try disk.checkRead(of: self)
     let count = max(0, min(buffer.count, length - offset))
     guard count > 0 else { return 0 }
@@ -43,12 +43,12 @@ final class SimulatedFile: LogFile, @unchecked Sendable {
     return count
   }
 
-  func withContents<Result>(
+  package func withContents<Result>(
     _ body: (UnsafeRawBufferPointer) throws(LogStoreError) -> Result
   ) throws(LogStoreError) -> Result {
     try disk.checkRead(of: self)
     return try body(UnsafeRawBufferPointer(rebasing: contents[..<length]))
   }
 
-  func synchronize() throws(LogStoreError) { try disk.synchronize(self) }
+  package func synchronize() throws(LogStoreError) { try disk.synchronize(self) }
 }

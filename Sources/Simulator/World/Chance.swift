@@ -2,11 +2,11 @@ import Raft
 
 /// A random stream for one purpose. Separate streams keep a run without one kind of fault as similar as possible to the
 /// run with it, which makes shrinking work.
-struct Chance: Sendable {
+package struct Chance: Sendable {
   private var generator: SplitMix64
 
   /// Makes the stream for a seed and a purpose.
-  init(seed: UInt64, purpose: UInt64) {
+  package init(seed: UInt64, purpose: UInt64) {
     var mixer = SplitMix64(seed: seed ^ (purpose &* 0xD1B5_4A32_D192_ED03))
     _ = mixer.next()
     generator = SplitMix64(seed: mixer.next())

@@ -37,7 +37,7 @@ package struct SQLiteEngineConfiguration: Sendable {
 /// and applied on the other replicas (`ChangeApplier`).
 @LoopActor
 package final class SQLiteEngine: StorageEngine {
-  let directory: EngineDirectory
+  package let directory: EngineDirectory
   let workers: WorkerPool
   let pool: ConnectionPool
   let remover = FileRemover()

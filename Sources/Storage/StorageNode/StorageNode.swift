@@ -14,13 +14,13 @@ import StorageWire
 @LoopActor
 package final class StorageNode {
   package let configuration: StorageNodeConfiguration
-  let engine: any StorageEngine
+  package let engine: any StorageEngine
   private let feed: any MetadataFeed
   package let server: RPCServer
   private let logger: Logger
   private var directoryLock: DirectoryLock?
   private var machine: ShardStateMachine?
-  private(set) var replica: Replica<ShardStateMachine>?
+  package private(set) var replica: Replica<ShardStateMachine>?
   private(set) var service: StorageService?
   /// Called once if the replica cannot go on, for instance because its disk has failed. The process should end.
   package var onFailure: (@LoopActor (String) -> Void)?

@@ -1,6 +1,5 @@
+import Backup
 import Testing
-
-@testable import Backup
 
 @Test(
   "Pieces add up to the input however it arrives, and an insertion changes only those around it",

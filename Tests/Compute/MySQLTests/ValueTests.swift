@@ -1,7 +1,6 @@
+import MySQLValues
 import SQLTypes
 import Testing
-
-@testable import MySQLValues
 
 @Suite struct ValueTests {
   private static let integers = [0, 1, -1, 2, 64, 9999, 1 << 31, -1 << 31, 1 << 57, .max, .min].map {

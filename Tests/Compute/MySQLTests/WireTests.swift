@@ -1,9 +1,8 @@
 import MySQLValues
+import MySQLWire
 import SQLTypes
 import SessionModel
 import Testing
-
-@testable import MySQLWire
 
 @Suite struct WireTests {
   @Test("Messages arrive whole wherever the network cuts them", arguments: [false, true])

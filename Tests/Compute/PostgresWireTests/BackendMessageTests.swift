@@ -1,8 +1,7 @@
+import PostgresWire
 import SQLTypes
 import SessionModel
 import Testing
-
-@testable import PostgresWire
 
 private func bytes(_ message: BackendMessage) -> [UInt8] {
   var writer = MessageWriter()

@@ -1,8 +1,7 @@
+import PostgresWire
 import SQLTypes
 import SessionModel
 import Testing
-
-@testable import PostgresWire
 
 /// Expected values are PostgreSQL 15's.
 @Suite struct ClientEncodingTests {

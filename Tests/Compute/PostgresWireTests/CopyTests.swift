@@ -1,9 +1,8 @@
 import BinaryCoding
+import PostgresWire
 import SQLTypes
 import SessionModel
 import Testing
-
-@testable import PostgresWire
 
 private let columns = [CopyColumn(name: "a", type: .text), CopyColumn(name: "b", type: .text)]
 

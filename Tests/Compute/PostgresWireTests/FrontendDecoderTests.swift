@@ -1,7 +1,6 @@
+import PostgresWire
 import SQLTypes
 import Testing
-
-@testable import PostgresWire
 
 /// A tagged message from its parts.
 private func message(_ tag: Character, _ body: [UInt8]) -> [UInt8] {

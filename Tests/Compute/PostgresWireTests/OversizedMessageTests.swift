@@ -1,7 +1,6 @@
+import PostgresWire
 import SQLTypes
 import Testing
-
-@testable import PostgresWire
 
 @Suite("Messages over the limit")
 struct OversizedMessageTests {

@@ -1,8 +1,7 @@
+import PostgresWire
 import SQLTypes
 import SessionModel
 import Testing
-
-@testable import PostgresWire
 
 private typealias Step = SessionMachine.Step
 

@@ -1,10 +1,9 @@
 import EventLoop
 import Foundation
+import LogStore
 import Raft
 import SegmentedLog
 import Testing
-
-@testable import LogStore
 
 @LoopActor
 @Suite("Log store")

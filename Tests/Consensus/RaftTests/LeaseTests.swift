@@ -1,6 +1,5 @@
+import Raft
 import Testing
-
-@testable import Raft
 
 /// Leaders that read by leases, while connections break, nodes pause and restart, leaders hand over, and clocks run at
 /// different rates. Nobody may lead a later term while a leader may read alone.

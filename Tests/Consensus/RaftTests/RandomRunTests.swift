@@ -1,7 +1,6 @@
 import Foundation
+import Raft
 import Testing
-
-@testable import Raft
 
 /// Random runs: messages are lost, repeated and late, nodes crash with writes under way, disks are slow, snapshots and
 /// changes of members come in between. `TraceCluster` checks the invariants at every step; at the end everything heals,

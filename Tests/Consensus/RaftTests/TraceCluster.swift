@@ -1,4 +1,4 @@
-@testable import Raft
+import Raft
 
 /// A mistake in a trace, or a broken invariant.
 struct TraceError: Error, CustomStringConvertible {

@@ -1,4 +1,4 @@
-@testable import Raft
+import Raft
 
 /// Runs a trace: a text in which unindented lines are what happens, and the indented lines after each are the effects
 /// that are expected of it. Lines that begin with `#` explain. The language, by example:

@@ -1,4 +1,4 @@
-@testable import Raft
+import Raft
 
 /// How effects, messages and entries read in a trace.
 enum TraceText {

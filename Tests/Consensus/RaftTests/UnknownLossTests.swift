@@ -1,6 +1,5 @@
+import Raft
 import Testing
-
-@testable import Raft
 
 @Suite("Losses of unknown size")
 struct UnknownLossTests {

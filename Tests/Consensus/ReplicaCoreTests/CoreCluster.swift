@@ -1,6 +1,5 @@
 import Raft
-
-@testable import ReplicaCore
+import ReplicaCore
 
 /// Cores that talk to each other, with disks and state machines that do at once what they are asked for, unless a disk is
 /// told to hang. Deterministic: nodes act in the order of their numbers, messages arrive in the order in which they were sent.

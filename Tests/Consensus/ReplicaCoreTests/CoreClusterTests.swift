@@ -1,7 +1,6 @@
 import Raft
+import ReplicaCore
 import Testing
-
-@testable import ReplicaCore
 
 @Suite("Cores of replicas that talk to each other")
 struct CoreClusterTests {

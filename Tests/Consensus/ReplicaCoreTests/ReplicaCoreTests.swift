@@ -1,7 +1,6 @@
 import Raft
+import ReplicaCore
 import Testing
-
-@testable import ReplicaCore
 
 @Suite("The core of a replica")
 struct ReplicaCoreTests {

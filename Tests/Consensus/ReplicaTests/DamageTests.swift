@@ -1,11 +1,10 @@
 import EventLoop
 import Foundation
 import Raft
+import Replica
 import ReplicaCore
 import SegmentedLog
 import Testing
-
-@testable import Replica
 
 @LoopActor
 @Suite("Replicas on bad disks", .serialized)

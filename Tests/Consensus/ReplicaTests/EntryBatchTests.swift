@@ -1,9 +1,8 @@
 import FoundationEssentials
 import ProtocolRaft
 import Raft
+import Replica
 import Testing
-
-@testable import Replica
 
 @Suite struct EntryBatchTests {
   private static let entries = [

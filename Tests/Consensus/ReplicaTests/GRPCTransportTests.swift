@@ -2,9 +2,8 @@ import EventLoop
 import Foundation
 import RPC
 import Raft
+import Replica
 import Testing
-
-@testable import Replica
 
 @LoopActor
 @Suite("Replicas over gRPC", .serialized)

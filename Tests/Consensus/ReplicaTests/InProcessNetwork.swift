@@ -1,8 +1,7 @@
 import EventLoop
 import Foundation
 import Raft
-
-@testable import Replica
+import Replica
 
 /// Carries messages between replicas of one process; members can be cut off.
 @LoopActor

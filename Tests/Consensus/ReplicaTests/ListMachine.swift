@@ -1,7 +1,6 @@
 import EventLoop
 import Foundation
-
-@testable import Replica
+import Replica
 
 /// A list of texts in memory: the simplest state machine. An entry's output is the list's length after it.
 @LoopActor

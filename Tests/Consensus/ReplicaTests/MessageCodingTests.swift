@@ -1,8 +1,7 @@
 import ProtocolRaft
 import Raft
+import Replica
 import Testing
-
-@testable import Replica
 
 @Suite("Messages on the wire")
 struct MessageCodingTests {

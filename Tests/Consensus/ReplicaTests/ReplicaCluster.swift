@@ -1,9 +1,8 @@
 import EventLoop
 import Foundation
 import Raft
+import Replica
 import Testing
-
-@testable import Replica
 
 /// Three replicas of a list, in one process.
 @LoopActor

@@ -1,10 +1,9 @@
 import EventLoop
 import Foundation
 import Raft
+import Replica
 import SegmentedLog
 import Testing
-
-@testable import Replica
 
 @LoopActor
 @Suite("Kept snapshots")

@@ -1,7 +1,6 @@
 import Raft
+import SegmentedLog
 import Testing
-
-@testable import SegmentedLog
 
 @Suite("Archive")
 struct ArchiveTests {

@@ -1,7 +1,6 @@
 import Raft
+import SegmentedLog
 import Testing
-
-@testable import SegmentedLog
 
 @Suite("Format of the log")
 struct FormatTests {

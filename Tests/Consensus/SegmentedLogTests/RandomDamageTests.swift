@@ -1,7 +1,6 @@
 import Raft
+import SegmentedLog
 import Testing
-
-@testable import SegmentedLog
 
 /// Random histories, of which one place is damaged afterwards, or lost a write. Whatever recovery finds, the log must keep
 /// its word: it holds all that was durable, or promises it; what it holds was in the log; its vote is the last one; and it

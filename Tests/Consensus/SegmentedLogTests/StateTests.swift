@@ -1,7 +1,6 @@
 import Raft
+import SegmentedLog
 import Testing
-
-@testable import SegmentedLog
 
 @Suite("What a log must not lose")
 struct StateTests {

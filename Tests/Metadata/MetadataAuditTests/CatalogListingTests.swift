@@ -1,5 +1,5 @@
 import Metadata
-@testable import MetadataAudit
+import MetadataAudit
 import SQLTypes
 import Testing
 

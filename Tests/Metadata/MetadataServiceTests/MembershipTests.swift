@@ -1,9 +1,8 @@
 import EventLoop
 import Metadata
 import MetadataClient
+import MetadataService
 import Testing
-
-@testable import MetadataService
 
 /// Changes of the group's members, over the Admin service.
 @Suite(.serialized)

@@ -1,7 +1,6 @@
 import Raft
+import ReplicationGroup
 import Testing
-
-@testable import ReplicationGroup
 
 /// What a forced recovery leaves in a node's directory.
 @Suite struct QuorumRecoveryTests {

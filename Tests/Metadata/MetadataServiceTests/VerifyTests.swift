@@ -2,11 +2,10 @@ import EventLoop
 import LogStore
 import Metadata
 import MetadataClient
+import MetadataService
 import Raft
 import SegmentedLog
 import Testing
-
-@testable import MetadataService
 
 @Suite(.serialized) struct VerifyTests {
   /// What an audit says of a stopped node.

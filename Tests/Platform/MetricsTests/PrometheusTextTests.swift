@@ -1,6 +1,5 @@
+import Metrics
 import Testing
-
-@testable import Metrics
 
 @Suite("Prometheus' text format")
 struct PrometheusTextTests {

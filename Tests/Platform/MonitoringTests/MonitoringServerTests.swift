@@ -1,8 +1,7 @@
 import EventLoop
 import Metrics
+import Monitoring
 import Testing
-
-@testable import Monitoring
 
 /// A client of HTTP that sees what comes.
 @LoopActor

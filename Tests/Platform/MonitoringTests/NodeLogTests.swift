@@ -1,8 +1,7 @@
 import Logging
+import Monitoring
 import Synchronization
 import Testing
-
-@testable import Monitoring
 
 /// Lines that were logged.
 private final class Lines: Sendable {

@@ -1,8 +1,7 @@
 import EventLoop
 import Glibc
+import RPC
 import Testing
-
-@testable import RPC
 
 @Suite("Connections of channels and servers", .timeLimit(.minutes(1)))
 struct ConnectionLifeTests {

@@ -1,8 +1,7 @@
 import BinaryCoding
 import EventLoop
+import RPC
 import Testing
-
-@testable import RPC
 
 @Suite("Text and message formats of gRPC")
 struct FormatTests {

@@ -1,7 +1,6 @@
+import SQLPlan
 import SQLTypes
 import Testing
-
-@testable import SQLPlan
 
 @Suite struct LikeRangeTests {
   @Test func `A pattern's beginning becomes a range`() {

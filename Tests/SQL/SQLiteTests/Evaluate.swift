@@ -1,6 +1,5 @@
 import SQLTypes
-
-@testable import SQLite
+import SQLite
 
 /// The result of an expression as text; errors as SQLSTATE and message.
 func evaluate(_ sql: String) throws -> String {

@@ -1,7 +1,6 @@
 import SQLTypes
+import SQLite
 import Testing
-
-@testable import SQLite
 
 /// Calls everything that SQL can reach with values from the edges of its types: each call must answer, by a value or by an
 /// error. What would trap ends the process, hence the run.

@@ -1,7 +1,6 @@
 import SQLTypes
+import SQLite
 import Testing
-
-@testable import SQLite
 
 /// Tablets store these keys: the numbers must never change.
 @Suite struct IndexKeysTests {

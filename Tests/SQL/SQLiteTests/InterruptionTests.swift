@@ -1,7 +1,6 @@
 import SQLTypes
+import SQLite
 import Testing
-
-@testable import SQLite
 
 @Suite("Functions whose time grows with the square of their arguments")
 struct InterruptionTests {

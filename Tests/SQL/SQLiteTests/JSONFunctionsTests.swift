@@ -1,6 +1,5 @@
+import SQLite
 import Testing
-
-@testable import SQLite
 
 /// Calls of PostgreSQL's functions, with what PostgreSQL 15 gave for them.
 @Suite("JSON functions agree with PostgreSQL")

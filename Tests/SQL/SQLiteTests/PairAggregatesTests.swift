@@ -1,6 +1,5 @@
+import SQLite
 import Testing
-
-@testable import SQLite
 
 @Suite("Aggregates over pairs and arrays")
 struct PairAggregatesTests {

@@ -1,6 +1,5 @@
+import SQLite
 import Testing
-
-@testable import SQLite
 
 /// Calls whose result hangs on a value's written form, on an array's shape or on a zone's clock, with what PostgreSQL 15
 /// answered.

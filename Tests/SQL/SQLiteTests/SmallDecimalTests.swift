@@ -1,7 +1,6 @@
 import SQLTypes
+import SQLite
 import Testing
-
-@testable import SQLite
 
 @Suite("Short numerics")
 struct SmallDecimalTests {

@@ -1,11 +1,10 @@
 import EventLoop
 import Metadata
 import SQLTypes
+import SQLiteEngine
 import StorageEngine
 import StorageModel
 import Testing
-
-@testable import SQLiteEngine
 
 /// Tablets know the definition of their table, and fragments name the one they were planned for.
 @LoopActor

@@ -1,11 +1,10 @@
 import EventLoop
 import Metadata
 import SQLTypes
+import SQLiteEngine
 import StorageEngine
 import StorageModel
 import Testing
-
-@testable import SQLiteEngine
 
 /// The key tables of GIN indexes follow the rows.
 @LoopActor

@@ -2,10 +2,9 @@ import EventLoop
 import Glibc
 import Metadata
 import SQLTypes
+import SQLiteEngine
 import StorageEngine
 import Testing
-
-@testable import SQLiteEngine
 
 /// The shard's log, snapshots and restarts, as every engine must handle them.
 @LoopActor

@@ -1,11 +1,10 @@
 import EventLoop
 import Metadata
 import SQLTypes
+import SQLiteEngine
 import StorageEngine
 import StorageModel
 import Testing
-
-@testable import SQLiteEngine
 
 /// A tablet is copied for its next definition while it is written.
 @LoopActor

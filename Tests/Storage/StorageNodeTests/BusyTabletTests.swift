@@ -2,9 +2,8 @@ import EventLoop
 import Metadata
 import SQLTypes
 import SQLite
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 @LoopActor
 @Suite("A shard of which one tablet is busy", .serialized)

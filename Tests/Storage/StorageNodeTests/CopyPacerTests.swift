@@ -1,6 +1,5 @@
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 @Suite("The pace of a copy")
 struct CopyPacerTests {

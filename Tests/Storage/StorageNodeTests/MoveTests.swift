@@ -4,9 +4,8 @@ import Replica
 import SQLTypes
 import SQLiteEngine
 import StorageEngine
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 /// How a move reads the source's log and applies it at the target.
 @Suite struct MoveTests {

@@ -2,9 +2,8 @@ import EventLoop
 import Execution
 import Metadata
 import StorageModel
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 /// Only requests that write name the open savepoints.
 @LoopActor

@@ -1,8 +1,7 @@
 import Metadata
 import Replica
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 /// Where a shard's log ends in a restore to the time 100 and the metadata index 7, whatever its leaders' clocks said.
 struct ShardCutTests {

@@ -1,9 +1,8 @@
 import Metadata
 import SQLTypes
 import StorageEngine
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 struct ShardLogTests {
   private static let table: TableDefinition = {

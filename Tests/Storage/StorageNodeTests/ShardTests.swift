@@ -3,9 +3,8 @@ import Execution
 import Metadata
 import SQLTypes
 import StorageModel
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 @LoopActor
 @Suite("A shard of three replicas and its client", .serialized)

@@ -2,9 +2,8 @@ import EventLoop
 import Execution
 import Metadata
 import SQLTypes
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 /// A timeout or a cancel request reaches the shard as a cancelled call.
 @LoopActor

@@ -7,9 +7,8 @@ import SQLTypes
 import SQLiteEngine
 import StorageEngine
 import StorageModel
+import StorageNode
 import Testing
-
-@testable import StorageNode
 
 /// Transactions that are logged in several entries take effect completely or not at all.
 @LoopActor

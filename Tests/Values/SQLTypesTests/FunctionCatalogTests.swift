@@ -1,6 +1,5 @@
+import SQLTypes
 import Testing
-
-@testable import SQLTypes
 
 @Suite("The catalog of functions")
 struct FunctionCatalogTests {

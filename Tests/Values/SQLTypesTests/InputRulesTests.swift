@@ -1,6 +1,5 @@
+import SQLTypes
 import Testing
-
-@testable import SQLTypes
 
 /// Texts that are read in several ways at once, with what PostgreSQL 15 answered.
 @Suite("Text forms that PostgreSQL reads by its own rules")

@@ -1,6 +1,5 @@
+import SQLTypes
 import Testing
-
-@testable import SQLTypes
 
 @Suite("Styles of output")
 struct OutputStyleTests {

@@ -1,6 +1,5 @@
+import SQLTypes
 import Testing
-
-@testable import SQLTypes
 
 /// Reads a text as a type and prints it again.
 func echo(_ text: String, _ type: SQLType, _ context: ConversionContext = .standard) -> String {

@@ -1,6 +1,5 @@
+import SQLTypes
 import Testing
-
-@testable import SQLTypes
 
 @Suite("Types with a form of their own")
 struct TypeFormTests {

@@ -27,7 +27,7 @@ extension SQLWriter {
 /// Ranges of text, for indexes.
 extension LikePattern {
   /// The text with which every match begins.
-  static func literalPrefix(of pattern: String) -> String {
+  package static func literalPrefix(of pattern: String) -> String {
     var prefix = String.UnicodeScalarView()
     var isEscaped = false
     for scalar in pattern.unicodeScalars {
@@ -45,7 +45,7 @@ extension LikePattern {
   }
 
   /// The first text behind all that begin with the prefix; nil if there is none.
-  static func successor(of prefix: String) -> String? {
+  package static func successor(of prefix: String) -> String? {
     var scalars = Array(prefix.unicodeScalars)
     while let last = scalars.popLast() {
       // There are no scalars between D7FF and E000.

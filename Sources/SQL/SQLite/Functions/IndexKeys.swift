@@ -5,7 +5,7 @@ import SQLTypes
 /// Different keys may have equal hashes. Whoever finds rows by them tests the condition itself again.
 ///
 /// Definition: FNV-1a (64 bits) over the parts listed at each function, whose halves are combined by exclusive or.
-enum IndexKeys {
+package enum IndexKeys {
   fileprivate static let seed: UInt64 = 0xCBF2_9CE4_8422_2325
 
   fileprivate static func hash(_ bytes: some Sequence<UInt8>, after state: UInt64, tag: UInt8) -> UInt64 {
@@ -23,7 +23,7 @@ enum IndexKeys {
   /// all its keys.
   ///
   /// - Parameter withNames: adds a key for all that `?` finds, see `name`: the operator class `jsonb_ops`.
-  static func document(_ text: String, withNames: Bool) -> [UInt32] {
+  package static func document(_ text: String, withNames: Bool) -> [UInt32] {
     var text = text
     return text.withUTF8 { bytes in
       var scanner = DocumentScanner(bytes: bytes, withNames: withNames)
@@ -33,14 +33,14 @@ enum IndexKeys {
   }
 
   /// The key of a name that `?` looks for: a key of the outermost object, or a string of the outermost array (tag 4).
-  static func name(_ text: String) -> UInt32 {
+  package static func name(_ text: String) -> UInt32 {
     key(hash(JSONValue.quoted(text).utf8.dropFirst().dropLast(), after: seed, tag: 4))
   }
 
   /// The keys of an array's elements (tag 5), except NULL.
   ///
   /// Elements of a type that may have several texts for one value all have the key 0.
-  static func array(_ text: String, _ type: SQLType) throws(SQLError) -> [UInt32] {
+  package static func array(_ text: String, _ type: SQLType) throws(SQLError) -> [UInt32] {
     let element = type.elementType ?? .text
     let isExact = exactTypes.contains(element.oid)
     guard isExact || element.oid == SQLType.numeric.oid else { return text == "{}" ? [] : [0] }

@@ -12,9 +12,9 @@ import TabletSQL
 /// Unchecked: SQLite is opened without mutexes. The pool gives a connection to one user at a time, who runs at most one
 /// job with it on a worker, and the queues between loop and workers order the accesses. Only `interrupt` may be called
 /// meanwhile, which SQLite allows.
-final class TabletConnection: @unchecked Sendable {
+package final class TabletConnection: @unchecked Sendable {
   /// What the connection is used for. The pool keeps the purposes apart.
-  enum Purpose: Hashable {
+  package enum Purpose: Hashable {
     case reader
     /// Runs writes and records what they change.
     case writer
@@ -63,7 +63,7 @@ final class TabletConnection: @unchecked Sendable {
   ///     most of the cost of opening.
   ///   - isAlone: nobody else opens the file before this connection is closed.
   ///   - maximumChangeBytes: most bytes that a writer's transaction may change.
-  init(
+  package init(
     path: String?, tablet: TabletID, purpose: Purpose, hasFunctions: Bool = true, isAlone: Bool = false,
     maximumChangeBytes: Int = .max
   ) throws(EngineFailure) {
@@ -111,12 +111,12 @@ final class TabletConnection: @unchecked Sendable {
   deinit { close() }
 
   /// Closes it. Blocks: closing the last connection of a file checkpoints its write-ahead log.
-  func close() { openDatabase = nil }
+  package func close() { openDatabase = nil }
 
   /// Forgets the prepared statements.
   func forgetStatements() { openDatabase?.forgetStatements() }
 
-  func database() throws(EngineFailure) -> SQLiteDatabase {
+  package func database() throws(EngineFailure) -> SQLiteDatabase {
     guard let openDatabase else {
       throw EngineFailure(error: SQLError(.internalError, "the tablet's connection is closed"), tabletID: tablet)
     }
@@ -263,7 +263,7 @@ final class TabletConnection: @unchecked Sendable {
   }
 
   /// Runs a statement without parameters and ignores its rows.
-  func run(_ sql: String) throws(EngineFailure) {
+  package func run(_ sql: String) throws(EngineFailure) {
     let statement = try prepare(sql)
     defer { statement.release() }
     try checked { () throws(SQLiteError) in while try statement.step() {} }
@@ -398,7 +398,7 @@ final class TabletConnection: @unchecked Sendable {
   /// Takes a snapshot of all files now instead of at the first read of each. Returns the last log entry that each
   /// contains.
   @discardableResult
-  func beginSnapshot() throws(EngineFailure) -> [TabletID: UInt64] {
+  package func beginSnapshot() throws(EngineFailure) -> [TabletID: UInt64] {
     try run("BEGIN")
     var indexes = [tablet: UInt64(try integer("SELECT applied_index FROM main._kunlog_tablet") ?? 0)]
     for other in attached {

@@ -25,7 +25,7 @@ import TabletSQL
 ///
 /// The kernel does not report by itself that it could not write a file to disk. It is asked (`checkWriteBack`), and a
 /// tablet with lost writes is deleted (`distrust`).
-struct EngineDirectory: Sendable {
+package struct EngineDirectory: Sendable {
   let path: String
   /// `WriteBack.check`; tests replace it to simulate failures.
   var checkWriteBack: @Sendable (String) throws(FileError) -> Void = { (path) throws(FileError) in
@@ -42,7 +42,7 @@ struct EngineDirectory: Sendable {
   private var checkpoint: String { "\(path)/CHECKPOINT" }
   private var clean: String { "\(path)/CLEAN" }
 
-  func tabletPath(_ id: TabletID) -> String { path(of: id, versions[id]) }
+  package func tabletPath(_ id: TabletID) -> String { path(of: id, versions[id]) }
 
   /// Where a snapshot's tablet is unpacked.
   func restoringPath(_ id: TabletID) -> String { "\(restoring)/\(TabletSchema.tableName(id)).sqlite" }

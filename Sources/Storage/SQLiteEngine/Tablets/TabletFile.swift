@@ -60,7 +60,7 @@ extension TabletConnection {
   }
 
   /// Records, within a transaction, which definition the tablet's table has, by `TableDefinition.definitionIndex`.
-  func setDefinitionIndex(_ index: UInt64, in database: String = "main") throws(EngineFailure) {
+  package func setDefinitionIndex(_ index: UInt64, in database: String = "main") throws(EngineFailure) {
     if try !hasDefinitionIndex(in: database) {
       try run("ALTER TABLE \(database)._kunlog_tablet ADD COLUMN definition_index INTEGER")
     }

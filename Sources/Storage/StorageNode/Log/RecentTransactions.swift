@@ -3,25 +3,31 @@ import StorageEngine
 /// The transactions that committed last, to answer retries with the original result. Part of the replicated state, so
 /// every replica has the same. A bounded number is enough: retries come within seconds of an election, during which
 /// nothing commits.
-struct RecentTransactions: Equatable, Sendable {
-  struct Transaction: Equatable, Sendable {
+package struct RecentTransactions: Equatable, Sendable {
+  package struct Transaction: Equatable, Sendable {
     var id: TransactionID
     /// Index of its entry in the shard's log.
-    var index: UInt64
+    package var index: UInt64
     /// Rows changed by each fragment, if the fragments and the commit were one request.
-    var affected: [UInt64]
+    package var affected: [UInt64]
+
+    package init(id: TransactionID, index: UInt64, affected: [UInt64]) {
+      self.id = id
+      self.index = index
+      self.affected = affected
+    }
   }
 
-  static let capacity = 8192
+  package static let capacity = 8192
 
   /// A ring buffer; the oldest element is at `first`.
   private var ring: [Transaction] = []
   private var first = 0
   private var places: [TransactionID: Int] = [:]
 
-  subscript(id: TransactionID) -> Transaction? { places[id].map { ring[$0] } }
+  package subscript(id: TransactionID) -> Transaction? { places[id].map { ring[$0] } }
 
-  mutating func append(_ transaction: Transaction) {
+  package mutating func append(_ transaction: Transaction) {
     if let place = places[transaction.id] {
       ring[place] = transaction
       return
@@ -38,5 +44,5 @@ struct RecentTransactions: Equatable, Sendable {
   }
 
   /// All of them, oldest first.
-  var all: [Transaction] { Array(ring[first...] + ring[..<first]) }
+  package var all: [Transaction] { Array(ring[first...] + ring[..<first]) }
 }

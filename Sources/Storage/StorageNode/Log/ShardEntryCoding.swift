@@ -7,16 +7,22 @@ import StorageWire
 import SwiftProtobuf
 
 /// An entry of the shard's log.
-struct ShardEntry: Equatable {
+package struct ShardEntry: Equatable {
   /// Identifies the proposer and the proposal, so that the proposer recognizes its own entries.
-  struct Origin: Equatable {
+  package struct Origin: Equatable {
     static let lengthBytes = 24
     var nodeID: UInt64
     /// A random number of the node's process.
     var life: UInt64
     var sequence: UInt64
+
+    package init(nodeID: UInt64, life: UInt64, sequence: UInt64) {
+      self.nodeID = nodeID
+      self.life = life
+      self.sequence = sequence
+    }
   }
-  enum Kind: Equatable {
+  package enum Kind: Equatable {
     /// Transactions that commit, or with a preparation, one that is prepared.
     case transactions([Member], [TabletChangeset], Preparation? = nil)
     /// The decision on a prepared transaction.
@@ -34,34 +40,52 @@ struct ShardEntry: Equatable {
     case mark(UInt64)
   }
   /// A transaction that commits with an entry.
-  struct Member: Equatable {
+  package struct Member: Equatable {
     var id: TransactionID
     var affected: [UInt64]
+
+    package init(id: TransactionID, affected: [UInt64]) {
+      self.id = id
+      self.affected = affected
+    }
   }
   /// The first phase of a transaction over several shards.
-  struct Preparation: Equatable, Sendable {
+  package struct Preparation: Equatable, Sendable {
     var id: GlobalTransactionID
     var participants: [ShardID]
     /// The leader's clock, microseconds since 1970.
     var timeMicroseconds: Int64
+
+    package init(id: GlobalTransactionID, participants: [ShardID], timeMicroseconds: Int64) {
+      self.id = id
+      self.participants = participants
+      self.timeMicroseconds = timeMicroseconds
+    }
   }
 
-  var origin: Origin
+  package var origin: Origin
   var kind: Kind
   /// The leader's clock, and the last record of the metadata log that it knew of; 0 in entries of older versions.
   var timeMicroseconds: Int64 = 0
   var metadataIndex: UInt64 = 0
+
+  package init(origin: Origin, kind: Kind, timeMicroseconds: Int64 = 0, metadataIndex: UInt64 = 0) {
+    self.origin = origin
+    self.kind = kind
+    self.timeMicroseconds = timeMicroseconds
+    self.metadataIndex = metadataIndex
+  }
 }
 
 /// The bytes are no entry and no state that this version can read.
-struct DamagedEntry: Error, CustomStringConvertible {
+package struct DamagedEntry: Error, CustomStringConvertible {
   var reason: String
-  var description: String { "an entry of the shard's log cannot be read: \(reason)" }
+  package var description: String { "an entry of the shard's log cannot be read: \(reason)" }
 }
 
 extension ShardEntry {
   /// Encodes the entry, see proto/kunlog/storage/v1/shard_log.proto.
-  func encoded() throws -> [UInt8] {
+  package func encoded() throws -> [UInt8] {
     var bytes: [UInt8] = []
     for number in [origin.nodeID, origin.life, origin.sequence] {
       withUnsafeBytes(of: number.littleEndian) { bytes.append(contentsOf: $0) }
@@ -95,7 +119,7 @@ extension ShardEntry {
   }
 
   /// Decodes the origin only.
-  static func origin(of bytes: [UInt8]) throws -> Origin {
+  package static func origin(of bytes: [UInt8]) throws -> Origin {
     guard bytes.count >= Origin.lengthBytes else { throw DamagedEntry(reason: "it is too short") }
     return bytes.withUnsafeBytes { bytes in
       func number(_ place: Int) -> UInt64 {
@@ -105,7 +129,7 @@ extension ShardEntry {
     }
   }
 
-  init(encoded bytes: [UInt8]) throws {
+  package init(encoded bytes: [UInt8]) throws {
     origin = try Self.origin(of: bytes)
     let message = try Kunlog_Storage_V1_ShardEntry(serializedBytes: Array(bytes[Origin.lengthBytes...]))
     (timeMicroseconds, metadataIndex) = (message.timeMicroseconds, message.metadataIndex)
@@ -138,14 +162,20 @@ extension ShardEntry {
 // The encoding of transactions that are cut into parts.
 extension ShardEntry {
   /// The content of `Kind.transactions`.
-  struct Body: Equatable, Sendable {
-    var members: [Member]
-    var changesets: [TabletChangeset]
-    var preparation: Preparation?
+  package struct Body: Equatable, Sendable {
+    package var members: [Member]
+    package var changesets: [TabletChangeset]
+    package var preparation: Preparation?
+
+    package init(members: [Member], changesets: [TabletChangeset], preparation: Preparation? = nil) {
+      self.members = members
+      self.changesets = changesets
+      self.preparation = preparation
+    }
   }
 
   /// Encodes transactions, to be cut into pieces.
-  static func encoded(_ body: Body) throws -> [UInt8] {
+  package static func encoded(_ body: Body) throws -> [UInt8] {
     try message(body.members, body.changesets, body.preparation).serializedBytes()
   }
 
@@ -215,23 +245,37 @@ extension ShardEntry {
 }
 
 /// The replicated state of a shard without its tablets.
-struct ShardState: Equatable, Sendable {
+package struct ShardState: Equatable, Sendable {
   /// The metadata index of the last schema entry.
-  var metadataIndex: UInt64 = 0
-  var recent = RecentTransactions()
-  var parts = TransactionParts()
+  package var metadataIndex: UInt64 = 0
+  package var recent = RecentTransactions()
+  package var parts = TransactionParts()
   /// Prepared transactions that are not decided yet.
   var prepared: [GlobalTransactionID: PreparedTransaction] = [:]
   /// The last record of the metadata log whose decision to commit was carried out here.
   var decisionIndex: UInt64 = 0
   /// Tablets that are moving away and refuse writes, or reads too.
-  var fences: [TabletID: TabletFence] = [:]
+  package var fences: [TabletID: TabletFence] = [:]
   /// Tablets that are arriving from other shards.
-  var arrivals: [TabletID: TabletArrival] = [:]
+  package var arrivals: [TabletID: TabletArrival] = [:]
+
+  package init(
+    metadataIndex: UInt64 = 0, recent: RecentTransactions = RecentTransactions(),
+    parts: TransactionParts = TransactionParts(), prepared: [GlobalTransactionID: PreparedTransaction] = [:],
+    decisionIndex: UInt64 = 0, fences: [TabletID: TabletFence] = [:], arrivals: [TabletID: TabletArrival] = [:]
+  ) {
+    self.metadataIndex = metadataIndex
+    self.recent = recent
+    self.parts = parts
+    self.prepared = prepared
+    self.decisionIndex = decisionIndex
+    self.fences = fences
+    self.arrivals = arrivals
+  }
 }
 
 /// A transaction that is durable here and not decided yet.
-struct PreparedTransaction: Equatable, Sendable {
+package struct PreparedTransaction: Equatable, Sendable {
   var transaction: TransactionID
   var preparation: ShardEntry.Preparation
   var changesets: [TabletChangeset]
@@ -240,7 +284,7 @@ struct PreparedTransaction: Equatable, Sendable {
 }
 
 extension ShardState {
-  func encoded() throws -> [UInt8] {
+  package func encoded() throws -> [UInt8] {
     try Kunlog_Storage_V1_ShardState.with {
       $0.metadataIndex = metadataIndex
       $0.decisionIndex = decisionIndex
@@ -274,7 +318,7 @@ extension ShardState {
   }
 
   /// Empty bytes are the initial state.
-  init(encoded bytes: [UInt8]) throws {
+  package init(encoded bytes: [UInt8]) throws {
     let message = try Kunlog_Storage_V1_ShardState(serializedBytes: bytes)
     metadataIndex = message.metadataIndex
     decisionIndex = message.decisionIndex

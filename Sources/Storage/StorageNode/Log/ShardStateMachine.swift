@@ -20,10 +20,10 @@ import StorageEngine
 /// belong to the state (`TransactionParts`) and to snapshots. No checkpoint is written meanwhile, so that they are
 /// replayed.
 @LoopActor
-final class ShardStateMachine: StateMachine {
+package final class ShardStateMachine: StateMachine {
   /// The entry's index; 0 if the entry had no effect, for instance because earlier parts of its transaction are
   /// missing.
-  typealias Output = UInt64
+  package typealias Output = UInt64
 
   /// A proposal of this replica whose transaction is still open in the engine.
   private struct Held {
@@ -42,8 +42,8 @@ final class ShardStateMachine: StateMachine {
   /// A random number that distinguishes this process's entries from those of an earlier process of the node.
   private let life: UInt64
   private let logger: Logger
-  private(set) var appliedIndex: UInt64
-  private(set) var state: ShardState
+  package private(set) var appliedIndex: UInt64
+  package private(set) var state: ShardState
   /// The entry since which there have always been incomplete transactions; nil: there are none; 0: unknown.
   private(set) var partsSince: UInt64?
   /// Whether it leads and is ready to serve.
@@ -88,7 +88,7 @@ final class ShardStateMachine: StateMachine {
   private var checkpointTimer: LoopTimer?
 
   /// Creates the state machine of an engine that was just opened.
-  init(engine: any StorageEngine, opened: EngineState, nodeID: UInt64, logger: Logger) throws {
+  package init(engine: any StorageEngine, opened: EngineState, nodeID: UInt64, logger: Logger) throws {
     self.engine = engine
     self.nodeID = nodeID
     self.logger = logger
@@ -106,7 +106,7 @@ final class ShardStateMachine: StateMachine {
   }
 
   /// Writes a last checkpoint. Nothing may be applied afterwards.
-  func close() async {
+  package func close() async {
     checkpointTimer?.cancel()
     await adoption?.value
     await demotion?.value
@@ -196,9 +196,9 @@ final class ShardStateMachine: StateMachine {
 
   // MARK: StateMachine
 
-  var heldIndex: UInt64? { neededIndexes.compactMap { $0() }.min() }
+  package var heldIndex: UInt64? { neededIndexes.compactMap { $0() }.min() }
 
-  func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
+  package func apply(_ entries: [CommittedEntry]) async throws -> [UInt64] {
     await demotion?.value
     await gate.enter()
     defer { gate.leave() }
@@ -253,7 +253,7 @@ final class ShardStateMachine: StateMachine {
     }
   }
 
-  func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void) {
+  package func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void) {
     guard underWay[index] != nil else { return then(nil) }
     underWay[index]!.append(then)
   }
@@ -379,7 +379,7 @@ final class ShardStateMachine: StateMachine {
     return .finished(prepared, .commit(prepared.transaction, changesets, index: index))
   }
 
-  func writeSnapshot(to path: String) async throws -> UInt64 {
+  package func writeSnapshot(to path: String) async throws -> UInt64 {
     let index = try await snapshot { (index, nodeState, onFixed) async throws(SQLError) in
       try await engine.writeSnapshot(to: path, index: index, nodeState: nodeState, onFixed: onFixed)
     }
@@ -423,7 +423,7 @@ final class ShardStateMachine: StateMachine {
     return try await body(leave)
   }
 
-  func restoreSnapshot(from path: String, index: UInt64) async throws {
+  package func restoreSnapshot(from path: String, index: UInt64) async throws {
     await gate.enter()
     defer { gate.leave() }
     let restored = try await engine.restoreSnapshot(from: path)
@@ -437,7 +437,7 @@ final class ShardStateMachine: StateMachine {
     onFences?()
   }
 
-  func leadershipChanged(isLeader: Bool, term: UInt64) {
+  package func leadershipChanged(isLeader: Bool, term: UInt64) {
     guard isLeader != isElected else { return }
     isElected = isLeader
     guard isLeader else { return stepDown() }

@@ -3,7 +3,7 @@
 ///
 /// The pieces of a transaction come in order, from one leader in one term. Once an entry of a later term arrives, they
 /// will never be completed, because their leader has lost the leadership and rolled the transaction back.
-struct TransactionParts: Equatable, Sendable {
+package struct TransactionParts: Equatable, Sendable {
   /// The proposer and its number for the transaction.
   struct Key: Hashable, Sendable {
     var nodeID: UInt64
@@ -20,7 +20,7 @@ struct TransactionParts: Equatable, Sendable {
 
   private(set) var pending: [Key: Pending] = [:]
 
-  var isEmpty: Bool { pending.isEmpty }
+  package var isEmpty: Bool { pending.isEmpty }
 
   /// Drops pieces of earlier terms. Call it for each entry.
   mutating func enter(term: UInt64) {

@@ -3,7 +3,7 @@ import EventLoop
 /// Slows a copy down in favour of statements, by measuring delay like a background transfer (RFC 6817, LEDBAT). After
 /// each piece it measures how late this node's event loop is, which is also how long statements wait. The later the
 /// loop, the longer the pause, up to a limit.
-enum CopyPacer {
+package enum CopyPacer {
   /// Normal lateness of an idle loop, in microseconds.
   static let toleratedMicroseconds = 1500
   /// The pause is this many times the delay.
@@ -12,7 +12,7 @@ enum CopyPacer {
   static let longestRest = 150
 
   /// The pause in milliseconds for a given lateness.
-  static func restMilliseconds(afterDelayOf microseconds: Int) -> Int {
+  package static func restMilliseconds(afterDelayOf microseconds: Int) -> Int {
     min(longestRest, max(0, microseconds - toleratedMicroseconds) * factor / 1000)
   }
 

@@ -4,8 +4,8 @@ import ProtocolStorage
 import StorageEngine
 
 /// A log entry about a tablet that is moving away (`FenceEntry` in shard_log.proto).
-struct FenceEntry: Equatable, Sendable {
-  enum Action: Equatable, Sendable {
+package struct FenceEntry: Equatable, Sendable {
+  package enum Action: Equatable, Sendable {
     /// Refuse writes from now on.
     case writes
     /// Refuse reads too.
@@ -15,14 +15,21 @@ struct FenceEntry: Equatable, Sendable {
   var migrationID: MigrationID
   /// The migration's attempt in which it was made.
   var attempt: UInt32
-  var action: Action
+  package var action: Action
   /// The leader's metadata index when it made the entry.
-  var metadataIndex: UInt64
+  package var metadataIndex: UInt64
+
+  package init(migrationID: MigrationID, attempt: UInt32, action: Action, metadataIndex: UInt64) {
+    self.migrationID = migrationID
+    self.attempt = attempt
+    self.action = action
+    self.metadataIndex = metadataIndex
+  }
 }
 
 /// A log entry about a tablet that arrives from another shard (`ArrivalEntry` in shard_log.proto).
-struct ArrivalEntry: Equatable, Sendable {
-  enum Step: Equatable, Sendable {
+package struct ArrivalEntry: Equatable, Sendable {
+  package enum Step: Equatable, Sendable {
     /// `tablet` creates the tablet.
     case begin(
       TabletChange, sourceIndex: UInt64, logFrom: UInt64, checksum: [UInt8], metadataIndex: UInt64)
@@ -36,68 +43,93 @@ struct ArrivalEntry: Equatable, Sendable {
   }
   var migrationID: MigrationID
   var step: Step
+
+  package init(migrationID: MigrationID, step: Step) {
+    self.migrationID = migrationID
+    self.step = step
+  }
 }
 
 /// How far a tablet contains the source's log.
-struct MovePosition: Equatable, Comparable, Sendable {
+package struct MovePosition: Equatable, Comparable, Sendable {
   /// All entries before this one are contained.
   var index: UInt64
   /// Number of pieces of this entry that are contained; `.max`: all.
   var pieces: UInt64
 
-  init(index: UInt64, pieces: UInt64) {
+  package init(index: UInt64, pieces: UInt64) {
     self.index = index
     self.pieces = pieces
   }
 
   /// The position after an entry.
-  init(whole index: UInt64) { self.init(index: index, pieces: .max) }
+  package init(whole index: UInt64) { self.init(index: index, pieces: .max) }
 
-  static func < (left: Self, right: Self) -> Bool { (left.index, left.pieces) < (right.index, right.pieces) }
+  package static func < (left: Self, right: Self) -> Bool { (left.index, left.pieces) < (right.index, right.pieces) }
 }
 
 /// The tablet's changes in a section of the source's log.
-struct ArrivedChanges: Equatable, Sendable {
-  enum Kind: Equatable, Sendable {
+package struct ArrivedChanges: Equatable, Sendable {
+  package enum Kind: Equatable, Sendable {
     case nothing
     case rows([UInt8])
     case schema(TabletChange)
   }
-  var after: MovePosition
-  var upTo: MovePosition
-  var kind: Kind
+  package var after: MovePosition
+  package var upTo: MovePosition
+  package var kind: Kind
   /// The next read of the source's log begins after this entry; 0: unchanged.
   var logFrom: UInt64 = 0
+
+  package init(after: MovePosition, upTo: MovePosition, kind: Kind, logFrom: UInt64 = 0) {
+    self.after = after
+    self.upTo = upTo
+    self.kind = kind
+    self.logFrom = logFrom
+  }
 }
 
 /// A fence in the shard's state.
-struct TabletFence: Equatable, Sendable {
+package struct TabletFence: Equatable, Sendable {
   var migrationID: MigrationID
   var attempt: UInt32
   /// From this entry on the log has no changes of the tablet.
-  var index: UInt64
+  package var index: UInt64
   var refusesReads: Bool
   /// Metadata older than this index do not know the fence.
   var metadataIndex: UInt64
 }
 
 /// A tablet that is arriving from another shard.
-struct TabletArrival: Equatable, Sendable {
+package struct TabletArrival: Equatable, Sendable {
   var migrationID: MigrationID
   /// The snapshot's checksum, and its index in the source's log.
   var checksum: [UInt8]
   var sourceIndex: UInt64
   /// The source's log is read after this entry. All transactions that were open at the snapshot began later.
-  var logFrom: UInt64
+  package var logFrom: UInt64
   /// Number of row messages that are applied.
   var loaded: UInt64 = 0
   var isLoaded = false
-  var position: MovePosition
+  package var position: MovePosition
+
+  package init(
+    migrationID: MigrationID, checksum: [UInt8], sourceIndex: UInt64, logFrom: UInt64, loaded: UInt64 = 0,
+    isLoaded: Bool = false, position: MovePosition
+  ) {
+    self.migrationID = migrationID
+    self.checksum = checksum
+    self.sourceIndex = sourceIndex
+    self.logFrom = logFrom
+    self.loaded = loaded
+    self.isLoaded = isLoaded
+    self.position = position
+  }
 }
 
 extension ShardState {
   /// Applies a fence entry. Returns whether it changed the state.
-  mutating func apply(_ fence: FenceEntry, to tablet: TabletID, at index: UInt64) -> Bool {
+  package mutating func apply(_ fence: FenceEntry, to tablet: TabletID, at index: UInt64) -> Bool {
     let known = fences[tablet]
     let isSame = known?.migrationID == fence.migrationID && known?.attempt == fence.attempt
     switch fence.action {
@@ -121,7 +153,7 @@ extension ShardState {
   }
 
   /// Applies an arrival entry and returns the engine's part; nil if it does not continue the present state.
-  mutating func apply(_ entry: ArrivalEntry, of tablet: TabletID) -> ArrivalEffect? {
+  package mutating func apply(_ entry: ArrivalEntry, of tablet: TabletID) -> ArrivalEffect? {
     if case .begin(let change, let sourceIndex, let logFrom, let checksum, let metadataIndex) = entry.step {
       guard metadataIndex >= self.metadataIndex else { return nil }
       self.metadataIndex = metadataIndex
@@ -167,14 +199,14 @@ extension ShardState {
   }
 
   /// Forgets a dropped tablet.
-  mutating func dropped(_ tablet: TabletID) {
+  package mutating func dropped(_ tablet: TabletID) {
     fences[tablet] = nil
     arrivals[tablet] = nil
   }
 }
 
 /// What the engine must do for an arrival entry.
-enum ArrivalEffect: Equatable {
+package enum ArrivalEffect: Equatable {
   case none
   case rows([UInt8])
   case schema(TabletChange)
@@ -212,7 +244,7 @@ extension FenceEntry {
 }
 
 extension ArrivalEntry {
-  init(_ message: Kunlog_Storage_V1_ArrivalEntry) throws {
+  package init(_ message: Kunlog_Storage_V1_ArrivalEntry) throws {
     let tablet = TabletID(rawValue: message.tabletID)
     migrationID = MigrationID(rawValue: message.migrationID)
     switch message.step {
@@ -229,7 +261,7 @@ extension ArrivalEntry {
     }
   }
 
-  func message(_ tablet: TabletID) -> Kunlog_Storage_V1_ArrivalEntry {
+  package func message(_ tablet: TabletID) -> Kunlog_Storage_V1_ArrivalEntry {
     .with {
       $0.tabletID = tablet.rawValue
       $0.migrationID = migrationID.rawValue

@@ -286,7 +286,7 @@ final class MoveSource {
 
 /// Packs changes into messages: small ones together, large ones in pieces.
 @LoopActor
-struct TailSender {
+package struct TailSender {
   /// The position up to which changes are sent, or were there before.
   private var sent: MovePosition
   /// The position up to which changes are sent or gathered.
@@ -296,13 +296,13 @@ struct TailSender {
   /// The last entry, and how many of its pieces were read.
   private var met: (index: UInt64, pieces: UInt64) = (0, 0)
 
-  init(after: MovePosition) {
+  package init(after: MovePosition) {
     sent = after
     upTo = after
   }
 
   /// Adds a change and returns the messages that are full.
-  mutating func add(_ item: TabletLogFilter.Item, of index: UInt64) throws -> [ArrivedChanges] {
+  package mutating func add(_ item: TabletLogFilter.Item, of index: UInt64) throws -> [ArrivedChanges] {
     var full: [ArrivedChanges] = []
     switch item {
     case .schema(let change):
@@ -331,13 +331,13 @@ struct TailSender {
   }
 
   /// Notes that the entry has no more changes.
-  mutating func passed(_ index: UInt64) { upTo = max(upTo, MovePosition(whole: index)) }
+  package mutating func passed(_ index: UInt64) { upTo = max(upTo, MovePosition(whole: index)) }
 
   /// Whether there are changes, or the reader should learn how far the log was read.
   var isWorthSending: Bool { !gathered.isEmpty || upTo.index > sent.index + 256 }
 
   /// The last message, which need not be full.
-  mutating func flush() -> [ArrivedChanges] {
+  package mutating func flush() -> [ArrivedChanges] {
     guard upTo > sent else { return [] }
     let change = ArrivedChanges(
       after: sent, upTo: upTo, kind: gathered.isEmpty ? .nothing : .rows(ChangeFormat.join(gathered)))

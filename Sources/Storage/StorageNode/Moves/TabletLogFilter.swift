@@ -15,21 +15,21 @@ extension TabletChange {
 /// Finds the changes of one tablet in a shard's log. Changes that were logged in parts or prepared are returned at the
 /// entry with which they take effect. So reading must begin before the first entry of every transaction that was open
 /// at the point of interest.
-struct TabletLogFilter {
-  enum Item: Equatable {
+package struct TabletLogFilter {
+  package enum Item: Equatable {
     case rows([UInt8])
     case schema(TabletChange)
   }
 
   let tablet: TabletID
   /// The last entry read.
-  private(set) var index: UInt64
+  package private(set) var index: UInt64
   private var parts = TransactionParts()
   private var prepared: [GlobalTransactionID: (changes: TabletChangeset, index: UInt64)] = [:]
   /// The entry since which there have always been incomplete transactions.
   private var partsSince: UInt64?
 
-  init(_ tablet: TabletID, after index: UInt64) {
+  package init(_ tablet: TabletID, after index: UInt64) {
     self.tablet = tablet
     self.index = index
   }
@@ -41,7 +41,7 @@ struct TabletLogFilter {
   }
 
   /// Call it for each entry, in order.
-  mutating func read(_ entry: CommittedEntry) throws -> [Item] {
+  package mutating func read(_ entry: CommittedEntry) throws -> [Item] {
     index = entry.index
     defer { partsSince = parts.isEmpty ? nil : partsSince ?? entry.index }
     parts.enter(term: entry.term)

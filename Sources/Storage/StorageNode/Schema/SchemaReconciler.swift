@@ -13,7 +13,7 @@ import StorageEngine
 /// A change that touches every row of a tablet, such as a new index, runs in the background. Only requests for that
 /// tablet wait for it.
 @LoopActor
-final class SchemaReconciler {
+package final class SchemaReconciler {
   /// How long open transactions may delay a schema change of their tablet.
   private static let graceMilliseconds = 2000
 
@@ -255,7 +255,7 @@ final class SchemaReconciler {
   /// The changes that make the tablets match the image, by ascending tablet. Moving tablets are skipped: an arriving
   /// one gets its schema changes from the source's log, and a fenced one must not change.
   /// - Parameter touched: the tablets to compare; nil: all.
-  nonisolated static func changes(
+  package nonisolated static func changes(
     _ image: Image, _ shardID: ShardID, _ tablets: [TabletID: TabletSummary], fenced: Set<TabletID> = [],
     of touched: Set<TabletID>? = nil
   ) -> [TabletChange] {
