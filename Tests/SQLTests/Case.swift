@@ -78,7 +78,7 @@ struct Case: Sendable, CustomTestStringConvertible {
           failures.append((statement.line, parts.joined(separator: "\n")))
         }
         do throws(ClientFailure) {
-          let found = try sessions.run(statement, mayWait: expected.matches(.waits))
+          let found = try sessions.run(statement)
           if difference != nil, found.matches(statement.answer) {
             fail(found.lines, ": the difference is gone; remove its lines")
           } else if !found.matches(expected) {

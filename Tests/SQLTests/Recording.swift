@@ -28,7 +28,7 @@ struct Recording {
 
   private static func ownAnswers(_ file: SQLFile, _ source: Case, isPrepared: Bool) async throws -> [Answer] {
     try await source.onCluster(isPrepared: isPrepared) { sessions in
-      try file.statements.map { try sessions.run($0, mayWait: true) }
+      try file.statements.map { try sessions.run($0) }
     }
   }
 
@@ -40,7 +40,7 @@ struct Recording {
       let isRefused = statement.differences.contains { $0.condition == nil && $0.answer.isError }
       let isUndone = isRefused && folder == .postgresql && !client.isInBlock
       if isUndone { try client.require("BEGIN") }
-      let answer = try sessions.run(statement, mayWait: true)
+      let answer = try sessions.run(statement)
       if isUndone { try client.require("ROLLBACK") }
       return answer
     }

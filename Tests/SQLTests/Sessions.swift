@@ -19,8 +19,7 @@ final class Sessions {
     return client
   }
 
-  /// - Parameter mayWait: see `SQLClient.run`.
-  func run(_ statement: SQLFile.Statement, mayWait: Bool) throws(ClientFailure) -> Answer {
+  func run(_ statement: SQLFile.Statement) throws(ClientFailure) -> Answer {
     let client = try client(of: statement)
     if statement.isLateAnswer { return try client.lateAnswer() }
     if layout == .partitions, !statement.staysUnpartitioned, let answer = try partition(statement.text, client) {
@@ -28,7 +27,7 @@ final class Sessions {
     }
     return try client.run(
       statement.text, copyLines: statement.copyLines, isPrepared: isPrepared && !statement.isJoined,
-      mayWait: mayWait && clients.count > 1)
+      mayWait: statement.isExpectedToWait)
   }
 
   /// Makes a table with partitions; nil if the statement makes no table, or none that can have them.

@@ -22,6 +22,8 @@ struct SQLFile {
     var session = "main"
     var user = "abc"
     var staysUnpartitioned = false
+    /// The session's next statement is `\answer`.
+    var isExpectedToWait = false
     var answer = Answer()
     var differences: [Difference] = []
 
@@ -87,6 +89,12 @@ struct SQLFile {
         (next.line, next.lines) = (index + 1, [line])
         isInCopy = line.uppercased().after("COPY ")?.contains("FROM STDIN") == true
         if isInCopy { next.copyLines = [] }
+        if next.isLateAnswer {
+          guard let waiting = statements.lastIndex(where: { $0.session == next.session }) else {
+            throw malformed("the session has no statement that could wait")
+          }
+          statements[waiting].isExpectedToWait = true
+        }
         statements.append(next)
         next = Statement(session: next.session, user: next.user)
       }

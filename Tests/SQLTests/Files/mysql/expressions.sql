@@ -96,7 +96,7 @@ SELECT PI();
 SELECT RAND() BETWEEN 0 AND 1, LENGTH(UUID()), SLEEP(0);
 --> [RAND() BETWEEN 0 AND 1 int | LENGTH(UUID()) int | SLEEP(0) int]
 --> 1 | 36 | 0
-SELECT RAND(1);
+SELECT RAND(1) = RAND(1);
 --> [RAND(1) double]
 --> 0.40540353712197724
 -- differs: RAND
