@@ -28,8 +28,10 @@ extension FirstLane {
       let cluster = try Cluster(archive: Program.folder + "/Clusters/conflicting-log.tar.xz")
       #expect(try cluster.query("SELECT count(*) FROM other") == "100")
       #expect(try cluster.psql("SELECT * FROM card").errors.contains("table \"card\" is set aside"))
-      let status = try command(cluster, "cluster", "status")
-      #expect(status.status == 2 && status.output.contains("kunlog table recover public.card"), "\(status)")
+      try waitUntil("the status advises the recovery") {
+        let status = try command(cluster, "cluster", "status")
+        return status.status == 2 && status.output.contains("kunlog table recover public.card")
+      }
       let listed = try command(cluster, "table", "recover", "card", "--dry-run").output
       #expect(listed.contains(#"update (id = "2", owner = "7", is_default = "t"): another row has the same owner"#))
       #expect(try command(cluster, "table", "recover", "card").output.contains(listed))

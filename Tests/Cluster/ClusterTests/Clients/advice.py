@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import sys
 
-from operating import allow_end, connect, eventually, run
+from operating import allow_end, connect, eventually, run, wait_for_status
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 CLUSTER = ("--data", data)
@@ -67,11 +67,10 @@ def rebuild() -> None:
 
 
 def few_replicas() -> None:
-    eventually("all is well", lambda: subprocess.call([kunlog, "cluster", "status", *CLUSTER], stdout=subprocess.DEVNULL) == 0)
+    wait_for_status(kunlog, data, 0)
     for name, left in (("storage-2-2", "two replicas"), ("storage-2-1", "one replica")):
         run(kunlog, "storage", "remove", name, *CLUSTER)
-        eventually("shard 2 has a leader", lambda: "no leader" not in output("cluster", "status"))
-        run(kunlog, "cluster", "status", *CLUSTER, status=2, says=f"Shard 2 has only {left}")
+        wait_for_status(kunlog, data, 2, says=f"Shard 2 has only {left}")
 
 
 def lost_majority() -> None:
@@ -82,7 +81,7 @@ def lost_majority() -> None:
         allow_end(data, name, "exited with 1")
     run(kunlog, "quickstart", "--detach", *CLUSTER)
     eventually("a lost replica is marked", lambda: "storage-1-2 has failed" in output("cluster", "status"))
-    text = run(kunlog, "cluster", "status", *CLUSTER, status=3, says="stop storage-1-1 and run: kunlog storage recover")
+    text = wait_for_status(kunlog, data, 3, says="stop storage-1-1 and run: kunlog storage recover")
     assert "storage rebuild storage-1" not in text, text
     run(kunlog, "storage", "rebuild", "storage-1-2", *CLUSTER, status=1, says="kunlog storage recover")
 

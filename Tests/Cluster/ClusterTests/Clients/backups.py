@@ -8,7 +8,7 @@ import pathlib
 import shutil
 import sys
 
-from operating import TOTAL, Writers, allow_end, connect, eventually, is_transient, run
+from operating import TOTAL, Writers, allow_end, connect, eventually, is_transient, run, wait_for_status
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 folder = pathlib.Path(data, "backups")
@@ -119,7 +119,7 @@ def lost_quorum():
         shutil.rmtree(f"{data}/{name}")
         allow_end(data, name, "exited with 1")
     run(kunlog, "quickstart", "--detach", *CLUSTER)
-    run(kunlog, "cluster", "status", *CLUSTER, status=3, says="Shard 1 has no leader")
+    wait_for_status(kunlog, data, 3, says="Shard 1 has no leader")
     run(kunlog, "quickstart", "stop", *CLUSTER)
     run(kunlog, "storage", "recover", "--data", f"{data}/storage-1-1", "--yes", says="What may be lost")
     run(kunlog, "quickstart", "--detach", *CLUSTER)

@@ -69,6 +69,17 @@ def wait_until_all_run(kunlog: str, data: str) -> None:
     eventually("all processes run", lambda: all(process["state"] == "running" for process in processes(kunlog, data)))
 
 
+def wait_for_status(kunlog: str, data: str, status: int, says: str = "") -> str:
+    """Waits for this answer of `cluster status`, which calls a node down that a busy machine delays for 3 s."""
+    end = time.monotonic() + 120
+    while True:
+        done = subprocess.run([kunlog, "cluster", "status", "--data", data], capture_output=True, text=True, check=False)
+        if done.returncode == status and says in done.stdout:
+            return done.stdout
+        assert done.returncode in (0, 2, 3) and time.monotonic() < end, done
+        time.sleep(0.05)
+
+
 def allow_end(data: str, name: str, how: str) -> None:
     """Tells Cluster.swift that this end of a process is no crash. `how` is in the supervisor's words."""
     with open(f"{data}/allowed-ends", "a", encoding="utf-8") as file:

@@ -7,7 +7,7 @@ import socket
 import sys
 import time
 
-from operating import Writers, connect, eventually, refused, run, started
+from operating import Writers, connect, eventually, refused, run, started, wait_for_status
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 HOSTS, PORTS = "127.0.0.1,127.0.0.1,127.0.0.1", f"{port},{port + 1},{port + 2}"
@@ -42,7 +42,7 @@ def upgrade():
     lasting.close()
     run(*UPGRADE, "--binary", kunlog)
     run(*UPGRADE)
-    run(kunlog, "cluster", "status", "--data", data, says="13 of 13 nodes up")
+    wait_for_status(kunlog, data, 0, says="13 of 13 nodes up")
 
 
 run(*UPGRADE, "--binary", "/bin/true", status=1, says="is not kunlog")
