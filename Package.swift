@@ -293,11 +293,9 @@ let package = Package(
         tests(
           "ComputeNodeTests",
           [
-            "ComputeNode", "Coordination", "EventLoop", "Metadata", "MetadataClient", "MetadataDecisions",
-            "PostgresWire", "SQLite",
-            "SQLParser",
-            "SQLPlan",
-            "SQLTree", "SQLTypes", "SessionModel", "TabletSQL",
+            "BinaryCoding", "ClientConnections", "ComputeNode", "Coordination", "Definitions", "EventLoop", "Execution",
+            "Metadata", "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "ProtocolStorage", "SQLPlan",
+            "SQLTypes", "SessionModel", "StorageModel", "TestCluster",
           ]),
         tests("MySQLTests", ["MySQLParser", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel"]),
         tests("PostgresWireTests", ["PostgresWire", "SessionModel"]),

@@ -3,19 +3,19 @@
 /// Only literals that mean the same as a parameter are replaced: whole values in the rows of INSERT … VALUES, and the
 /// right side of a comparison. Other statements than SELECT, INSERT, UPDATE and DELETE are left alone, and so are texts
 /// with comments, escapes, dollar quotes or parameters, which this scanner does not read.
-struct LiteralText: Equatable {
+package struct LiteralText: Equatable {
   /// A replaced literal.
-  struct Literal: Equatable {
+  package struct Literal: Equatable {
     /// The content of a string, or a number with its sign.
-    var text: String
-    var isNumber: Bool
+    package var text: String
+    package var isNumber: Bool
     /// Whether it is a value in a row of VALUES rather than in a comparison.
-    var isRowValue: Bool
+    package var isRowValue: Bool
   }
 
   /// The text with `$1`, `$2` … in place of the literals.
-  let text: String
-  let literals: [Literal]
+  package let text: String
+  package let literals: [Literal]
 
   /// The key of the shared plan. It includes which literals are numbers, because a number and a string can mean
   /// different things in the same place.
@@ -29,7 +29,7 @@ struct LiteralText: Equatable {
   private static let maximumBytes = 16 << 10
 
   /// nil if the text cannot be read or has no replaceable literal.
-  init?(_ sql: String) {
+  package init?(_ sql: String) {
     let scanned = sql.utf8.withContiguousStorageIfAvailable { bytes -> (String, [Literal])? in
       guard bytes.count <= Self.maximumBytes else { return nil }
       var scanner = LiteralScanner(UnsafeRawBufferPointer(bytes))

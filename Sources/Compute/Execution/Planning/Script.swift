@@ -3,12 +3,12 @@ import SQLTree
 import SQLTypes
 
 /// The statements of a simple query.
-struct Script: Sendable {
-  let texts: [StatementText]
+package struct Script: Sendable {
+  package let texts: [StatementText]
   /// The statement, if the query consists of nothing else.
-  let single: Statement?
+  package let single: Statement?
 
-  init(_ sql: String) throws(SQLError) {
+  package init(_ sql: String) throws(SQLError) {
     let statements = try SQLParser.parse(sql)
     if statements.count == 1, statements[0].startByte == 0, statements[0].lengthBytes == sql.utf8.count {
       single = statements[0].statement

@@ -74,7 +74,7 @@ package final class SessionTransaction {
   var savepoints: [Savepoint] = []
   private var lastSavepoint: UInt32 = 0
 
-  init(
+  package init(
     id: [UInt8], isBlock: Bool, isRepeatableRead: Bool, isReadOnly: Bool, startMicroseconds: Int64, number: Int64
   ) {
     self.number = number
@@ -156,7 +156,7 @@ package final class SessionTransaction {
 
   /// Whether one of the tablets has moved since the transaction used it. Its new shard has neither the transaction's
   /// writes nor its snapshot.
-  func hasMoved(_ fragments: [ShardFragment]) -> Bool {
+  package func hasMoved(_ fragments: [ShardFragment]) -> Bool {
     !epochs.isEmpty
       && fragments.contains { $0.tablets.contains { tablet in epochs[tablet.id].map { $0 != tablet.epoch } ?? false } }
   }
@@ -174,7 +174,7 @@ package final class SessionTransaction {
   func mayHaveWritten(_ tablet: TabletID) -> Bool { epochs[tablet] != nil }
 
   /// Records the route epochs of used tablets.
-  func used(_ fragments: [ShardFragment]) {
+  package func used(_ fragments: [ShardFragment]) {
     for fragment in fragments {
       // A fragment that writes names the written tablet first.
       let lasting =

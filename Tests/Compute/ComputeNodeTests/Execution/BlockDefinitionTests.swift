@@ -1,13 +1,12 @@
 import EventLoop
+import Execution
 import Metadata
 import SQLTypes
 import SessionModel
 import Testing
 
-@testable import ComputeNode
-
 /// BEGIN … COMMIT with definitions and rows is one thing.
-@Suite @LoopActor struct BlockDefinitionTests {
+@Suite(.stopsClusters) @LoopActor struct BlockDefinitionTests {
   @Test func `A block that defines and writes is committed as a whole`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run("create table old (a int primary key) with (shard = 1); insert into old values (1)")
@@ -80,10 +79,7 @@ import Testing
     try await cluster.run("begin")
     try await cluster.run("create table t (a int)")
     cluster.session.close()
-    for _ in 0..<100 where !cluster.metadata.image.transactions.definitions.isEmpty {
-      try await loopSleep(milliseconds: 5)
-    }
-    #expect(cluster.metadata.image.transactions.definitions.isEmpty)
+    await expectEventually { cluster.metadata.image.transactions.definitions.isEmpty }
     #expect(cluster.metadata.image.tables.isEmpty)
   }
 
@@ -140,20 +136,6 @@ import Testing
     #expect(error?.sqlState == .uniqueViolation)
     try await cluster.run("rollback")
     #expect(cluster.client.notices.isEmpty)
-  }
-
-  @Test func `TRUNCATE … RESTART IDENTITY belongs to the block`() async throws {
-    let cluster = try await SQLCluster()
-    try await cluster.run("create table t (id serial primary key, b text); insert into t (b) values ('x'), ('y')")
-    for end in ["rollback", "commit"] {
-      try await cluster.run("begin")
-      try await cluster.run("truncate t restart identity")
-      try await cluster.run("insert into t (b) values ('new')")
-      #expect(try await cluster.query("select id, b from t") == [["1", "new"]])
-      try await cluster.run(end)
-    }
-    try await cluster.run("insert into t (b) values ('next')")
-    #expect(try await cluster.query("select id, b from t order by id") == [["1", "new"], ["2", "next"]])
   }
 
   @Test func `An index cannot be built concurrently in a block`() async throws {

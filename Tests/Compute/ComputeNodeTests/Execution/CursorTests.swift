@@ -1,10 +1,10 @@
-import ComputeNode
 import EventLoop
+import Execution
 import SQLTypes
 import SessionModel
 import Testing
 
-@Suite @LoopActor struct CursorTests {
+@Suite(.stopsClusters) @LoopActor struct CursorTests {
   private func cluster() async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     try await cluster.run(

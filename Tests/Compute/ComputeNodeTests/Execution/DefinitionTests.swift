@@ -1,13 +1,14 @@
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
+import Passwords
 import PostgresWire
 import SQLTypes
 import Testing
 
-@Suite @LoopActor struct DefinitionTests {
+@Suite(.stopsClusters) @LoopActor struct DefinitionTests {
   @Test func `Tables become commands of the log`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     #expect(
       try await cluster.run(
         "create table t (id bigserial primary key, a int default 3 check (a > 0), b varchar not null unique)")
@@ -16,12 +17,13 @@ import Testing
     #expect(table.columns.map(\.name) == ["id", "a", "b"])
     #expect(table.columns[0].defaultExpression == "nextval('t_id_seq'::regclass)")
     #expect(table.columns.map(\.isNotNull) == [true, false, true])
-    #expect(table.checks == [CheckDefinition(name: "t_a_check", expression: "(a > 0)", storageExpression: "\"a\" > 0")])
+    #expect(
+      table.checks == [CheckDefinition(name: "t_a_check", expression: "(a > 0)", storageExpression: "(\"a\" > 0)")])
     #expect(cluster.metadata.image.indexes(of: table.id).map(\.name) == ["t_pkey", "t_b_key"])
   }
 
   @Test func `A table goes to the shard that it names`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int) with (shard = 2)")
     let image = cluster.metadata.image
     let table = try #require(image.tables.values.first)
@@ -60,7 +62,7 @@ import Testing
   }
 
   @Test func `A partition names no group of its own`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int) partition by hash (a)")
     let error = await cluster.failure(
       "create table t0 partition of t for values with (modulus 1, remainder 0) with (tablegroup = g)")
@@ -70,7 +72,7 @@ import Testing
   }
 
   @Test func `Options of a table are set and reset, and what has to move is said`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run("create table t (at date, a int) partition by range (at) with (fillfactor = 70)")
     #expect(
       try await cluster.run("alter table t set (cold_after = '90 days', shard_class = archive), reset (fillfactor)")
@@ -115,14 +117,14 @@ import Testing
       ),
     ])
   func `Options that cannot be are refused`(sql: String, message: String) async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int)")
     #expect(await cluster.failure(sql)?.message == message)
     #expect(cluster.metadata.image.tables.values.first?.options == [:])
   }
 
   @Test func `A group's class changes for all of its tables, by whoever owns them`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run(
       "create table a (i int) with (tablegroup = g); create table b (i int) with (tablegroup = g)")
     try await cluster.run("alter table a set (shard_class = cold)")
@@ -135,7 +137,7 @@ import Testing
   }
 
   @Test func `IF NOT EXISTS and IF EXISTS give notices`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int); create table if not exists t (a int); drop table if exists u, t")
     #expect(
       cluster.client.notices.map(\.fields.message) == [
@@ -150,7 +152,8 @@ import Testing
       ("create table t (a citext collate \"de-x-icu\")", "collation \"de-x-icu\" for type citext is not supported", 17),
     ] as [(String, String, Int?)])
   func `What is not supported is named`(sql: String, message: String, position: Int?) async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
+    try await cluster.run("create extension citext")
     let error = await cluster.failure(sql)
     #expect(error?.sqlState == .featureNotSupported)
     #expect(error?.message == message)
@@ -158,7 +161,7 @@ import Testing
   }
 
   @Test func `Dropping the wrong kind tells the right one`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run("create sequence s")
     #expect(
       await cluster.failure("drop table s")
@@ -168,7 +171,7 @@ import Testing
   }
 
   @Test func `A role's password reaches the log as a verifier only`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run("create user bob with password 'secret' createdb")
     let role = try #require(cluster.metadata.image.role(named: "bob"))
     #expect(role.canLogin)
@@ -182,7 +185,7 @@ import Testing
   }
 
   @Test func `Roles in a block are made at once, and a rollback says so`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     #expect(try await cluster.run("begin; create role r") == "CREATE ROLE")
     #expect(cluster.metadata.image.role(named: "r") != nil)
     #expect(try await cluster.run("rollback") == "ROLLBACK")
@@ -190,7 +193,7 @@ import Testing
   }
 
   @Test func `Sequence options, signs included`() async throws {
-    let cluster = try await FakeCluster()
+    let cluster = try await SQLCluster()
     try await cluster.run("create sequence s as int increment by -2 maxvalue 10 minvalue -10 start with 8 cache 4")
     let sequence = try #require(cluster.metadata.image.sequences.values.first)
     #expect(sequence.increment == -2)

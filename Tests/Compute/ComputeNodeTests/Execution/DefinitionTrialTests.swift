@@ -1,11 +1,11 @@
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
 import SQLTypes
 import Testing
 
 /// Definitions that a tablet's SQLite would refuse, with the real planner.
-@Suite @LoopActor struct DefinitionTrialTests {
+@Suite(.stopsClusters) @LoopActor struct DefinitionTrialTests {
   /// More arguments than SQLite takes, which ends at 127.
   private let many = "coalesce(\(Array(repeating: "a", count: 200).joined(separator: ", ")))"
   private let manyTexts = "length(concat(\(Array(repeating: "current_user", count: 200).joined(separator: ", "))))"

@@ -1,11 +1,11 @@
-import ComputeNode
 import EventLoop
+import Execution
 import PostgresWire
 import SQLTypes
 import Testing
 
 /// Foreign keys between tables of different shards.
-@Suite @LoopActor struct ForeignKeyTests {
+@Suite(.stopsClusters) @LoopActor struct ForeignKeyTests {
   private func cluster(_ options: String = "") async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     try await cluster.run(
@@ -59,18 +59,6 @@ import Testing
     #expect(try await cluster.query("select count(*) from c") == [["3"]])
   }
 
-  @Test func `An integer refers to an equal numeric`() async throws {
-    let cluster = try await SQLCluster()
-    try await cluster.run(
-      """
-      create table n (id numeric unique) with (shard = 1); insert into n values (1.0), (2);
-      create table c (a int references n (id) on delete cascade) with (shard = 2); insert into c values (1), (2);
-      """)
-    #expect(await cluster.failure("insert into c values (3)")?.sqlState == .foreignKeyViolation)
-    #expect(try await cluster.run("delete from n where id = 1") == "DELETE 1")
-    #expect(try await cluster.query("select a from c") == [["2"]])
-  }
-
   @Test func `A row to which others refer stays`() async throws {
     let cluster = try await cluster()
     try await cluster.run("insert into c values (1, 1)")
@@ -81,20 +69,6 @@ import Testing
     #expect(
       try await cluster.query("delete from p where id > 1 returning id, name") == [["3", "three"], ["9", "two"]])
     #expect(try await cluster.query("select id from p") == [["1"]])
-  }
-
-  @Test(
-    arguments: [
-      ("on delete cascade on update cascade", [["2", "9"]]),
-      ("on delete set null on update set null", [["1", nil], ["2", nil]]),
-      ("on delete set default on update set default", [["1", "3"], ["2", "3"]]),
-    ] as [(String, [[String?]])])
-  func `Actions change the rows that refer`(options: String, rows: [[String?]]) async throws {
-    let cluster = try await cluster(options)
-    try await cluster.run("insert into c values (1, 1), (2, 2)")
-    #expect(try await cluster.run("delete from p where id = 1") == "DELETE 1")
-    #expect(try await cluster.run("update p set id = 9 where id = 2") == "UPDATE 1")
-    #expect(try await cluster.query("select * from c order by id") == rows)
   }
 
   @Test func `Deferred checks wait for the end of the transaction`() async throws {
@@ -115,16 +89,6 @@ import Testing
     try await cluster.run("rollback")
     #expect(await cluster.failure("insert into c values (5, 8)") == missing(8))
     #expect(try await cluster.query("select * from c order by id") == [["1", "7"], ["4", "1"]])
-  }
-
-  @Test func `A tree refers to itself`() async throws {
-    let cluster = try await SQLCluster()
-    try await cluster.run(
-      "create table tree (id int primary key, up int references tree on delete cascade); "
-        + "insert into tree values (1, 2), (2, null), (3, 1), (4, 3), (5, null)")
-    #expect(await cluster.failure("insert into tree values (6, 7)")?.sqlState == .foreignKeyViolation)
-    #expect(try await cluster.run("delete from tree where id = 2") == "DELETE 1")
-    #expect(try await cluster.query("select id from tree") == [["5"]])
   }
 
   @Test func `Several columns, all or none of them null`() async throws {

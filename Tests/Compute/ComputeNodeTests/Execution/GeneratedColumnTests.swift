@@ -1,10 +1,10 @@
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
 import SQLTypes
 import Testing
 
-@Suite @LoopActor struct GeneratedColumnTests {
+@Suite(.stopsClusters) @LoopActor struct GeneratedColumnTests {
   @Test func `A generated column follows the columns that it is computed from`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run(

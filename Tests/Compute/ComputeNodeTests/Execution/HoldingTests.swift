@@ -1,12 +1,11 @@
 import EventLoop
+import Execution
 import PostgresWire
 import SQLTypes
 import Testing
 
-@testable import ComputeNode
-
 /// What statements take they give back, and who waits for it can be stopped. The cluster's own SQLite runs one statement at a time.
-@Suite @LoopActor struct HoldingTests {
+@Suite(.stopsClusters) @LoopActor struct HoldingTests {
   /// Begins a query of the cluster's present session.
   private func rows(_ cluster: SQLCluster, _ sql: String) async throws -> any RowSource {
     let parsed = try await cluster.session.parse(sql, parameterTypes: [])
@@ -33,7 +32,7 @@ import Testing
         _ = try await rows.nextBatch(maximumRows: 1)
       }
     }
-    while cluster.services.counter.holdings[.localConnection] == 0 { try await loopSleep(milliseconds: 1) }
+    await expectEventually { cluster.services.counter.holdings[.localConnection] > 0 }
     try await cluster.newSession()
     let parsed = try await cluster.session.parse("set statement_timeout = 30", parameterTypes: [])
     _ = try await cluster.session.execute(parsed, parameters: [], endsTransaction: true)

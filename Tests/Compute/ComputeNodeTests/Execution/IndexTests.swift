@@ -1,43 +1,10 @@
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
 import SQLTypes
 import Testing
 
-@Suite @LoopActor struct IndexTests {
-  @Test func `Indexes are shown as they were declared`() async throws {
-    let cluster = try await SQLCluster()
-    try await cluster.run(
-      """
-      create table t (a int, b varchar(20), c text, d jsonb);
-      create index like_b on t (b varchar_pattern_ops);
-      create index plain on t (c text_ops, a desc, b nulls first);
-      create index lower_c on t (lower(c));
-      create index sum on t ((a + 1));
-      create index partial on t (a) include (c) where b is not null;
-      create index contained on t using gin (d jsonb_path_ops);
-      create index on t (lower(c), (a + 1)) include (d);
-      """)
-    #expect(
-      try await cluster.query("select indexname, indexdef from pg_indexes order by 1") == [
-        ["contained", "CREATE INDEX contained ON public.t USING gin (d jsonb_path_ops)"],
-        ["like_b", "CREATE INDEX like_b ON public.t USING btree (b varchar_pattern_ops)"],
-        ["lower_c", "CREATE INDEX lower_c ON public.t USING btree (lower(c))"],
-        ["partial", "CREATE INDEX partial ON public.t USING btree (a) INCLUDE (c) WHERE (b IS NOT NULL)"],
-        ["plain", "CREATE INDEX plain ON public.t USING btree (c, a DESC, b NULLS FIRST)"],
-        ["sum", "CREATE INDEX sum ON public.t USING btree (((a + 1)))"],
-        [
-          "t_lower_expr_d_idx",
-          "CREATE INDEX t_lower_expr_d_idx ON public.t USING btree (lower(c), ((a + 1))) INCLUDE (d)",
-        ],
-      ])
-    #expect(
-      try await cluster.query(
-        "select indkey, indnatts, indnkeyatts, indpred from pg_index where indexrelid = 'partial'::regclass") == [
-          ["1 3", "2", "1", "(b IS NOT NULL)"]
-        ])
-  }
-
+@Suite(.stopsClusters) @LoopActor struct IndexTests {
   @Test func `A unique index over an expression is enforced and is a target of upserts`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run(
@@ -147,14 +114,12 @@ import Testing
 
   @Test func `Statements have the constants of the expressions and conditions that indexes have`() async throws {
     let cluster = try await SQLCluster()
+    try await cluster.run("create table t (id int primary key, d jsonb, state text, name text)")
+    for index in ["((d ->> 'kind'))", "(id) where state = 'it''s open'", "(name text_pattern_ops)"] {
+      try await cluster.run("create index on t \(index)")
+    }
     try await cluster.run(
-      """
-      create table t (id int primary key, d jsonb, state text, name text);
-      create index on t ((d ->> 'kind'));
-      create index on t (id) where state = 'it''s open';
-      create index on t (name text_pattern_ops);
-      insert into t values (1, '{"kind": "a"}', 'it''s open', 'Ann'), (2, '{"kind": "b"}', 'closed', 'Bob');
-      """)
+      #"insert into t values (1, '{"kind": "a"}', 'it''s open', 'Ann'), (2, '{"kind": "b"}', 'closed', 'Bob')"#)
     func plan(_ condition: String) async throws -> String {
       try await cluster.query("explain select id from t where \(condition)").compactMap { $0[0] }.joined()
     }

@@ -1,19 +1,18 @@
 import EventLoop
+import Execution
 import PostgresWire
 import SQLTypes
 import Testing
 
-@testable import ComputeNode
-
 /// Statements whose text or rows are too many for one turn of the loop.
-@Suite @LoopActor struct LargeStatementTests {
+@Suite(.stopsClusters) @LoopActor struct LargeStatementTests {
   @Test func `The statements of a text have their places in characters`() throws {
-    let script = try Script("select 'äö' ; ;select 2;\n  select 'ü'; select 4", .postgres)
+    let script = try Script("select 'äö' ; ;select 2;\n  select 'ü'; select 4")
     #expect(script.texts.map(\.text) == ["select 'äö' ", "select 2", "select 'ü'", "select 4"])
     #expect(script.texts.map(\.characterOffset) == [0, 15, 27, 39])
     #expect(script.single == nil)
-    #expect(try Script("select 1", .postgres).single != nil)
-    #expect(try Script("", .postgres).texts == [])
+    #expect(try Script("select 1").single != nil)
+    #expect(try Script("").texts == [])
   }
 
   @Test func `A text of thousands of rows is read apart from the loop, and its errors point at their places`()

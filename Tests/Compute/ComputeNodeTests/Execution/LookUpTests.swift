@@ -1,12 +1,11 @@
 import EventLoop
+import Execution
 import SQLTypes
 import SessionModel
 import Testing
 
-@testable import ComputeNode
-
 /// Queries that one request answers run without a task; all others are left to `execute`.
-@Suite @LoopActor struct LookUpTests {
+@Suite(.stopsClusters) @LoopActor struct LookUpTests {
   private func cluster() async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     try await cluster.run("create table t (id int primary key, name text)")

@@ -1,12 +1,12 @@
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
 import PostgresWire
 import SQLTypes
 import Testing
 
 /// Tables with a copy on every shard.
-@Suite @LoopActor struct MirrorTableTests {
+@Suite(.stopsClusters) @LoopActor struct MirrorTableTests {
   private func cluster() async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     try await cluster.run(

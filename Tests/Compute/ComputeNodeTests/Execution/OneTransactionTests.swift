@@ -1,4 +1,5 @@
 import EventLoop
+import Execution
 import Metadata
 import PostgresWire
 import SQLTypes
@@ -6,11 +7,9 @@ import SessionModel
 import StorageModel
 import Testing
 
-@testable import ComputeNode
-
 /// The statements of one query are one transaction, whichever of them fails; and a commit that cannot be confirmed is not called
 /// undone.
-@Suite @LoopActor struct OneTransactionTests {
+@Suite(.stopsClusters) @LoopActor struct OneTransactionTests {
   @Test(arguments: [
     ("select 1/0", SQLState.divisionByZero), ("select 'x'::int", .invalidTextRepresentation),
     ("select 1/(3 - g) from generate_series(1, 5) g", .divisionByZero),
@@ -40,18 +39,17 @@ import Testing
   }
 
   @Test func `A commit that nobody confirms is unknown once the statement's time is over`() async throws {
-    let cluster = try await FakeCluster(plans: [:])
+    let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int primary key) with (shard = 1)")
-    cluster.shards.commitHangs = true
-    try await cluster.run("set statement_timeout = 30; begin")
-    let session = try #require(cluster.session as? ComputeSession)
-    session.transaction?.wrote(ShardID(rawValue: 1))
+    try await cluster.run("begin; insert into t values (1); set statement_timeout = 30")
+    cluster.shards.delaysCommits = true
+    defer { cluster.shards.delaysCommits = false }
     let error = await cluster.failure("commit")
     #expect(error?.sqlState.rawValue == "08007")
     #expect(error?.message == "it is unknown whether the transaction was committed")
     #expect(
       error?.detail
         == "The statement ended (canceling statement due to statement timeout) before shard 1 had confirmed it.")
-    #expect(session.transactionStatus == .idle)
+    #expect(cluster.session.transactionStatus == .idle)
   }
 }

@@ -1,11 +1,11 @@
-import ComputeNode
 import EventLoop
+import Execution
 import PostgresWire
 import SQLTypes
 import Testing
 
 /// SELECT … FOR UPDATE, with the errors of PostgreSQL 15.
-@Suite @LoopActor struct RowLockTests {
+@Suite(.stopsClusters) @LoopActor struct RowLockTests {
   private func cluster() async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     try await cluster.run(

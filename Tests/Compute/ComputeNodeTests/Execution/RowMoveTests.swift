@@ -1,11 +1,11 @@
-import ComputeNode
 import EventLoop
+import Execution
 import PostgresWire
 import SQLTypes
 import Testing
 
 /// UPDATE of a partition key.
-@Suite @LoopActor struct RowMoveTests {
+@Suite(.stopsClusters) @LoopActor struct RowMoveTests {
   private func cluster() async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     try await cluster.run(

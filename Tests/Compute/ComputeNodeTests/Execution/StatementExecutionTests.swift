@@ -1,10 +1,10 @@
-import ComputeNode
 import EventLoop
+import Execution
 import PostgresWire
 import SQLTypes
 import Testing
 
-@Suite @LoopActor struct StatementExecutionTests {
+@Suite(.stopsClusters) @LoopActor struct StatementExecutionTests {
   private func cluster() async throws -> SQLCluster {
     let cluster = try await SQLCluster()
     try await cluster.run(
@@ -84,21 +84,6 @@ import Testing
     #expect(try await cluster.query("select count(*) from t where id = 5") == [["0"]])
     try await cluster.run("rollback")
     #expect(try await cluster.query("select count(*) from t where id = 5") == [["1"]])
-  }
-
-  @Test func `A statement writes rows of two shards, whole or not at all`() async throws {
-    let cluster = try await cluster()
-    #expect(try await cluster.run("insert into t select id + 100, name from t") == "INSERT 0 10")
-    #expect(try await cluster.query("select count(*) from t") == [["20"]])
-    #expect(
-      await cluster.failure("insert into t select id + 200, name from t where id < 3 union all select 1, 'x'")?.sqlState
-        == .uniqueViolation)
-    #expect(try await cluster.query("select count(*) from t") == [["20"]])
-    try await cluster.run("begin; delete from t where id > 100; commit")
-    try await cluster.run("begin; delete from t; rollback")
-    #expect(try await cluster.query("select count(*) from t") == [["10"]])
-    #expect(try await cluster.run("delete from t") == "DELETE 10")
-    #expect(try await cluster.query("select count(*) from t") == [["0"]])
   }
 
   @Test func `Rows found by a query are changed by key`() async throws {

@@ -1,10 +1,10 @@
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
 import SQLTypes
 import Testing
 
-@Suite @LoopActor struct UserTypeTests {
+@Suite(.stopsClusters) @LoopActor struct UserTypeTests {
   @Test func `An enum's values are compared by their order, whatever their names`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run(

@@ -1,76 +1,35 @@
-import ComputeNode
 import EventLoop
+import Execution
 import Metadata
-import PostgresWire
-import SQLPlan
 import SQLTypes
 import Testing
 
-/// Plans of INSERTs into the table `t (a int)`, whose partition by list has 1 on shard 1 and 2 on shard 2.
-private enum Plans {
-  static func insert(_ values: [Int64]) -> @Sendable (Image) -> AnalyzedStatement {
-    { image in
-      let table = image.tables.values.first { $0.name == "t" }!
-      let tree = PartitionTree(table.id, image: image)
-      let plan = InsertPlan(
-        tableID: table.id, source: .values(values.map { [.constant(.integer($0))] }),
-        router: PartitionRouter(tree: tree),
-        template: SQLTemplate(
-          parts: [.text("INSERT INTO "), .table(0), .text(" VALUES (?1)")], parameters: [], columnCount: 0),
-        columnTypes: [.int4])
-      var dependencies = PlanDependencies()
-      for leaf in tree.leaves { dependencies.tablets[leaf.tabletID] = image.tablets[leaf.tabletID] }
-      return AnalyzedStatement(
-        command: .insert, parameterTypes: [], columns: [], plan: .write(.insert(plan)), plannedAtIndex: image.index,
-        dependencies: dependencies)
-    }
-  }
-
-  static let all: FakePlanning.Plans = [
-    "insert into t values (1)": insert([1]), "insert into t values (2)": insert([2]),
-    "insert into t values (1), (1)": insert([1, 1]), "insert into t values (1), (2)": insert([1, 2]),
-  ]
-}
-
-@Suite @LoopActor struct WriteTests {
+/// What writes ask of the shards and of the log, and what the client hears when those fail.
+@Suite(.stopsClusters) @LoopActor struct WriteTests {
   private let one = ShardID(rawValue: 1)
   private let two = ShardID(rawValue: 2)
 
-  private func cluster() async throws -> FakeCluster {
-    let cluster = try await FakeCluster(plans: Plans.all)
-    _ = try await cluster.metadata.append(
-      AppendRequest(principal: "test", commands: [.createTable(draft("t", nil, 1))]))
-    let parent = try #require(cluster.metadata.image.tables.values.first { $0.name == "t" })
-    for value in [1, 2] as [Int64] {
-      _ = try await cluster.metadata.append(
-        AppendRequest(principal: "test", commands: [.createTable(draft("t\(value)", parent.id, value))]))
-    }
+  /// The table `t` has the value 1 on shard 1, and 2 on shard 2.
+  private func cluster() async throws -> SQLCluster {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (a int, b int not null default 0) partition by list (a)")
+    try await cluster.run("create table t1 partition of t for values in (1) with (shard = 1)")
+    try await cluster.run("create table t2 partition of t for values in (2) with (shard = 2)")
     return cluster
   }
 
-  private func draft(_ name: String, _ parent: ObjectID?, _ value: Int64) -> TableDraft {
-    let image = Image()
-    _ = image
-    var draft = TableDraft(
-      schemaID: WellKnown.publicSchema, name: name, ownerID: WellKnown.firstRole, columns: [])
-    if let parent {
-      draft.partition = PartitionMembership(parentID: parent, bound: .list([.integer(value)]))
-      draft.shardID = ShardID(rawValue: UInt32(value))
-    } else {
-      draft.columns = [ColumnDraft(name: "a", type: .int4)]
-      draft.partitioning = PartitioningDraft(strategy: .list, columns: ["a"])
-    }
-    return draft
+  private func values(_ cluster: SQLCluster) async throws -> [String?] {
+    try await cluster.query("select a from t order by a").map { $0[0] }
   }
 
   @Test func `A write on its own is one request that commits`() async throws {
     let cluster = try await cluster()
     #expect(try await cluster.run("insert into t values (1), (1)") == "INSERT 0 2")
-    #expect(cluster.shards.requests.count == 1)
+    #expect(cluster.shards.requests.map(\.shardID) == [one])
     #expect(cluster.shards.requests[0].commits)
-    #expect(cluster.shards.requests[0].shardID == one)
     #expect(cluster.shards.requests[0].fragments.map(\.parameterRows) == [2])
     #expect(cluster.shards.commits.isEmpty)
+    #expect(try await values(cluster) == ["1", "1"])
   }
 
   @Test func `Statements of one text are one transaction`() async throws {
@@ -84,10 +43,9 @@ private enum Plans {
   @Test func `A text's last statement is committed before it is called done`() async throws {
     let cluster = try await cluster()
     cluster.shards.commitFailure = .transactionLost
-    let error = await cluster.failure("insert into t values (1); insert into t values (1)")
+    let error = await cluster.failure("insert into t values (1), (1); insert into t values (1)")
     #expect(error?.sqlState == .serializationFailure)
-    #expect(cluster.lastTag == "INSERT 0 1")
-    #expect(cluster.tagCount == 1)
+    #expect(cluster.tags == ["INSERT 0 2"])
   }
 
   @Test func `A block commits on the shard that it wrote`() async throws {
@@ -110,12 +68,11 @@ private enum Plans {
     #expect(try await cluster.run("commit") == "COMMIT")
     #expect(cluster.shards.commits.isEmpty)
     #expect(cluster.shards.prepares.sorted() == [one, two])
-    try await settle { cluster.shards.finishes == [one: .commit, two: .commit] }
-    try await settle { cluster.metadata.image.transactions.open.isEmpty }
-    #expect(
-      cluster.metadata.appended.suffix(2).map { $0.first?.kind.rawValue } == [
-        "DecideTransaction", "ResolveTransaction",
-      ])
+    #expect(cluster.metadata.decisions == [.commit])
+    await expectEventually { cluster.shards.finishes == [one: .commit, two: .commit] }
+    // The log then forgets the decision.
+    await expectEventually { cluster.metadata.forgotten == 1 && cluster.metadata.image.transactions.open.isEmpty }
+    #expect(try await values(cluster) == ["1", "2"])
   }
 
   @Test func `One statement for two shards is a transaction of its own`() async throws {
@@ -127,20 +84,22 @@ private enum Plans {
 
   @Test func `A shard that cannot prepare has the transaction aborted everywhere`() async throws {
     let cluster = try await cluster()
-    cluster.shards.prepareFailures[two] = .transactionLost
+    cluster.shards.forgetfulShard = two
     let error = await cluster.failure("insert into t values (1), (2)")
     #expect(error?.sqlState == .serializationFailure)
-    try await settle { cluster.shards.finishes[one] == .abort }
+    await expectEventually { cluster.shards.finishes[one] == .abort }
     #expect(cluster.shards.finishes[two] == nil)
+    #expect(try await values(cluster) == [])
   }
 
   @Test func `What the log has decided before stands`() async throws {
     let cluster = try await cluster()
-    cluster.metadata.standingDecision = .abort
+    cluster.metadata.earlierDecision = .abort
     let error = await cluster.failure("insert into t values (1), (2)")
     #expect(error?.sqlState == .serializationFailure)
     #expect(error?.message == "the transaction was rolled back because its commit took too long")
-    try await settle { cluster.shards.finishes == [one: .abort, two: .abort] }
+    await expectEventually { cluster.shards.finishes == [one: .abort, two: .abort] }
+    #expect(try await values(cluster) == [])
   }
 
   @Test func `A log that rejects the decision leaves the outcome to the shards, and says so`() async throws {
@@ -149,36 +108,34 @@ private enum Plans {
     let error = await cluster.failure("insert into t values (1), (2)")
     #expect(error?.sqlState.rawValue == "08007")
     #expect(cluster.shards.finishes.isEmpty)
-  }
-
-  /// Waits for what happens behind the client's back.
-  private func settle(_ condition: () -> Bool) async throws {
-    for _ in 0..<400 where !condition() { try await loopSleep(milliseconds: 5) }
-    #expect(condition())
+    // The reader waits until the shards have asked the log to abort.
+    #expect(try await values(cluster) == [])
   }
 
   @Test func `A stale route is planned anew once the image has caught up`() async throws {
     let cluster = try await cluster()
-    cluster.shards.scripts = [FakeShards.Script(failure: .staleRoute(requiredIndex: 1000))]
-    var waited: [UInt64] = []
-    cluster.metadata.whenWaiting = { waited.append($0) }
-    #expect(try await cluster.run("insert into t values (1)") == "INSERT 0 1")
-    #expect(waited == [1000])
+    let next = cluster.metadata.imageIndex + 1
+    cluster.shards.requestFault = .notSent(.staleRoute(requiredIndex: next))
+    let insert = Task { @LoopActor in try await cluster.run("insert into t values (1)") }
+    await expectEventually { cluster.metadata.awaited.contains(next) }
+    #expect(cluster.shards.requests.count == 1)
+    try await cluster.runBeside("create role next_record")
+    #expect(try await insert.value == "INSERT 0 1")
     #expect(cluster.shards.requests.count == 2)
+    #expect(try await values(cluster) == ["1"])
   }
 
   @Test func `A commit whose answer is lost is asked for again`() async throws {
     let cluster = try await cluster()
-    cluster.shards.scripts = [
-      FakeShards.Script(answers: [.done(fragment: 0, affected: 1)], failure: .interrupted("broken pipe"))
-    ]
+    cluster.shards.requestFault = .confirmationLost
     #expect(try await cluster.run("insert into t values (1)") == "INSERT 0 1")
     #expect(cluster.shards.commits == [one])
+    #expect(try await values(cluster) == ["1"])
   }
 
   @Test func `A commit whose outcome stays unknown says so`() async throws {
     let cluster = try await cluster()
-    cluster.shards.scripts = [FakeShards.Script(failure: .interrupted("broken pipe"))]
+    cluster.shards.requestFault = .notSent(.interrupted("broken pipe"))
     cluster.shards.commitFailure = .interrupted("no leader")
     let error = await cluster.failure("insert into t values (1)")
     #expect(error?.sqlState == SQLState(rawValue: "08007"))
@@ -187,26 +144,18 @@ private enum Plans {
 
   @Test func `A shard without a leader fails the statement and says that nothing was done`() async throws {
     let cluster = try await cluster()
-    cluster.shards.scripts = [FakeShards.Script(failure: .unavailable("no replica has answered"))]
+    cluster.shards.requestFault = .notSent(.unavailable("no replica has answered"))
     let error = await cluster.failure("insert into t values (1)")
     #expect(error?.sqlState == .connectionFailure)
     #expect(error?.message == "shard 1 cannot be reached")
     #expect(try await cluster.run("insert into t values (1)") == "INSERT 0 1")
+    #expect(try await values(cluster) == ["1"])
   }
 
   @Test func `A violated constraint is worded with the catalog's names and the row's values`() async throws {
     let cluster = try await cluster()
-    let image = cluster.metadata.image
-    let partition = try #require(image.tables.values.first { $0.name == "t1" })
-    let tablet = try #require(image.tablet(of: partition.id))
-    cluster.shards.scripts = [
-      FakeShards.Script(
-        failure: .statement(
-          SQLError(.notNullViolation, "NOT NULL constraint failed: t1.a"),
-          ConstraintViolation(kind: .notNull, tabletID: tablet.id, columns: ["a"])))
-    ]
-    let error = await cluster.failure("insert into t values (1)")
-    #expect(error?.message == "null value in column \"a\" of relation \"t1\" violates not-null constraint")
-    #expect(error?.detail == "Failing row contains (1).")
+    let error = await cluster.failure("insert into t values (1, null)")
+    #expect(error?.message == "null value in column \"b\" of relation \"t1\" violates not-null constraint")
+    #expect(error?.detail == "Failing row contains (1, null).")
   }
 }

@@ -1,9 +1,9 @@
 import EventLoop
+import Execution
+import Passwords
 import PostgresWire
 import SQLTypes
 import SessionModel
-
-@testable import ComputeNode
 
 /// A backend with a language of its own, small enough to know what every statement must lead to:
 /// `rows 3`, `wide 100` (rows of 1000 bytes), `echo $1`, `insert x` and `show` (transactional), `fail`, `sleep` (until

@@ -1,7 +1,6 @@
+import ClientConnections
 import EventLoop
 import Testing
-
-@testable import ComputeNode
 
 /// Clients that send well-framed messages in an order, and with contents, that make no sense.
 @Suite struct MessageOrderTests {
@@ -74,7 +73,7 @@ import Testing
       client.close()
     }
     #expect(answered > 30, "\(answered) of 60 sessions went on")
-    #expect(try await eventually { listener.connectionCount == 0 })
+    await expectEventually { listener.connectionCount == 0 }
     #expect(factory.closes == 60)
   }
 }

@@ -1,9 +1,8 @@
+import ClientConnections
 import EventLoop
 import Glibc
 import PostgresWire
 import Testing
-
-@testable import ComputeNode
 
 /// Output and end of a program.
 @LoopActor

@@ -1,9 +1,8 @@
 import BinaryCoding
+import Passwords
 import PostgresWire
 import SQLTypes
 import Testing
-
-@testable import ComputeNode
 
 @Suite("SCRAM-SHA-256")
 struct SCRAMTests {

@@ -1,9 +1,9 @@
+import ClientConnections
 import EventLoop
+import PostgresSessions
 import PostgresWire
 import SQLTypes
 import Testing
-
-@testable import ComputeNode
 
 /// A listener on a free port of the loopback, with fake backends.
 @LoopActor
@@ -13,16 +13,6 @@ func listen(
   var configuration = ClientListener.Configuration(host: "127.0.0.1", port: 0)
   change(&configuration)
   return try ClientListener(configuration: configuration, factory: factory)
-}
-
-/// Waits for a condition that another connection brings about.
-@LoopActor
-func eventually(_ condition: @LoopActor () -> Bool) async throws -> Bool {
-  for _ in 0..<500 {
-    if condition() { return true }
-    try await loopSleep(milliseconds: 10)
-  }
-  return false
 }
 
 @Suite("A session's start")
@@ -55,7 +45,7 @@ struct SessionStartTests {
       await unknown.start(user: "nobody") == [
         "R 10", "R 11", "E FATAL 28P01: password authentication failed for user \"nobody\"",
       ])
-    #expect(try await eventually { listener.connectionCount == 0 })
+    await expectEventually { listener.connectionCount == 0 }
   }
 
   @Test("An unknown database is refused after authentication")
@@ -92,7 +82,7 @@ struct SessionStartTests {
     #expect(await second.start() == ["E FATAL 53300: sorry, too many clients already"])
     #expect(await first.query("rows 1") == ["T", "D 1|row 1", "C SELECT 1", "Z I"])
     first.close()
-    #expect(try await eventually { listener.sessionCount == 0 })
+    await expectEventually { listener.sessionCount == 0 }
     let third = try await TestClient(port: listener.port)
     #expect(await third.start().last == "Z I")
     third.close()
@@ -104,7 +94,7 @@ struct SessionStartTests {
     defer { listener.close() }
     let client = try await TestClient(port: listener.port)
     #expect(await client.readToReady() == ["E FATAL 57014: canceling authentication due to timeout"])
-    #expect(try await eventually { listener.connectionCount == 0 })
+    await expectEventually { listener.connectionCount == 0 }
   }
 
   @Test("Another major version is refused, another minor version is negotiated")
@@ -133,7 +123,7 @@ struct SessionStartTests {
     listener.close()
     #expect(
       await client.readToReady() == ["E FATAL 57P01: terminating connection due to administrator command"])
-    #expect(try await eventually { factory.closes == 1 && listener.connectionCount == 0 })
+    await expectEventually { factory.closes == 1 && listener.connectionCount == 0 }
   }
 }
 
@@ -253,7 +243,7 @@ struct SessionCommandTests {
     let client = try await TestClient(port: listener.port)
     await client.start()
     client.send("Q", TestClient.text("sleep"))
-    #expect(try await eventually { factory.sleepersStarted == 1 })
+    await expectEventually { factory.sleepersStarted == 1 }
     for key in [client.secretKey &+ 1, client.secretKey] {
       let canceller = try await TestClient(port: listener.port)
       canceller.send(
@@ -309,7 +299,7 @@ struct BadClientTests {
         })
       bad.close()
     }
-    #expect(try await eventually { listener.connectionCount == 1 })
+    await expectEventually { listener.connectionCount == 1 }
     #expect(await good.query("rows 1") == ["T", "D 1|row 1", "C SELECT 1", "Z I"])
     good.close()
   }
@@ -342,9 +332,9 @@ struct BadClientTests {
     let client = try await TestClient(port: listener.port)
     await client.start()
     client.send("Q", TestClient.text("insert a; sleep"))
-    #expect(try await eventually { factory.sleepersStarted == 1 })
+    await expectEventually { factory.sleepersStarted == 1 }
     client.connection.abort(nil)
-    #expect(try await eventually { factory.closes == 1 && listener.connectionCount == 0 })
+    await expectEventually { factory.closes == 1 && listener.connectionCount == 0 }
     #expect(factory.committed.isEmpty)
   }
 
@@ -359,7 +349,7 @@ struct BadClientTests {
     #expect(await client.next()?.tag == "G")
     client.send("d", Array("1\tone\n".utf8))
     client.connection.abort(nil)
-    #expect(try await eventually { factory.closes == 1 })
+    await expectEventually { factory.closes == 1 }
     #expect(factory.copiesFailed == 1)
     #expect(factory.committed.isEmpty)
   }
@@ -373,7 +363,7 @@ struct BadClientTests {
     await client.start()
     client.connection.pauseReading()
     client.send("Q", TestClient.text("wide 1000000"))
-    #expect(try await eventually { factory.closes == 1 && listener.connectionCount == 0 })
+    await expectEventually { factory.closes == 1 && listener.connectionCount == 0 }
     let produced = factory.lastWide?.produced ?? 0
     // A gigabyte was asked for; what the kernel's buffers and the queue hold was produced.
     #expect(produced > 0 && produced < 30_000, "\(produced) rows were produced")
@@ -408,7 +398,7 @@ struct BadClientTests {
       client.send(Array(repeatElement(query, count: 1000).joined()))
       try await loopSleep(milliseconds: 1)
     }
-    #expect(try await eventually { factory.closes == 1 && listener.connectionCount == 0 })
+    await expectEventually { factory.closes == 1 && listener.connectionCount == 0 }
     client.connection.abort(nil)
   }
 }

@@ -1,8 +1,7 @@
 import BinaryCoding
 import EventLoop
+import Passwords
 import PostgresWire
-
-@testable import ComputeNode
 
 /// A client of the protocol that shows what it receives, one line per message.
 @LoopActor

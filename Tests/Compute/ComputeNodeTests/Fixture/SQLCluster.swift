@@ -1,95 +1,116 @@
 import ComputeNode
+import Definitions
 import EventLoop
+import Execution
 import Metadata
+import MetadataClient
+import PostgresSessions
 import PostgresWire
-import SQLParser
 import SQLPlan
 import SQLTypes
 import SessionModel
+import TestCluster
+import Testing
 
-/// A cluster of two shards with the real planner, on shards of SQLite in memory, and one session.
+/// Sessions on a real cluster of two shards, without a client protocol. What they ask of the shards and of the metadata
+/// log is observed. The suite needs the trait `.stopsClusters`.
 @LoopActor
 final class SQLCluster {
-  let metadata = FakeMetadata()
-  let shards: SQLiteShards
-  let client = FakeClient()
+  let metadata: ObservedMetadata
+  let shards: ObservedShards
+  let client = ObservedClient()
   let services: ExecutionServices
-  private let factory: SessionFactory
-  private(set) var session: any SessionBackend
+  let factory: SessionFactory
+  private let cluster: TestCluster
+  private let storage: StorageClient
+  private let local = SQLiteLocalEngine(threads: 1)
   private var sessions: [any SessionBackend] = []
   /// The rows of the last statement, as text; nil is NULL.
   private(set) var rows: [[String?]] = []
   private(set) var columns: [String] = []
+  /// The command tags of the last text's statements that succeeded.
+  private(set) var tags: [String] = []
 
   init() async throws {
-    let metadata = self.metadata
-    shards = SQLiteShards { metadata.image }
+    cluster = try await TestCluster(shards: 2)
+    // The sessions take the place of the cluster's compute node.
+    let node = cluster.computeNodes[0]
+    await node.stop()
+    let log = cluster.client(named: node.configuration.name)
+    storage = StorageClient(clusterID: TestCluster.id, tls: nil) { log.image }
+    metadata = ObservedMetadata(MetadataClientAccess(log))
+    shards = ObservedShards(storage)
     services = ExecutionServices(
-      metadata: metadata, shards: shards, local: SQLiteLocalEngine(threads: 1),
+      metadata: metadata, shards: shards, local: local,
       planning: { image, session, functions in
-        Planner(image: image, session: session, functions: functions, parse: SQLParser.parse)
+        Planner(image: image, session: session, functions: functions, parse: CatalogText.parse)
       },
-      nodeID: NodeID(rawValue: 9),
-      clock: { 1_700_000_000_000_000 })
-    metadata.onDecision = { [shards] in shards.decided($0, $1) }
-    let draft = ClusterDraft(
-      id: ClusterID(rawValue: [UInt8](repeating: 1, count: 16)), name: "test", roleName: "abc", roleVerifier: nil)
-    _ = try await metadata.append(AppendRequest(principal: "test", commands: [.createCluster(draft)]))
-    let compute = NodeDefinition(
-      id: NodeID(rawValue: 9), role: .compute, name: "c1", host: "localhost", port: 9, postgresPort: 10)
-    _ = try await metadata.append(AppendRequest(principal: "test", commands: [.registerNode(compute)]))
-    for shard in 1...2 {
-      let node = NodeDefinition(
-        id: NodeID(rawValue: UInt64(shard)), role: .storage, name: "s\(shard)", host: "localhost", port: shard)
-      _ = try await metadata.append(AppendRequest(principal: "test", commands: [.registerNode(node)]))
-      _ = try await metadata.append(
-        AppendRequest(principal: "test", commands: [.createShard(ShardDraft(replicas: [node.id]))]))
-    }
+      definitions: CatalogDefinitions(), nodeID: node.configuration.nodeID)
     factory = SessionFactory(services, dialect: .postgres)
-    session = try await factory.makeSession(user: "abc", database: "postgres", parameters: [], client: client)
+    StopsClusters.add(self)
+    try await log.wait(for: node.metadata.image.index)
+    try await newSession()
   }
+
+  func stop() async {
+    for session in sessions { session.close() }
+    storage.close()
+    local.shutdown()
+    await cluster.stop()
+    #expect(cluster.failures == [])
+  }
+
+  /// The newest session, in which statements run.
+  var session: any SessionBackend { sessions[sessions.count - 1] }
 
   /// Another session of the same node.
   func newSession(user: String = "abc", database: String = "postgres") async throws(SQLError) {
-    sessions.append(session)
-    session = try await factory.makeSession(user: user, database: database, parameters: [], client: client)
+    sessions.append(try await factory.makeSession(user: user, database: database, parameters: [], client: client))
   }
 
   /// Runs the statements of a text as a simple query does; answers the last command tag. Whatever they took is given back then.
   @discardableResult
   func run(_ sql: String, _ parameters: [StoredValue] = []) async throws(SQLError) -> String {
     let result: Result<String, SQLError>
-    do throws(SQLError) { result = .success(try await runAll(sql, parameters)) } catch { result = .failure(error) }
+    do throws(SQLError) { result = .success(try await runAll(sql, parameters, in: session)) } catch {
+      result = .failure(error)
+    }
     await expectNothingHeld(services.counter, isInBlock: isInBlock, hasCursors: session.hasCursors)
     return try result.get()
   }
 
-  /// Whether one of the sessions is.
-  private var isInBlock: Bool { (sessions + [session]).contains { $0.transactionStatus != .idle } }
+  /// Runs a text in a session of its own, while a statement of another session is under way.
+  func runBeside(_ sql: String) async throws(SQLError) {
+    let other = try await factory.makeSession(user: "abc", database: "postgres", parameters: [], client: client)
+    defer { other.close() }
+    _ = try await runAll(sql, [], in: other)
+  }
 
-  private func runAll(_ sql: String, _ parameters: [StoredValue]) async throws(SQLError) -> String {
+  /// Whether one of the sessions is.
+  private var isInBlock: Bool { sessions.contains { $0.transactionStatus != .idle } }
+
+  private func runAll(
+    _ sql: String, _ parameters: [StoredValue], in session: any SessionBackend
+  ) async throws(SQLError) -> String {
+    var tags: [String] = []
+    defer { self.tags = tags }
     do throws(SQLError) {
-      var tag = ""
       let texts = try await session.splitStatements(sql)
       for (index, text) in texts.enumerated() {
         let parsed = try await session.parse(text.text, parameterTypes: [])
         let result = try await session.execute(
           parsed, parameters: parameters, endsTransaction: index == texts.count - 1)
         switch result {
-        case .empty: tag = ""
-        case .done(let outcome): tag = outcome.commandTag
-        case .rows(let source), .copyOut(let source, _): tag = try await drain(source)
+        case .empty: break
+        case .done(let outcome): tags.append(outcome.commandTag)
+        case .rows(let source), .copyOut(let source, _): tags.append(try await drain(source))
         case .copyIn(let sink):
-          do throws(SQLError) {
-            tag = try await sink.finish().commandTag
-          } catch {
-            sink.fail()
-            throw error
-          }
+          sink.fail()
+          throw SQLError(.internalError, "COPY FROM needs copyIn")
         }
       }
       try await session.commitImplicitTransaction()
-      return tag
+      return tags.last ?? ""
     } catch {
       await session.transactionFailed()
       throw error

@@ -1,0 +1,57 @@
+import Coordination
+import EventLoop
+import Execution
+import Metadata
+import MetadataClient
+import SQLTypes
+
+/// Passes everything on to the metadata log and remembers what was asked. A test can step in before a call.
+@LoopActor
+final class ObservedMetadata: MetadataAccess {
+  private let real: any MetadataAccess
+  /// The indexes that statements have waited for.
+  private(set) var awaited: [UInt64] = []
+  /// The decisions that the log has answered.
+  private(set) var decisions: [TransactionOutcome] = []
+  /// How many decisions the log was told to forget.
+  private(set) var forgotten = 0
+  /// Runs before the next append only.
+  var beforeAppend: (@LoopActor () async -> Void)?
+  /// The log gets this decision of each transaction just before the session's.
+  var earlierDecision: TransactionOutcome?
+  /// Thrown instead of asking for a decision.
+  var decisionFailure: MetadataError?
+
+  init(_ real: any MetadataAccess) { self.real = real }
+
+  var image: Image { real.image }
+  var imageIndex: UInt64 { real.imageIndex }
+  var schemaIndex: UInt64 { real.schemaIndex }
+
+  func observeSequences(_ body: @escaping @LoopActor (ObjectID?, UInt64) -> Void) { real.observeSequences(body) }
+
+  func wait(for index: UInt64) async throws(SQLError) {
+    awaited.append(index)
+    try await real.wait(for: index)
+  }
+
+  func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
+    await beforeAppend.take()?()
+    return try await real.append(request)
+  }
+
+  func decide(
+    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID]
+  ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)? {
+    if let decisionFailure { throw decisionFailure }
+    if let earlierDecision { _ = try await real.decide(id, earlierDecision, participants: participants) }
+    let decision = try await real.decide(id, outcome, participants: participants)
+    if let decision { decisions.append(decision.outcome) }
+    return decision
+  }
+
+  func appendTransactions(_ commands: [Command]) async throws(MetadataError) {
+    try await real.appendTransactions(commands)
+    forgotten += commands.count { $0.kind.rawValue == "ResolveTransaction" }
+  }
+}

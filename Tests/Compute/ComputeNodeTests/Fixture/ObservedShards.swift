@@ -1,0 +1,118 @@
+import Coordination
+import EventLoop
+import Execution
+import Metadata
+import ProtocolStorage
+import SQLTypes
+import StorageModel
+import Testing
+
+/// Passes everything on to the shards and remembers what was asked. A test can make a call fail.
+@LoopActor
+final class ObservedShards: ShardAccess {
+  enum RequestFault {
+    /// The request fails before it reaches the shard.
+    case notSent(ShardFailure)
+    /// The shard carries out the request, but the connection breaks before it confirms the commit.
+    case confirmationLost
+  }
+
+  private let real: any ShardAccess
+  private(set) var requests: [ShardRequest] = []
+  private(set) var commits: [ShardID] = []
+  private(set) var prepares: [ShardID] = []
+  /// The decisions that shards have applied.
+  private(set) var finishes: [ShardID: TransactionOutcome] = [:]
+
+  /// Hits the next request only.
+  var requestFault: RequestFault?
+  /// Thrown instead of a commit.
+  var commitFailure: ShardFailure?
+  /// While this is set, commits wait as on a shard without a majority.
+  var delaysCommits = false
+  /// This shard loses each transaction before it prepares it.
+  var forgetfulShard: ShardID?
+
+  init(_ real: any ShardAccess) { self.real = real }
+
+  func forgetRequests() { (requests, commits, prepares, finishes) = ([], [], [], [:]) }
+
+  func execute(_ request: ShardRequest) -> any ShardCall {
+    requests.append(request)
+    switch requestFault.take() {
+    case nil: return real.execute(request)
+    case .notSent(let failure): return FailingCall(nil, failure)
+    case .confirmationLost: return FailingCall(real.execute(request), .interrupted("broken pipe"))
+    }
+  }
+
+  func ask(
+    _ request: ShardRequest, then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>) -> Void
+  ) -> (@LoopActor () -> Void)? {
+    let cancel = real.ask(request, then: then)
+    if cancel != nil { requests.append(request) }
+    return cancel
+  }
+
+  func commit(_ transactionID: [UInt8], on shardID: ShardID) async throws(ShardFailure) {
+    commits.append(shardID)
+    if let commitFailure { throw commitFailure }
+    await expectEventually { !delaysCommits }
+    try await real.commit(transactionID, on: shardID)
+  }
+
+  func prepare(
+    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], on shardID: ShardID
+  ) async throws(ShardFailure) -> Bool {
+    prepares.append(shardID)
+    guard shardID != forgetfulShard else {
+      real.rollback(transactionID, on: shardID)
+      throw .transactionLost
+    }
+    return try await real.prepare(transactionID, as: id, participants: participants, on: shardID)
+  }
+
+  func keepPreparing(_ transactionID: [UInt8], as id: GlobalTransactionID, on shardID: ShardID) async -> Bool {
+    await real.keepPreparing(transactionID, as: id, on: shardID)
+  }
+
+  func finish(
+    _ transactionID: [UInt8], as id: GlobalTransactionID, _ outcome: TransactionOutcome, decisionIndex: UInt64,
+    on shardID: ShardID
+  ) async throws(ShardFailure) {
+    try await real.finish(transactionID, as: id, outcome, decisionIndex: decisionIndex, on: shardID)
+    finishes[shardID] = outcome
+  }
+
+  func hold(_ name: [UInt8], on shardID: ShardID) async throws(ShardFailure) -> UInt64 {
+    try await real.hold(name, on: shardID)
+  }
+
+  func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
+    await real.transactions(onlyBlocking: onlyBlocking)
+  }
+
+  func tabletSizes() async -> [TabletID: UInt64] { await real.tabletSizes() }
+
+  func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
+    -> Kunlog_Storage_V1_TouchedResponse?
+  { await real.touched(request, on: shard) }
+
+  func rollback(_ transactionID: [UInt8], on shardID: ShardID) { real.rollback(transactionID, on: shardID) }
+}
+
+/// The answers of a call up to the confirmation of its commit, then a failure.
+@LoopActor
+private final class FailingCall: ShardCall {
+  private let real: (any ShardCall)?
+  private let failure: ShardFailure
+
+  init(_ real: (any ShardCall)?, _ failure: ShardFailure) { (self.real, self.failure) = (real, failure) }
+
+  func next() async throws(ShardFailure) -> ShardAnswer? {
+    guard let answer = try await real?.next(), answer != .committed else { throw failure }
+    return answer
+  }
+
+  func cancel() { real?.cancel() }
+}
