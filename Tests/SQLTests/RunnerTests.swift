@@ -56,7 +56,9 @@ struct RunnerTests {
 
   @Test(
     "A malformed file is refused with its line",
-    arguments: ["\n--> 1", "SELECT 1;\n--< 1", "SELECT 1;\n-- differs in nowhere: why", "\n  FROM t;", "\nCOPY t FROM STDIN;"])
+    arguments: [
+      "\n--> 1", "SELECT 1;\n--< 1", "SELECT 1;\n-- differs in nowhere: why", "\n  FROM t;", "\nCOPY t FROM STDIN;",
+    ])
   func malformed(text: String) {
     #expect { try SQLFile(text) } throws: { ($0 as? SQLFile.Malformed)?.line == 2 }
   }

@@ -103,9 +103,6 @@ package final class ComputeNode {
     _ = AccessGuard.install(at: server, role: .compute, tls: configuration.nodeTLS) { metadata.image }
     let services = ExecutionServices(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
-      planning: { image, session, functions in
-        Planner(image: image, session: session, functions: functions, parse: CatalogText.parse)
-      },
       definitions: CatalogDefinitions(), nodeID: configuration.nodeID)
     self.services = services
     plans = services.planCache

@@ -78,7 +78,9 @@ final class MySQLClient: SQLClient {
     }
     var binds = fields.indices.map { column in
       var bind = MYSQL_BIND()
-      (bind.buffer_type, bind.buffer, bind.buffer_length) = (MYSQL_TYPE_STRING, bytes + column * capacity, UInt(capacity))
+      (bind.buffer_type, bind.buffer, bind.buffer_length) = (
+        MYSQL_TYPE_STRING, bytes + column * capacity, UInt(capacity)
+      )
       (bind.length, bind.is_null) = (lengths + column, nulls + column)
       return bind
     }
@@ -88,7 +90,8 @@ final class MySQLClient: SQLClient {
       guard status == 0 else { throw ClientFailure("a row cannot be read: status \(status)") }
       rows.append(
         fields.indices.map { column in
-          nulls[column] == 1 ? nil : Array(UnsafeRawBufferPointer(start: binds[column].buffer, count: Int(lengths[column])))
+          nulls[column] == 1
+            ? nil : Array(UnsafeRawBufferPointer(start: binds[column].buffer, count: Int(lengths[column])))
         })
     }
     return answer(fields, rows, isOrdered: isOrdered)
@@ -112,7 +115,8 @@ final class MySQLClient: SQLClient {
   /// The kind of value that a driver makes of the column.
   private static func kind(_ field: MYSQL_FIELD) -> String {
     switch field.type {
-    case MYSQL_TYPE_TINY, MYSQL_TYPE_SHORT, MYSQL_TYPE_INT24, MYSQL_TYPE_LONG, MYSQL_TYPE_LONGLONG, MYSQL_TYPE_YEAR: "int"
+    case MYSQL_TYPE_TINY, MYSQL_TYPE_SHORT, MYSQL_TYPE_INT24, MYSQL_TYPE_LONG, MYSQL_TYPE_LONGLONG, MYSQL_TYPE_YEAR:
+      "int"
     case MYSQL_TYPE_DECIMAL, MYSQL_TYPE_NEWDECIMAL: "decimal"
     case MYSQL_TYPE_FLOAT, MYSQL_TYPE_DOUBLE: "double"
     case MYSQL_TYPE_DATE: "date"

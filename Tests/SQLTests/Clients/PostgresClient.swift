@@ -27,7 +27,9 @@ final class PostgresClient: SQLClient {
 
   func partitioned(_ sql: String, name: String, key: String) -> [String] {
     ["\(sql) PARTITION BY HASH (\(key))"]
-      + (0..<2).map { "CREATE TABLE IF NOT EXISTS \(name)_part\($0) PARTITION OF \(name) FOR VALUES WITH (MODULUS 2, REMAINDER \($0))" }
+      + (0..<2).map {
+        "CREATE TABLE IF NOT EXISTS \(name)_part\($0) PARTITION OF \(name) FOR VALUES WITH (MODULUS 2, REMAINDER \($0))"
+      }
   }
 
   func run(_ sql: String, copyLines: [String]?, isPrepared: Bool, mayWait: Bool) throws(ClientFailure) -> Answer {

@@ -372,16 +372,6 @@ extension ComputeSession {
   /// Whether the session sees another catalog than others, so that it cannot share plans.
   package var hasOwnCatalog: Bool { transaction?.definitions != nil }
 
-  /// A planner for the current image.
-  ///
-  /// - Parameter isOwn: for a statement that the compute node itself has written.
-  package func planner(isOwn: Bool = false) -> any StatementPlanning {
-    var info = info
-    (info.variables, info.ignoresPolicies) = (isOwn ? nil : routines.statement?.variables, isOwn || isAltering)
-    info.transactionMicroseconds = transactionMicroseconds
-    return services.planning(image, info, .planning)
-  }
-
   /// The session's state as planning needs it.
   package var info: SessionInfo {
     if let cachedInfo { return cachedInfo }

@@ -9,7 +9,6 @@ package final class ExecutionServices {
   package let metadata: any MetadataAccess
   let shards: any ShardAccess
   package let local: any LocalEngine
-  let planning: @Sendable (Image, SessionInfo, FunctionCatalog) -> any StatementPlanning
   let definitions: any DefinitionRunner
   package let sequences: SequenceCache
   package let planCache: PlanCache
@@ -45,14 +44,12 @@ package final class ExecutionServices {
 
   package init(
     metadata: any MetadataAccess, shards: any ShardAccess, local: any LocalEngine,
-    planning: @escaping @Sendable (Image, SessionInfo, FunctionCatalog) -> any StatementPlanning,
     definitions: any DefinitionRunner, nodeID: NodeID,
     clock: @escaping @LoopActor () -> Int64 = { Loop.wallClockMicroseconds() }
   ) {
     self.metadata = metadata
     self.shards = shards
     self.local = local
-    self.planning = planning
     self.definitions = definitions
     self.clock = clock
     self.nodeID = nodeID

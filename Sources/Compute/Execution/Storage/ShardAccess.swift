@@ -66,17 +66,6 @@ package protocol ShardAccess: AnyObject {
   func rollback(_ transactionID: [UInt8], on shardID: ShardID)
 }
 
-extension ShardAccess {
-  package func ask(
-    _ request: ShardRequest, then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>) -> Void
-  ) -> (@LoopActor () -> Void)? { nil }
-
-  package func tabletSizes() async -> [TabletID: UInt64] { [:] }
-  package func touched(_ request: Kunlog_Storage_V1_TouchedRequest, on shard: ShardID) async
-    -> Kunlog_Storage_V1_TouchedResponse?
-  { nil }
-}
-
 /// The answers to one request.
 @LoopActor
 package protocol ShardCall: AnyObject {

@@ -125,7 +125,7 @@ struct ForeignKeyChecks {
     let names = operands(reference.key, of: table)
     var found: [[StoredValue]] = []
     for part in KeyCondition.parts(keys) {
-      let condition = KeyCondition(names, keys: part)
+      let condition = self.condition(reference.key, of: table, keys: part)
       let select = part.count == 1 ? "SELECT" : "SELECT DISTINCT"
       let limit = part.count == 1 ? " LIMIT 1" : ""
       let sql = "\(select) \(names.joined(separator: ", ")) FROM \(text(of: table)) WHERE \(condition.sql)\(limit)"
@@ -152,14 +152,14 @@ struct ForeignKeyChecks {
     guard let table = session.image.tables[reference.tableID], let isDelete = changes.first.map({ $0.new == nil })
     else { return }
     let old = changes.map(\.old)
-    let (key, operands) = (reference.key, operands(reference.key, of: table))
+    let key = reference.key
     switch action(reference, isDelete: isDelete) {
     case .noAction: return
     case .restrict:
       if let key = try await used(old, reference, scope).first { throw stillReferenced(key, reference) }
     case .cascade where isDelete:
       for part in KeyCondition.parts(old) {
-        let condition = KeyCondition(operands, keys: part)
+        let condition = self.condition(key, of: table, keys: part)
         try await change("DELETE FROM \(text(of: table)) WHERE \(condition.sql)", condition.values, scope)
       }
     case .cascade: try await cascade(changes, key, table, scope)
@@ -174,9 +174,8 @@ struct ForeignKeyChecks {
   ) async throws(SQLError) {
     let columns = isDelete && !key.setColumns.isEmpty ? key.setColumns : key.columns
     let assignments = names(columns, of: table).map { "\($0) = \(value)" }.joined(separator: ", ")
-    let operands = operands(key, of: table)
     for part in KeyCondition.parts(old) {
-      let condition = KeyCondition(operands, keys: part)
+      let condition = self.condition(key, of: table, keys: part)
       try await change(
         "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values, scope)
     }
@@ -191,10 +190,9 @@ struct ForeignKeyChecks {
     let assignments = names.enumerated().map { "\($1) = $\(names.count + $0 + 1)" }.joined(separator: ", ")
     // New values have the types of the referenced columns, whose range may be larger.
     let types = names.map { _ in UInt32(0) } + key.referencedColumns.map { other.columns[$0 - 1].type.oid }
-    let operands = operands(key, of: table)
     for change in changes {
       guard let new = change.new else { continue }
-      let condition = KeyCondition(operands, keys: [change.old])
+      let condition = self.condition(key, of: table, keys: [change.old])
       try await self.change(
         "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values + new, types: types,
         scope)
@@ -228,6 +226,23 @@ struct ForeignKeyChecks {
   private func operands(_ key: ForeignKeyDefinition, of table: TableDefinition) -> [String] {
     session.image.tables[key.referencedTableID].map { key.operands(in: table, referringTo: $0) }
       ?? names(key.columns, of: table)
+  }
+
+  /// Finds the rows that refer to these keys.
+  private func condition(_ key: ForeignKeyDefinition, of table: TableDefinition, keys: [[StoredValue]]) -> KeyCondition
+  {
+    let integerTypes = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
+    let isInteger = key.columns.map { integerTypes.contains(table.columns[$0 - 1].type.oid) }
+    // An integer may refer to a numeric, which is stored as text. Only the integer leads to the right partition.
+    let converted = keys.map { values in
+      zip(values, isInteger).map { value, isInteger -> StoredValue in
+        guard isInteger, case .text(let text) = value else { return value }
+        let fraction = text.drop { $0 != "." }
+        guard fraction.dropFirst().allSatisfy({ $0 == "0" }) else { return value }
+        return Int64(text.dropLast(fraction.count)).map(StoredValue.integer) ?? value
+      }
+    }
+    return KeyCondition(operands(key, of: table), keys: converted)
   }
 
   private func shown(_ key: [StoredValue], _ columns: [Int], of table: TableDefinition) -> String {

@@ -42,9 +42,6 @@ final class SQLCluster {
     shards = ObservedShards(storage)
     services = ExecutionServices(
       metadata: metadata, shards: shards, local: local,
-      planning: { image, session, functions in
-        Planner(image: image, session: session, functions: functions, parse: CatalogText.parse)
-      },
       definitions: CatalogDefinitions(), nodeID: node.configuration.nodeID)
     factory = SessionFactory(services, dialect: .postgres)
     StopsClusters.add(self)

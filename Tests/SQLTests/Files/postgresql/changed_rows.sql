@@ -57,10 +57,6 @@ delete from n where id = 1;
 select a from c;
 --> [a int4]
 --> 2
--- differs in partitions: a fault: the cascade misses an integer partition key that refers to a numeric
---< [a int4]
---< 1
---< 2
 drop table c;
 --> DROP TABLE
 

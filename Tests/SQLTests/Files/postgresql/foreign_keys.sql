@@ -253,3 +253,18 @@ SELECT * FROM late ORDER BY a;
 --> [a int4 | b int4]
 --> 3 | NULL
 --> 5 | 3
+-- Integers that refer to numerics are found in each kind of partition.
+CREATE TABLE amounts (id numeric PRIMARY KEY);
+INSERT INTO amounts VALUES (1), (2.00), (2.5), (-3), (4), (9007199254740993.0), (9007199254740992.0), (1e30);
+CREATE TABLE hashed (amount bigint REFERENCES amounts ON UPDATE CASCADE);
+CREATE TABLE ranged (amount int REFERENCES amounts ON DELETE SET NULL ON UPDATE CASCADE) PARTITION BY RANGE (amount);
+CREATE TABLE ranged_low PARTITION OF ranged FOR VALUES FROM (MINVALUE) TO (3);
+CREATE TABLE ranged_rest PARTITION OF ranged DEFAULT;
+INSERT INTO hashed VALUES (2), (-3), (4), (9007199254740993);
+INSERT INTO ranged VALUES (1), (2), (4);
+DELETE FROM amounts WHERE id = 2;
+DELETE FROM amounts WHERE id = -3;
+DELETE FROM amounts WHERE id = 9007199254740993;
+DELETE FROM amounts WHERE id IN (1, 2.5, 9007199254740992, 1e30);
+UPDATE amounts SET id = 5 WHERE id = 4;
+SELECT amount FROM hashed UNION ALL SELECT amount FROM ranged ORDER BY 1;
