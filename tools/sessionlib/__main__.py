@@ -13,6 +13,8 @@ import shutil
 import sys
 import tempfile
 
+from benchlib.sharded import consecutive_ports
+
 from .cluster import Cluster, Failure
 from .disturbances import Disturbances, Intervals
 from .run import Options, Runner
@@ -44,8 +46,8 @@ def arguments() -> argparse.Namespace:
         "--without", default="", metavar="KIND,…", help=f"what clients do not do, to find a cause: {', '.join(KINDS)}")
     parser.add_argument("--data", help="a directory for the cluster, kept after a fault (default: a temporary one)")
     parser.add_argument("--kunlog", default=os.path.join(ROOT, ".build", "release", "kunlog"), help="default: %(default)s")
-    parser.add_argument("--node-port", type=int, default=19001, help="the first of 13 (default: %(default)s)")
-    parser.add_argument("--postgres-port", type=int, default=15951, help="the first of 3 (default: %(default)s)")
+    parser.add_argument("--node-port", type=int, help="the first of 13 (default: free ones)")
+    parser.add_argument("--postgres-port", type=int, help="the first of 3 (default: free ones)")
     parser.add_argument(
         "--postgresql", metavar="ADDRESS",
         help="run on a PostgreSQL server instead ('host=127.0.0.1 dbname=…'), where the check has to find nothing")
@@ -64,7 +66,9 @@ def main() -> int:
     if given.postgresql:
         server = Server({"postgresql": given.postgresql}, False, given.statement_seconds)
         return 0 if Runner(options, server).run() else 1
-    cluster = Cluster(given.kunlog, os.path.join(data, "cluster"), given.node_port, given.postgres_port)
+    # The nodes' metrics are 100 ports above them.
+    free = consecutive_ports(120)
+    cluster = Cluster(given.kunlog, os.path.join(data, "cluster"), given.node_port or free, given.postgres_port or free + 40)
     try:
         cluster.start()
         try:

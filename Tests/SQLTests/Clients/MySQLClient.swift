@@ -33,7 +33,7 @@ final class MySQLClient: SQLClient {
 
   func run(_ sql: String, copyLines: [String]?, isPrepared: Bool, mayWait: Bool) throws(ClientFailure) -> Answer {
     let verb = sql.lowercased().words.first ?? ""
-    let isOrdered = sql.contains("ORDER BY") || ["show", "desc", "describe"].contains(verb)
+    let isOrdered = sql.contains("ORDER BY") || ["show", "desc", "describe", "explain"].contains(verb)
     if isPrepared, Self.preparable.contains(verb) { return try prepared(sql, isOrdered: isOrdered) }
     let result = mysql_real_query(connection, sql, UInt(sql.utf8.count)) == 0 ? mysql_store_result(connection) : nil
     guard let result else {

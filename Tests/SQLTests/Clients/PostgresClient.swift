@@ -26,9 +26,10 @@ final class PostgresClient: SQLClient {
   var isInBlock: Bool { PQtransactionStatus(connection) != PQTRANS_IDLE }
 
   func partitioned(_ sql: String, name: String, key: String) -> [String] {
-    ["\(sql) PARTITION BY HASH (\(key))"]
+    let (stem, quote) = name.hasSuffix("\"") ? (name.dropLast(), "\"") : (name[...], "")
+    return ["\(sql) PARTITION BY HASH (\(key))"]
       + (0..<2).map {
-        "CREATE TABLE IF NOT EXISTS \(name)_part\($0) PARTITION OF \(name) FOR VALUES WITH (MODULUS 2, REMAINDER \($0))"
+        "CREATE TABLE IF NOT EXISTS \(stem)_part\($0)\(quote) PARTITION OF \(name) FOR VALUES WITH (MODULUS 2, REMAINDER \($0))"
       }
   }
 

@@ -62,9 +62,10 @@ struct Answer {
     return "SHA-256 " + hash.finish().prefix(8).map(hexadecimal).joined()
   }
 
-  /// Whether the outermost query has an ORDER BY.
+  /// Whether the outermost query has an ORDER BY, or the rows are the lines of a plan.
   static func isOrdered(_ sql: String) -> Bool {
-    sql.outline.words.joined(separator: " ").contains("order by")
+    let words = sql.outline.words
+    return words.first == "explain" || zip(words, words.dropFirst()).contains { $0 == ("order", "by") }
   }
 }
 

@@ -84,6 +84,7 @@ CREATE TABLE bad (a text COLLATE nope);
 --> ERROR 1273 HY000: Unknown collation: 'nope'
 CREATE TABLE bad (a int, FOREIGN KEY (a) REFERENCES nowhere (id));
 --> ERROR 1005 HY000: Can't create table `compat`.`bad` (errno: 150 "Foreign key constraint is incorrectly formed")
+-- unpartitioned: it gets unique keys over other columns
 CREATE TABLE t (a int, b varchar(10));
 --> OK
 INSERT INTO t VALUES (1, '10'), (300, 'x');
@@ -217,11 +218,13 @@ SELECT * FROM gen;
 SHOW CREATE TABLE gen;
 --> [Table text | Create Table text]
 --> gen | "CREATE TABLE `gen` (\n  `a` int(11) DEFAULT NULL CHECK (`a` < 9),\n  `b` int(11) GENERATED ALWAYS AS (`a` * 2) STORED,\n  `c` varchar(9) GENERATED ALWAYS AS (concat(`a`,'!')) STORED,\n  `d` int(11) DEFAULT (1 + 1)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
+-- differs in partitions: it shows the partitions
 ALTER TABLE gen RENAME COLUMN a TO z;
 --> OK
 SHOW CREATE TABLE gen;
 --> [Table text | Create Table text]
 --> gen | "CREATE TABLE `gen` (\n  `z` int(11) DEFAULT NULL CHECK (`z` < 9),\n  `b` int(11) GENERATED ALWAYS AS (`z` * 2) STORED,\n  `c` varchar(9) GENERATED ALWAYS AS (concat(`z`,'!')) STORED,\n  `d` int(11) DEFAULT (1 + 1)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
+-- differs in partitions: it shows the partitions
 CREATE TABLE ranged (id int) PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (10), PARTITION middle VALUES LESS THAN (20));
 --> OK
 INSERT INTO ranged VALUES (1), (15);
@@ -312,6 +315,7 @@ SHOW CREATE TABLE hinted;
 -- differs: storage options
 --< [Table text | Create Table text]
 --< hinted | "CREATE TABLE `hinted` (\n  `a` int(11) DEFAULT NULL,\n  KEY `a` (`a`)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
+-- differs in partitions: it shows the partitions
 CREATE TABLE checked (a int, b int AS (A + 1), CONSTRAINT c CHECK (A > 0));
 --> OK
 ALTER TABLE checked RENAME COLUMN a TO z;
@@ -321,6 +325,7 @@ INSERT INTO checked (z) VALUES (0);
 SHOW CREATE TABLE checked;
 --> [Table text | Create Table text]
 --> checked | "CREATE TABLE `checked` (\n  `z` int(11) DEFAULT NULL,\n  `b` int(11) GENERATED ALWAYS AS (`z` + 1) VIRTUAL,\n  CONSTRAINT `c` CHECK (`z` > 0)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
+-- differs in partitions: it shows the partitions
 CREATE TABLE gauge (id int PRIMARY KEY, level int, label varchar(9), kind enum('a', 'b'), day date, seen timestamp NULL ON UPDATE CURRENT_TIMESTAMP);
 --> OK
 INSERT INTO gauge VALUES (1, 0, NULL, NULL, NULL, '2020-01-01 10:00'), (2, NULL, 'x', 'b', '2020-01-01', NULL);

@@ -97,11 +97,11 @@ SELECT RAND() BETWEEN 0 AND 1, LENGTH(UUID()), SLEEP(0);
 --> [RAND() BETWEEN 0 AND 1 int | LENGTH(UUID()) int | SLEEP(0) int]
 --> 1 | 36 | 0
 SELECT RAND(1) = RAND(1);
---> [RAND(1) double]
---> 0.40540353712197724
+--> [RAND(1) = RAND(1) int]
+--> 1
 -- differs: RAND
---< [RAND(1) double]
---< 0.6484335623457932
+--< [RAND(1) = RAND(1) int]
+--< 0
 SELECT CONV('ff', 16, 10), BIN(5), OCT(8), HEX(255), HEX('ab'), UNHEX('6162'), CRC32('a'), FORMAT(1234567.891, 2);
 --> [CONV('ff', 16, 10) text | BIN(5) text | OCT(8) text | HEX(255) text | HEX('ab') text | UNHEX('6162') bytes | CRC32('a') int | FORMAT(1234567.891, 2) text]
 --> 255 | 101 | 10 | FF | 6162 | ab | 3904355907 | 1,234,567.89
@@ -198,15 +198,9 @@ SELECT NOW() = CURRENT_TIMESTAMP, CURDATE() = DATE(NOW()), UTC_TIMESTAMP() = NOW
 SELECT JSON_EXTRACT('{"a": [1, {"b": "x"}]}', '$.a[1].b'), JSON_UNQUOTE(JSON_EXTRACT('{"a": "x"}', '$."a"')), JSON_VALUE('{"a": 1}', '$.a'), JSON_EXTRACT('[1, 2]', '$[*]'), JSON_EXTRACT('{}', '$.a');
 --> [JSON_EXTRACT('{"a": [1, {"b": "x"}]}', '$.a[1].b') text | JSON_UNQUOTE(JSON_EXTRACT('{"a": "x"}', '$."a"')) text | JSON_VALUE('{"a": 1}', '$.a') text | JSON_EXTRACT('[1, 2]', '$[*]') text | JSON_EXTRACT('{}', '$.a')]
 --> "\"x\"" | x | 1 | [1, 2] | NULL
--- differs: binary flag
---< [JSON_EXTRACT('{"a": [1, {"b": "x"}]}', '$.a[1].b') text | JSON_UNQUOTE(JSON_EXTRACT('{"a": "x"}', '$."a"')) text | JSON_VALUE('{"a": 1}', '$.a') text | JSON_EXTRACT('[1, 2]', '$[*]') text | JSON_EXTRACT('{}', '$.a')]
---< "\"x\"" | x | 1 | [1, 2] | NULL
 SELECT JSON_OBJECT('b', 1, 'a', JSON_ARRAY('x', NULL, TRUE, 1.5)), JSON_QUOTE('a"'), JSON_VALID('{'), JSON_TYPE('1.5'), JSON_LENGTH('[1, 2]'), JSON_KEYS('{"b": 1, "a": 2}'), JSON_DEPTH('[[1]]');
 --> [JSON_OBJECT('b', 1, 'a', JSON_ARRAY('x', NULL, TRUE, 1.5)) text | JSON_QUOTE('a"') text | JSON_VALID('{') int | JSON_TYPE('1.5') text | JSON_LENGTH('[1, 2]') int | JSON_KEYS('{"b": 1, "a": 2}') text | JSON_DEPTH('[[1]]') int]
 --> {"b": 1, "a": ["x", null, true, 1.5]} | "\"a\\\"\"" | 0 | DOUBLE | 2 | ["b", "a"] | 3
--- differs: binary flag
---< [JSON_OBJECT('b', 1, 'a', JSON_ARRAY('x', NULL, TRUE, 1.5)) text | JSON_QUOTE('a"') text | JSON_VALID('{') int | JSON_TYPE('1.5') text | JSON_LENGTH('[1, 2]') int | JSON_KEYS('{"b": 1, "a": 2}') text | JSON_DEPTH('[[1]]') int]
---< {"b": 1, "a": ["x", null, true, 1.5]} | "\"a\\\"\"" | 0 | DOUBLE | 2 | ["b", "a"] | 3
 SELECT JSON_SET('{"a": 1}', '$.a', 2, '$.b', 'x'), JSON_INSERT('{"a": 1}', '$.a', 2), JSON_REPLACE('{"a": 1}', '$.b', 2), JSON_REMOVE('[1, 2]', '$[0]'), JSON_ARRAY_APPEND('[1]', '$', 2);
 --> [JSON_SET('{"a": 1}', '$.a', 2, '$.b', 'x') text | JSON_INSERT('{"a": 1}', '$.a', 2) text | JSON_REPLACE('{"a": 1}', '$.b', 2) text | JSON_REMOVE('[1, 2]', '$[0]') text | JSON_ARRAY_APPEND('[1]', '$', 2) text]
 --> {"a": 2, "b": "x"} | {"a": 1} | {"a": 1} | [2] | [1, 2]

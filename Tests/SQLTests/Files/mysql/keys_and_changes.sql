@@ -24,6 +24,7 @@ SELECT * FROM guest;
 --> [id int | mail text | seat int | note text]
 --> 1 | b | 3 | only
 --> 5001 | d | 4 | NULL
+-- unpartitioned: it gets unique keys over other columns
 CREATE TABLE lamp (id int PRIMARY KEY, state varchar(5), watts int CHECK (watts > 0), CONSTRAINT state CHECK (state <> 'bad'), CONSTRAINT later CHECK (id > 0));
 --> OK
 ALTER TABLE lamp MODIFY state varchar(9), MODIFY watts bigint;

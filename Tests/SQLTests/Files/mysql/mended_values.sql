@@ -119,3 +119,4 @@ SELECT v FROM shown ORDER BY v;
 --> 2
 DROP DATABASE fault_f;
 --> OK, 2 affected
+-- differs: affected rows

@@ -9,6 +9,7 @@ SELECT @a, @b, @c, @d, @`e f`, @unset, @a + @c, @b = 'TEXT';
 SELECT @a := @a + 1, @a;
 --> [@a := @a + 1 int | @a int]
 --> 2 | 2
+-- unpartitioned: variables number its rows in the order of the key
 CREATE TABLE t (id int PRIMARY KEY, name varchar(9));
 --> OK
 INSERT INTO t VALUES (@a, @b), (5, 'five'), (7, 'seven');

@@ -1,4 +1,5 @@
 -- ALTER TABLE: columns.
+-- unpartitioned: it gets unique keys over other columns
 CREATE TABLE people (id int PRIMARY KEY, name text NOT NULL, age int DEFAULT 1, CHECK (age >= 0));
 --> CREATE TABLE
 INSERT INTO people VALUES (1, 'ann', 30), (2, 'bob', 41), (3, 'cid', NULL);
@@ -91,8 +92,6 @@ ALTER TABLE people ALTER city TYPE varchar(2);
 --> ERROR 22001: value too long for type character varying(2)
 ALTER TABLE people ALTER city TYPE varchar(40), ALTER id TYPE bigint;
 --> ALTER TABLE
--- differs in partitions: the type of a partition key cannot change, as in PostgreSQL
---< ERROR 42P16: cannot alter column "id" because it is part of the partition key of relation "people"
 SELECT column_name, data_type, character_maximum_length, ordinal_position FROM information_schema.columns WHERE table_name = 'people' ORDER BY ordinal_position;
 --> [column_name name | data_type varchar | character_maximum_length int4 | ordinal_position int4]
 --> id | bigint | NULL | 1
@@ -110,12 +109,8 @@ ALTER TABLE people RENAME CONSTRAINT short TO brief;
 --> ALTER TABLE
 ALTER TABLE people ADD UNIQUE (city);
 --> ERROR 23505: could not create unique index "people_city_key"
--- differs in partitions: A unique constraint of a partitioned table contains the partition key, as in PostgreSQL
---< ERROR 0A000: unique constraint on partitioned table must include all partitioning columns
 ALTER TABLE people ADD CONSTRAINT one_name UNIQUE (name);
 --> ALTER TABLE
--- differs in partitions: A unique constraint of a partitioned table contains the partition key, as in PostgreSQL
---< ERROR 0A000: unique constraint on partitioned table must include all partitioning columns
 INSERT INTO people (id, name) VALUES (7, 'ann');
 --> ERROR 23505: duplicate key value violates unique constraint "one_name"
 ALTER TABLE people ADD PRIMARY KEY (name);
@@ -341,6 +336,7 @@ SELECT count(*) FROM pg_namespace WHERE nspname = 'half';
 DROP SCHEMA full_one CASCADE;
 --> DROP SCHEMA
 -- Definitions and rows in one transaction.
+-- unpartitioned: the type of its first column changes
 CREATE TABLE moved (id int PRIMARY KEY, name text);
 --> CREATE TABLE
 INSERT INTO moved VALUES (1, 'Ada Lovelace'), (2, 'Grace Hopper');
@@ -367,8 +363,6 @@ ROLLBACK TO s;
 --> ROLLBACK
 ALTER TABLE moved ALTER id TYPE text USING 'n' || id;
 --> ALTER TABLE
--- differs in partitions: the type of a partition key cannot change, as in PostgreSQL
---< ERROR 42P16: cannot alter column "id" because it is part of the partition key of relation "moved"
 INSERT INTO moved VALUES ('n3', 'Alan Turing', 'Alan');
 --> INSERT 0 1
 CREATE UNIQUE INDEX ON moved (first);

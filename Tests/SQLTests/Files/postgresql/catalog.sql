@@ -1,12 +1,11 @@
 -- What dumps, drivers and inspectors read of the catalog. Oids differ, so that names stand for them.
+-- unpartitioned: it gets unique keys over other columns
 CREATE TABLE shop (id serial PRIMARY KEY, name varchar(20) NOT NULL, price numeric(8,2) CHECK (price >= 0), kind text DEFAULT 'new', CONSTRAINT known CHECK (kind IN ('new', 'old') AND id > -1));
 --> CREATE TABLE
 CREATE TABLE sale (shop integer REFERENCES shop ON DELETE CASCADE, day date, amount bigint, PRIMARY KEY (shop, day));
 --> CREATE TABLE
 CREATE UNIQUE INDEX shop_name ON shop (lower(name)) WHERE price > 10;
 --> CREATE INDEX
--- differs in partitions: A unique constraint of a partitioned table contains the partition key, as in PostgreSQL
---< ERROR 0A000: unique constraint on partitioned table must include all partitioning columns
 CREATE INDEX sale_amount ON sale (amount DESC, day);
 --> CREATE INDEX
 CREATE VIEW best AS SELECT s.name, sum(amount) AS total, CASE WHEN count(*) > 2 THEN 'often' END AS often FROM shop s JOIN sale ON sale.shop = s.id WHERE s.kind <> 'old' AND name IN ('a', 'b') GROUP BY s.name HAVING sum(amount) > 10 ORDER BY 2 DESC LIMIT 3;
@@ -83,11 +82,6 @@ SELECT option_name, option_value FROM pg_options_to_table('{fillfactor=70,user_c
 SELECT d.deptype, pg_get_expr(a.adbin, a.adrelid) FROM pg_depend d JOIN pg_attrdef a ON a.oid = d.objid WHERE d.classid = 'pg_attrdef'::regclass AND d.refobjid = 'shop_id_seq'::regclass;
 --> [deptype "char" | pg_get_expr text]
 --> n | nextval('shop_id_seq'::regclass)
--- differs in partitions: definitions name partitions as PostgreSQL does
---< [deptype "char" | pg_get_expr text]
---< n | nextval('shop_id_seq'::regclass)
---< n | nextval('shop_id_seq'::regclass)
---< n | nextval('shop_id_seq'::regclass)
 SELECT nspname, nspowner::regrole, nspacl FROM pg_namespace WHERE nspname = 'public';
 --> [nspname name | nspowner type 4096 | nspacl type 1034]
 --> public | pg_database_owner | {pg_database_owner=UC/pg_database_owner,=U/pg_database_owner}

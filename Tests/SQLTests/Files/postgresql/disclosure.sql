@@ -7,12 +7,11 @@ GRANT USAGE, CREATE ON SCHEMA club TO clerk;
 --> GRANT
 SET search_path = club;
 --> SET
+-- unpartitioned: it gets unique keys over other columns
 CREATE TABLE member (email text PRIMARY KEY, nick text, visits int CHECK (visits < 9), code int DEFAULT 4711);
 --> CREATE TABLE
 CREATE UNIQUE INDEX ON member (lower(nick));
 --> CREATE INDEX
--- differs in partitions: A unique constraint of a partitioned table contains the partition key, as in PostgreSQL
---< ERROR 0A000: unique constraint on partitioned table must include all partitioning columns
 CREATE TABLE watched (LIKE member INCLUDING ALL);
 --> CREATE TABLE
 CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';

@@ -126,6 +126,7 @@ SELECT * FROM t JOIN t u USING (nothing);
 --> ERROR 42703: column "nothing" specified in USING clause does not exist in left table
 SELECT $1;
 --> ERROR 42P02: there is no parameter $1
+-- differs in prepared: the protocol misses the value first, as in PostgreSQL
 INSERT INTO t VALUES (1);
 --> ERROR 23505: duplicate key value violates unique constraint "t_pkey"
 INSERT INTO t VALUES (3, 'x');

@@ -255,16 +255,37 @@ SELECT * FROM late ORDER BY a;
 --> 5 | 3
 -- Integers that refer to numerics are found in each kind of partition.
 CREATE TABLE amounts (id numeric PRIMARY KEY);
+--> CREATE TABLE
 INSERT INTO amounts VALUES (1), (2.00), (2.5), (-3), (4), (9007199254740993.0), (9007199254740992.0), (1e30);
+--> INSERT 0 8
 CREATE TABLE hashed (amount bigint REFERENCES amounts ON UPDATE CASCADE);
+--> CREATE TABLE
 CREATE TABLE ranged (amount int REFERENCES amounts ON DELETE SET NULL ON UPDATE CASCADE) PARTITION BY RANGE (amount);
+--> CREATE TABLE
 CREATE TABLE ranged_low PARTITION OF ranged FOR VALUES FROM (MINVALUE) TO (3);
+--> CREATE TABLE
 CREATE TABLE ranged_rest PARTITION OF ranged DEFAULT;
+--> CREATE TABLE
 INSERT INTO hashed VALUES (2), (-3), (4), (9007199254740993);
+--> INSERT 0 4
 INSERT INTO ranged VALUES (1), (2), (4);
+--> INSERT 0 3
 DELETE FROM amounts WHERE id = 2;
+--> ERROR 23503: update or delete on table "amounts" violates foreign key constraint "hashed_amount_fkey" on table "hashed"
 DELETE FROM amounts WHERE id = -3;
+--> ERROR 23503: update or delete on table "amounts" violates foreign key constraint "hashed_amount_fkey" on table "hashed"
 DELETE FROM amounts WHERE id = 9007199254740993;
+--> ERROR 23503: update or delete on table "amounts" violates foreign key constraint "hashed_amount_fkey" on table "hashed"
 DELETE FROM amounts WHERE id IN (1, 2.5, 9007199254740992, 1e30);
+--> DELETE 4
 UPDATE amounts SET id = 5 WHERE id = 4;
+--> UPDATE 1
 SELECT amount FROM hashed UNION ALL SELECT amount FROM ranged ORDER BY 1;
+--> [amount int8]
+--> -3
+--> 2
+--> 2
+--> 5
+--> 5
+--> 9007199254740993
+--> NULL

@@ -1,4 +1,5 @@
 -- Operator classes, expressions, conditions, INCLUDE; how they are shown; upserts over them.
+-- unpartitioned: it gets unique keys over other columns
 CREATE TABLE people (id int PRIMARY KEY, name varchar(40), mail text, born date, state text, data jsonb, seen timestamptz);
 --> CREATE TABLE
 CREATE INDEX people_name_like ON people (name varchar_pattern_ops);
@@ -38,19 +39,6 @@ SELECT indexname, indexdef FROM pg_indexes WHERE tablename = 'people' ORDER BY 1
 --> people_mail_like | CREATE INDEX people_mail_like ON public.people USING btree (mail text_pattern_ops)
 --> people_name_like | CREATE INDEX people_name_like ON public.people USING btree (name varchar_pattern_ops)
 --> people_pkey | CREATE UNIQUE INDEX people_pkey ON public.people USING btree (id)
--- differs in partitions: definitions name partitions as PostgreSQL does
---< [indexname name | indexdef text]
---< later | CREATE INDEX later ON ONLY public.people USING btree (state)
---< open_people | CREATE INDEX open_people ON ONLY public.people USING btree (id) WHERE (state IS NOT NULL)
---< people_born_mail_idx | CREATE INDEX people_born_mail_idx ON ONLY public.people USING btree (born DESC, mail NULLS FIRST)
---< people_born_mail_idx1 | CREATE INDEX people_born_mail_idx1 ON ONLY public.people USING btree (born) INCLUDE (mail)
---< people_brin | CREATE INDEX people_brin ON ONLY public.people USING brin (born)
---< people_expr_expr1_idx | CREATE INDEX people_expr_expr1_idx ON ONLY public.people USING btree (((id + 1)), ((id * 2)))
---< people_hash | CREATE INDEX people_hash ON ONLY public.people USING hash (mail)
---< people_lower_idx | CREATE INDEX people_lower_idx ON ONLY public.people USING btree (lower(mail))
---< people_mail_like | CREATE INDEX people_mail_like ON ONLY public.people USING btree (mail text_pattern_ops)
---< people_name_like | CREATE INDEX people_name_like ON ONLY public.people USING btree (name varchar_pattern_ops)
---< people_pkey | CREATE UNIQUE INDEX people_pkey ON ONLY public.people USING btree (id)
 SELECT c.relname, i.indnatts, i.indnkeyatts, i.indkey, i.indoption, i.indisunique, i.indexprs IS NULL, i.indpred IS NULL, a.amname FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_am a ON a.oid = c.relam WHERE i.indrelid = 'people'::regclass ORDER BY 1;
 --> [relname name | indnatts int2 | indnkeyatts int2 | indkey int2vector | indoption int2vector | indisunique bool | ?column? bool | ?column? bool | amname name]
 --> later | 1 | 1 | 5 | 0 | f | t | t | btree
@@ -70,12 +58,8 @@ SELECT a.attname, a.attnum, format_type(a.atttypid, a.atttypmod) FROM pg_attribu
 --> expr1 | 2 | integer
 CREATE UNIQUE INDEX people_mail ON people (lower(mail));
 --> CREATE INDEX
--- differs in partitions: A unique constraint of a partitioned table contains the partition key, as in PostgreSQL
---< ERROR 0A000: unique constraint on partitioned table must include all partitioning columns
 CREATE UNIQUE INDEX one_open ON people (born) WHERE state IS NOT NULL;
 --> CREATE INDEX
--- differs in partitions: A unique constraint of a partitioned table contains the partition key, as in PostgreSQL
---< ERROR 0A000: unique constraint on partitioned table must include all partitioning columns
 INSERT INTO people (id, mail, born) VALUES (1, 'Ann@example.org', '2000-01-01'), (2, 'bob@example.org', '2000-01-01');
 --> INSERT 0 2
 INSERT INTO people (id, mail) VALUES (3, 'ANN@example.org');

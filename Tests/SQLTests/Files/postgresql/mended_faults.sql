@@ -315,6 +315,7 @@ delete from tasks returning done is not null, tableoid::regclass;
 --> [?column? bool | tableoid regclass]
 --> t | tasks
 --> DELETE 1
+-- differs in partitions: rows say in which partition they are, as in PostgreSQL
 drop table tasks;
 --> DROP TABLE
 

@@ -160,6 +160,7 @@ CREATE SCHEMA fault_f7;
 --> CREATE SCHEMA
 SET search_path = fault_f7;
 --> SET
+-- unpartitioned: the type of its first column changes
 CREATE TABLE event (id int GENERATED ALWAYS AS IDENTITY (START 2147483646) PRIMARY KEY, v int);
 --> CREATE TABLE
 INSERT INTO event (v) VALUES (1), (2);
@@ -422,6 +423,7 @@ CREATE SCHEMA fault_f6;
 --> CREATE SCHEMA
 SET search_path = fault_f6;
 --> SET
+-- unpartitioned: an upsert changes its key
 CREATE TABLE slot (n int PRIMARY KEY);
 --> CREATE TABLE
 INSERT INTO slot VALUES (1);

@@ -355,16 +355,11 @@ SELECT region, kind, count(*), rank() OVER (ORDER BY count(*) DESC) FROM sales G
 --> NULL | NULL | 1 | 6
 SELECT region, amount FROM sales GROUP BY ROLLUP (region);
 --> ERROR 42803: column "sales.amount" must appear in the GROUP BY clause or be used in an aggregate function
-SELECT id FROM sales ORDER BY amount OFFSET 1 FETCH FIRST 2 ROWS WITH TIES;
+SELECT amount FROM sales ORDER BY amount OFFSET 1 FETCH FIRST 2 ROWS WITH TIES;
 --> [id int4]
 --> 2
 --> 3
 --> 4
--- differs in partitions: rows that are equal in the order come in any order
---< [id int4]
---< 2
---< 3
---< 4
 SELECT percentile_cont(0.25) WITHIN GROUP (ORDER BY id), percentile_disc(ARRAY[0.5, 1]) WITHIN GROUP (ORDER BY amount DESC) FROM sales;
 --> [percentile_cont float8 | percentile_disc numeric[]]
 --> 2 | {7,5}

@@ -1,0 +1,106 @@
+-- What runs on a shard, and what on the compute node.
+CREATE TABLE near (id int PRIMARY KEY, name text) WITH (shard = 1);
+--> CREATE TABLE
+CREATE TABLE far (id int PRIMARY KEY, near int) WITH (shard = 2);
+--> CREATE TABLE
+CREATE TABLE split (id int PRIMARY KEY, amount int) PARTITION BY RANGE (id);
+--> CREATE TABLE
+CREATE TABLE split_low PARTITION OF split FOR VALUES FROM (0) TO (10) WITH (shard = 1);
+--> CREATE TABLE
+CREATE TABLE split_high PARTITION OF split FOR VALUES FROM (10) TO (20) WITH (shard = 2);
+--> CREATE TABLE
+EXPLAIN SELECT name FROM near WHERE id = 1;
+--> [QUERY PLAN text]
+--> "  Remote SQL: SELECT r0.\"name\" AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> EXPLAIN
+EXPLAIN VERBOSE SELECT name FROM near WHERE id = 1;
+--> [QUERY PLAN text]
+--> "  Remote SQL: SELECT r0.\"name\" AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> Tablet: SEARCH r0 USING PRIMARY KEY (id=?)
+--> EXPLAIN
+EXPLAIN SELECT * FROM split WHERE id > 12;
+--> [QUERY PLAN text]
+--> "  Partitions: 1 of 2 of split"
+--> "  Remote SQL: SELECT r0.\"id\" AS c1, r0.\"amount\" AS c2 FROM \"t4\" AS r0 WHERE (r0.\"id\" > ?1)"
+--> Remote Query on shard 2  (tier 1: whole statement)
+--> EXPLAIN
+EXPLAIN SELECT * FROM split ORDER BY amount LIMIT 3;
+--> [QUERY PLAN text]
+--> Merge Append  (tier 2: merged on the compute node)
+--> "  Limit: 3"
+--> "  Partitions: 2 of 2 of split"
+--> "  ->  Remote Scan on split_low  (shard 1)"
+--> "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"amount\" AS c2 FROM \"t3\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
+--> "  ->  Remote Scan on split_high  (shard 2)"
+--> "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"amount\" AS c2 FROM \"t4\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
+--> EXPLAIN
+EXPLAIN SELECT sum(amount) FROM split;
+--> [QUERY PLAN text]
+--> "              Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t3\" AS r0"
+--> "              Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t4\" AS r0"
+--> "        ->  Remote Scan on split_high  (shard 2)"
+--> "        ->  Remote Scan on split_low  (shard 1)"
+--> "        Partitions: 2 of 2 of split"
+--> "  ->  Remote Scan on split as i0"
+--> "  Local SQL: SELECT pg_sum_int(i.c1) AS c1 FROM i0 AS i"
+--> Local Query  (tier 3: on the compute node)
+--> EXPLAIN
+EXPLAIN SELECT name FROM near JOIN far ON far.near = near.id;
+--> [QUERY PLAN text]
+--> "              Remote SQL: SELECT r0.\"id\", r0.\"name\" FROM \"t1\" AS r0"
+--> "              Remote SQL: SELECT r1.\"near\" FROM \"t2\" AS r1"
+--> "        ->  Remote Scan on far  (shard 2)"
+--> "        ->  Remote Scan on near  (shard 1)"
+--> "  ->  Remote Scan on far as i1"
+--> "  ->  Remote Scan on near as i0"
+--> "  Local SQL: SELECT r0.\"name\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r1.\"near\" = r0.\"id\")"
+--> Local Query  (tier 3: on the compute node)
+--> EXPLAIN
+EXPLAIN INSERT INTO split VALUES (1, 1), (11, 2);
+--> [QUERY PLAN text]
+--> "  ->  Values  (rows=2)"
+--> "  Partitions: routed to 2 on shards 1, 2"
+--> "  Remote SQL: INSERT INTO tablet (\"id\", \"amount\") VALUES (?1, ?2)"
+--> Insert on split
+--> EXPLAIN
+EXPLAIN INSERT INTO far SELECT id, id FROM near;
+--> [QUERY PLAN text]
+--> "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"id\" AS c2 FROM \"t1\" AS r0"
+--> "  ->  Remote Query on shard 1  (tier 1: whole statement)"
+--> "  Remote SQL: INSERT INTO tablet (\"id\", \"near\") VALUES (?1, ?2)"
+--> Insert on far
+--> EXPLAIN
+EXPLAIN UPDATE split SET amount = 0 WHERE id = 3;
+--> [QUERY PLAN text]
+--> "        Remote SQL: UPDATE \"t3\" SET \"amount\" = ?1 WHERE (\"t3\".\"id\" = ?2)"
+--> "  ->  Remote Update on split_low  (shard 1)"
+--> "  Partitions: 1 of 2 of split"
+--> Update on split
+--> EXPLAIN
+EXPLAIN DELETE FROM far USING near WHERE far.near = near.id;
+--> [QUERY PLAN text]
+--> "                    Remote SQL: SELECT r0.\"id\", r0.\"near\", 2 FROM \"t2\" AS r0"
+--> "                    Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
+--> "              ->  Remote Scan on far  (shard 2)"
+--> "              ->  Remote Scan on near  (shard 1)"
+--> "        ->  Remote Scan on far as i0"
+--> "        ->  Remote Scan on near as i1"
+--> "        Local SQL: SELECT c1, c2, c3 FROM (SELECT r0.\"_kunlog_tablet\" AS c1, r0.\"id\" AS c2, r0.\"near\" AS c3, r0.\"_kunlog_tablet\" AS k1, r0.\"id\" AS k2, row_number() OVER (PARTITION BY r0.\"_kunlog_tablet\", r0.\"id\") AS n FROM i0 AS r0, i1 AS r1 WHERE (r0.\"near\" = r1.\"id\")) WHERE n = 1 ORDER BY k1, k2"
+--> "  ->  Local Query  (tier 3: on the compute node)"
+--> "  Remote SQL: DELETE FROM tablet WHERE tablet.\"id\" = ?1 AND tablet.\"near\" IS ?2"
+--> Delete on far by key
+--> EXPLAIN
+EXPLAIN (FORMAT JSON) SELECT sum(amount) FROM split WHERE id = 1;
+--> [QUERY PLAN json]
+--> "[\n  {\n    \"Plan\": {\n      \"Node Type\": \"Remote Query\",\n      \"Shard\": 1,\n      \"Tier\": 1,\n      \"Partitions\": \"1 of 2 of split\",\n      \"Remote SQL\": \"SELECT pg_sum_int(r0.\\\"amount\\\") AS c1 FROM \\\"t3\\\" AS r0 WHERE (r0.\\\"id\\\" = ?1)\"\n    }\n  }\n]"
+--> EXPLAIN
+EXPLAIN (FORMAT YAML) SELECT * FROM split;
+--> [QUERY PLAN text]
+--> "- Plan: \n    Node Type: \"Append\"\n    Tier: 2\n    Partitions: \"2 of 2 of split\"\n    Plans: \n      - Node Type: \"Remote Scan\"\n        Relation Name: \"split_low\"\n        Shard: 1\n        Remote SQL: \"SELECT r0.\\\"id\\\" AS c1, r0.\\\"amount\\\" AS c2 FROM \\\"t3\\\" AS r0\"\n      - Node Type: \"Remote Scan\"\n        Relation Name: \"split_high\"\n        Shard: 2\n        Remote SQL: \"SELECT r0.\\\"id\\\" AS c1, r0.\\\"amount\\\" AS c2 FROM \\\"t4\\\" AS r0\""
+--> EXPLAIN
+EXPLAIN (FORMAT XML) SELECT 1;
+--> [QUERY PLAN text]
+--> "<explain xmlns=\"http://www.postgresql.org/2009/explain\">\n  <Query>\n    <Plan>\n      <Node-Type>Local Query</Node-Type>\n      <Local-SQL>SELECT ?1 AS c1</Local-SQL>\n    </Plan>\n  </Query>\n</explain>"
+--> EXPLAIN
