@@ -86,7 +86,8 @@ let package = Package(
   name: "kunlog",
   products: [.executable(name: "kunlog", targets: ["kunlog"])],
   dependencies: [
-    .package(url: "https://github.com/apple/swift-protobuf", .upToNextMinor(from: "1.39.0")),
+    // Its default traits are not needed, and SwiftPM passes them in a random order, which makes it build the library again.
+    .package(url: "https://github.com/apple/swift-protobuf", .upToNextMinor(from: "1.39.0"), traits: []),
     .package(url: "https://github.com/apple/swift-argument-parser", .upToNextMinor(from: "1.8.2")),
     .package(url: "https://github.com/apple/swift-log", .upToNextMinor(from: "1.16.2")),
     .package(url: "https://github.com/apple/swift-collections", .upToNextMinor(from: "1.6.0")),
@@ -189,7 +190,9 @@ let package = Package(
             "Simulator",
           ],
           exclude: ["Network"]),
-        tests("MetadataTests", ["Metadata", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf]),
+        tests(
+          "MetadataTests", ["Metadata", "MetadataDecisions", "MetadataWire", "ProtocolMetadata", protobuf],
+          exclude: ["Golden"]),
         tests("MetadataAuditTests", ["Metadata", "MetadataAudit", "MetadataDecisions", "SQLTypes"]),
         tests("MetadataLogTests", ["Metadata", "MetadataDecisions", "MetadataLog", "MetadataWire", "SQLTypes"]),
       ]),
@@ -326,7 +329,8 @@ let package = Package(
         target(
           "TestCluster",
           [
-            "ComputeNode", "Passwords", "EventLoop", "Metadata", "MetadataClient", "MetadataService", "SQLiteEngine",
+            "BinaryCoding", "SegmentedLog", "ComputeNode", "Passwords", "EventLoop", "Metadata", "MetadataClient",
+            "MetadataService", "SQLiteEngine",
             "StorageNode",
             logging,
           ], unoptimized)),

@@ -10,8 +10,8 @@ enum Layout: String, CaseIterable {
 
   /// The name of the table that a plain CREATE TABLE makes, and the first column of its primary key or else of the table.
   static func createdTable(_ sql: String) -> (name: String, key: String)? {
+    guard sql.prefix(13).lowercased() == "create table ", sql.hasSuffix(")") else { return nil }
     var outline = sql.outline.words[...]
-    guard outline.starts(with: ["create", "table"]), sql.hasSuffix(")") else { return nil }
     let skipped = outline.starts(with: ["create", "table", "if"]) ? 5 : 2
     outline = outline.dropFirst(skipped)
     let (words, lowered) = (sql.words, sql.lowercased().words)

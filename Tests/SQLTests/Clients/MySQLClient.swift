@@ -32,7 +32,7 @@ final class MySQLClient: SQLClient {
   func lateAnswer() throws(ClientFailure) -> Answer { throw ClientFailure("only PostgreSQL's sessions can wait") }
 
   func run(_ sql: String, copyLines: [String]?, isPrepared: Bool, mayWait: Bool) throws(ClientFailure) -> Answer {
-    let verb = sql.lowercased().words.first ?? ""
+    let verb = sql.prefix(20).lowercased().words.first ?? ""
     let isOrdered = sql.contains("ORDER BY") || ["show", "desc", "describe", "explain"].contains(verb)
     if isPrepared, Self.preparable.contains(verb) { return try prepared(sql, isOrdered: isOrdered) }
     let result = mysql_real_query(connection, sql, UInt(sql.utf8.count)) == 0 ? mysql_store_result(connection) : nil

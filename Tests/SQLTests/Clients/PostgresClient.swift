@@ -7,7 +7,7 @@ final class PostgresClient: SQLClient {
   private let address: Address
   /// The session that asks whether this one waits.
   private var observer: PostgresClient?
-  private var isOrdered = false
+  private var statement = ""
 
   init(_ address: Address, user: String) throws(ClientFailure) {
     self.address = address
@@ -34,7 +34,7 @@ final class PostgresClient: SQLClient {
   }
 
   func run(_ sql: String, copyLines: [String]?, isPrepared: Bool, mayWait: Bool) throws(ClientFailure) -> Answer {
-    isOrdered = Answer.isOrdered(sql)
+    statement = sql
     let sent = isPrepared ? PQsendQueryParams(connection, sql, 0, nil, nil, nil, nil, 0) : PQsendQuery(connection, sql)
     guard sent == 1 else { throw failure }
     return try answer(copyLines: copyLines, mayWait: mayWait)
@@ -56,7 +56,7 @@ final class PostgresClient: SQLClient {
         let data = (copyLines ?? []).map { $0 + "\n" }.joined()
         PQputCopyData(connection, data, Int32(data.utf8.count))
         PQputCopyEnd(connection, nil)
-      case PGRES_COPY_OUT: answer.addRows(copiedLines().map { [$0] }, isOrdered: isOrdered)
+      case PGRES_COPY_OUT: answer.addRows(copiedLines().map { [$0] }, isOrdered: Answer.isOrdered(statement))
       default:
         guard let code = PQresultErrorField(result, Int32(UInt8(ascii: "C"))),
           let message = PQresultErrorField(result, Int32(UInt8(ascii: "M")))
@@ -105,7 +105,7 @@ final class PostgresClient: SQLClient {
         return Array(UnsafeRawBufferPointer(start: PQgetvalue(result, row, column), count: length))
       }
     }
-    answer.addRows(rows, isOrdered: isOrdered)
+    answer.addRows(rows, isOrdered: Answer.isOrdered(statement))
     let tag = String(cString: PQcmdStatus(result))
     if tag != "SELECT \(rows.count)" { answer.lines.append(tag) }
   }

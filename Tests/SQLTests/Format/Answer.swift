@@ -25,9 +25,9 @@ struct Answer {
   }
 
   /// Rows are sorted unless the statement has asked for an order.
-  mutating func addRows(_ rows: [[[UInt8]?]], isOrdered: Bool) {
+  mutating func addRows(_ rows: [[[UInt8]?]], isOrdered: @autoclosure () -> Bool) {
     var texts = rows.map { $0.isEmpty ? "()" : $0.map(Self.text).joined(separator: " | ") }
-    if !isOrdered { texts.sort { $0.utf8.lexicographicallyPrecedes($1.utf8) } }
+    if texts.count > 1, !isOrdered() { texts.sort { $0.utf8.lexicographicallyPrecedes($1.utf8) } }
     lines +=
       texts.count <= Self.maximumRows
       ? texts : ["(\(texts.count) rows, \(Self.digest(Array(texts.joined(separator: "\n").utf8))))"]

@@ -1,3 +1,4 @@
+import BinaryCoding
 import ComputeNode
 import EventLoop
 import Glibc
@@ -7,6 +8,7 @@ import MetadataClient
 import MetadataService
 import Passwords
 import SQLiteEngine
+import SegmentedLog
 import StorageNode
 
 /// A whole cluster in this process: the product's meta node, storage nodes and compute node, on sockets and files.
@@ -31,15 +33,20 @@ package final class TestCluster {
   private static var lastPort = 20_000
   /// Hashing a password is slow on purpose.
   private static let verifier = RoleVerifier.make(password: "abc")
-  private static let quietLog: Void = LoggingSystem.bootstrap { label in
-    var handler = StreamLogHandler.standardError(label: label)
-    handler.logLevel = .error
-    return handler
-  }
+  /// What the program does when it starts.
+  private static let prepareProcess: Void = {
+    SHA256.accelerated = OpenSSLDigest.sha256
+    CRC32C.accelerated = HardwareChecksum.crc32c
+    LoggingSystem.bootstrap { label in
+      var handler = StreamLogHandler.standardError(label: label)
+      handler.logLevel = .error
+      return handler
+    }
+  }()
 
   /// Returns once the compute node accepts clients.
   package init(shards: Int = 2) async throws {
-    Self.quietLog
+    Self.prepareProcess
     let member = MetaNodeConfiguration.Member(nodeID: NodeID(rawValue: 1), host: Self.host, port: Self.freePort())
     // In memory if there is room: nothing here tests the disk.
     let hasRoom = (try? FileSystem.space("/dev/shm").freeBytes) ?? 0 > 2 << 30

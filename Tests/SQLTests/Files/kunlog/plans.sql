@@ -11,20 +11,20 @@ CREATE TABLE split_high PARTITION OF split FOR VALUES FROM (10) TO (20) WITH (sh
 --> CREATE TABLE
 EXPLAIN SELECT name FROM near WHERE id = 1;
 --> [QUERY PLAN text]
---> "  Remote SQL: SELECT r0.\"name\" AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
 --> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"name\" AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
 --> EXPLAIN
 EXPLAIN VERBOSE SELECT name FROM near WHERE id = 1;
 --> [QUERY PLAN text]
---> "  Remote SQL: SELECT r0.\"name\" AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
 --> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"name\" AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
 --> Tablet: SEARCH r0 USING PRIMARY KEY (id=?)
 --> EXPLAIN
 EXPLAIN SELECT * FROM split WHERE id > 12;
 --> [QUERY PLAN text]
+--> Remote Query on shard 2  (tier 1: whole statement)
 --> "  Partitions: 1 of 2 of split"
 --> "  Remote SQL: SELECT r0.\"id\" AS c1, r0.\"amount\" AS c2 FROM \"t4\" AS r0 WHERE (r0.\"id\" > ?1)"
---> Remote Query on shard 2  (tier 1: whole statement)
 --> EXPLAIN
 EXPLAIN SELECT * FROM split ORDER BY amount LIMIT 3;
 --> [QUERY PLAN text]
@@ -38,59 +38,59 @@ EXPLAIN SELECT * FROM split ORDER BY amount LIMIT 3;
 --> EXPLAIN
 EXPLAIN SELECT sum(amount) FROM split;
 --> [QUERY PLAN text]
---> "              Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t3\" AS r0"
---> "              Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t4\" AS r0"
---> "        ->  Remote Scan on split_high  (shard 2)"
---> "        ->  Remote Scan on split_low  (shard 1)"
---> "        Partitions: 2 of 2 of split"
---> "  ->  Remote Scan on split as i0"
---> "  Local SQL: SELECT pg_sum_int(i.c1) AS c1 FROM i0 AS i"
 --> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT pg_sum_int(i.c1) AS c1 FROM i0 AS i"
+--> "  ->  Remote Scan on split as i0"
+--> "        Partitions: 2 of 2 of split"
+--> "        ->  Remote Scan on split_low  (shard 1)"
+--> "              Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t3\" AS r0"
+--> "        ->  Remote Scan on split_high  (shard 2)"
+--> "              Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t4\" AS r0"
 --> EXPLAIN
 EXPLAIN SELECT name FROM near JOIN far ON far.near = near.id;
 --> [QUERY PLAN text]
---> "              Remote SQL: SELECT r0.\"id\", r0.\"name\" FROM \"t1\" AS r0"
---> "              Remote SQL: SELECT r1.\"near\" FROM \"t2\" AS r1"
---> "        ->  Remote Scan on far  (shard 2)"
---> "        ->  Remote Scan on near  (shard 1)"
---> "  ->  Remote Scan on far as i1"
---> "  ->  Remote Scan on near as i0"
---> "  Local SQL: SELECT r0.\"name\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r1.\"near\" = r0.\"id\")"
 --> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT r0.\"name\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r1.\"near\" = r0.\"id\")"
+--> "  ->  Remote Scan on near as i0"
+--> "        ->  Remote Scan on near  (shard 1)"
+--> "              Remote SQL: SELECT r0.\"id\", r0.\"name\" FROM \"t1\" AS r0"
+--> "  ->  Remote Scan on far as i1"
+--> "        ->  Remote Scan on far  (shard 2)"
+--> "              Remote SQL: SELECT r1.\"near\" FROM \"t2\" AS r1"
 --> EXPLAIN
 EXPLAIN INSERT INTO split VALUES (1, 1), (11, 2);
 --> [QUERY PLAN text]
---> "  ->  Values  (rows=2)"
+--> Insert on split
 --> "  Partitions: routed to 2 on shards 1, 2"
 --> "  Remote SQL: INSERT INTO tablet (\"id\", \"amount\") VALUES (?1, ?2)"
---> Insert on split
+--> "  ->  Values  (rows=2)"
 --> EXPLAIN
 EXPLAIN INSERT INTO far SELECT id, id FROM near;
 --> [QUERY PLAN text]
---> "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"id\" AS c2 FROM \"t1\" AS r0"
---> "  ->  Remote Query on shard 1  (tier 1: whole statement)"
---> "  Remote SQL: INSERT INTO tablet (\"id\", \"near\") VALUES (?1, ?2)"
 --> Insert on far
+--> "  Remote SQL: INSERT INTO tablet (\"id\", \"near\") VALUES (?1, ?2)"
+--> "  ->  Remote Query on shard 1  (tier 1: whole statement)"
+--> "        Remote SQL: SELECT r0.\"id\" AS c1, r0.\"id\" AS c2 FROM \"t1\" AS r0"
 --> EXPLAIN
 EXPLAIN UPDATE split SET amount = 0 WHERE id = 3;
 --> [QUERY PLAN text]
---> "        Remote SQL: UPDATE \"t3\" SET \"amount\" = ?1 WHERE (\"t3\".\"id\" = ?2)"
---> "  ->  Remote Update on split_low  (shard 1)"
---> "  Partitions: 1 of 2 of split"
 --> Update on split
+--> "  Partitions: 1 of 2 of split"
+--> "  ->  Remote Update on split_low  (shard 1)"
+--> "        Remote SQL: UPDATE \"t3\" SET \"amount\" = ?1 WHERE (\"t3\".\"id\" = ?2)"
 --> EXPLAIN
 EXPLAIN DELETE FROM far USING near WHERE far.near = near.id;
 --> [QUERY PLAN text]
---> "                    Remote SQL: SELECT r0.\"id\", r0.\"near\", 2 FROM \"t2\" AS r0"
---> "                    Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
---> "              ->  Remote Scan on far  (shard 2)"
---> "              ->  Remote Scan on near  (shard 1)"
---> "        ->  Remote Scan on far as i0"
---> "        ->  Remote Scan on near as i1"
---> "        Local SQL: SELECT c1, c2, c3 FROM (SELECT r0.\"_kunlog_tablet\" AS c1, r0.\"id\" AS c2, r0.\"near\" AS c3, r0.\"_kunlog_tablet\" AS k1, r0.\"id\" AS k2, row_number() OVER (PARTITION BY r0.\"_kunlog_tablet\", r0.\"id\") AS n FROM i0 AS r0, i1 AS r1 WHERE (r0.\"near\" = r1.\"id\")) WHERE n = 1 ORDER BY k1, k2"
---> "  ->  Local Query  (tier 3: on the compute node)"
---> "  Remote SQL: DELETE FROM tablet WHERE tablet.\"id\" = ?1 AND tablet.\"near\" IS ?2"
 --> Delete on far by key
+--> "  Remote SQL: DELETE FROM tablet WHERE tablet.\"id\" = ?1 AND tablet.\"near\" IS ?2"
+--> "  ->  Local Query  (tier 3: on the compute node)"
+--> "        Local SQL: SELECT c1, c2, c3 FROM (SELECT r0.\"_kunlog_tablet\" AS c1, r0.\"id\" AS c2, r0.\"near\" AS c3, r0.\"_kunlog_tablet\" AS k1, r0.\"id\" AS k2, row_number() OVER (PARTITION BY r0.\"_kunlog_tablet\", r0.\"id\") AS n FROM i0 AS r0, i1 AS r1 WHERE (r0.\"near\" = r1.\"id\")) WHERE n = 1 ORDER BY k1, k2"
+--> "        ->  Remote Scan on far as i0"
+--> "              ->  Remote Scan on far  (shard 2)"
+--> "                    Remote SQL: SELECT r0.\"id\", r0.\"near\", 2 FROM \"t2\" AS r0"
+--> "        ->  Remote Scan on near as i1"
+--> "              ->  Remote Scan on near  (shard 1)"
+--> "                    Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
 --> EXPLAIN
 EXPLAIN (FORMAT JSON) SELECT sum(amount) FROM split WHERE id = 1;
 --> [QUERY PLAN json]

@@ -219,12 +219,16 @@ SHOW CREATE TABLE gen;
 --> [Table text | Create Table text]
 --> gen | "CREATE TABLE `gen` (\n  `a` int(11) DEFAULT NULL CHECK (`a` < 9),\n  `b` int(11) GENERATED ALWAYS AS (`a` * 2) STORED,\n  `c` varchar(9) GENERATED ALWAYS AS (concat(`a`,'!')) STORED,\n  `d` int(11) DEFAULT (1 + 1)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
 -- differs in partitions: it shows the partitions
+--< [Table text | Create Table text]
+--< gen | "CREATE TABLE `gen` (\n  `a` int(11) DEFAULT NULL CHECK (`a` < 9),\n  `b` int(11) GENERATED ALWAYS AS (`a` * 2) STORED,\n  `c` varchar(9) GENERATED ALWAYS AS (concat(`a`,'!')) STORED,\n  `d` int(11) DEFAULT (1 + 1)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci\n PARTITION BY HASH (`a`)\nPARTITIONS 2"
 ALTER TABLE gen RENAME COLUMN a TO z;
 --> OK
 SHOW CREATE TABLE gen;
 --> [Table text | Create Table text]
 --> gen | "CREATE TABLE `gen` (\n  `z` int(11) DEFAULT NULL CHECK (`z` < 9),\n  `b` int(11) GENERATED ALWAYS AS (`z` * 2) STORED,\n  `c` varchar(9) GENERATED ALWAYS AS (concat(`z`,'!')) STORED,\n  `d` int(11) DEFAULT (1 + 1)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
 -- differs in partitions: it shows the partitions
+--< [Table text | Create Table text]
+--< gen | "CREATE TABLE `gen` (\n  `z` int(11) DEFAULT NULL CHECK (`z` < 9),\n  `b` int(11) GENERATED ALWAYS AS (`z` * 2) STORED,\n  `c` varchar(9) GENERATED ALWAYS AS (concat(`z`,'!')) STORED,\n  `d` int(11) DEFAULT (1 + 1)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci\n PARTITION BY HASH (`z`)\nPARTITIONS 2"
 CREATE TABLE ranged (id int) PARTITION BY RANGE (id) (PARTITION low VALUES LESS THAN (10), PARTITION middle VALUES LESS THAN (20));
 --> OK
 INSERT INTO ranged VALUES (1), (15);
@@ -316,6 +320,8 @@ SHOW CREATE TABLE hinted;
 --< [Table text | Create Table text]
 --< hinted | "CREATE TABLE `hinted` (\n  `a` int(11) DEFAULT NULL,\n  KEY `a` (`a`)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
 -- differs in partitions: it shows the partitions
+--< [Table text | Create Table text]
+--< hinted | "CREATE TABLE `hinted` (\n  `a` int(11) DEFAULT NULL,\n  KEY `a` (`a`)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin\n PARTITION BY HASH (`a`)\nPARTITIONS 2"
 CREATE TABLE checked (a int, b int AS (A + 1), CONSTRAINT c CHECK (A > 0));
 --> OK
 ALTER TABLE checked RENAME COLUMN a TO z;
@@ -326,6 +332,8 @@ SHOW CREATE TABLE checked;
 --> [Table text | Create Table text]
 --> checked | "CREATE TABLE `checked` (\n  `z` int(11) DEFAULT NULL,\n  `b` int(11) GENERATED ALWAYS AS (`z` + 1) VIRTUAL,\n  CONSTRAINT `c` CHECK (`z` > 0)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
 -- differs in partitions: it shows the partitions
+--< [Table text | Create Table text]
+--< checked | "CREATE TABLE `checked` (\n  `z` int(11) DEFAULT NULL,\n  `b` int(11) GENERATED ALWAYS AS (`z` + 1) VIRTUAL,\n  CONSTRAINT `c` CHECK (`z` > 0)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin\n PARTITION BY HASH (`z`)\nPARTITIONS 2"
 CREATE TABLE gauge (id int PRIMARY KEY, level int, label varchar(9), kind enum('a', 'b'), day date, seen timestamp NULL ON UPDATE CURRENT_TIMESTAMP);
 --> OK
 INSERT INTO gauge VALUES (1, 0, NULL, NULL, NULL, '2020-01-01 10:00'), (2, NULL, 'x', 'b', '2020-01-01', NULL);

@@ -120,3 +120,4 @@ SELECT v FROM shown ORDER BY v;
 DROP DATABASE fault_f;
 --> OK, 2 affected
 -- differs: affected rows
+--< OK, 1 affected

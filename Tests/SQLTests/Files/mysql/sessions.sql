@@ -147,8 +147,8 @@ EXPLAIN SELECT * FROM t;
 --> 1 | SIMPLE | t | ALL | NULL | NULL | NULL | NULL | 2 | ""
 -- differs: EXPLAIN
 --< [QUERY PLAN text]
---< "  Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t1\" AS r0"
 --< Remote Query on shard 1  (tier 1: whole statement)
+--< "  Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t1\" AS r0"
 SET GLOBAL max_connections = 100;
 --> OK
 -- differs: not supported

@@ -4,6 +4,8 @@ SHOW CREATE TABLE n;
 --> [Table text | Create Table text]
 --> n | "CREATE TABLE `n` (\n  `a` tinyint(4) DEFAULT NULL,\n  `b` tinyint(1) DEFAULT NULL,\n  `c` smallint(5) unsigned DEFAULT NULL,\n  `d` mediumint(9) DEFAULT NULL,\n  `e` int(5) unsigned zerofill DEFAULT NULL,\n  `f` bigint(20) unsigned DEFAULT NULL,\n  `g` decimal(5,2) DEFAULT NULL,\n  `h` float DEFAULT NULL,\n  `i` double DEFAULT NULL,\n  `j` bit(10) DEFAULT NULL,\n  `k` year(4) DEFAULT NULL,\n  `l` tinyint(1) DEFAULT NULL,\n  `m` float(5,2) DEFAULT NULL\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
 -- differs in partitions: it shows the partitions
+--< [Table text | Create Table text]
+--< n | "CREATE TABLE `n` (\n  `a` tinyint(4) DEFAULT NULL,\n  `b` tinyint(1) DEFAULT NULL,\n  `c` smallint(5) unsigned DEFAULT NULL,\n  `d` mediumint(9) DEFAULT NULL,\n  `e` int(5) unsigned zerofill DEFAULT NULL,\n  `f` bigint(20) unsigned DEFAULT NULL,\n  `g` decimal(5,2) DEFAULT NULL,\n  `h` float DEFAULT NULL,\n  `i` double DEFAULT NULL,\n  `j` bit(10) DEFAULT NULL,\n  `k` year(4) DEFAULT NULL,\n  `l` tinyint(1) DEFAULT NULL,\n  `m` float(5,2) DEFAULT NULL\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci\n PARTITION BY HASH (`a`)\nPARTITIONS 2"
 INSERT INTO n VALUES (-128, TRUE, 65535, -8388608, 42, 9223372036854775807, 1.005, 1.1, 1e-7, b'1000000001', 24, FALSE, 1.255);
 --> OK, 1 affected
 INSERT INTO n VALUES ('12', 1.5, ' 3', 2.4e0, '7', '1e3', '2', '0.5', 1 / 3, 5, '1999', 7, 2);
@@ -17,6 +19,9 @@ SELECT j + 0, j = 5, c * c, g * g, g / 3, IFNULL(g, 0), -g, ROUND(i, 4) FROM n;
 --> 5 | 1 | 9 | 4.0000 | 0.666667 | 2.00 | -2.00 | 0.3333
 --> 513 | 0 | 4294836225 | 1.0201 | 0.336667 | 1.01 | -1.01 | 0.0000
 -- differs: digits
+--< [j + 0 int | j = 5 int | c * c int | g * g decimal | g / 3 decimal | IFNULL(g, 0) decimal | -g decimal | ROUND(i, 4) double]
+--< 5 | 1 | 9 | 4.0000 | 0.666667 | 2.00 | -2.00 | 0.3333
+--< 513 | 0 | 4294836225 | 1.0201 | 0.336667 | 1.01 | -1.01 | 0
 INSERT INTO n (a) VALUES (128);
 --> ERROR 1264 22003: Out of range value for column 'a' at row 1
 INSERT INTO n (c) VALUES (-1);
@@ -49,6 +54,8 @@ SHOW CREATE TABLE s;
 --> [Table text | Create Table text]
 --> s | "CREATE TABLE `s` (\n  `a` char(3) DEFAULT NULL,\n  `b` varchar(3) DEFAULT NULL,\n  `c` tinytext DEFAULT NULL,\n  `d` binary(3) DEFAULT NULL,\n  `e` varbinary(3) DEFAULT NULL,\n  `f` blob DEFAULT NULL,\n  `g` enum('x','Y') DEFAULT NULL,\n  `h` set('a','b','c') DEFAULT NULL,\n  `i` varchar(5) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin DEFAULT NULL,\n  `j` varchar(5) CHARACTER SET latin1 COLLATE latin1_swedish_ci DEFAULT NULL,\n  `k` uuid DEFAULT NULL\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
 -- differs in partitions: it shows the partitions
+--< [Table text | Create Table text]
+--< s | "CREATE TABLE `s` (\n  `a` char(3) DEFAULT NULL,\n  `b` varchar(3) DEFAULT NULL,\n  `c` tinytext DEFAULT NULL,\n  `d` binary(3) DEFAULT NULL,\n  `e` varbinary(3) DEFAULT NULL,\n  `f` blob DEFAULT NULL,\n  `g` enum('x','Y') DEFAULT NULL,\n  `h` set('a','b','c') DEFAULT NULL,\n  `i` varchar(5) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin DEFAULT NULL,\n  `j` varchar(5) CHARACTER SET latin1 COLLATE latin1_swedish_ci DEFAULT NULL,\n  `k` uuid DEFAULT NULL\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci\n PARTITION BY KEY (`a`)\nPARTITIONS 2"
 SHOW FULL COLUMNS FROM s;
 --> [Field text | Type text | Collation text | Null text | Key text | Default | Extra text | Privileges text | Comment text]
 --> a | char(3) | utf8mb4_general_ci | YES | "" | NULL | "" | select,insert,update,references | ""
@@ -173,6 +180,8 @@ SHOW CREATE TABLE lax;
 --> [Table text | Create Table text]
 --> lax | "CREATE TABLE `lax` (\n  `a` tinyint(3) unsigned NOT NULL,\n  `b` varchar(2) NOT NULL,\n  `c` datetime NOT NULL,\n  `d` enum('x') NOT NULL,\n  `e` decimal(3,1) DEFAULT NULL,\n  `f` datetime NOT NULL DEFAULT '0000-00-00 00:00:00'\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
 -- differs in partitions: it shows the partitions
+--< [Table text | Create Table text]
+--< lax | "CREATE TABLE `lax` (\n  `a` tinyint(3) unsigned NOT NULL,\n  `b` varchar(2) NOT NULL,\n  `c` datetime NOT NULL,\n  `d` enum('x') NOT NULL,\n  `e` decimal(3,1) DEFAULT NULL,\n  `f` datetime NOT NULL DEFAULT '0000-00-00 00:00:00'\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci\n PARTITION BY HASH (`a`)\nPARTITIONS 2"
 SELECT a * c FROM n;
 --> ERROR 1690 22003: BIGINT UNSIGNED value is out of range in '`compat`.`n`.`a` * `compat`.`n`.`c`'
 -- differs: unsigned

@@ -255,6 +255,8 @@ SHOW CREATE TABLE child;
 --> [Table text | Create Table text]
 --> child | "CREATE TABLE `child` (\n  `id` int(11) NOT NULL,\n  `a` int(11) DEFAULT NULL,\n  `b` int(11) DEFAULT NULL,\n  PRIMARY KEY (`id`),\n  KEY `a` (`a`),\n  KEY `keeps` (`b`),\n  CONSTRAINT `child_ibfk_1` FOREIGN KEY (`a`) REFERENCES `parent` (`id`) ON DELETE CASCADE,\n  CONSTRAINT `keeps` FOREIGN KEY (`b`) REFERENCES `parent` (`id`)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci"
 -- differs in partitions: it shows the partitions
+--< [Table text | Create Table text]
+--< child | "CREATE TABLE `child` (\n  `id` int(11) NOT NULL,\n  `a` int(11) DEFAULT NULL,\n  `b` int(11) DEFAULT NULL,\n  PRIMARY KEY (`id`),\n  KEY `a` (`a`),\n  KEY `keeps` (`b`),\n  CONSTRAINT `child_ibfk_1` FOREIGN KEY (`a`) REFERENCES `parent` (`id`) ON DELETE CASCADE,\n  CONSTRAINT `keeps` FOREIGN KEY (`b`) REFERENCES `parent` (`id`)\n) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_general_ci\n PARTITION BY HASH (`id`)\nPARTITIONS 2"
 CREATE TABLE stamped (id int PRIMARY KEY, a int, at timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP);
 --> OK
 INSERT INTO stamped VALUES (1, 1, '2001-01-01'), (2, 2, '2001-01-01'), (3, 1, DEFAULT);

@@ -41,7 +41,8 @@ SELECT c.relname, indkey, indkey::int2[], indkey[0], indoption, indisprimary, pg
 --< [relname name | indkey int2vector | indkey int2[] | indkey int2 | indoption int2vector | indisprimary bool | pg_get_indexdef text | pg_get_indexdef text]
 --< sale_amount | 3 2 | [0:1]={3,2} | 3 | 3 0 | f | CREATE INDEX sale_amount ON ONLY public.sale USING btree (amount DESC, day) | amount
 --< sale_pkey | 1 2 | [0:1]={1,2} | 1 | 0 0 | t | CREATE UNIQUE INDEX sale_pkey ON ONLY public.sale USING btree (shop, day) | shop
---< shop_pkey | 1 | [0:0]={1} | 1 | 0 | t | CREATE UNIQUE INDEX shop_pkey ON ONLY public.shop USING btree (id) | id
+--< shop_name | 0 | [0:0]={0} | 0 | 0 | f | CREATE UNIQUE INDEX shop_name ON public.shop USING btree (lower((name)::text)) WHERE (price > (10)::numeric) | lower(name::text)
+--< shop_pkey | 1 | [0:0]={1} | 1 | 0 | t | CREATE UNIQUE INDEX shop_pkey ON public.shop USING btree (id) | id
 SELECT c.relname, o.opcname FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_opclass o ON o.oid = ANY (indclass) WHERE indrelid = 'shop'::regclass ORDER BY 1, 2;
 --> [relname name | opcname name]
 --> shop_name | text_ops

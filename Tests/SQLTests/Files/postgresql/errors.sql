@@ -127,6 +127,7 @@ SELECT * FROM t JOIN t u USING (nothing);
 SELECT $1;
 --> ERROR 42P02: there is no parameter $1
 -- differs in prepared: the protocol misses the value first, as in PostgreSQL
+--< ERROR 08P01: bind message supplies 0 parameters, but prepared statement "" requires 1
 INSERT INTO t VALUES (1);
 --> ERROR 23505: duplicate key value violates unique constraint "t_pkey"
 INSERT INTO t VALUES (3, 'x');

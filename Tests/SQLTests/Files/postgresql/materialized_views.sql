@@ -16,9 +16,11 @@ SELECT * FROM totals;
 SELECT * FROM later;
 --> ERROR 55000: materialized view "later" has not been populated
 -- differs: a view without data reads as empty
+--< [count int8]
 REFRESH MATERIALIZED VIEW CONCURRENTLY totals;
 --> ERROR 55000: cannot refresh materialized view "public.totals" concurrently
 -- differs: CONCURRENTLY needs no unique index
+--< REFRESH MATERIALIZED VIEW
 CREATE UNIQUE INDEX ON totals (shop);
 --> CREATE INDEX
 REFRESH MATERIALIZED VIEW CONCURRENTLY totals;
@@ -48,6 +50,7 @@ ROLLBACK;
 ALTER MATERIALIZED VIEW totals RENAME TO sums;
 --> ALTER MATERIALIZED VIEW
 -- differs: not supported
+--< ERROR 0A000: ALTER MATVIEW … RENAME is not supported
 SELECT * FROM totals;
 --> [shop text | total int8]
 --> a | 6

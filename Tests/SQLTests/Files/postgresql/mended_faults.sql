@@ -316,6 +316,9 @@ delete from tasks returning done is not null, tableoid::regclass;
 --> t | tasks
 --> DELETE 1
 -- differs in partitions: rows say in which partition they are, as in PostgreSQL
+--< [?column? bool | tableoid regclass]
+--< t | tasks_part0
+--< DELETE 1
 drop table tasks;
 --> DROP TABLE
 

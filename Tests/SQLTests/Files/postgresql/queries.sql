@@ -356,10 +356,10 @@ SELECT region, kind, count(*), rank() OVER (ORDER BY count(*) DESC) FROM sales G
 SELECT region, amount FROM sales GROUP BY ROLLUP (region);
 --> ERROR 42803: column "sales.amount" must appear in the GROUP BY clause or be used in an aggregate function
 SELECT amount FROM sales ORDER BY amount OFFSET 1 FETCH FIRST 2 ROWS WITH TIES;
---> [id int4]
---> 2
---> 3
---> 4
+--> [amount numeric]
+--> 5.5
+--> 7
+--> 7
 SELECT percentile_cont(0.25) WITHIN GROUP (ORDER BY id), percentile_disc(ARRAY[0.5, 1]) WITHIN GROUP (ORDER BY amount DESC) FROM sales;
 --> [percentile_cont float8 | percentile_disc numeric[]]
 --> 2 | {7,5}

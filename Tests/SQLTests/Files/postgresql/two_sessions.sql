@@ -125,13 +125,15 @@ SELECT count(*) FROM account;
 SELECT * FROM unseen;
 --> ERROR 42P01: relation "unseen" does not exist
 SET lock_timeout = '50ms';
+--> SET
 INSERT INTO account VALUES (6, 6);
---> waits
+--> ERROR 55P03: canceling statement due to lock timeout
 -- session: main
 COMMIT;
 --> COMMIT
 -- session: b
 RESET lock_timeout;
+--> RESET
 INSERT INTO account VALUES (6, 6);
 --> INSERT 0 1
 SELECT * FROM unseen;
