@@ -132,7 +132,7 @@ def main() -> int:
     arguments = parse()
     if arguments.mysql:
         return mysql.compare(arguments)
-    names = []
+    names: list[str] = []
     if arguments.files and not arguments.no_files:
         names = arguments.names or sorted(path.stem for path in arguments.files.glob("*.sql"))
     report = Report(arguments.json)

@@ -42,7 +42,8 @@ def test_targets() -> list[str]:
 def commands(tests: Path, program: str) -> dict[str, list[str]]:
     """A process for each target: each has one event loop, which tests of another target must not keep waiting."""
     targets = {name: [*swift_tests(tests, rf"^{name}\."), "--skip", r"^SQLTests\.Recording"] for name in test_targets()}
-    return targets | scripts(program)
+    # ClusterTests needs both cores, so it comes when the background has ended.
+    return dict(sorted((targets | scripts(program)).items(), key=lambda check: check[0] == "ClusterTests"))
 
 
 class Run:

@@ -35,7 +35,9 @@ import Testing
     let folder = URL(filePath: #filePath).appending(path: "../../../SQLTests/Files/mysql").standardized
     let lines = try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted().flatMap {
       try String(contentsOf: folder.appending(path: $0), encoding: .utf8).split(separator: "\n")
-    }.filter { !$0.hasPrefix("--") }.map { $0.replacing("(", with: "( ").replacing(")", with: " )").split(separator: " ") }
+    }.filter { !$0.hasPrefix("--") }.map {
+      $0.replacing("(", with: "( ").replacing(")", with: " )").split(separator: " ")
+    }
     var (chance, accepted) = (Chance(), 0)
     for _ in 0..<5000 * Chance.factor {
       var words = chance.pick(lines)

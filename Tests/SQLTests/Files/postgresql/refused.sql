@@ -1,4 +1,4 @@
--- What PostgreSQL does and Kunlog refuses, each with a word that says so. known.toml has the reasons, docs/sql.md the overview.
+-- What PostgreSQL does and Kunlog refuses, each with a word that says so. known.toml has the reasons, docs/reference/sql.md the overview.
 CREATE TABLE t (id int PRIMARY KEY, a int, b text);
 --> CREATE TABLE
 INSERT INTO t VALUES (1, 1, 'one'), (2, 1, 'two');
