@@ -130,7 +130,7 @@ extension TableAlteration {
     }
   }
 
-  /// What rows that are there have in a new column, and whether each of them gets a value of its own.
+  /// The new column's value for existing rows, and whether each row gets its own.
   private func missingValue(
     _ declaration: ColumnDeclaration, _ column: ColumnDraft
   ) async throws(SQLError) -> (StoredValue, isVolatile: Bool) {

@@ -39,7 +39,7 @@ package struct ObjectMatcher: Sendable {
     add(image)
   }
 
-  /// Adds lives of the name from the image, and what belongs to them.
+  /// Adds the image's objects with this name, and what belongs to them.
   package mutating func add(_ image: Image) {
     for schema in image.schemas.values { schemaNames[schema.id] = schema.name }
     var events = SnapshotEvents(image)

@@ -27,7 +27,7 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     package var ifNotExists = false
     package var orReplace = false
     package var isTemporary = false
-    /// What makes it of an empty table.
+    /// The changes that build this table from an empty one.
     package var changes: [Change] = []
     package var partitioning: Partitioning?
     package var like: RelationName?

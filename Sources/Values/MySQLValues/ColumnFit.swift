@@ -1,6 +1,6 @@
 import SQLTypes
 
-/// Makes a value one of a column. What does not fit is an error in strict mode; otherwise it becomes the nearest value
+/// Coerces a value to a column. What does not fit is an error in strict mode; otherwise it becomes the nearest value
 /// that fits.
 package struct ColumnFit: Sendable {
   package var type: MySQLType

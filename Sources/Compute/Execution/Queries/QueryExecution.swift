@@ -326,7 +326,7 @@ package struct QueryExecution {
     return few
   }
 
-  /// So many rows of one catalog lead to those of another by their values.
+  /// Up to this many rows are used as lookup keys for the next catalog table.
   private nonisolated static let fewRows = 2000
 
   /// Encodes rows in pieces of a thousand.

@@ -130,7 +130,7 @@ package final class AdvisoryLocks {
   private func releaseUnused() async throws(SQLError) {
     let unused = Set(held.filter { $0.value.isNone }.keys.map(\.name))
     held = held.filter { !$0.value.isNone }
-    // Who has a name both shared and alone keeps the stronger lock until both are released.
+    // A key held in both modes stays exclusive until both are released.
     let names = unused.subtracting(held.keys.map(\.name))
     guard !names.isEmpty, isKnown else { return }
     let releases = names.sorted { $0.lexicographicallyPrecedes($1) }.map {

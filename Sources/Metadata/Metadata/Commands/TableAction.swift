@@ -25,7 +25,7 @@ package indirect enum TableAction: Sendable, Hashable {
   case replaceCheck(CheckDefinition)
   case attachPartition(ObjectID, PartitionBound)
   case detachPartition(ObjectID)
-  /// Whoever asks looks at the rows afterwards, and then validates it.
+  /// Added as NOT VALID; the caller checks existing rows, then validates.
   case addForeignKey(ForeignKeyDraft)
   /// All rows satisfy the foreign key of that name.
   case validateForeignKey(String)

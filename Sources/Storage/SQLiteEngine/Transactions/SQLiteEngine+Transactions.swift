@@ -187,7 +187,7 @@ extension SQLiteEngine {
     of tablet: TabletID, _ transaction: EngineTransaction
   ) async throws(EngineFailure) -> TabletConnection {
     if let writer = transaction.writers[tablet] { return writer }
-    // What has changed stays so: waiting for the lock would be in vain.
+    // Fail before waiting: a snapshot conflict is permanent.
     try checkUnchanged(tablet, transaction)
     try await lock(tablet, .exclusive, transaction)
     do throws(EngineFailure) {

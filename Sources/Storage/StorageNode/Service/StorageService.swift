@@ -131,7 +131,7 @@ final class StorageService {
   /// Serves a request, and calls `then` when it has ended.
   func start(_ call: ExecuteCall, then: @escaping @LoopActor () -> Void) throws(RPCError) {
     guard requestsAtWork < Self.maximumRequests else {
-      throw RPCError(.resourceExhausted, "the shard has too much to do")
+      throw RPCError(.resourceExhausted, "the shard is overloaded; retry later")
     }
     if call.answersAtOnce() {
       ended(call)
@@ -251,7 +251,7 @@ final class StorageService {
     case .overloaded:
       return .with {
         $0.failure = Failures.message(
-          SQLError(.insufficientResources, "the shard has too much to do; the transaction was rolled back"))
+          SQLError(.insufficientResources, "the shard is overloaded; the transaction was rolled back"))
       }
     default:
       return .with { $0.failure = Failures.message(SQLError(.internalError, "the shard cannot commit: \(error)")) }

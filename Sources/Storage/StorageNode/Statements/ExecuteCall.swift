@@ -508,7 +508,7 @@ final class ExecuteCall {
     case .notLeader, .lostLeadership, .stopped, .timedOut: .notLeader
     case .diskFull: .failure(Failures.message(SQLError(.diskFull, "\(error)")))
     case .overloaded:
-      .failure(Failures.message(SQLError(.insufficientResources, "the shard has too much to do")))
+      .failure(Failures.message(SQLError(.insufficientResources, "the shard is overloaded; retry later")))
     default: .failure(Failures.message(SQLError(.internalError, "the shard cannot serve: \(error)")))
     }
   }
