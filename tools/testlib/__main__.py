@@ -1,6 +1,8 @@
 """Runs every check that main must pass: the lint, then all tests on the release build. Nothing gets a second try.
 
   tools/test RaftTests check-sessions    only these, without the lint
+
+The whole output of each is in .build/test-output afterwards.
 """
 
 import argparse
@@ -13,11 +15,12 @@ from pathlib import Path
 
 from .builds import ROOT, Outcome, build_tests, run, swift_tests
 
-# These measure no time, so they run beside the others, with the processor time that those leave.
-BACKGROUND = {
-    "CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
-    "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTests", "SQLTypesTests", "SegmentedLogTests",
-    "SimulatorTests"}
+LOGS = ROOT / ".build/test-output"
+# These measure no time, so they run beside the others, with the processor time that those leave: a lane for each set.
+BACKGROUND = [
+    {"SQLTests"},
+    {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
+     "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests"}]
 
 
 def scripts(program: str) -> dict[str, list[str]]:
@@ -60,6 +63,7 @@ class Run:
                 return
             began = time.monotonic()
             outcome = run(command)
+            (LOGS / f"{name}.txt").write_text(outcome.output)
             with self.lock:
                 self.outcomes[name] = outcome
                 print(f"{len(self.outcomes):2} of {self.count}  {name:22} {time.monotonic() - began:4.0f} s  {summary([outcome])}")
@@ -95,9 +99,9 @@ def main() -> int:
     if arguments.long:
         os.environ["KUNLOG_LONG_TESTS"] = "1"
     checks = {name: command for name, command in commands(tests, program).items() if name in (arguments.names or [name])}
-    lanes = [
-        {name: command for name, command in checks.items() if name not in BACKGROUND},
-        {name: ["nice", "-n", "10", *command] for name, command in checks.items() if name in BACKGROUND}]
+    lanes = [{name: command for name, command in checks.items() if not any(name in lane for lane in BACKGROUND)}]
+    lanes += [{name: ["nice", "-n", "10", *command] for name, command in checks.items() if name in lane} for lane in BACKGROUND]
+    LOGS.mkdir(exist_ok=True)
     result = Run(len(checks))
     with ThreadPoolExecutor() as pool:
         list(pool.map(lambda lane: result.lane(lane, arguments.keep_going), lanes))
