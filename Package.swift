@@ -17,6 +17,9 @@ let steadyInterface = inRelease("-disable-cmo", "-Xfrontend", "-import-module", 
 /// For what runs seldom. It builds four times as fast as optimized code.
 let unoptimized = inRelease("-Onone")
 
+/// For what somebody is working on: without the optimizer, and only the files that a change concerns.
+let incremental = unoptimized + inRelease("-no-whole-module-optimization", "-incremental", "-enable-batch-mode")
+
 /// For what is not on the path of each row or each prepared statement. It builds a quarter faster.
 let optimizedForSize = inRelease("-Osize")
 
@@ -47,8 +50,8 @@ func target(
   return .target(
     name: name, dependencies: dependencies,
     swiftSettings: strict + unchecked + steadyInterface + settings
-      + (isCovered || named(in: "KUNLOG_UNOPTIMIZED").contains(name) ? unoptimized : [])
-      + (isCovered ? inRelease("-profile-generate", "-profile-coverage-mapping") : []),
+      + (named(in: "KUNLOG_UNOPTIMIZED").contains(name) ? incremental : [])
+      + (isCovered ? unoptimized + inRelease("-profile-generate", "-profile-coverage-mapping") : []),
     linkerSettings: isCovered ? [.unsafeFlags(["-profile-generate"])] : [])
 }
 

@@ -14,6 +14,9 @@ package struct SQLiteEngineConfiguration: Sendable {
   package var maximumIdleConnections: Int
   /// Most bytes of changes per transaction. They are kept in memory until they are logged.
   package var maximumTransactionBytes: Int
+  /// Space that is kept free: enough to apply what is already logged when the disk fills up, including entries that free
+  /// space.
+  package var reserveBytes = 16 << 20
   /// Throws if the kernel has lost writes to a file, see `WriteBack.check`.
   package var checkWriteBack: @Sendable (String) throws(FileError) -> Void = { (path) throws(FileError) in
     try WriteBack.check(path)
@@ -38,6 +41,7 @@ package struct SQLiteEngineConfiguration: Sendable {
 @LoopActor
 package final class SQLiteEngine: StorageEngine {
   package let directory: EngineDirectory
+  let reserveBytes: Int
   let workers: WorkerPool
   let pool: ConnectionPool
   let remover = FileRemover()
@@ -83,6 +87,7 @@ package final class SQLiteEngine: StorageEngine {
   private static let idleMilliseconds = 30_000
 
   package init(_ configuration: SQLiteEngineConfiguration) {
+    reserveBytes = configuration.reserveBytes
     directory = EngineDirectory(path: configuration.directory, checkWriteBack: configuration.checkWriteBack)
     maximumTransactionBytes = configuration.maximumTransactionBytes
     workers = WorkerPool(count: configuration.workers)

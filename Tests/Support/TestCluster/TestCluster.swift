@@ -28,11 +28,11 @@ package final class TestCluster {
   private var clients: [MetadataClient] = []
   private let directory: String
 
-  /// Small, because each is filled with zeros when it is made.
-  private nonisolated static let segmentBytes = 1 << 20
+  /// Segments and reserves are small, because each is filled with zeros when it is made.
+  private nonisolated static let fileBytes = 1 << 20
   private static var lastPort = 20_000
-  /// Hashing a password is slow on purpose.
-  private static let verifier = RoleVerifier.make(password: "abc")
+  /// One round of hashing instead of 4,096, which each login would repeat.
+  private static let verifier = RoleVerifier.make(password: "abc", iterations: 1)
   /// What the program does when it starts.
   private static let prepareProcess: Void = {
     SHA256.accelerated = OpenSSLDigest.sha256
@@ -55,7 +55,7 @@ package final class TestCluster {
     var configuration = MetaNodeConfiguration(
       clusterID: Self.id, nodeID: member.nodeID, members: [member], dataDirectory: directory + "/meta",
       host: member.host, port: member.port)
-    configuration.segmentBytes = Self.segmentBytes
+    configuration.segmentBytes = Self.fileBytes
     meta = MetaNode(configuration)
     meta.onFailure = { [weak self] in self?.failures.append($0) }
     try await meta.start()
@@ -79,14 +79,15 @@ package final class TestCluster {
     let configuration = StorageNodeConfiguration(
       clusterID: Self.id, shardID: shard, nodeID: id, members: [.init(id: id, host: Self.host, port: port)],
       dataDirectory: "\(directory)/storage-\(id)", host: Self.host, port: port,
-      tune: { $0.segmentBytes = Self.segmentBytes })
+      tune: { $0.segmentBytes = Self.fileBytes })
     let client = client(named: configuration.name)
     _ = try await client.append([
       .registerNode(NodeDefinition(id: id, role: .storage, name: configuration.name, host: Self.host, port: port)),
       .createShard(ShardDraft(id: shard, replicas: [id])),
     ])
-    let engine = SQLiteEngine(SQLiteEngineConfiguration(directory: configuration.engineDirectory))
-    let node = StorageNode(configuration, engine: engine, feed: FollowedMetadata(client))
+    var engine = SQLiteEngineConfiguration(directory: configuration.engineDirectory)
+    engine.reserveBytes = Self.fileBytes
+    let node = StorageNode(configuration, engine: SQLiteEngine(engine), feed: FollowedMetadata(client))
     node.onFailure = { [weak self] in self?.failures.append($0) }
     storageNodes.append(node)
     try await node.start()

@@ -104,7 +104,7 @@ extension SQLiteEngine {
   /// Creates the RESERVE file again once there is enough space.
   func renewReserve() async {
     let directory = directory
-    await workers.run { directory.renewReserve() }
+    await workers.run { [reserveBytes] in directory.renewReserve(bytes: reserveBytes) }
   }
 }
 
@@ -117,8 +117,6 @@ extension SQLError {
 }
 
 extension EngineDirectory {
-  /// Enough to apply what is already logged when the disk fills up, including entries that free space.
-  private static let reserveBytes = 16 << 20
   private var reserve: String { "\(path)/RESERVE" }
 
   /// Whether its file system has too little space to open a tablet.
@@ -136,13 +134,13 @@ extension EngineDirectory {
 
   /// Creates the RESERVE file, unless that would take more than an eighth of the free space. Failures are ignored: the
   /// reserve is useful, not necessary.
-  func renewReserve() {
+  func renewReserve(bytes: Int) {
     guard !FileSystem.exists(reserve), let space = try? FileSystem.space(path),
-      space.freeBytes >= UInt64(Self.reserveBytes) * 8
+      space.freeBytes >= UInt64(bytes) * 8
     else { return }
     let descriptor = Glibc.open(reserve, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { return }
-    let code = posix_fallocate(descriptor, 0, off_t(Self.reserveBytes))
+    let code = posix_fallocate(descriptor, 0, off_t(bytes))
     close(descriptor)
     if code != 0 { unlink(reserve) }
   }
