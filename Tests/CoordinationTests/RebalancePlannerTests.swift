@@ -1,4 +1,5 @@
 import Coordination
+import Foundation
 import Metadata
 import Testing
 
@@ -343,11 +344,13 @@ private func randomCluster(
     }
   }
 
-  @Test func aThousandShardsWithAMillionTabletsComeToRest() {
+  /// `tools/test --long` has a million tablets.
+  @Test func manyShardsWithAThousandTabletsEachComeToRest() {
     var chance = Chance(state: 7)
-    var before = randomCluster(shards: 1000, tablets: 1_000_000, &chance)
-    for place in 0..<20 { before.shards[place * 7].isDraining = true }
-    for place in 800..<1000 { before.shards[place].shardClass = "cold" }
+    let shards = ProcessInfo.processInfo.environment["KUNLOG_LONG_TESTS"] == nil ? 100 : 1000
+    var before = randomCluster(shards: shards, tablets: shards * 1000, &chance)
+    for place in 0..<shards / 50 { before.shards[place * 7].isDraining = true }
+    for place in shards * 4 / 5..<shards { before.shards[place].shardClass = "cold" }
     for place in before.tablets.indices where place % 4 == 0 { before.tablets[place].shardClass = "cold" }
     let plan = RebalancePlanner.plan(before)
     let takers = plan.after.filter { !$0.isDraining }

@@ -31,9 +31,12 @@ extension SecondLane {
         ])
       #expect(Set(rows.filter { $0[0].hasPrefix("testtable_p") }.map { $0[1] }) == ["1", "2"])
 
-      let inserts = (1...10_000).map { "INSERT INTO testtable VALUES (\($0), 'n\($0 % 1000)');" }.joined(
-        separator: "\n")
-      #expect(try cluster.query(inserts) == "")
+      // Each commit waits for disks, so only the first thousand rows have one of their own.
+      let inserts = (1...10_000).map { id in
+        (id > 1000 && id % 100 == 1 ? "BEGIN;" : "") + "INSERT INTO testtable VALUES (\(id), 'n\(id % 1000)');"
+          + (id > 1000 && id % 100 == 0 ? "COMMIT;" : "")
+      }
+      #expect(try cluster.query(inserts.joined(separator: "\n")) == "")
       for node in 1...3 {
         #expect(
           try cluster.query("SELECT count(*), min(id), max(id), sum(id) FROM testtable", node: node)
