@@ -6,36 +6,10 @@ import TabletSQL
 
 /// What the writes of a tablet lock: rows, and the values of unique indexes.
 ///
-/// A row is named by its stored key, a value of a unique index by the index and the value. If equal values can have
-/// different bytes, or an index is over expressions, all its values have one name, and their writers wait for each other.
-/// A value of a partial index is locked whether or not the row meets the condition.
+/// A row is named by its stored key, a value of a unique index by the index and the value (`UniqueIndex`).
 struct RowLocking: Sendable {
   typealias Row = TabletLocks.Row
   typealias RowKey = TabletLocks.RowKey
-
-  struct UniqueIndex: Sendable {
-    /// The index's id; 0 for the primary key.
-    var number: UInt32
-    /// Indexes of its columns; nil if it is over expressions.
-    var columns: [Int]?
-    /// Indexes of all columns that decide about a row's value in it, also those of its expressions and its condition.
-    var inputs: [Int]
-    /// Whether equal values have equal bytes, once texts are folded.
-    var isExact: Bool
-    /// Those of its columns that are compared as `FoldedText`.
-    var folded: Set<Int> = []
-
-    /// A column's part of a name.
-    func name(_ column: Int, _ encoded: [UInt8]) -> RowKey {
-      guard folded.contains(column) else { return encoded }
-      var reader = RowReader(encoded)
-      guard case .text(let text)? = try? reader.next() else { return encoded }
-      return RowCodec.encode([.text(FoldedText.key(text))])
-    }
-  }
-
-  /// Begins the names of index values. Names of rows begin with the tag of a value, which is smaller.
-  private static let indexTag: UInt8 = 0xF0
 
   private let columnNames: [String]
   /// Indexes of the key's columns.
@@ -45,54 +19,29 @@ struct RowLocking: Sendable {
   let hasHiddenKey: Bool
 
   /// Inputs of unique indexes that have several: if one of them changes, the recorder notes the others too.
-  var columnGroups: [[Int]] { uniqueIndexes.filter { $0.columns != nil && $0.inputs.count > 1 }.map(\.inputs) }
+  var columnGroups: [[Int]] { uniqueIndexes.map(\.inputs).filter { $0.count > 1 } }
 
   init(_ database: SQLiteDatabase, _ tablet: TabletID, _ columns: TabletColumns) throws(SQLiteError) {
     let table = TabletSchema.tableName(tablet)
     columnNames = columns.names
     key = columns.key
     hasHiddenKey = columns.names.first == TabletSchema.hiddenKeyColumn
-    let isExact = { (column: Int, collation: String) throws(SQLiteError) -> Bool in
-      let type = try database.column(columns.names[column], of: table).type
-      return collation == "BINARY" && ["INTEGER", "TEXT", "BLOB"].contains(type)
-    }
     var indexes: [UniqueIndex] = []
     for index in try database.prepare(
       "SELECT name, origin, sql FROM pragma_index_list('\(table)') LEFT JOIN main.sqlite_schema USING (name) "
         + "WHERE \"unique\" = 1 ORDER BY name"
     ).all() {
-      let name = index[0].textValue ?? ""
-      let parts = try database.prepare(
-        "SELECT cid, coll FROM pragma_index_xinfo('\(name)') WHERE key = 1 ORDER BY seqno"
-      ).all()
-      let places = parts.map { Int($0[0].integerValue ?? -1) }
-      // The SQL of a tablet quotes every column. A constant that looks like one only makes writers wait.
-      let definition = Array((index[2].textValue ?? "").utf8)
-      let inputs = columns.names.indices.filter {
-        places.contains($0) || definition.contains(TabletSchema.quoted(columns.names[$0]).utf8)
-      }
-      var found = UniqueIndex(
-        number: TabletSchema.indexID(name)?.rawValue ?? 0, columns: places.allSatisfy { $0 >= 0 } ? places : nil,
-        inputs: inputs, isExact: true)
-      for (place, part) in zip(places, parts) where place >= 0 {
-        if part[1].textValue == SQLType.foldedCollation {
-          found.folded.insert(place)
-          continue
-        }
-        guard try isExact(place, part[1].textValue ?? "") else {
-          found.isExact = false
-          break
-        }
-      }
+      let found = try UniqueIndex(
+        index[0].textValue ?? "", sql: index[2].textValue ?? "", of: table, columns.names, database)
       // Rows with the same primary key have the same name, unless equal keys can differ in their bytes.
-      if index[1].textValue != "pk" || !found.isExact || !found.folded.isEmpty { indexes.append(found) }
+      if index[1].textValue != "pk" || !found.isExact { indexes.append(found) }
     }
     uniqueIndexes = indexes
   }
 
   // MARK: Changes
 
-  /// What a changeset locks.
+  /// What a changeset locks, except for `computedValues`.
   func rows(of changeset: [UInt8]) throws(ChangeReader.Failure) -> [Row] {
     guard !changeset.isEmpty else { return [] }
     var rows: [Row] = []
@@ -129,18 +78,45 @@ struct RowLocking: Sendable {
     key.count == 1 ? Array(bytes[row[key[0]]]) : key.flatMap { Array(bytes[row[$0]]) }
   }
 
-  /// nil if the value is null, of which there may be many, or if an older version has not logged it.
+  /// nil also if the value must be computed, or if an older version has not logged it.
   private func name(of index: UniqueIndex, _ row: [Range<Int>], _ bytes: UnsafeRawBufferPointer) -> RowKey? {
-    let columns = index.columns ?? []
-    for column in columns {
-      let tag = bytes[row[column].lowerBound]
-      if tag == 0 || tag == ChangeFormat.unchangedTag { return nil }
-    }
-    return Self.prefix(index) + (index.isExact ? columns.flatMap { index.name($0, Array(bytes[row[$0]])) } : [])
+    index.columns.flatMap { Self.logged($0, row, bytes) }.flatMap(index.name(ofEncoded:))
   }
 
-  private static func prefix(_ index: UniqueIndex) -> RowKey {
-    [indexTag] + (0..<4).map { UInt8(truncatingIfNeeded: index.number >> ($0 * 8)) }
+  /// The encoded values of columns; nil if the changeset lacks one.
+  private static func logged(
+    _ columns: [Int], _ row: [Range<Int>], _ bytes: UnsafeRawBufferPointer
+  ) -> [Slice<UnsafeRawBufferPointer>]? {
+    let parts = columns.map { bytes[row[$0]] }
+    return parts.contains { $0.first == ChangeFormat.unchangedTag } ? nil : parts
+  }
+
+  /// The values that a changeset locks in indexes with expressions or a condition.
+  func computedValues(of changeset: [UInt8], on connection: TabletConnection) throws(EngineFailure) -> [Row] {
+    var names: [RowKey] = []
+    for index in uniqueIndexes where index.query != nil && !changeset.isEmpty {
+      var rows: [[StoredValue]] = []
+      do throws(ChangeReader.Failure) {
+        try Self.read(changeset) { kind, bytes, old, new in
+          let isChanged = { (column: Int) in bytes[new[column].lowerBound] != ChangeFormat.unchangedTag }
+          guard kind != .update || index.inputs.contains(where: isChanged) else { return }
+          for row in kind == .update ? [old, old.indices.map { isChanged($0) ? new[$0] : old[$0] }] : [old] {
+            if let parts = Self.logged(index.inputs, row, bytes),
+              let values = try? RowCodec.decode(Array(parts.joined()))
+            {
+              rows.append(values)
+            }
+          }
+        }
+      } catch {
+        throw .damagedChanges(error, connection.tablet)
+      }
+      let database = try connection.database()
+      do throws(SQLiteError) { names += try index.names(of: rows, on: database) } catch {
+        throw EngineFailure(error, tablet: connection.tablet)
+      }
+    }
+    return names.map { Row($0, .update) }
   }
 
   private static func read(
@@ -171,17 +147,14 @@ struct RowLocking: Sendable {
 
   /// The names of a row and of its unique values, given all visible columns; empty if the row is unknown. A constraint that
   /// the row violates may hold again after others who have locked one of them.
-  func names(of row: [StoredValue]) -> [RowKey] {
+  func names(of row: [StoredValue], on database: SQLiteDatabase) throws(SQLiteError) -> [RowKey] {
     let visible = columnNames.indices.filter { !TabletSchema.isHidden(columnNames[$0]) }
     guard row.count == visible.count, !row.isEmpty else { return [] }
     let value = { (column: Int) in visible.firstIndex(of: column).map { row[$0] } ?? .null }
     var names = hasHiddenKey ? [] : [key.flatMap { RowCodec.encode([value($0)]) }]
     for index in uniqueIndexes {
-      let values = (index.columns ?? []).map(value)
-      guard !values.contains(.null) else { continue }
-      names.append(
-        Self.prefix(index)
-          + (index.isExact ? zip(index.columns ?? [], values).flatMap { index.name($0, RowCodec.encode([$1])) } : []))
+      if let name = index.columns.flatMap({ index.name(of: $0.map(value)) }) { names.append(name) }
+      names += try index.names(of: [index.inputs.map(value)], on: database)
     }
     return names
   }

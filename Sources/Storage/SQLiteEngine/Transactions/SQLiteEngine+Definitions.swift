@@ -19,10 +19,12 @@ extension SQLiteEngine {
     if let lock = fragment.advisoryLock { return try await advise(lock, fragment.lockWait, transaction) }
     try checkDefinitions(fragment, transaction)
     transaction.hasGivenRows = false
-    if transaction.options.isSerializable {
-      // A write that names its row has the row's lock instead.
-      let namesRow = fragment.isWrite && fragment.locking == .keyedRows
-      transaction.searched.formUnion(fragment.tabletIDs.dropFirst(namesRow ? 1 : 0))
+    // A write that finds and changes each row that it names has their locks instead. Any other has read what is there.
+    var hasLockedAll = false
+    defer {
+      if transaction.options.isSerializable {
+        transaction.searched.formUnion(fragment.tabletIDs.dropFirst(hasLockedAll ? 1 : 0))
+      }
     }
     let checkedRows: @LoopActor (EncodedRows) async -> Bool = { batch in
       if !transaction.hasGivenRows {
@@ -49,6 +51,7 @@ extension SQLiteEngine {
       if fragment.isWrite { transaction.doom = .alteredSinceFirstRead }
       throw failure
     }
+    hasLockedAll = fragment.isWrite && fragment.locking == .keyedRows && affected == max(1, fragment.parameterRows)
     return affected
   }
 

@@ -104,7 +104,7 @@ extension SQLiteEngine {
     _ result: RowStatement.Result, _ tablet: TabletID, _ transaction: EngineTransaction
   ) async throws(EngineFailure) -> Bool {
     let end = tabletLocks.settle(
-      tablet, result.locks, for: .transaction(transaction.id), seen: result.indexes[tablet] ?? 0,
+      tablet, result.locks + result.computedLocks, for: .transaction(transaction.id), seen: result.indexes[tablet] ?? 0,
       applied: tablets[tablet]?.appliedIndex ?? 0)
     switch end {
     case .stands: return true
@@ -196,9 +196,13 @@ extension SQLiteEngine {
     let result: Result<([TabletLocks.Row], Int64?), EngineFailure> = await workers.run {
       do throws(EngineFailure) {
         let locking = try connection.rowLocking()
+        let computed = try locking.computedValues(of: changeset.bytes, on: connection)
         do throws(ChangeReader.Failure) {
           return .success(
-            (try locking.rows(of: changeset.bytes), try locking.newHiddenKeys(in: changeset.bytes)?.upperBound))
+            (
+              try locking.rows(of: changeset.bytes) + computed,
+              try locking.newHiddenKeys(in: changeset.bytes)?.upperBound
+            ))
         } catch {
           return .failure(.damagedChanges(error, tablet))
         }
@@ -220,6 +224,8 @@ enum RowStatement {
     var changes: [UInt8]
     /// What it must lock: the rows that it has written, including those that an update left unchanged.
     var locks: [TabletLocks.Row]
+    /// The values of unique indexes that only SQLite can compute.
+    let computedLocks: [TabletLocks.Row]
     let locking: RowLocking
     /// The hidden keys of new rows, in a table without a primary key.
     var newHiddenKeys: ClosedRange<Int64>?
@@ -271,7 +277,8 @@ enum RowStatement {
       return .success(try result(of: cursor, rows, fragment, connection, indexes))
     } catch {
       if limit.isReached || error.error.sqlState == .programLimitExceeded { return .tooLarge }
-      return .failure(error, (try? connection.rowLocking())?.names(of: error.failingRow) ?? [])
+      return .failure(
+        error, (try? connection.rowLocking().names(of: error.failingRow, on: connection.database())) ?? [])
     }
   }
 
@@ -282,6 +289,7 @@ enum RowStatement {
     let changes = connection.recorder?.takeChangeset() ?? []
     let unchanged = connection.recorder?.takeUnchangedRows() ?? []
     let locking = try connection.rowLocking()
+    let computed = try locking.computedValues(of: changes, on: connection)
     do throws(ChangeReader.Failure) {
       var locks = try locking.rows(of: changes)
       for var row in try locking.rows(of: unchanged) {
@@ -289,7 +297,8 @@ enum RowStatement {
         locks.append(row)
       }
       return Result(
-        affected: cursor.affected, rows: rows, changes: changes, locks: locks, locking: locking,
+        affected: cursor.affected, rows: rows, changes: changes, locks: locks, computedLocks: computed,
+        locking: locking,
         newHiddenKeys: try locking.newHiddenKeys(in: changes), indexes: indexes)
     } catch {
       throw .damagedChanges(error, connection.tablet)
