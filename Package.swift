@@ -258,13 +258,15 @@ let package = Package(
             "Coordination", "EventLoop", "Metadata", "MetadataClient", "MetadataDecisions", "Metrics", "MySQLParser",
             "MySQLValues", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "SQLParser", "SQLPlan",
             "SQLRoutines", "SQLTree", "SQLTypes", "SQLite", "SessionModel", "StorageModel", "StorageWire",
-            "SystemCatalog", "TabletSQL", logging,
+            "SystemCatalog", "TableLocking", "TabletSQL", logging,
           ]),
         target(
           "Definitions",
           [
             "Coordination", "EventLoop", "Execution", "Metadata", "MetadataDecisions", "MySQLParser", "Passwords",
-            "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog", "TabletSQL",
+            "SQLParser", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes", "SessionModel", "SystemCatalog",
+            "TableLocking",
+            "TabletSQL",
           ], unoptimized),
         target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
         target("ClientConnections", ["EventLoop", "Execution", "Metadata", "SQLTypes", "SessionModel", logging]),
@@ -279,6 +281,7 @@ let package = Package(
           [
             "COpenSSL", "CZlib", "ClientConnections", "EventLoop", "Execution", "Metadata", "MySQLParser",
             "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel",
+            "TableLocking",
           ]),
         target(
           "MySQLDefinitions",
@@ -296,6 +299,7 @@ let package = Package(
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
         target("SessionModel", ["SQLTypes"]),
+        target("TableLocking", ["Coordination", "Metadata"]),
         tests(
           "ComputeNodeTests",
           [
@@ -305,6 +309,7 @@ let package = Package(
           ]),
         tests("MySQLTests", ["MySQLParser", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel"]),
         tests("PostgresWireTests", ["PostgresWire", "SessionModel"]),
+        tests("TableLockingTests", ["Metadata", "TableLocking"]),
       ]),
     area(
       "Cluster",

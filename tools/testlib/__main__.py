@@ -20,7 +20,8 @@ LOGS = ROOT / ".build/test-output"
 BACKGROUND = [
     {"SQLTests"},
     {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
-     "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests"}]
+     "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
+     "TableLockingTests"}]
 
 
 def scripts(program: str) -> dict[str, list[str]]:

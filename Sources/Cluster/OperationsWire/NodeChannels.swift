@@ -19,6 +19,9 @@ package final class NodeChannels {
     return channel
   }
 
+  /// The node has started again: the next call connects at once.
+  package func forget(_ node: NodeID) { channels.removeValue(forKey: node)?.close() }
+
   /// Asks the nodes side by side. Those that do not answer are left out.
   package func ask<Request, Response>(
     _ nodes: some Sequence<NodeDefinition>, _ method: RPCMethod<Request, Response>, _ request: Request,

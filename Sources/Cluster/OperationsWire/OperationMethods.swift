@@ -4,6 +4,7 @@ import RPC
 package typealias NodeDescription = Kunlog_Operations_V1_NodeDescription
 package typealias MachineStatus = Kunlog_Operations_V1_MachineStatus
 package typealias NodeActivity = Kunlog_Operations_V1_NodeActivity
+package typealias SessionLocks = Kunlog_Operations_V1_SessionLocks
 
 /// The methods of the services in `kunlog.operations.v1`.
 package enum OperationMethods {
@@ -24,4 +25,8 @@ package enum OperationMethods {
     service: sessions, method: "Stop")
   package static let notify = RPCMethod<Kunlog_Operations_V1_Notifications, Kunlog_Operations_V1_Done>(
     service: sessions, method: "Notify")
+  package static let lockTables = RPCMethod<SessionLocks, Kunlog_Operations_V1_LockAnswer>(
+    service: sessions, method: "LockTables")
+  package static let join = RPCMethod<Kunlog_Operations_V1_JoinRequest, Kunlog_Operations_V1_Done>(
+    service: sessions, method: "Join")
 }

@@ -127,6 +127,7 @@ package final class ComputeNode {
     server.health.set("", .notServing)
     let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
     services.activity.serve(on: server, tls: configuration.nodeTLS)
+    services.tableLocks.serve(on: server, tls: configuration.nodeTLS)
     try server.start()
     metadata.observe { [weak self] _ in self?.storage.meetTargets() }
     metadata.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
@@ -139,6 +140,7 @@ package final class ComputeNode {
     coordinator.abandonLeftovers(of: configuration.nodeID)
     // One that was leaving when it stopped may have given its ports to a successor.
     if metadata.image.nodes[configuration.nodeID]?.drainSeconds == nil {
+      await services.tableLocks.join(host: configuration.host, port: port)
       listener = try await listen(gate)
       try await register()
     }
@@ -283,6 +285,7 @@ package final class ComputeNode {
     }
     await server.shutdown(graceMilliseconds: graceMilliseconds)
     services.activity.close()
+    services.tableLocks.close()
     storage.close()
     metadata.stop()
     local.shutdown()

@@ -34,7 +34,7 @@ extension DefinitionCommands {
       }
     }
     try await session.awaitSchemaChange(of: table.id, scope)
-    try await session.lockForDefinition([table.id])
+    if !statement.actions.allSatisfy(\.onlyValidates) { try await session.lockForDefinition([table.id]) }
     try await alter(table.id, statement.actions, text: text, scope)
   }
 
@@ -366,6 +366,9 @@ extension AlterTableAction {
     default: false
     }
   }
+
+  /// New rows obey the constraint already, so writers can go on.
+  fileprivate var onlyValidates: Bool { if case .validateConstraint = self { true } else { false } }
 
   fileprivate var concernsPartitions: Bool {
     switch self {

@@ -42,9 +42,7 @@ extension DefinitionCommands {
   /// The object to drop; nil if it does not exist and IF EXISTS was given.
   private func dropped(_ words: QualifiedName, _ statement: DropStatement) throws(SQLError) -> ObjectID? {
     let kind = statement.kind.words
-    let name = RelationName(
-      catalog: words.count > 2 ? words[words.count - 3] : nil, schema: words.count > 1 ? words[words.count - 2] : nil,
-      name: words.last ?? "")
+    let name = RelationName(words: words)
     if let schemaName = name.schema, session.image.schema(named: schemaName) == nil {
       let message = "schema \"\(schemaName)\" does not exist"
       guard statement.ifExists else { throw SQLError(.invalidSchemaName, message) }

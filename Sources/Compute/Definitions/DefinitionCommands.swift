@@ -31,8 +31,11 @@ struct DefinitionCommands {
     session.definitionStatement = SchemaStatement(
       text: command.text, principal: session.user, startedMicroseconds: session.services.clock())
     defer { session.definitionStatement = nil }
+    let kept = session.tableLocks.kept
+    defer { session.tableLocks.kept = kept }
     return try await session.withoutHolders(scope) { () throws(SQLError) in
-      try await define(tree, command, name, scope)
+      try await lockNamedTables(of: tree)
+      return try await define(tree, command, name, scope)
     }
   }
 

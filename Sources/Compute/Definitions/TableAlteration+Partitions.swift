@@ -5,6 +5,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import TableLocking
 import TabletSQL
 
 /// ATTACH and DETACH PARTITION. They run in a transaction block, so that what was found in the rows still holds when
@@ -19,6 +20,8 @@ extension TableAlteration {
     let bound = try await definitions.partitionBound(bound, of: table, text: text)
     let standard = before.standardPartition(of: id, besides: bound)
     try await session.lockForDefinition([partition.id] + (standard.map { [$0.id] } ?? []))
+    try await session.lockCommands.take(
+      before.locks(forNewPartitionOf: id).filter { session.services.metadata.image.isShared($0.relation) })
     try add(.attachPartition(partition.id, bound))
     guard !session.isNew(partition.id) else {
       if let standard { try await definitions.checkRows(of: standard, besides: partition.id, after, scope) }

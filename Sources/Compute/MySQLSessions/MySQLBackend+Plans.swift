@@ -75,14 +75,20 @@ extension MySQLBackend {
     return bind(command, text.values)
   }
 
-  func newSharedPlan(_ text: MySQLText) async -> Bound? {
+  func newSharedPlan(_ text: MySQLText) async throws(SQLError) -> Bound? {
     guard variables.selectLimit == nil, text.template.utf8.count <= StatementPlans.largeTextBytes,
       let parsed = try? await parse(text.template, arguments: nil), case .planned(let tree) = parsed.statement,
-      !parsed.readsSession, !parsed.countsAllRows, parsed.parameterCount == text.values.count,
-      let command = try? await session.plans.command(
-        tree, text: cacheText(text), declaredTypes: text.values.map(\.type.oid))
+      !parsed.readsSession, !parsed.countsAllRows, parsed.parameterCount == text.values.count
     else { return nil }
-    return bind(command, text.values)
+    do {
+      return bind(try await command(tree, text: cacheText(text), types: text.values.map(\.type.oid)), text.values)
+    } catch {
+      // It has waited for a table lock in vain.
+      if [.lockNotAvailable, .deadlockDetected, .queryCanceled, .adminShutdown].contains(error.sqlState) {
+        throw error
+      }
+      return nil
+    }
   }
 
   private func bind(_ command: PreparedCommand, _ values: [MySQLValue]) -> Bound? {
@@ -99,12 +105,22 @@ extension MySQLBackend {
   /// - Parameter text: only its length matters.
   package func plan(_ tree: Statement, text: String = "") async throws(SQLError) -> Bound {
     Bound(
-      command: try await session.plans.command(
-        tree, text: text.utf8.count > StatementPlans.largeTextBytes ? text : "\0", declaredTypes: []))
+      command: try await command(tree, text: text.utf8.count > StatementPlans.largeTextBytes ? text : "\0", types: []))
+  }
+
+  /// Planning waits for table locks. A deadlock there ends the whole transaction, like any other.
+  private func command(_ tree: Statement, text: String, types: [UInt32]) async throws(SQLError) -> PreparedCommand {
+    do {
+      return try await session.plans.command(tree, text: text, declaredTypes: types)
+    } catch {
+      if error.sqlState == .deadlockDetected { try await end(.rollback) }
+      throw error
+    }
   }
 
   /// What is known before the values of the parameters. Each execution describes its columns again.
   func describe(_ text: String) async throws(SQLError) -> (parameterCount: Int, columns: [ResultColumn]) {
+    defer { session.releaseUnusedLocks() }
     let parsed = try await parse(text, arguments: nil)
     let count = parsed.parameterCount
     guard case .planned(let tree) = try await parse(text, arguments: Array(repeating: .null, count: count)).statement

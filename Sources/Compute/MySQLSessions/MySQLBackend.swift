@@ -29,7 +29,7 @@ package final class MySQLBackend {
   private var prepared: [ExactText: (text: String, count: Int)] = [:]
   /// What SET TRANSACTION has said.
   var nextOptions: [DefinitionOption] = []
-  var tableLocks = TableLocks()
+  var locks = Locks()
   let generatedKeys = GeneratedKeys()
   private lazy var definitions = client.logins.makeDefinitions()
 
@@ -62,15 +62,9 @@ package final class MySQLBackend {
     try applyVariables()
   }
 
-  func cancel() {
-    session.cancel()
-    tableLocks.holder?.cancel()
-  }
+  func cancel() { session.cancel() }
 
-  func close() {
-    session.close()
-    tableLocks.holder?.close()
-  }
+  func close() { session.close() }
 
   var status: ServerStatus {
     var status: ServerStatus = variables.isAutocommit ? .autocommit : []
@@ -116,9 +110,10 @@ package final class MySQLBackend {
   /// - Parameter bound: the result of `sharedPlan`.
   func run(_ text: MySQLText, _ bound: Bound?) async throws(SQLError) {
     kind = bound?.command.kind ?? .unknown
+    defer { session.releaseUnusedLocks() }
     if let bound {
       try await run(bound)
-    } else if let bound = await newSharedPlan(text) {
+    } else if let bound = try await newSharedPlan(text) {
       try await run(bound)
     } else {
       let parsed = try await parse(text.text, arguments: text.text == text.template ? text.values : [])

@@ -22,6 +22,9 @@ extension SecondLane {
     @Test("Commands say what has happened, and advise what works")
     func advice() throws { try Cluster().run(script: "advice") }
 
+    @Test("Table locks hold on all compute nodes, also on one that falls silent or starts again")
+    func tableLocks() throws { try Cluster().run(script: "table_locks") }
+
     @Test("The tutorial's commands do what it says")
     func tutorial() throws {
       let ports = try Ports.free()

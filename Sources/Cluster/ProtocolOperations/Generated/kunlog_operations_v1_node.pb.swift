@@ -125,6 +125,108 @@ package nonisolated struct Kunlog_Operations_V1_RestartRequest: Sendable {
   package init() {}
 }
 
+package nonisolated struct Kunlog_Operations_V1_SessionName: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var nodeID: UInt64 = 0
+
+  /// The start of the node's process.
+  package var incarnation: UInt64 = 0
+
+  package var number: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Operations_V1_TableLocks: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// From 1, ACCESS SHARE, to 8, ACCESS EXCLUSIVE.
+  package var mode: UInt32 = 0
+
+  package var relations: [UInt32] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Operations_V1_SessionLocks: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var session: Kunlog_Operations_V1_SessionName {
+    get {_session ?? Kunlog_Operations_V1_SessionName()}
+    set {_session = newValue}
+  }
+  /// Returns true if `session` has been explicitly set.
+  package var hasSession: Bool {self._session != nil}
+  /// Clears the value of `session`. Subsequent reads from it will return its default value.
+  package mutating func clearSession() {self._session = nil}
+
+  /// Rises with each message about the session. An overtaken message changes nothing.
+  package var sequence: UInt64 = 0
+
+  /// The node first catches up to this metadata index, so that those who have waited see what the session has defined.
+  package var metadataIndex: UInt64 = 0
+
+  package var held: [Kunlog_Operations_V1_TableLocks] = []
+
+  package var wanted: [Kunlog_Operations_V1_TableLocks] = []
+
+  /// Tells a new request from one that keeps its place in the queue.
+  package var requestNumber: UInt64 = 0
+
+  /// The request only waits for the present holders, and nobody waits for it.
+  package var isPassive: Bool = false
+
+  /// How long the answer may wait for the wanted locks.
+  package var waitMilliseconds: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _session: Kunlog_Operations_V1_SessionName? = nil
+}
+
+package nonisolated struct Kunlog_Operations_V1_LockAnswer: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var isGranted: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Operations_V1_JoinRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var nodeID: UInt64 = 0
+
+  package var incarnation: UInt64 = 0
+
+  package var host: String = String()
+
+  package var port: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
 package nonisolated struct Kunlog_Operations_V1_ActivityRequest: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -160,45 +262,114 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
 
   package var databases: Dictionary<UInt32,Kunlog_Operations_V1_NodeActivity.Database> = [:]
 
+  /// Who waits for table locks at this node.
+  package var lockWaits: [Kunlog_Operations_V1_NodeActivity.LockWait] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
-  package nonisolated struct Session: Sendable {
+  package nonisolated struct Session: @unchecked Sendable {
     // SwiftProtobuf.Message conformance is added in an extension below. See the
     // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
     // methods supported on all messages.
 
-    package var pid: Int32 = 0
+    package var pid: Int32 {
+      get {_storage._pid}
+      set {_uniqueStorage()._pid = newValue}
+    }
 
-    package var user: String = String()
+    package var user: String {
+      get {_storage._user}
+      set {_uniqueStorage()._user = newValue}
+    }
 
-    package var database: String = String()
+    package var database: String {
+      get {_storage._database}
+      set {_uniqueStorage()._database = newValue}
+    }
 
-    package var application: String = String()
+    package var application: String {
+      get {_storage._application}
+      set {_uniqueStorage()._application = newValue}
+    }
 
-    package var client: String = String()
+    package var client: String {
+      get {_storage._client}
+      set {_uniqueStorage()._client = newValue}
+    }
 
     /// As in pg_stat_activity.
-    package var state: String = String()
+    package var state: String {
+      get {_storage._state}
+      set {_uniqueStorage()._state = newValue}
+    }
 
-    package var query: String = String()
+    package var query: String {
+      get {_storage._query}
+      set {_uniqueStorage()._query = newValue}
+    }
 
-    package var sessionStart: Int64 = 0
+    package var sessionStart: Int64 {
+      get {_storage._sessionStart}
+      set {_uniqueStorage()._sessionStart = newValue}
+    }
 
-    package var transactionStart: Int64 = 0
+    package var transactionStart: Int64 {
+      get {_storage._transactionStart}
+      set {_uniqueStorage()._transactionStart = newValue}
+    }
 
-    package var queryStart: Int64 = 0
+    package var queryStart: Int64 {
+      get {_storage._queryStart}
+      set {_uniqueStorage()._queryStart = newValue}
+    }
 
-    package var stateChange: Int64 = 0
+    package var stateChange: Int64 {
+      get {_storage._stateChange}
+      set {_uniqueStorage()._stateChange = newValue}
+    }
 
     /// How the names begin under which shards know its transactions.
-    package var transactions: [Data] = []
+    package var transactions: [Data] {
+      get {_storage._transactions}
+      set {_uniqueStorage()._transactions = newValue}
+    }
 
     /// What a client of MySQL's protocol calls its database.
-    package var schema: String = String()
+    package var schema: String {
+      get {_storage._schema}
+      set {_uniqueStorage()._schema = newValue}
+    }
+
+    package var name: Kunlog_Operations_V1_SessionName {
+      get {_storage._name ?? Kunlog_Operations_V1_SessionName()}
+      set {_uniqueStorage()._name = newValue}
+    }
+    /// Returns true if `name` has been explicitly set.
+    package var hasName: Bool {_storage._name != nil}
+    /// Clears the value of `name`. Subsequent reads from it will return its default value.
+    package mutating func clearName() {_uniqueStorage()._name = nil}
+
+    package var heldLocks: [Kunlog_Operations_V1_TableLocks] {
+      get {_storage._heldLocks}
+      set {_uniqueStorage()._heldLocks = newValue}
+    }
+
+    package var wantedLocks: [Kunlog_Operations_V1_TableLocks] {
+      get {_storage._wantedLocks}
+      set {_uniqueStorage()._wantedLocks = newValue}
+    }
+
+    /// When it began to wait for them.
+    package var waitStart: Int64 {
+      get {_storage._waitStart}
+      set {_uniqueStorage()._waitStart = newValue}
+    }
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
+
+    fileprivate var _storage = _StorageClass.defaultInstance
   }
 
   package nonisolated struct Statement: Sendable {
@@ -283,6 +454,40 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
+  }
+
+  package nonisolated struct LockWait: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var waiter: Kunlog_Operations_V1_SessionName {
+      get {_waiter ?? Kunlog_Operations_V1_SessionName()}
+      set {_waiter = newValue}
+    }
+    /// Returns true if `waiter` has been explicitly set.
+    package var hasWaiter: Bool {self._waiter != nil}
+    /// Clears the value of `waiter`. Subsequent reads from it will return its default value.
+    package mutating func clearWaiter() {self._waiter = nil}
+
+    package var blocker: Kunlog_Operations_V1_SessionName {
+      get {_blocker ?? Kunlog_Operations_V1_SessionName()}
+      set {_blocker = newValue}
+    }
+    /// Returns true if `blocker` has been explicitly set.
+    package var hasBlocker: Bool {self._blocker != nil}
+    /// Clears the value of `blocker`. Subsequent reads from it will return its default value.
+    package mutating func clearBlocker() {self._blocker = nil}
+
+    /// The blocker does not hold the lock yet.
+    package var isBehindRequest: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _waiter: Kunlog_Operations_V1_SessionName? = nil
+    fileprivate var _blocker: Kunlog_Operations_V1_SessionName? = nil
   }
 
   package init() {}
@@ -566,6 +771,225 @@ nonisolated extension Kunlog_Operations_V1_RestartRequest: SwiftProtobuf.Message
   }
 }
 
+nonisolated extension Kunlog_Operations_V1_SessionName: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SessionName"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{1}incarnation\0\u{1}number\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.nodeID) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.incarnation) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.number) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.nodeID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.nodeID, fieldNumber: 1)
+    }
+    if self.incarnation != 0 {
+      try visitor.visitSingularUInt64Field(value: self.incarnation, fieldNumber: 2)
+    }
+    if self.number != 0 {
+      try visitor.visitSingularUInt64Field(value: self.number, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_SessionName, rhs: Kunlog_Operations_V1_SessionName) -> Bool {
+    if lhs.nodeID != rhs.nodeID {return false}
+    if lhs.incarnation != rhs.incarnation {return false}
+    if lhs.number != rhs.number {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_TableLocks: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".TableLocks"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}mode\0\u{1}relations\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.mode) }()
+      case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.relations) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.mode != 0 {
+      try visitor.visitSingularUInt32Field(value: self.mode, fieldNumber: 1)
+    }
+    if !self.relations.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.relations, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_TableLocks, rhs: Kunlog_Operations_V1_TableLocks) -> Bool {
+    if lhs.mode != rhs.mode {return false}
+    if lhs.relations != rhs.relations {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_SessionLocks: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SessionLocks"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}session\0\u{1}sequence\0\u{3}metadata_index\0\u{1}held\0\u{1}wanted\0\u{3}request_number\0\u{3}is_passive\0\u{3}wait_milliseconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._session) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.held) }()
+      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.wanted) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.requestNumber) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.isPassive) }()
+      case 8: try { try decoder.decodeSingularUInt32Field(value: &self.waitMilliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._session {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 2)
+    }
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 3)
+    }
+    if !self.held.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.held, fieldNumber: 4)
+    }
+    if !self.wanted.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.wanted, fieldNumber: 5)
+    }
+    if self.requestNumber != 0 {
+      try visitor.visitSingularUInt64Field(value: self.requestNumber, fieldNumber: 6)
+    }
+    if self.isPassive != false {
+      try visitor.visitSingularBoolField(value: self.isPassive, fieldNumber: 7)
+    }
+    if self.waitMilliseconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.waitMilliseconds, fieldNumber: 8)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_SessionLocks, rhs: Kunlog_Operations_V1_SessionLocks) -> Bool {
+    if lhs._session != rhs._session {return false}
+    if lhs.sequence != rhs.sequence {return false}
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.held != rhs.held {return false}
+    if lhs.wanted != rhs.wanted {return false}
+    if lhs.requestNumber != rhs.requestNumber {return false}
+    if lhs.isPassive != rhs.isPassive {return false}
+    if lhs.waitMilliseconds != rhs.waitMilliseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_LockAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".LockAnswer"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_granted\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBoolField(value: &self.isGranted) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.isGranted != false {
+      try visitor.visitSingularBoolField(value: self.isGranted, fieldNumber: 1)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_LockAnswer, rhs: Kunlog_Operations_V1_LockAnswer) -> Bool {
+    if lhs.isGranted != rhs.isGranted {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_JoinRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".JoinRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{1}incarnation\0\u{1}host\0\u{1}port\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.nodeID) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.incarnation) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.host) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.port) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.nodeID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.nodeID, fieldNumber: 1)
+    }
+    if self.incarnation != 0 {
+      try visitor.visitSingularUInt64Field(value: self.incarnation, fieldNumber: 2)
+    }
+    if !self.host.isEmpty {
+      try visitor.visitSingularStringField(value: self.host, fieldNumber: 3)
+    }
+    if self.port != 0 {
+      try visitor.visitSingularUInt32Field(value: self.port, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_JoinRequest, rhs: Kunlog_Operations_V1_JoinRequest) -> Bool {
+    if lhs.nodeID != rhs.nodeID {return false}
+    if lhs.incarnation != rhs.incarnation {return false}
+    if lhs.host != rhs.host {return false}
+    if lhs.port != rhs.port {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ActivityRequest"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0\u{1}resets\0\u{3}views_at\0")
@@ -608,7 +1032,7 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeActivity"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -621,6 +1045,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
       case 3: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Table>.self, value: &self.tables) }()
       case 4: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.View>.self, value: &self.views) }()
       case 5: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Database>.self, value: &self.databases) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.lockWaits) }()
       default: break
       }
     }
@@ -642,6 +1067,9 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if !self.databases.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Database>.self, value: self.databases, fieldNumber: 5)
     }
+    if !self.lockWaits.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.lockWaits, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -651,6 +1079,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if lhs.tables != rhs.tables {return false}
     if lhs.views != rhs.views {return false}
     if lhs.databases != rhs.databases {return false}
+    if lhs.lockWaits != rhs.lockWaits {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -658,89 +1087,181 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity.Session: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".Session"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pid\0\u{1}user\0\u{1}database\0\u{1}application\0\u{1}client\0\u{1}state\0\u{1}query\0\u{3}session_start\0\u{3}transaction_start\0\u{3}query_start\0\u{3}state_change\0\u{1}transactions\0\u{1}schema\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pid\0\u{1}user\0\u{1}database\0\u{1}application\0\u{1}client\0\u{1}state\0\u{1}query\0\u{3}session_start\0\u{3}transaction_start\0\u{3}query_start\0\u{3}state_change\0\u{1}transactions\0\u{1}schema\0\u{1}name\0\u{3}held_locks\0\u{3}wanted_locks\0\u{3}wait_start\0")
+
+  fileprivate class _StorageClass {
+    var _pid: Int32 = 0
+    var _user: String = String()
+    var _database: String = String()
+    var _application: String = String()
+    var _client: String = String()
+    var _state: String = String()
+    var _query: String = String()
+    var _sessionStart: Int64 = 0
+    var _transactionStart: Int64 = 0
+    var _queryStart: Int64 = 0
+    var _stateChange: Int64 = 0
+    var _transactions: [Data] = []
+    var _schema: String = String()
+    var _name: Kunlog_Operations_V1_SessionName? = nil
+    var _heldLocks: [Kunlog_Operations_V1_TableLocks] = []
+    var _wantedLocks: [Kunlog_Operations_V1_TableLocks] = []
+    var _waitStart: Int64 = 0
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _pid = source._pid
+      _user = source._user
+      _database = source._database
+      _application = source._application
+      _client = source._client
+      _state = source._state
+      _query = source._query
+      _sessionStart = source._sessionStart
+      _transactionStart = source._transactionStart
+      _queryStart = source._queryStart
+      _stateChange = source._stateChange
+      _transactions = source._transactions
+      _schema = source._schema
+      _name = source._name
+      _heldLocks = source._heldLocks
+      _wantedLocks = source._wantedLocks
+      _waitStart = source._waitStart
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularInt32Field(value: &self.pid) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.user) }()
-      case 3: try { try decoder.decodeSingularStringField(value: &self.database) }()
-      case 4: try { try decoder.decodeSingularStringField(value: &self.application) }()
-      case 5: try { try decoder.decodeSingularStringField(value: &self.client) }()
-      case 6: try { try decoder.decodeSingularStringField(value: &self.state) }()
-      case 7: try { try decoder.decodeSingularStringField(value: &self.query) }()
-      case 8: try { try decoder.decodeSingularInt64Field(value: &self.sessionStart) }()
-      case 9: try { try decoder.decodeSingularInt64Field(value: &self.transactionStart) }()
-      case 10: try { try decoder.decodeSingularInt64Field(value: &self.queryStart) }()
-      case 11: try { try decoder.decodeSingularInt64Field(value: &self.stateChange) }()
-      case 12: try { try decoder.decodeRepeatedBytesField(value: &self.transactions) }()
-      case 13: try { try decoder.decodeSingularStringField(value: &self.schema) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularInt32Field(value: &_storage._pid) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._user) }()
+        case 3: try { try decoder.decodeSingularStringField(value: &_storage._database) }()
+        case 4: try { try decoder.decodeSingularStringField(value: &_storage._application) }()
+        case 5: try { try decoder.decodeSingularStringField(value: &_storage._client) }()
+        case 6: try { try decoder.decodeSingularStringField(value: &_storage._state) }()
+        case 7: try { try decoder.decodeSingularStringField(value: &_storage._query) }()
+        case 8: try { try decoder.decodeSingularInt64Field(value: &_storage._sessionStart) }()
+        case 9: try { try decoder.decodeSingularInt64Field(value: &_storage._transactionStart) }()
+        case 10: try { try decoder.decodeSingularInt64Field(value: &_storage._queryStart) }()
+        case 11: try { try decoder.decodeSingularInt64Field(value: &_storage._stateChange) }()
+        case 12: try { try decoder.decodeRepeatedBytesField(value: &_storage._transactions) }()
+        case 13: try { try decoder.decodeSingularStringField(value: &_storage._schema) }()
+        case 14: try { try decoder.decodeSingularMessageField(value: &_storage._name) }()
+        case 15: try { try decoder.decodeRepeatedMessageField(value: &_storage._heldLocks) }()
+        case 16: try { try decoder.decodeRepeatedMessageField(value: &_storage._wantedLocks) }()
+        case 17: try { try decoder.decodeSingularInt64Field(value: &_storage._waitStart) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if self.pid != 0 {
-      try visitor.visitSingularInt32Field(value: self.pid, fieldNumber: 1)
-    }
-    if !self.user.isEmpty {
-      try visitor.visitSingularStringField(value: self.user, fieldNumber: 2)
-    }
-    if !self.database.isEmpty {
-      try visitor.visitSingularStringField(value: self.database, fieldNumber: 3)
-    }
-    if !self.application.isEmpty {
-      try visitor.visitSingularStringField(value: self.application, fieldNumber: 4)
-    }
-    if !self.client.isEmpty {
-      try visitor.visitSingularStringField(value: self.client, fieldNumber: 5)
-    }
-    if !self.state.isEmpty {
-      try visitor.visitSingularStringField(value: self.state, fieldNumber: 6)
-    }
-    if !self.query.isEmpty {
-      try visitor.visitSingularStringField(value: self.query, fieldNumber: 7)
-    }
-    if self.sessionStart != 0 {
-      try visitor.visitSingularInt64Field(value: self.sessionStart, fieldNumber: 8)
-    }
-    if self.transactionStart != 0 {
-      try visitor.visitSingularInt64Field(value: self.transactionStart, fieldNumber: 9)
-    }
-    if self.queryStart != 0 {
-      try visitor.visitSingularInt64Field(value: self.queryStart, fieldNumber: 10)
-    }
-    if self.stateChange != 0 {
-      try visitor.visitSingularInt64Field(value: self.stateChange, fieldNumber: 11)
-    }
-    if !self.transactions.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.transactions, fieldNumber: 12)
-    }
-    if !self.schema.isEmpty {
-      try visitor.visitSingularStringField(value: self.schema, fieldNumber: 13)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._pid != 0 {
+        try visitor.visitSingularInt32Field(value: _storage._pid, fieldNumber: 1)
+      }
+      if !_storage._user.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._user, fieldNumber: 2)
+      }
+      if !_storage._database.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._database, fieldNumber: 3)
+      }
+      if !_storage._application.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._application, fieldNumber: 4)
+      }
+      if !_storage._client.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._client, fieldNumber: 5)
+      }
+      if !_storage._state.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._state, fieldNumber: 6)
+      }
+      if !_storage._query.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._query, fieldNumber: 7)
+      }
+      if _storage._sessionStart != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._sessionStart, fieldNumber: 8)
+      }
+      if _storage._transactionStart != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._transactionStart, fieldNumber: 9)
+      }
+      if _storage._queryStart != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._queryStart, fieldNumber: 10)
+      }
+      if _storage._stateChange != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._stateChange, fieldNumber: 11)
+      }
+      if !_storage._transactions.isEmpty {
+        try visitor.visitRepeatedBytesField(value: _storage._transactions, fieldNumber: 12)
+      }
+      if !_storage._schema.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._schema, fieldNumber: 13)
+      }
+      try { if let v = _storage._name {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 14)
+      } }()
+      if !_storage._heldLocks.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._heldLocks, fieldNumber: 15)
+      }
+      if !_storage._wantedLocks.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._wantedLocks, fieldNumber: 16)
+      }
+      if _storage._waitStart != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._waitStart, fieldNumber: 17)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Operations_V1_NodeActivity.Session, rhs: Kunlog_Operations_V1_NodeActivity.Session) -> Bool {
-    if lhs.pid != rhs.pid {return false}
-    if lhs.user != rhs.user {return false}
-    if lhs.database != rhs.database {return false}
-    if lhs.application != rhs.application {return false}
-    if lhs.client != rhs.client {return false}
-    if lhs.state != rhs.state {return false}
-    if lhs.query != rhs.query {return false}
-    if lhs.sessionStart != rhs.sessionStart {return false}
-    if lhs.transactionStart != rhs.transactionStart {return false}
-    if lhs.queryStart != rhs.queryStart {return false}
-    if lhs.stateChange != rhs.stateChange {return false}
-    if lhs.transactions != rhs.transactions {return false}
-    if lhs.schema != rhs.schema {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._pid != rhs_storage._pid {return false}
+        if _storage._user != rhs_storage._user {return false}
+        if _storage._database != rhs_storage._database {return false}
+        if _storage._application != rhs_storage._application {return false}
+        if _storage._client != rhs_storage._client {return false}
+        if _storage._state != rhs_storage._state {return false}
+        if _storage._query != rhs_storage._query {return false}
+        if _storage._sessionStart != rhs_storage._sessionStart {return false}
+        if _storage._transactionStart != rhs_storage._transactionStart {return false}
+        if _storage._queryStart != rhs_storage._queryStart {return false}
+        if _storage._stateChange != rhs_storage._stateChange {return false}
+        if _storage._transactions != rhs_storage._transactions {return false}
+        if _storage._schema != rhs_storage._schema {return false}
+        if _storage._name != rhs_storage._name {return false}
+        if _storage._heldLocks != rhs_storage._heldLocks {return false}
+        if _storage._wantedLocks != rhs_storage._wantedLocks {return false}
+        if _storage._waitStart != rhs_storage._waitStart {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -930,6 +1451,50 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.Database: SwiftProtobuf.
   package static func ==(lhs: Kunlog_Operations_V1_NodeActivity.Database, rhs: Kunlog_Operations_V1_NodeActivity.Database) -> Bool {
     if lhs.commits != rhs.commits {return false}
     if lhs.rollbacks != rhs.rollbacks {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeActivity.LockWait: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".LockWait"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}waiter\0\u{1}blocker\0\u{3}is_behind_request\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._waiter) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._blocker) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isBehindRequest) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._waiter {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._blocker {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    if self.isBehindRequest != false {
+      try visitor.visitSingularBoolField(value: self.isBehindRequest, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeActivity.LockWait, rhs: Kunlog_Operations_V1_NodeActivity.LockWait) -> Bool {
+    if lhs._waiter != rhs._waiter {return false}
+    if lhs._blocker != rhs._blocker {return false}
+    if lhs.isBehindRequest != rhs.isBehindRequest {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -28,12 +28,12 @@ struct ActivityTables {
   private func oid(_ id: ObjectID?) -> StoredValue { id.map { .integer(Int64($0.rawValue)) } ?? .null }
 
   private func sessions() async -> [Row] {
-    let all = await session.services.activity.allSessions()
-    let (waiting, image) = (await session.services.activity.blockers(all), session.image)
+    let nodes = await session.services.activity.all().map(\.activity)
+    let (waiting, image) = (await session.services.activity.blockers(nodes), session.image)
     func time(_ value: Int64) -> StoredValue {
       value == 0 ? .null : .integer(value - ExecutionServices.epochMicroseconds)
     }
-    return all.map { other in
+    return nodes.flatMap(\.sessions).map { other in
       var row: Row = [
         "datid": oid(image.database(named: other.database)?.id), "datname": .text(other.database),
         "pid": .integer(Int64(other.pid)),
@@ -50,7 +50,9 @@ struct ActivityTables {
       row["client_addr"] = NetworkAddress(other.client.hostOfAddress, isNetwork: false)?.stored
       row["client_port"] = other.client.split(separator: ":").last.flatMap { Int64($0) }.map { .integer($0) }
       if waiting[other.pid] != nil {
-        (row["wait_event_type"], row["wait_event"]) = (.text("Lock"), .text("transactionid"))
+        (row["wait_event_type"], row["wait_event"]) = (
+          .text("Lock"), .text(other.waitStart == 0 ? "transactionid" : "relation")
+        )
       }
       if other.state != "active" {
         (row["wait_event_type"], row["wait_event"]) = (.text("Client"), .text("ClientRead"))

@@ -6,6 +6,7 @@ import OperationsWire
 import ProtocolOperations
 import RPC
 import SQLTypes
+import TableLocking
 
 /// The sessions of all compute nodes: answers for those of this one, and asks the others.
 @LoopActor
@@ -41,6 +42,13 @@ package final class ClusterActivity {
     return .with {
       $0.views = views
       $0.sessions = sessions.values.map(\.report).sorted { $0.pid < $1.pid }
+      $0.lockWaits = services.tableLocks.queue.waits.map { wait in
+        .with {
+          ($0.waiter, $0.blocker, $0.isBehindRequest) = (
+            wait.waiter.message, wait.blocker.message, wait.isBehindRequest
+          )
+        }
+      }
       guard request.withStatements else { return }
       ($0.statements, $0.tables, $0.databases) = (
         services.tallies.all, services.tallies.tables, services.tallies.databases
@@ -80,14 +88,30 @@ package final class ClusterActivity {
 
   package func allSessions() async -> [NodeActivity.Session] { await all().flatMap(\.activity.sessions) }
 
-  /// For each of the sessions that waits for a lock, those that are in its way.
-  func blockers(_ sessions: [NodeActivity.Session]) async -> [Int32: [Int32]] {
-    var blockers: [Int32: [Int32]] = [:]
-    for transaction in await services.shards.transactions(onlyBlocking: true).values.flatMap(\.transactions) {
-      guard let wait = transaction.wait, let pid = sessions.owner(of: transaction.name) else { continue }
-      blockers[pid, default: []] += wait.blockers.compactMap(sessions.owner)
+  /// Which sessions wait for which: for table locks at these nodes, and for rows at the shards.
+  func waits(_ nodes: [NodeActivity]) async -> [TableLockWait<SessionReference>] {
+    let sessions = nodes.flatMap(\.sessions)
+    func session(_ name: TransactionName) -> SessionReference? {
+      sessions.session(of: name).map { SessionReference($0.name) }
     }
-    return blockers
+    var waits = nodes.flatMap(\.lockWaits).map {
+      TableLockWait(SessionReference($0.waiter), for: SessionReference($0.blocker), isBehindRequest: $0.isBehindRequest)
+    }
+    for transaction in await services.shards.transactions(onlyBlocking: true).values.flatMap(\.transactions) {
+      guard let wait = transaction.wait, let waiter = session(transaction.name) else { continue }
+      waits += wait.blockers.compactMap(session).filter { $0 != waiter }.map { TableLockWait(waiter, for: $0) }
+    }
+    return waits
+  }
+
+  /// For each session that waits for a lock, those that are in its way.
+  func blockers(_ nodes: [NodeActivity]) async -> [Int32: [Int32]] {
+    let pids = Dictionary(nodes.flatMap(\.sessions).map { (SessionReference($0.name), $0.pid) }) { first, _ in first }
+    var blockers: [Int32: Set<Int32>] = [:]
+    for wait in await waits(nodes) {
+      if let pid = pids[wait.waiter], let blocker = pids[wait.blocker] { blockers[pid, default: []].insert(blocker) }
+    }
+    return blockers.mapValues { $0.sorted() }
   }
 
   /// Cancels a session's statement, or ends the session; false if there is none. Throws 42501.
@@ -115,8 +139,8 @@ package final class ClusterActivity {
 }
 
 extension [NodeActivity.Session] {
-  func owner(of transaction: TransactionName) -> Int32? {
-    first { $0.transactions.contains { transaction.bytes.starts(with: $0) } }?.pid
+  func session(of transaction: TransactionName) -> NodeActivity.Session? {
+    first { $0.transactions.contains { transaction.bytes.starts(with: $0) } }
   }
 }
 

@@ -8,6 +8,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import TableLocking
 
 /// What a session does or did last. Times are microseconds since 1970.
 struct SessionActivity {
@@ -33,6 +34,12 @@ extension ComputeSession {
   func began(_ command: PreparedCommand, _ parameters: [StoredValue], _ scope: StatementScope) {
     (activity.command, activity.changed) = (command, statementMicroseconds + ExecutionServices.epochMicroseconds)
     scope.run = StatementRun(command: command, parameters: parameters, start: activity.changed)
+  }
+
+  /// Shows others a statement that waits for a table lock before it has a plan.
+  func waitsToPlan(_ command: PreparedCommand) {
+    statementMicroseconds = services.now
+    (activity.command, activity.changed) = (command, services.clock())
   }
 
   func ended(_ run: StatementRun) {
@@ -94,6 +101,10 @@ extension ComputeSession {
       ($0.sessionStart, $0.stateChange) = (activity.start, max(activity.start, activity.changed))
       if activity.command != nil { $0.queryStart = statementMicroseconds + ExecutionServices.epochMicroseconds }
       if let transaction { $0.transactionStart = transaction.startMicroseconds + ExecutionServices.epochMicroseconds }
+      ($0.name, $0.heldLocks) = (reference.message, tableLocks.held.messages)
+      if let wait = tableLocks.wait {
+        ($0.wantedLocks, $0.waitStart) = (wait.request.locks.messages, wait.startMicroseconds)
+      }
       $0.schema = dialect.chosenSchema ?? ""
       $0.transactions = [transaction?.id, activity.lastName, usedAdvisoryLocks?.prefix].compactMap {
         $0.map { Data($0) }

@@ -61,7 +61,7 @@ struct CursorCommands {
         let analyzed = try await failingAsync { () throws(SQLError) in
           let analyzed = try await session.plans.plan(
             .select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)
-          try session.catalog.checkAccess(analyzed.dependencies)
+          try session.admit(analyzed.dependencies)
           return analyzed
         }
         guard case .query(let plan) = analyzed.plan else {

@@ -78,7 +78,7 @@ final class SessionFunctions: LocalSessionFunctions {
         try session.notifications.notify(arguments[0].textValue ?? "", arguments[1].textValue ?? "")
         return .text("")
       case "pg_blocking_pids":
-        let blockers = await activity.blockers(activity.allSessions())[Int32(clamping: pid)] ?? []
+        let blockers = await activity.blockers(activity.all().map(\.activity))[Int32(clamping: pid)] ?? []
         return .text("{" + blockers.map(String.init).joined(separator: ",") + "}")
       case "pg_stat_statements_reset":
         guard session.isSuperuser else {

@@ -25,7 +25,9 @@ extension StatementPlans {
       entry = planned
       session.services.planCache.insert(key, planned)
     }
-    guard let values = values(of: literals, entry.analyzed.parameterTypes) else { return nil }
+    guard session.lockCommands.admits(entry.analyzed.dependencies),
+      let values = values(of: literals, entry.analyzed.parameterTypes)
+    else { return nil }
     let command = PreparedCommand(
       text: sql, tree: entry.tree, columns: entry.analyzed.resultColumns, analyzed: entry.analyzed,
       searchPath: session.info.searchPath, literals: values)

@@ -117,16 +117,22 @@ package struct StatementPlans {
 
   // MARK: Plans
 
-  /// Plans SELECT, INSERT, UPDATE or DELETE against the current image.
+  /// Plans SELECT, INSERT, UPDATE or DELETE against the current image, once nobody has locked its tables against it.
   package func plan(_ tree: Statement, text: String, declaredTypes: [UInt32], isOwn: Bool = false)
     async throws(SQLError)
     -> AnalyzedStatement
   {
-    let planner = session.planner(isOwn: isOwn)
-    let image = session.image
-    let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
-    return try await apart(bytes: text.utf8.count) { () throws(SQLError) in
-      try planner.analyze(tree, text: text, parameterTypes: types)
+    try await session.lockCommands.planning { () throws(SQLError) in
+      let planner = session.planner(isOwn: isOwn)
+      let image = session.image
+      let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
+      return try await apart(bytes: text.utf8.count) { () throws(SQLError) in
+        try planner.analyze(tree, text: text, parameterTypes: types)
+      }
+    } dependencies: {
+      $0.dependencies
+    } beforeWaiting: {
+      if session.scope == nil { session.waitsToPlan(PreparedCommand(text: text, tree: tree)) }
     }
   }
 
@@ -139,17 +145,22 @@ package struct StatementPlans {
     return analyzed
   }
 
-  /// The plan of a statement that the compute node itself has written, in PostgreSQL's SQL.
+  /// The plan of a statement that the compute node itself has written, in PostgreSQL's SQL. Takes its table locks.
   package func own(_ sql: String, declaredTypes: [UInt32] = []) async throws(SQLError) -> AnalyzedStatement {
     var key = key(sql, declaredTypes)
     (key.variables, key.ignoresPolicies) = (nil, true)
-    let isShared = !session.hasOwnCatalog
-    if isShared, let entry = session.services.planCache.plan(key, image: session.image) { return entry.analyzed }
+    if let entry = cached(key) {
+      session.lockCommands.hold(entry.analyzed.dependencies)
+      return entry.analyzed
+    }
     guard let tree = try SQLParser.parse(sql).first?.statement else {
       throw SQLError(.internalError, "the statement is empty")
     }
     let analyzed = try await plan(tree, text: sql, declaredTypes: declaredTypes, isOwn: true)
-    if isShared { session.services.planCache.insert(key, PlanCache.Entry(tree: tree, analyzed: analyzed)) }
+    if !session.hasOwnCatalog {
+      session.services.planCache.insert(key, PlanCache.Entry(tree: tree, analyzed: analyzed))
+    }
+    session.lockCommands.hold(analyzed.dependencies)
     return analyzed
   }
 
@@ -182,10 +193,10 @@ package struct StatementPlans {
     return analyzed
   }
 
-  /// The command's own plan if it is still valid.
+  /// The command's own plan if it is still valid, and its table locks are free.
   package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
     guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath,
-      analyzed.dependencies.user ?? session.user == session.user
+      analyzed.dependencies.user ?? session.user == session.user, session.lockCommands.admits(analyzed.dependencies)
     else { return nil }
     let index = session.hasOwnCatalog ? nil : session.services.metadata.imageIndex
     guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
@@ -194,8 +205,15 @@ package struct StatementPlans {
   }
 
   private func cached(_ text: String, _ declaredTypes: [UInt32]) -> PlanCache.Entry? {
-    guard !session.hasOwnCatalog else { return nil }
-    return session.services.planCache.plan(key(text, declaredTypes), image: session.image)
+    cached(key(text, declaredTypes))
+  }
+
+  /// nil also if the plan has to wait for table locks, after which it may be out of date.
+  private func cached(_ key: PlanCache.Key) -> PlanCache.Entry? {
+    guard !session.hasOwnCatalog, let entry = session.services.planCache.plan(key, image: session.image) else {
+      return nil
+    }
+    return session.lockCommands.admits(entry.analyzed.dependencies) ? entry : nil
   }
 
   func key(_ text: String, _ declaredTypes: [UInt32]) -> PlanCache.Key {

@@ -18,7 +18,7 @@ struct ClusterTables {
         ? session.routines.writtenRows : session.routines.statement?.tables[relation.name]
     }
     if relation.schema == "pg_catalog", relation.name == "pg_cursors" { return cursorRows() }
-    if relation.schema == "pg_catalog", relation.name == "pg_locks" { return await lockRows() }
+    if relation.schema == "pg_catalog", relation.name == "pg_locks" { return await LockRows(session: session).all() }
     if relation.schema == "pg_catalog" { return await ActivityTables(session: session).rows(of: relation) }
     guard relation.schema == "kunlog" else { return nil }
     switch relation.name {
@@ -63,67 +63,13 @@ struct ClusterTables {
     }
   }
 
-  /// Rows of `pg_locks`, values in the order of its columns. Row locks are shown as locks of their tables.
-  private func lockRows() async -> [[StoredValue]] {
-    let image = session.image
-    var rows: [[StoredValue]] = []
-    let sessions = await session.services.activity.allSessions()
-    for (_, shard) in await session.services.shards.transactions(onlyBlocking: false).sorted(by: { $0.key < $1.key }) {
-      for transaction in shard.transactions {
-        let owner = sessions.owner(of: transaction.name)
-        func add(_ type: String, _ object: [StoredValue], _ mode: String, isGranted: Bool) {
-          var row: [StoredValue] = [.text(type)]
-          row += object
-          row.append(.text("\(transaction.name)"))
-          row.append(owner.map { .integer(Int64($0)) } ?? .null)
-          row += [.text(mode), .integer(isGranted ? 1 : 0), .integer(0), .null]
-          if !rows.contains(row) { rows.append(row) }
-        }
-        func table(_ tablet: TabletID) -> [StoredValue]? {
-          guard let table = image.tablets[tablet].flatMap({ image.tables[$0.tableID] }) else { return nil }
-          let database = image.schemas[table.schemaID]?.databaseID ?? WellKnown.firstDatabase
-          return [.integer(Int64(database.rawValue)), .integer(Int64(table.id.rawValue))]
-            + [StoredValue](repeating: .null, count: 7)
-        }
-        for object in transaction.lockedTablets.compactMap({ table($0) }) {
-          add("relation", object, "RowExclusiveLock", isGranted: true)
-        }
-        for lock in transaction.advisoryLocks {
-          add("advisory", Self.advisory(lock.name), lock.isShared ? "ShareLock" : "ExclusiveLock", isGranted: true)
-        }
-        if let wait = transaction.wait {
-          let object = table(wait.tablet)
-          add(
-            object == nil ? "advisory" : "relation", object ?? [StoredValue](repeating: .null, count: 9),
-            object == nil ? "ExclusiveLock" : "RowExclusiveLock", isGranted: false)
-        }
-      }
-    }
-    return rows
-  }
-
-  /// Database, classid, objid and objsubid of an advisory lock, among the columns from `database` to `objsubid`. One key is
-  /// shown in two halves.
-  private static func advisory(_ name: [UInt8]) -> [StoredValue] {
-    let numbers = stride(from: 1, to: name.count, by: 8).map { start in
-      name[start..<min(start + 8, name.count)].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-    }
-    guard numbers.count >= 2 else { return [StoredValue](repeating: .null, count: 9) }
-    let isPair = numbers.count > 2
-    let (first, second) = isPair ? (numbers[1], numbers[2]) : (numbers[1] >> 32, numbers[1])
-    var values: [StoredValue] = [.integer(Int64(clamping: numbers[0]))]
-    values += [StoredValue](repeating: .null, count: 5)
-    values += [.integer(Int64(first & 0xFFFF_FFFF)), .integer(Int64(second & 0xFFFF_FFFF))]
-    return values + [.integer(isPair ? 2 : 1)]
-  }
-
   /// Rows of `kunlog.transactions`, values in the order of its columns.
   private func transactionRows() async -> [[StoredValue]] {
     var shards = await session.services.shards.transactions(onlyBlocking: false)
     var decided = session.image.transactions.open
     if !session.image.showsActivity(of: nil, to: session.roleID) {
       let seen = await session.services.activity.allSessions().filter { session.sees($0.user) }
-      for id in shards.keys { shards[id]?.transactions.removeAll { seen.owner(of: $0.name) == nil } }
+      for id in shards.keys { shards[id]?.transactions.removeAll { seen.session(of: $0.name) == nil } }
       decided = .init()
     }
     return TransactionReport.all(shards, decided).map { transaction in

@@ -45,7 +45,8 @@ struct RoutineRequests {
       transaction.canRestart = false
       transaction.setSavepoint(
         "\(Self.savepointPrefix)\(transaction.savepoints.count + 1)", settings: session.settings,
-        metadataIndex: session.services.metadata.imageIndex)
+        metadataIndex: session.services.metadata.imageIndex,
+        tableLocks: session.tableLocks.mark)
       return RoutineAnswer(count: transaction.savepoints.count)
     case .endSavepoint(let number, let keeps):
       if !keeps { _ = try await session.transactions.rollBack(toSavepoint: "\(Self.savepointPrefix)\(number)") }

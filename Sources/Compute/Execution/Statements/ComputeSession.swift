@@ -7,6 +7,7 @@ import SQLTypes
 import SessionModel
 import StorageModel
 import SystemCatalog
+import TableLocking
 
 /// A client's session, independent of its protocol. It holds the state between statements and takes each statement from
 /// its text to its result. The work is done by types with one job each: `plans`, `queries`, `writes`, `transactions`,
@@ -108,6 +109,7 @@ package final class ComputeSession: SessionBackend {
   var lastRead = LastRead()
   /// SQL functions of the local SQLite that call the session.
   private lazy var functions = SessionFunctions(self)
+  package let tableLocks: SessionTableLocks
   /// Made with the first lock.
   private var knownAdvisoryLocks: AdvisoryLocks?
   package var advisoryLocks: AdvisoryLocks {
@@ -133,6 +135,7 @@ package final class ComputeSession: SessionBackend {
     self.database = database.name
     databaseID = database.id
     reference = services.nextSession()
+    tableLocks = SessionTableLocks(reference, services)
     self.client = client
   }
 
@@ -153,7 +156,9 @@ package final class ComputeSession: SessionBackend {
   }
 
   package func parse(_ sql: String, parameterTypes: [UInt32]) async throws(SQLError) -> any ParsedStatement {
-    try await plans.command(sql, declaredTypes: parameterTypes) as PreparedCommand
+    // Locks that it has waited for end with a transaction, like all others.
+    defer { if tableLocks.mark > tableLocks.kept { transactions.beginImplicitly() } }
+    return try await plans.command(sql, declaredTypes: parameterTypes) as PreparedCommand
   }
 
   package func execute(
@@ -217,6 +222,7 @@ package final class ComputeSession: SessionBackend {
     transaction = nil
     cursorCommands.closeAll()
     knownAdvisoryLocks?.end()
+    tableLocks.end()
     temporaryObjects.end()
     prepared = [:]
   }
@@ -275,8 +281,9 @@ package final class ComputeSession: SessionBackend {
       return try await cursorCommands.run(statement, command, parameters, scope)
     case .set, .reset, .setTransaction, .resetAll, .show, .discard: return try await settingCommands.run(tree, scope)
     case .lockTables(let names, let mode, let isNoWait):
-      transactions.beginStatement(canRestart: false)
-      try await writes.lock(names, mode: mode, isNoWait: isNoWait, text: command.text, scope)
+      transactions.beginImplicitly()
+      let mode = TableLock.Mode(rawValue: mode) ?? .accessExclusive
+      try await lockCommands.lockTables(names, mode: mode, isNoWait: isNoWait, text: command.text)
       return .done(.command("LOCK TABLE"))
     case .maintenance(let name):
       if isInBlock, name == "VACUUM" {
@@ -288,6 +295,8 @@ package final class ComputeSession: SessionBackend {
         .featureNotSupported, "\(name) is not supported", position: command.text.characterPosition(of: location))
     default:
       transactions.beginImplicitly()
+      // A definition that has committed by itself still has its table locks.
+      defer { if !isClosed { transactions.beginImplicitly() } }
       return .done(.command(try await services.definitions.run(tree, command, scope, in: self)))
     }
   }
@@ -301,7 +310,7 @@ package final class ComputeSession: SessionBackend {
       try await transactions.takeClusterSnapshot(scope)
       let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in
         let current = try await plans.current(command, tree, parameters)
-        try catalog.checkAccess(current.analyzed.dependencies)
+        try admit(current.analyzed.dependencies)
         return current
       }
       let columns = analyzed.columns.map(\.resultColumn)

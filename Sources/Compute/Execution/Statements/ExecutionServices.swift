@@ -24,6 +24,7 @@ package final class ExecutionServices {
   package var viewKeepers: [ObjectID: ViewKeeper] = [:]
   let tallies = StatementTallies()
   package private(set) lazy var activity = ClusterActivity(self)
+  package private(set) lazy var tableLocks = NodeTableLocks(self)
   let nodeID: NodeID
   /// The start of this process, which tells its sessions from those of the node's earlier ones.
   let incarnation: UInt64

@@ -55,7 +55,7 @@ struct ExplainCommand {
     default:
       return .rows(explanation([format.utilityStatement], format, scope))
     }
-    try session.catalog.checkAccess(analyzed.dependencies)
+    try session.admit(analyzed.dependencies)
     var explanation = session.planner().explain(analyzed, parameters: parameters)
     let run = isAnalyze ? try await analyzeRun(analyzed, parameters, scope) : nil
     guard format != .text else {

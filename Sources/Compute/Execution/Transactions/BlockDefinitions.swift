@@ -3,6 +3,7 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import TableLocking
 
 /// What a transaction block has defined. The log keeps it (`TransactionDefinitions`), and only the block's own session
 /// sees it until the commit.
@@ -38,6 +39,7 @@ extension ComputeSession {
     if !isSuperuser { for command in commands { try catalog.checkTypes(in: command) } }
     let events: [Event]
     if definesInBlock, let transaction, commands.allSatisfy(\.isDefinition) {
+      try await lockTables(for: commands, .queued)
       let definitions = transaction.definitions ?? BlockDefinitions(id: services.coordinator.beginDefinitions())
       transaction.definitions = definitions
       let command = Command.transaction(.addDefinitions(definitions.id, commands))
@@ -48,10 +50,20 @@ extension ComputeSession {
       if let transaction, transaction.isBlock, !definesInBlock, !transaction.written.isEmpty { throw afterRows() }
       // A later BEGIN of the same query may make a block of it.
       transaction?.hasDefined = true
+      // They take effect at once, so others are kept out only for this moment.
+      let mark = tableLocks.mark
+      try await lockTables(for: commands, .polite)
       events = try await appendUnlessHeld(commands, preconditions: preconditions)
+      if !isInBlock { await tableLocks.release(to: mark) }
     }
     transaction?.definitionCount += 1
     return events
+  }
+
+  private func lockTables(for commands: [Command], _ manner: TableLockCommands.Manner) async throws(SQLError) {
+    try await lockCommands.take(manner) {
+      image.locks(for: commands, by: user).filter { services.metadata.image.isShared($0.relation) }
+    }
   }
 
   private func afterRows() -> SQLError {
@@ -77,10 +89,11 @@ extension ComputeSession {
 
   // MARK: Tables that others use
 
-  /// Keeps others from writing tables that the running block defines anew, until it ends. They can read them as they
-  /// were.
+  /// Keeps others from writing tables whose rows the running block is going to look at, until it ends. It locks the
+  /// tablets too, because shards alter them within the transaction.
   package func lockForDefinition(_ ids: [ObjectID]) async throws(SQLError) {
     guard definesInBlock, let transaction else { return }
+    try await lockCommands.take(ids.filter(services.metadata.image.isShared).map { TableLock($0, .share) })
     try await inScope { (scope) throws(SQLError) in
       try await withReplanning(scope) { () throws(AttemptFailure) in
         let (known, image) = (services.metadata.image, self.image)

@@ -110,13 +110,13 @@ package final class SessionTransaction {
   }
 
   /// Sets a savepoint. It hides an older one of the same name until it is released.
-  func setSavepoint(_ name: String, settings: SessionSettings, metadataIndex: UInt64) {
+  func setSavepoint(_ name: String, settings: SessionSettings, metadataIndex: UInt64, tableLocks: Int) {
     lastSavepoint += 1
     savepoints.append(
       Savepoint(
         name: name, number: lastSavepoint, settings: settings, isReadOnly: isReadOnly, joined: joined, written: written,
         onlyLocked: onlyLocked, references: references, pending: pending, hasDefined: hasDefined,
-        metadataIndex: metadataIndex))
+        metadataIndex: metadataIndex, tableLocks: tableLocks))
   }
 
   /// The writes on the shard are undone; the shard still knows the transaction.
@@ -207,6 +207,8 @@ struct Savepoint {
   var hasDefined: Bool
   /// The metadata at that time: later definitions are undone.
   var metadataIndex: UInt64
+  /// The mark of the session's table locks.
+  var tableLocks: Int
 }
 
 /// Generates transaction IDs (`TransactionName`) of 24 bytes: node, start of the process, counter.

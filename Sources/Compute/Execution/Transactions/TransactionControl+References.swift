@@ -9,9 +9,10 @@ extension TransactionControl {
   /// Carries out pending checks before a commit, and tells shards of altered tables. If that fails, the transaction is
   /// rolled back and has ended.
   func complete(_ transaction: SessionTransaction) async throws(SQLError) {
-    guard !transaction.references.isEmpty || transaction.definitions != nil || !transaction.pending.triggers.isEmpty
-    else { return }
     do {
+      try session.tableLocks.checkNotLost()
+      guard !transaction.references.isEmpty || transaction.definitions != nil || !transaction.pending.triggers.isEmpty
+      else { return }
       while !transaction.pending.triggers.isEmpty {
         try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
       }
@@ -21,6 +22,7 @@ extension TransactionControl {
       session.transaction = nil
       rollback(transaction)
       settingsAfterTransaction(isCommitted: false)
+      await releaseTableLocks(of: transaction)
       throw error
     }
   }

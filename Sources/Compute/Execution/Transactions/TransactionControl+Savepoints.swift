@@ -8,7 +8,8 @@ import SessionModel
 extension TransactionControl {
   package func setSavepoint(_ name: String) throws(SQLError) -> String {
     try block("SAVEPOINT").setSavepoint(
-      name, settings: session.settings, metadataIndex: session.services.metadata.imageIndex)
+      name, settings: session.settings, metadataIndex: session.services.metadata.imageIndex,
+      tableLocks: session.tableLocks.mark)
     return "SAVEPOINT"
   }
 
@@ -40,6 +41,7 @@ extension TransactionControl {
         .transaction(.undoDefinitions(definitions.id, after: savepoint.metadataIndex))
       ])
     }
+    await session.tableLocks.release(to: savepoint.tableLocks)
     session.cursorCommands.rolledBack(toSavepoint: savepoint.number)
     block.returned(to: savepoint)
     block.savepoints.removeSubrange((place + 1)...)

@@ -167,21 +167,14 @@ package struct TransactionControl {
       }
     }
     if commits {
-      do {
-        try await commit(block)
-      } catch {
-        settingsAfterTransaction(isCommitted: false)
-        throw error
-      }
-      settingsAfterTransaction(isCommitted: true)
-      if !block.pending.isSilent { await session.notifications.committed(block.pending) }
-      try await transactionEnded()
+      try await commitAndEnd(block)
       return "COMMIT"
     }
     let abandoning = rollback(block) ?? block.abandoning
     settingsAfterTransaction(isCommitted: false)
     // The names of what it has defined are free for the next statement.
     if let abandoning { try? await session.waiting { () throws(SQLError) in await abandoning.value } }
+    await releaseTableLocks(of: block)
     try await transactionEnded()
     if block.hasDefined {
       session.report(
@@ -196,15 +189,26 @@ package struct TransactionControl {
     guard let implicit = session.transaction, !implicit.isBlock else { return }
     try await complete(implicit)
     session.transaction = nil
+    try await commitAndEnd(implicit)
+  }
+
+  private func commitAndEnd(_ transaction: SessionTransaction) async throws(SQLError) {
     do {
-      try await commit(implicit)
+      try await commit(transaction)
     } catch {
       settingsAfterTransaction(isCommitted: false)
+      await releaseTableLocks(of: transaction)
       throw error
     }
     settingsAfterTransaction(isCommitted: true)
-    if !implicit.pending.isSilent { await session.notifications.committed(implicit.pending) }
+    await releaseTableLocks(of: transaction)
+    if !transaction.pending.isSilent { await session.notifications.committed(transaction.pending) }
     try await transactionEnded()
+  }
+
+  /// Before the client hears of the end, every compute node knows what the transaction has defined.
+  func releaseTableLocks(of transaction: SessionTransaction) async {
+    await session.tableLocks.release(hasDefined: transaction.definitionCount > 0)
   }
 
   private func transactionEnded() async throws(SQLError) {
@@ -217,7 +221,8 @@ package struct TransactionControl {
     guard let failed = session.transaction else { return }
     failed.savepoints.removeAll { $0.name.hasPrefix(RoutineRequests.savepointPrefix) }
     // The client may still roll back to a savepoint and keep what was written before it.
-    if failed.savepoints.isEmpty { rollback(failed) }
+    let hasEnded = failed.savepoints.isEmpty
+    if hasEnded { rollback(failed) }
     if failed.isBlock {
       failed.hasFailed = true
     } else {
@@ -228,6 +233,7 @@ package struct TransactionControl {
       }
       try? await session.usedAdvisoryLocks?.transactionEnded()
     }
+    if hasEnded || !failed.isBlock { await releaseTableLocks(of: failed) }
   }
 
   /// Commits on the written shards and tells the others that the transaction has ended.

@@ -22,7 +22,7 @@ struct CopyCommands {
     }
     let options = try CopyOptions(copyOptions(statement.options, text: command.text), isFrom: statement.isFrom)
     return statement.isFrom
-      ? try copyIn(statement, options, text: command.text, scope, endsTransaction: endsTransaction)
+      ? try await copyIn(statement, options, text: command.text, scope, endsTransaction: endsTransaction)
       : try await copyOut(statement, options, command, scope)
   }
 
@@ -74,7 +74,7 @@ struct CopyCommands {
       query = .select(SelectStatement(body: .select(core)))
     }
     let analyzed = try await session.plans.plan(query, text: command.text, declaredTypes: [])
-    try session.catalog.checkAccess(analyzed.dependencies)
+    try session.admit(analyzed.dependencies)
     let columns = analyzed.columns.map(\.resultColumn)
     let source: any BatchSource
     switch analyzed.plan {
@@ -98,7 +98,7 @@ struct CopyCommands {
 
   private func copyIn(
     _ statement: CopyStatement, _ options: CopyOptions, text: String, _ scope: StatementScope, endsTransaction: Bool
-  ) throws(SQLError) -> StatementResult {
+  ) async throws(SQLError) -> StatementResult {
     guard case .table(var name, let names) = statement.source else {
       throw SQLError(.syntaxError, "COPY FROM needs a table")
     }
@@ -113,8 +113,12 @@ struct CopyCommands {
     case .sequence(let sequence): throw SQLError(.wrongObjectType, "cannot copy to sequence \"\(sequence.name)\"")
     case .index(let index): throw SQLError(.wrongObjectType, "cannot copy to index \"\(index.name)\"")
     }
-    let (plan, columns, dependencies) = try session.planner().planCopyFrom(name, columns: names, text: text)
-    try session.catalog.checkAccess(dependencies)
+    let (plan, columns, dependencies) = try await session.lockCommands.planning { () throws(SQLError) in
+      try session.planner().planCopyFrom(name, columns: names, text: text)
+    } dependencies: {
+      $0.2
+    }
+    try session.admit(dependencies)
     if !session.temporary.onCommit.isEmpty { session.temporary.writes(dependencies.tables.keys) }
     let source: InsertPlan.Source? =
       if case .insert(let insert) = plan {

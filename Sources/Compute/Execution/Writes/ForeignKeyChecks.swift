@@ -3,6 +3,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 import SessionModel
+import TableLocking
 import TabletSQL
 
 /// Enforces foreign keys after a statement has changed rows, in its transaction.
@@ -103,6 +104,7 @@ struct ForeignKeyChecks {
     _ keys: [[StoredValue]], _ key: ForeignKeyDefinition, _ scope: StatementScope
   ) async throws(SQLError) -> [[StoredValue]] {
     guard !keys.isEmpty else { return [] }
+    try await session.lockCommands.take([TableLock(key.referencedTableID, .rowShare)])
     let found = try await session.withReplanning(scope) { () throws(AttemptFailure) in
       guard let lookup = KeyLookup(key, image: session.image) else { return Set<[StoredValue]>() }
       let fragments = lookup.fragments(keys, near: session.transaction?.joined ?? []).map { part in

@@ -136,6 +136,15 @@ package struct WriteExecution {
       fragments, &outcome, scope, mayCommit: false, lockTimeoutMilliseconds: isNoWait ? Self.noWaitMilliseconds : nil)
   }
 
+  /// The same for all tablets of a table.
+  package func lock(table: ObjectID, isNoWait: Bool = false) async throws(SQLError) {
+    try await session.inScope { (scope) throws(SQLError) in
+      try await session.withReplanning(scope) { () throws(AttemptFailure) in
+        try await lock(PartitionTree(table, image: session.image).leaves, scope, isNoWait: isNoWait)
+      }
+    }
+  }
+
   /// SELECT … FOR UPDATE. The query then reads the latest rows, and they cannot change until the end of the
   /// transaction.
   func lock(

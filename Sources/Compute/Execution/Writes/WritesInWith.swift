@@ -70,7 +70,7 @@ struct WritesInWith {
   }
 
   private func check(_ analyzed: AnalyzedStatement, _ changed: [AnalyzedStatement]) throws(SQLError) {
-    try session.catalog.checkAccess(analyzed.dependencies)
+    try session.admit(analyzed.dependencies)
     // UPDATE and DELETE skip rows that an earlier part has deleted, in PostgreSQL too.
     let target = [.update, .delete].contains(analyzed.command) ? analyzed.writtenTable : nil
     let clash = changed.first { earlier in

@@ -149,6 +149,8 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case sessionActivity = "kunlog.operations.v1.Sessions/Activity"
   case stopSession = "kunlog.operations.v1.Sessions/Stop"
   case notify = "kunlog.operations.v1.Sessions/Notify"
+  case lockTables = "kunlog.operations.v1.Sessions/LockTables"
+  case join = "kunlog.operations.v1.Sessions/Join"
   case healthCheck = "grpc.health.v1.Health/Check"
   case healthWatch = "grpc.health.v1.Health/Watch"
   case reflection = "grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
@@ -167,6 +169,7 @@ extension AccessPolicy {
     case .changeMembers, .transferLeadership: [.manager, .admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)
     case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify, .touched: .compute
+    case .lockTables, .join: .compute
     case .moveStep: [.manager, .admin]
     case .readMovedRows, .readMovedChanges, .readTablet: .storage
     case .tabletChecksums, .markShardLog, .rebuildTablet: [.manager, .admin, .operator]

@@ -11,6 +11,11 @@ package struct RequiredAccess: Sendable, Hashable {
   /// By attribute number. These are enough without the privileges on the whole relation.
   var columns: [Int: Privileges] = [:]
 
+  /// Whether rows change. FOR UPDATE needs the privilege to update too, but names no column.
+  package var isWrite: Bool {
+    !privileges.isDisjoint(with: [.insert, .delete]) || columns.values.contains { $0.contains(.update) }
+  }
+
   /// Whether privileges on columns allow it.
   package func isMetByColumns(for role: ObjectID, _ image: Image) -> Bool {
     image.privileges(of: role, onAnyColumnOf: relation).contains(privileges)

@@ -16,7 +16,6 @@ import mysql.connector
 import psycopg
 import pymysql
 import sqlalchemy
-from operating import wait_for_schema
 
 PORT = int(sys.argv[1])
 LOGIN: dict[str, Any] = {"host": "127.0.0.1", "port": PORT + 3, "user": "abc", "password": "abc", "database": "public"}
@@ -55,7 +54,6 @@ def both_protocols() -> None:
     ask(pg, "CREATE TABLE of_pg (id serial PRIMARY KEY, name text, price numeric(6, 2), seen timestamp, ok boolean, list int[])")
     ask(my, """CREATE TABLE of_my (id int AUTO_INCREMENT PRIMARY KEY, name varchar(9) UNIQUE, price decimal(6, 2) unsigned,
         seen datetime, took time DEFAULT '-100:00:01') SHARD = 2""")
-    wait_for_schema(PORT)
     row = ("Zoë 😀", decimal.Decimal("1.50"), datetime.datetime(2024, 2, 29, 10, 0))
     for table, maker, other, refusal in (("of_pg", pg, my, "55P03"), ("of_my", my, pg, 1205)):
         ask(maker, f"INSERT INTO {table} (name, price, seen) VALUES (%s, %s, %s)", *row)
@@ -83,7 +81,6 @@ class Sha2Connection(pymysql.connections.Connection):
 
 def logins() -> None:
     ask(connect(), "CREATE USER ann IDENTIFIED BY 'pässword'")
-    wait_for_schema(PORT)
     for options in ({"password": "wrong"}, {"password": ""}, {"user": "nobody"}):
         with fails(1045):
             connect(**options)
@@ -181,10 +178,8 @@ def taken_ids() -> None:
         print("new", file=file, flush=True)
         for table, layout in (("ticket", ""), ("spread", "PARTITION BY HASH (id) PARTITIONS 3"), ("watched", "")):
             ask(near, f"CREATE TABLE {table} (id int AUTO_INCREMENT PRIMARY KEY, v varchar(9)) {layout}")
-            wait_for_schema(PORT)
             if table == "watched":
                 ask(pg, "CREATE TRIGGER keep BEFORE INSERT ON watched FOR EACH ROW EXECUTE FUNCTION keep()")
-                wait_for_schema(PORT)
             writes = (
                 f"INSERT {table} (v) VALUES ('new')", f"REPLACE {table} (v) VALUES ('new')",
                 f"INSERT IGNORE {table} (v) SELECT 'new'", f"LOAD DATA LOCAL INFILE '{file.name}' INTO TABLE {table} (v)",

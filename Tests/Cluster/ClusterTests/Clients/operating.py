@@ -51,16 +51,6 @@ def is_transient(sqlstate: str | None) -> bool:
     return sqlstate is None or sqlstate[:2] in ("08", "40", "57")
 
 
-def wait_for_schema(port: int) -> None:
-    """Returns when all three compute nodes know what has been defined so far."""
-    marker = f"marker_{time.monotonic_ns()}"
-    with connect(port) as first, connect(port + 1) as second, connect(port + 2) as third:
-        first.execute(f"create view {marker} as select 1")
-        known = f"select to_regclass('{marker}')"
-        eventually("the schema is known", lambda: all(db.execute(known).fetchone()[0] for db in (second, third)))
-        first.execute(f"drop view {marker}")
-
-
 def processes(kunlog: str, data: str) -> list[dict[str, Any]]:
     return json.loads(run(kunlog, "quickstart", "status", "--data", data, "--json"))["processes"]
 

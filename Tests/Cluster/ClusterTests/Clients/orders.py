@@ -9,7 +9,7 @@ import sys
 import threading
 
 import psycopg
-from operating import connect, eventually, is_transient, kill, processes, run, wait_for_schema, wait_until_all_run
+from operating import connect, eventually, is_transient, kill, processes, run, wait_until_all_run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 tickets, is_over = itertools.count(), threading.Event()
@@ -64,7 +64,6 @@ def go_on():
 
 
 connect(port).execute(pathlib.Path(__file__).with_suffix(".sql").read_text())
-wait_for_schema(port)
 with concurrent.futures.ThreadPoolExecutor(6) as pool:
     clients = [pool.submit(client, number) for number in range(6)]
     try:

@@ -6,7 +6,7 @@ import sys
 import asyncpg  # type: ignore[import-untyped]
 import pgqueuer
 import procrastinate
-from operating import connect, wait_for_schema
+from operating import connect
 
 port, JOBS = int(sys.argv[3]), 20
 
@@ -34,7 +34,6 @@ async def with_procrastinate():
     for app in apps:
         await app.open_async()
     await apps[0].schema_manager.apply_schema_async()
-    wait_for_schema(port)
     workers = [asyncio.create_task(app.run_worker_async(install_signal_handlers=False, concurrency=2)) for app in apps[1:]]
     for number in range(JOBS):
         await tasks[0].configure(lock=f"lock {number % 7}").defer_async(number=number)
@@ -53,7 +52,6 @@ async def with_procrastinate():
 async def with_pgqueuer():
     queries, done = pgqueuer.Queries(pgqueuer.AsyncpgDriver(await asyncpg.connect(address(0)))), []
     await queries.install()
-    wait_for_schema(port)
     queue = pgqueuer.PgQueuer(pgqueuer.AsyncpgDriver(await asyncpg.connect(address(1))))
 
     @queue.entrypoint("work")

@@ -6,7 +6,7 @@ import pathlib
 import sys
 
 import psycopg
-from operating import connect, eventually, refused, run, wait_for_schema
+from operating import connect, eventually, refused, run
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 holder, waiter, watcher = (connect(port + node) for node in range(3))
@@ -18,7 +18,6 @@ def value(db, sql, *values):
 
 holder.execute("create table observed (id int primary key, n int); insert into observed values (1, 0)")
 holder.execute("create user guest password 'hidden'")
-wait_for_schema(port)
 pids = [db.info.backend_pid for db in (holder, waiter)]
 guest = connect(port, "guest", "hidden")
 waiter.execute("set lock_timeout = 20000")

@@ -1,0 +1,77 @@
+import Metadata
+import MetadataDecisions
+import TableLocking
+
+extension Image {
+  /// The table locks that commands need. They follow from the commands' events, so they include what CASCADE reaches.
+  func locks(for commands: [Command], by principal: String) -> [TableLock] {
+    // The log will say why it refuses them.
+    guard case .success(let events) = decide(AppendRequest(principal: principal, commands: commands), self) else {
+      return []
+    }
+    return events.flatMap(locks)
+  }
+
+  private func locks(for event: Event) -> [TableLock] {
+    func lock(_ id: ObjectID?, _ mode: TableLock.Mode) -> [TableLock] { id.map { [TableLock($0, mode)] } ?? [] }
+    switch event {
+    case .tableDropped(let id), .viewDropped(let id), .columnDefaultChanged(let id, _, _):
+      return lock(id, .accessExclusive)
+    case .viewReplaced(let view): return lock(view.id, .accessExclusive)
+    case .tabletCleared(let id, _), .tabletDropped(let id): return lock(tablets[id]?.tableID, .accessExclusive)
+    case .indexCreated(let index): return lock(index.tableID, .share)
+    case .indexDropped(let id): return lock(indexes[id]?.tableID, .accessExclusive)
+    case .tableOptionsChanged(let id, _): return lock(id, .shareUpdateExclusive)
+    case .attachment(.set(let attachment)) where attachment.trigger != nil:
+      return lock(attachment.parentID, .shareRowExclusive)
+    case .attachment(.drop(let id, let parent))
+    where attachments[parent]?.contains { $0.id == id && $0.isValidityMark } == true:
+      return lock(parent, .shareUpdateExclusive)
+    case .attachment(let change): return lock(change.parentID, .accessExclusive)
+    case .tableCreated(let table), .tableAltered(let table, _):
+      let old = tables[table.id]
+      var locks = old.map { [TableLock($0.id, table.lockMode(from: $0))] } ?? []
+      if old?.partition == nil, let parent = table.partition?.parentID {
+        locks += self.locks(forNewPartitionOf: parent)
+      }
+      for key in table.foreignKeys where old?.foreignKeys.contains(where: { $0.id == key.id }) != true {
+        locks += lock(key.referencedTableID, .shareRowExclusive)
+      }
+      return locks
+    default: return []
+    }
+  }
+
+  /// Who deletes a row to which the table refers must know all of its partitions.
+  package func locks(forNewPartitionOf parent: ObjectID) -> [TableLock] {
+    [TableLock(parent, .shareUpdateExclusive)]
+      + foreignKeys(of: parent).map { TableLock($0.key.referencedTableID, .shareRowExclusive) }
+  }
+
+  /// Whether other sessions can use the relation: it is committed, and not temporary.
+  package func isShared(_ relation: ObjectID) -> Bool {
+    asTable(relation).map { schemas[$0.schemaID]?.session == nil } ?? false
+  }
+}
+
+extension TableDefinition {
+  /// What the change from a former definition needs. Queries cannot tell if a foreign key is new, nor writes if one is
+  /// found valid.
+  fileprivate func lockMode(from old: TableDefinition) -> TableLock.Mode {
+    guard (schemaID, name, ownerID) == (old.schemaID, old.name, old.ownerID),
+      (columns, checks, partition) == (old.columns, old.checks, old.partition),
+      Set(foreignKeys.map(\.id)).isSuperset(of: old.foreignKeys.map(\.id))
+    else { return .accessExclusive }
+    var validated = old.foreignKeys
+    for place in validated.indices where foreignKeys[place].options.isValidated {
+      validated[place].options.isValidated = true
+    }
+    return validated == foreignKeys && definitionIndex == old.definitionIndex
+      ? .shareUpdateExclusive : .shareRowExclusive
+  }
+}
+
+extension Attachment {
+  /// Whether it says that a check is NOT VALID.
+  fileprivate var isValidityMark: Bool { kind == "option" && name.hasPrefix(OptionName.notValid) }
+}

@@ -1,0 +1,189 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+import TableLocking
+
+/// Takes the table locks of a session's statements.
+@LoopActor
+package struct TableLockCommands {
+  /// How a statement waits for locks.
+  package enum Manner {
+    /// In the queue, so that later statements wait behind it.
+    case queued
+    case noWait
+    /// Outside of the queue, until those have ended who are in the way now. It takes nothing.
+    case passive
+    /// It waits passively for transactions that are open, and joins the queue only for a moment.
+    case polite
+  }
+
+  /// A polite statement's first time in the queue. It doubles whenever it is too short.
+  private static let politeNanoseconds: UInt64 = 50_000_000
+
+  let session: ComputeSession
+  private var own: SessionTableLocks { session.tableLocks }
+
+  /// Takes locks, with their partitions. Returns whether the catalog has changed meanwhile: names must then be resolved
+  /// again.
+  ///
+  /// - Parameter timeoutMilliseconds: instead of `lock_timeout`.
+  @discardableResult
+  package func take(_ locks: [TableLock], _ manner: Manner = .queued, timeoutMilliseconds: Int? = nil)
+    async throws(SQLError) -> Bool
+  {
+    let image = session.image
+    var seen: Set<TableLock> = []
+    let missing = locks.flatMap { $0.withPartitions(in: image) }.filter { !own.holds($0) && seen.insert($0).inserted }
+    let isWeak = !missing.contains(where: \.mode.isStrong)
+    if isWeak, session.services.tableLocks.queue.admits(missing, own.owner) {
+      if manner != .passive { for lock in missing { own.hold(lock) } }
+      return false
+    }
+    let timeout = UInt64(timeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
+    let deadline = manner == .noWait ? 0 : timeout == 0 ? .max : Loop.now + timeout * 1_000_000
+    let isGranted = try await session.inScope { (scope) throws(SQLError) in
+      guard manner == .polite else {
+        return try await own.take(missing, isPassive: manner == .passive, until: deadline, scope)
+      }
+      var patience: UInt64 = 0
+      while try await !own.take(missing, until: min(deadline, Loop.now + patience), scope) {
+        guard try await own.take(missing, isPassive: true, until: deadline, scope), Loop.now < deadline else {
+          return false
+        }
+        patience = max(Self.politeNanoseconds, patience * 2)
+      }
+      return true
+    }
+    guard isGranted else {
+      let name = session.catalog.name(of: locks[0].relation)
+      throw SQLError(
+        .lockNotAvailable,
+        manner == .noWait ? "could not obtain lock on relation \"\(name)\"" : "canceling statement due to lock timeout")
+    }
+    if manner != .passive { warnOfUnconfirmedNodes() }
+    return session.services.metadata.imageIndex != image.index
+  }
+
+  /// Takes the locks that `resolve` finds, and those that it finds afterwards if names have changed their meaning.
+  package func take(
+    _ manner: Manner = .queued, timeoutMilliseconds: Int? = nil, resolving resolve: () throws(SQLError) -> [TableLock]
+  ) async throws(SQLError) {
+    var locks = try resolve()
+    while try await take(locks, manner, timeoutMilliseconds: timeoutMilliseconds) {
+      let former = exchange(&locks, with: try resolve())
+      if manner == .passive, locks == former { return }
+    }
+  }
+
+  private func warnOfUnconfirmedNodes() {
+    for (id, answer) in own.missed.sorted(by: { $0.key < $1.key }) where answer == .unconfirmed {
+      session.report(
+        .warning(
+          .warning, "compute node \(id) has not confirmed the table lock",
+          detail: "It does not answer, or runs an older version. Its sessions may not wait for this one."))
+    }
+  }
+
+  // MARK: Queries and writes
+
+  /// Whether a plan's locks are free.
+  func admits(_ dependencies: PlanDependencies) -> Bool {
+    session.services.tableLocks.queue.isQuiet
+      || session.services.tableLocks.queue.admits(dependencies.access.map(\.lock), own.owner)
+  }
+
+  /// Plans a statement whose locks are free. If it has to wait for them, it keeps them and plans again.
+  func planning<Plan>(
+    _ plan: () async throws(SQLError) -> Plan, dependencies: (Plan) -> PlanDependencies,
+    beforeWaiting: () -> Void = {}
+  ) async throws(SQLError) -> Plan {
+    while true {
+      let index = session.services.metadata.imageIndex
+      let planned = try await plan()
+      let needed = dependencies(planned)
+      guard admits(needed) else {
+        beforeWaiting()
+        try await take(needed.access.map(\.lock))
+        continue
+      }
+      // A large statement is planned on another thread, and a definition may have come and gone meanwhile.
+      if index == session.services.metadata.imageIndex || needed.hold(in: session.image) { return planned }
+    }
+  }
+
+  /// Takes the locks of a plan that has just been made or found valid.
+  func hold(_ dependencies: PlanDependencies) {
+    for access in dependencies.access { own.hold(access.lock) }
+  }
+
+  // MARK: LOCK TABLE
+
+  func lockTables(_ names: [RelationName], mode: TableLock.Mode, isNoWait: Bool, text: String) async throws(SQLError) {
+    guard session.isInBlock else {
+      throw SQLError(.noActiveSQLTransaction, "LOCK TABLE can only be used in transaction blocks")
+    }
+    for name in names {
+      var locks: [TableLock] = []
+      try await take(isNoWait ? .noWait : .queued) { () throws(SQLError) in
+        locks = try self.locks(on: name, mode, text: text)
+        return locks
+      }
+      let tables = locks.map(\.relation).filter { session.image.tables[$0] != nil }
+      guard session.transaction?.isReadOnly != true else {
+        session.transaction?.announcedTables.formUnion(tables)
+        continue
+      }
+      // The shards keep out the writers of nodes that may not know of the lock.
+      for table in tables where mode >= .share && !own.missed.isEmpty {
+        try await session.writes.lock(table: table, isNoWait: isNoWait)
+      }
+    }
+  }
+
+  /// The locks for a table that a client names, or for a view and all that it reads. Throws if the role may not take them.
+  package func locks(on name: RelationName, _ mode: TableLock.Mode, text: String = "") throws(SQLError) -> [TableLock] {
+    let (relation, image) = (try session.catalog.relation(name, text: text), session.image)
+    guard image.asTable(relation.id) != nil else {
+      throw SQLError(.wrongObjectType, "\"\(name.name)\" is not a table or view")
+    }
+    var enough: Privileges = [.update, .delete, .truncate]
+    if mode == .accessShare { enough.insert(.select) }
+    if mode == .rowExclusive { enough.insert(.insert) }
+    try session.catalog.check(enough, on: relation.id)
+    var (found, place) = ([relation.id], 0)
+    while place < found.count {
+      if let view = image.views[found[place]] {
+        for id in view.dependencies where image.asTable(id) != nil && !found.contains(id) {
+          guard !image.privileges(of: view.ownerID, on: id).isDisjoint(with: enough) else {
+            throw session.catalog.denial(id)
+          }
+          found.append(id)
+        }
+      }
+      place += 1
+    }
+    return found.map { TableLock($0, mode) }
+  }
+}
+
+extension RequiredAccess {
+  fileprivate var lock: TableLock {
+    TableLock(relation, isWrite ? .rowExclusive : privileges.contains(.update) ? .rowShare : .accessShare)
+  }
+}
+
+extension ComputeSession {
+  package var lockCommands: TableLockCommands { TableLockCommands(session: self) }
+
+  /// Releases locks that a statement has waited for if it has begun no transaction, whose end would.
+  package func releaseUnusedLocks() { if transaction == nil { tableLocks.releaseSoon() } }
+
+  /// Checks the role's privileges for a plan that is about to run, and takes its table locks.
+  func admit(_ dependencies: PlanDependencies) throws(SQLError) {
+    try catalog.checkAccess(dependencies)
+    lockCommands.hold(dependencies)
+  }
+}
