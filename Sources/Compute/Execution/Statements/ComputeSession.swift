@@ -156,8 +156,7 @@ package final class ComputeSession: SessionBackend {
   }
 
   package func parse(_ sql: String, parameterTypes: [UInt32]) async throws(SQLError) -> any ParsedStatement {
-    // Locks that it has waited for end with a transaction, like all others.
-    defer { if tableLocks.mark > tableLocks.kept { transactions.beginImplicitly() } }
+    defer { tieLocksToTransaction() }
     return try await plans.command(sql, declaredTypes: parameterTypes) as PreparedCommand
   }
 
@@ -170,6 +169,7 @@ package final class ComputeSession: SessionBackend {
     guard let tree = command.tree else { return .empty }
     try transactions.refuseWhereFailed(tree)
     try admitStatement()
+    defer { tieLocksToTransaction() }
     (routines.mayCommit, routines.hasCommitted) = (tree.runsProcedure && !isInBlock, false)
     let scope = newScope()
     self.scope = scope
@@ -196,6 +196,10 @@ package final class ComputeSession: SessionBackend {
       }
     }
   }
+
+  /// Table locks end with a transaction. Parsing and EXPLAIN take some without one, and a definition keeps some after it has
+  /// committed by itself.
+  private func tieLocksToTransaction() { if tableLocks.mark > tableLocks.kept { transactions.beginImplicitly() } }
 
   /// The checks and the fresh state with which each statement begins, also a `LookUp`.
   func admitStatement() throws(SQLError) {
@@ -295,8 +299,6 @@ package final class ComputeSession: SessionBackend {
         .featureNotSupported, "\(name) is not supported", position: command.text.characterPosition(of: location))
     default:
       transactions.beginImplicitly()
-      // A definition that has committed by itself still has its table locks.
-      defer { if !isClosed { transactions.beginImplicitly() } }
       return .done(.command(try await services.definitions.run(tree, command, scope, in: self)))
     }
   }

@@ -17,6 +17,8 @@ final class ComputePeers {
 
   /// A node that does not answer in this time is not waited for until it has answered again.
   private static let patienceMilliseconds = 5000
+  /// Nor is one whose call has failed after this long.
+  private static let slowNanoseconds: UInt64 = 1_000_000_000
 
   private unowned let services: ExecutionServices
   /// nil if there is no network, in tests.
@@ -63,21 +65,19 @@ final class ComputePeers {
   /// Sends the message now, so that messages leave in the order of their calls.
   func send(_ message: SessionLocks, to id: NodeID, then: @escaping @LoopActor (Answer) -> Void = { _ in }) {
     guard let channels, let node = node(id) else { return then(.down) }
-    let (isAwaited, channel) = (!silent.contains(id), channels[node])
+    let (isAwaited, start) = (!silent.contains(id), Loop.now)
     if !isAwaited { then(.unconfirmed) }
-    channel.unary(OperationMethods.lockTables, message, timeoutMilliseconds: Self.patienceMilliseconds) {
+    channels[node].unary(OperationMethods.lockTables, message, timeoutMilliseconds: Self.patienceMilliseconds) {
       [self] result in
-      let answer: Answer =
-        switch result {
-        case .success(let answer): answer.isGranted ? .granted : .waiting
-        case .failure(let error): error.code == .unavailable ? .down : .unconfirmed
-        }
-      if case .failure(let error) = result, error.code == .deadlineExceeded {
-        silent.insert(id)
-      } else {
+      switch result {
+      case .success(let answer):
         silent.remove(id)
+        if isAwaited { then(answer.isGranted ? .granted : .waiting) }
+      case .failure(let error):
+        // A machine that is gone lets a connection time out.
+        if Loop.now - start > Self.slowNanoseconds { silent.insert(id) }
+        if isAwaited { then(error.code == .unavailable && !silent.contains(id) ? .down : .unconfirmed) }
       }
-      if isAwaited { then(answer) }
     }
   }
 }

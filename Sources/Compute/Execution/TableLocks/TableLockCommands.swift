@@ -178,7 +178,7 @@ extension RequiredAccess {
 extension ComputeSession {
   package var lockCommands: TableLockCommands { TableLockCommands(session: self) }
 
-  /// Releases locks that a statement has waited for if it has begun no transaction, whose end would.
+  /// Releases the locks of a statement that was only planned, and has no transaction whose end would release them.
   package func releaseUnusedLocks() { if transaction == nil { tableLocks.releaseSoon() } }
 
   /// Checks the role's privileges for a plan that is about to run, and takes its table locks.

@@ -6,6 +6,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import TableLocking
 
 /// Follows the shards' logs for one continuous view, and replaces the rows that their changes concern.
 ///
@@ -62,6 +63,9 @@ final class ViewFollower {
     let work: Work = changes.touched?.isEmpty == true ? .none : isBounded ? .parts : .whole
     if work != .none {
       session.transactions.beginImplicitly()
+      // All at once, so that it holds nothing while it waits: no client must lose a deadlock to it.
+      try await session.lockCommands.take(
+        [TableLock(view.id, .rowExclusive)] + plan.dependencies.access.map { TableLock($0.relation, .accessShare) })
       try await session.writes.lock(table: view.id)
       if work == .whole { try await replace() }
       for (place, touched) in changes.touched ?? [:] where work == .parts {

@@ -79,6 +79,13 @@ stopped = waiting(second, "truncate t")
 second.cancel()
 assert stopped.result() == "57014"
 assert tried(first, "exclusive") is None
+first.execute("begin; lock u")
+stopped = waiting(second, "select * from u")
+second.cancel()
+assert stopped.result() == "57014"
+first.execute("commit")
+second.execute("explain select * from u")
+assert tried(first, "access exclusive", "u") is None
 
 # A reader that goes on to alter its table passes a definition that waits for it, though that has the first node already.
 altered = waiting(first, "begin; alter table t add a int; commit")
@@ -115,6 +122,12 @@ indexed = waiting(first, "create index concurrently on t (n)")
 second.execute("insert into t values (4, 0)")
 third.execute("select pg_sleep(2.5); commit")
 assert (indexed.result(), value(second, "select count(*) from t where n = 0")) == (None, 4)
+
+# The keeper of a continuous view waits without holding anything.
+first.execute("create materialized view kept with (refresh = 'continuous') as select id, n from u")
+for n in range(10, 20):
+    second.execute(f"update u set n = {n}; commit; begin; lock u; select pg_sleep(0.05); refresh materialized view kept; commit")
+first.execute("drop materialized view kept")
 
 # MySQL's LOCK TABLES holds for PostgreSQL's clients too, and outlasts transactions.
 with pymysql.connect(host="127.0.0.1", port=port + 4, user="abc", password="abc", database="public") as mysql:

@@ -73,6 +73,7 @@ final class SQLCluster {
       result = .failure(error)
     }
     await expectNothingHeld(services.counter, isInBlock: isInBlock, hasCursors: session.hasCursors)
+    #expect(isInBlock || (session as? ComputeSession)?.tableLocks.mark == 0, "table locks are left after \(sql)")
     return try result.get()
   }
 
