@@ -135,7 +135,8 @@ with pymysql.connect(host="127.0.0.1", port=port + 4, user="abc", password="abc"
     cursor.execute("lock tables t write, u read")
     cursor.execute("update t set n = 5")
     mysql.commit()
-    assert [tried(third, "access share"), tried(third, "share", "u"), tried(third, "row exclusive", "u")] == ["55P03", None, "55P03"]
+    assert tried(third, "access share") == "55P03"
+    assert (tried(third, "share", "u"), tried(third, "row exclusive", "u")) == (None, "55P03")
     cursor.execute("unlock tables")
     third.execute("begin; alter table t add c int default 7")
     selected = pool.submit(lambda: cursor.execute("select * from t where id = 1") and cursor.fetchall())
