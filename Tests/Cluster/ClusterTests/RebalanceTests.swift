@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension FirstLane {
   /// A cluster that grows from one shard to three and shrinks to two, under load.
   @Suite
   struct RebalanceTests {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-extension SecondLane {
+extension FirstLane {
   /// Partitions that expire and move to a cold shard, on real processes.
   @Suite
   struct ShardClassTests {
