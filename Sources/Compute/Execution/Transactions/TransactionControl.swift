@@ -225,6 +225,8 @@ package struct TransactionControl {
     if hasEnded { rollback(failed) }
     if failed.isBlock {
       failed.hasFailed = true
+      // As in PostgreSQL, what was set since the savepoint ends now: its timeout must not stop ROLLBACK TO.
+      if let savepoint = failed.savepoints.last { session.settings = savepoint.settings }
     } else {
       session.transaction = nil
       settingsAfterTransaction(isCommitted: false)

@@ -281,7 +281,7 @@ select count(*) from c join p on p.id = c.p;
 --> 1
 savepoint s;
 --> SAVEPOINT
-set local statement_timeout = 50;
+set local statement_timeout = 1;
 --> SET
 select count(*) from generate_series(1, 100000) a, generate_series(1, 100000) b;
 --> ERROR 57014: canceling statement due to statement timeout
