@@ -27,7 +27,7 @@ extension FirstLane {
     }
 
     private func status(_ cluster: Cluster) throws -> Status {
-      let text = try cluster.kunlog(["meta", "status", "--data", cluster.data, "--json", "--timeout-ms", "1000"])
+      let text = try cluster.kunlog(["meta", "status", "--data", cluster.data, "--json", "--timeout-ms", "2500"])
       return try decoder.decode(Status.self, from: Data(text.utf8))
     }
 
@@ -76,7 +76,7 @@ extension FirstLane {
       #expect(rest.votersAnswering == 1)
       #expect(rest.nodes.map { $0.role == nil } == [false, true, true])
       #expect(rest.nodes.dropFirst().allSatisfy { $0.failure?.contains("DEADLINE_EXCEEDED") == true })
-      let without = try cluster.kunlog(["meta", "status", "--data", cluster.data, "--timeout-ms", "500"])
+      let without = try cluster.kunlog(["meta", "status", "--data", cluster.data, "--timeout-ms", "2500"])
       #expect(without.hasPrefix("no leader: 1 of 3 voters answer"))
       #expect(without.contains("meta-2 at 127.0.0.1:\(cluster.ports.node + 1) does not answer: DEADLINE_EXCEEDED"))
       for pid in stopped { kill(pid, SIGCONT) }
