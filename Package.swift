@@ -246,7 +246,7 @@ let package = Package(
           "StorageWire",
           ["Coordination", "EventLoop", "Metadata", "ProtocolStorage", "RPC", "SQLTypes", "StorageModel", protobuf]),
         target("ProtocolStorage", [protobuf]),
-        tests("SQLiteEngineTests", ["SQLiteEngine", "SQLite", "CSQLite"]),
+        tests("SQLiteEngineTests", ["Coordination", "SQLiteEngine", "SQLite", "CSQLite"]),
         tests("StorageNodeTests", ["StorageNode", "SQLiteEngine", "SQLite", "Execution", "ReplicationGroup", "RPC"]),
       ]),
     area(

@@ -26,4 +26,12 @@ package struct CoordinationMutants: OptionSet, Sendable {
   package static let holdsNothing = CoordinationMutants(rawValue: 1 << 9)
   /// A shard takes its part of a snapshot without applying what the other shards have applied.
   package static let reachesNothing = CoordinationMutants(rawValue: 1 << 10)
+  /// A shard that has served a snapshot gives later commits timestamps within it.
+  package static let stampsWithinSnapshot = CoordinationMutants(rawValue: 1 << 11)
+  /// A snapshot does not wait for commits that it covers and that are still being logged.
+  package static let readsPastStamped = CoordinationMutants(rawValue: 1 << 12)
+  /// A new leader serves snapshots from before its time.
+  package static let servesOlderSnapshots = CoordinationMutants(rawValue: 1 << 13)
+  /// Timestamps follow the wall clock when it goes back.
+  package static let followsClockBack = CoordinationMutants(rawValue: 1 << 14)
 }

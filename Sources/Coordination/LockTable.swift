@@ -31,10 +31,13 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
   package typealias RowKey = [UInt8]
   /// A row to lock.
   package struct Row: Hashable, Sendable {
-    package var key: RowKey
+    package let key: RowKey
+    /// The key's hash value, which stands for it among many rows. Two keys that share one only wait for each other.
+    package let name: Int
     package var strength: RowLockStrength
     package init(_ key: RowKey, _ strength: RowLockStrength) {
       self.key = key
+      name = key.hashValue
       self.strength = strength
     }
   }
@@ -89,6 +92,9 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     var shared: Set<Owner> = []
     var queue: [Ticket] = []
     var rows: [RowKey: RowLock] = [:]
+    /// The rows of owners that have many, by `Row.name`. They take a tenth of the memory and are released at once. A row
+    /// moves to `rows` when somebody waits for it.
+    var many: [Owner: [Int: RowLockStrength]] = [:]
 
     var isFree: Bool { exclusive == nil && shared.isEmpty && queue.isEmpty }
 
@@ -117,6 +123,9 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
       }
     }
   }
+
+  /// An owner's rows beyond this number go to `Lock.many`.
+  private static var fewRows: Int { 64 }
 
   private var locks: [TabletID: Lock] = [:]
   /// The rows locked by each owner, in locking order.
@@ -176,6 +185,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     // Removed during the change, because copying the locks of many rows would cost more than all else.
     var lock = locks.removeValue(forKey: tablet)!
     if lock.exclusive == owner { lock.exclusive = nil } else { lock.shared.remove(owner) }
+    lock.many[owner] = nil
     var next: [Ticket] = []
     for key in heldRows[owner]?.removeValue(forKey: tablet) ?? [] {
       lock.rows[key]?.holders.removeAll { $0.owner == owner }
@@ -205,7 +215,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
   package enum StatementEnd: Equatable, Sendable {
     /// Its rows are locked and unchanged since it read them.
     case stands
-    /// Repeat it: a row may have changed after it was read.
+    /// Its rows are locked. Repeat it if one has changed after it was read.
     case repeats
     /// Other owners hold the row: repeat the statement once they have ended.
     case waits(for: Row)
@@ -236,27 +246,54 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     guard locks[tablet] != nil else { return .success(false) }
     for row in rows where isHeld(tablet, row, againstOwner: owner) { return .failure(HeldRow(row: row)) }
     var areNew = false
-    var added: [RowKey] = []
+    let areMany = rows.count + (heldRows[owner]?[tablet]?.count ?? 0) > Self.fewRows
+    var many = locks[tablet]!.many.removeValue(forKey: owner) ?? [:]
+    defer { if !many.isEmpty { locks[tablet]!.many[owner] = many } }
     for row in rows {
-      let former = locks[tablet]!.rows[row.key, default: RowLock()].hold(row.strength, owner)
-      if former == nil { added.append(row.key) }
+      let former: RowLockStrength?
+      if areMany || !many.isEmpty, locks[tablet]!.rows[row.key] == nil {
+        former = many[row.name]
+        many[row.name] = max(row.strength, former ?? row.strength)
+      } else {
+        former = hold(row, of: tablet, owner)
+      }
       // Beside a key share lock, others may have changed all but the key.
       let isProtected = former.map { $0 >= min(row.strength, .share) } ?? false
       if !isProtected { areNew = true }
     }
-    if !added.isEmpty { heldRows[owner, default: [:]][tablet, default: []] += added }
     return .success(areNew)
+  }
+
+  /// Locks a free row under its key. Returns the strength of the owner's former lock.
+  private mutating func hold(_ row: Row, of tablet: TabletID, _ owner: Owner) -> RowLockStrength? {
+    singleOut(row, of: tablet)
+    let former = locks[tablet]!.rows[row.key, default: RowLock()].hold(row.strength, owner)
+    if former == nil { heldRows[owner, default: [:]][tablet, default: []].append(row.key) }
+    return former
+  }
+
+  /// Moves the locks on a row from `Lock.many` to `Lock.rows`.
+  private mutating func singleOut(_ row: Row, of tablet: TabletID) {
+    guard locks[tablet]?.many.isEmpty == false else { return }
+    for id in locks[tablet]!.many.keys.compactMap(\.transaction).sorted() {
+      let holder = Owner.transaction(id)
+      guard let strength = locks[tablet]!.many[holder]!.removeValue(forKey: row.name) else { continue }
+      _ = locks[tablet]!.rows[row.key, default: RowLock()].hold(strength, holder)
+      heldRows[holder, default: [:]][tablet, default: []].append(row.key)
+    }
   }
 
   /// Whether the owner would have to wait for the row. One that has no lock on it yet lets earlier waits go first, so
   /// that nobody waits forever.
   package func isHeld(_ tablet: TabletID, _ row: Row, againstOwner owner: Owner) -> Bool {
-    guard let lock = locks[tablet]?.rows[row.key] else { return false }
+    guard let lock = locks[tablet]?.rows[row.key] else {
+      return locks[tablet]?.many.contains { $1[row.name]?.conflicts(with: row.strength) == true && $0 != owner } == true
+    }
     if !lock.admits(row.strength, owner) { return true }
     return !lock.queue.isEmpty && lock.strength(of: owner) == nil && conflicts(row.strength, with: lock.queue)
   }
 
-  /// The locked rows of a tablet, by owner.
+  /// The rows of a tablet that `acquireRow` has locked, and possibly others, by owner.
   package func lockedRows(of tablet: TabletID) -> [Owner: [Row]] {
     var all: [Owner: [Row]] = [:]
     for (key, lock) in locks[tablet]?.rows ?? [:] {
@@ -266,22 +303,26 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
   }
 
   /// Whether the owner has locked the row.
-  package func hasLocked(_ tablet: TabletID, _ key: RowKey, _ owner: Owner) -> Bool {
-    locks[tablet]?.rows[key]?.strength(of: owner) != nil
+  package func hasLocked(_ tablet: TabletID, _ row: Row, _ owner: Owner) -> Bool {
+    locks[tablet]?.rows[row.key]?.strength(of: owner) != nil || locks[tablet]?.many[owner]?[row.name] != nil
   }
 
-  /// The rows of a tablet that the owner cannot lock at once.
-  package func heldRows(of tablet: TabletID, _ strength: RowLockStrength, againstOwner owner: Owner) -> Set<RowKey> {
-    guard let rows = locks[tablet]?.rows else { return [] }
-    return rows.keys.reduce(into: []) { held, key in
-      if isHeld(tablet, Row(key, strength), againstOwner: owner) { held.insert(key) }
+  /// The rows of a tablet that the owner cannot lock at once, by `Row.name`.
+  package func heldRows(of tablet: TabletID, _ strength: RowLockStrength, againstOwner owner: Owner) -> Set<Int> {
+    guard let lock = locks[tablet] else { return [] }
+    var held = Set(
+      lock.rows.keys.map { Row($0, strength) }.filter { isHeld(tablet, $0, againstOwner: owner) }.map(\.name))
+    for (holder, rows) in lock.many where holder != owner {
+      for (name, other) in rows where other.conflicts(with: strength) { held.insert(name) }
     }
+    return held
   }
 
   /// Locks a row, at once or later. Owners with a weaker lock go first.
   package mutating func acquireRow(_ tablet: TabletID, _ row: Row, for owner: Owner, now: UInt64) -> Answer {
+    singleOut(row, of: tablet)
     guard isHeld(tablet, row, againstOwner: owner), let lock = locks[tablet]?.rows[row.key] else {
-      _ = takeRows(tablet, [row], for: owner)
+      if locks[tablet] != nil { _ = hold(row, of: tablet, owner) }
       return .granted
     }
     let isHolder = lock.strength(of: owner) != nil
@@ -300,6 +341,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     heldRows[owner]?[tablet]?.removeAll(where: keys.contains)
     var next: [Ticket] = []
     for key in keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+      lock.many[owner]?[key.hashValue] = nil
       lock.rows[key]?.holders.removeAll { $0.owner == owner }
       next += admit(&lock, key, tablet)
     }

@@ -91,7 +91,7 @@ struct LockTableTests {
     #expect(ask(1, .update) == .waits(4))
     #expect(ask(2, .update) == .deadlock)
     #expect(table.heldRows(of: tablet, .keyShare, againstOwner: .transaction(2)) == [])
-    #expect(table.heldRows(of: tablet, .share, againstOwner: .transaction(6)) == [[7]])
+    #expect(table.heldRows(of: tablet, .share, againstOwner: .transaction(6)) == [Row([7], .share).name])
     #expect(table.release(tablet, by: .transaction(2)) == [4])
     #expect(table.release(tablet, by: .transaction(1)) == [1])
     #expect(table.releaseRows(tablet, [[7]], by: .transaction(3)) == [2, 3])
@@ -137,7 +137,9 @@ struct LockTableTests {
       case .fenced: Issue.record("nothing is fenced")
       case .granted:
         let row = Row([UInt8(below(4))], RowLockStrength(rawValue: below(4))!)
-        if case .stands = table.settle(tablet, [row], for: .transaction(id), seen: 0, applied: 0) {
+        // Many rows at once are stored in another way.
+        let rows = [Row](repeating: row, count: below(4) == 0 ? 100 : 1)
+        if case .stands = table.settle(tablet, rows, for: .transaction(id), seen: 0, applied: 0) {
           let others = holders[[number, Int(row.key[0])], default: [:]].filter { $0.key != id }
           #expect(!others.values.contains { conflicts.contains([$0, row.strength]) })
           let held = holders[[number, Int(row.key[0])]]?[id] ?? .keyShare

@@ -142,7 +142,6 @@ extension MySQLBackend {
           + statement.options)
       guard takesSnapshot else { return }
       // The first query takes it.
-      try session.settingCommands.change("kunlog.snapshot", to: "cluster", isLocal: true)
       try await execute(plan(.select(SelectStatement([.null], mode: []))))
     case .commit, .rollback:
       try await end(statement.kind)

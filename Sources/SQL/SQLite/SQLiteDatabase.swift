@@ -52,6 +52,9 @@ package final class SQLiteDatabase {
     package var isExclusive = false
     /// How many prepared statements are kept.
     package var statementCacheSize = 64
+    /// The name of SQLite's VFS. With unix-excl the process locks a file once, instead of with several system calls for
+    /// each statement.
+    package var fileSystem = "unix-excl"
 
     /// The defaults.
     package init() {}
@@ -62,8 +65,8 @@ package final class SQLiteDatabase {
   private var cache: StatementCache
   private var progressHandler: ProgressHandler?
 
-  /// Settings of the library, made before its first use.
-  private static let isConfigured = [kunlog_sqlite3_disable_memory_statistics(), MemoryBudget.installAllocator()]
+  /// Settings of the library. Read it before any other use of SQLite.
+  package static let isConfigured = [kunlog_sqlite3_disable_memory_statistics(), MemoryBudget.installAllocator()]
     .allSatisfy { $0 == SQLITE_OK }
 
   /// Opens the database; creates it if there is none.
@@ -76,8 +79,8 @@ package final class SQLiteDatabase {
     case .file(let file): path = file
     }
     let access = options.isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
-    // With unix-excl the process locks a file once, instead of with several system calls for each statement.
-    let result = sqlite3_open_v2(path, &pointer, access | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, "unix-excl")
+    let flags = access | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE
+    let result = sqlite3_open_v2(path, &pointer, flags, options.fileSystem)
     guard let pointer else { throw SQLiteError(handle: nil, result: result) }
     handle = SQLiteHandle(pointer)
     self.options = options

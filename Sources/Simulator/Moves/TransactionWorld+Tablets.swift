@@ -103,7 +103,7 @@ extension TransactionWorld {
   /// Whether a tablet is on another shard according to the metadata, or missing here.
   func staleRoute(_ statement: ShardStatement, _ leader: ShardLeader) -> ShardAnswer.Body? {
     let image = leader.process.image
-    for (tablet, epoch) in statement.epochs {
+    for (tablet, epoch) in statement.epochs where !statement.former.contains(tablet) {
       guard let route = image.tablets[Cells.tabletID(tablet)], route.shardID == leader.shard.id, route.epoch <= epoch,
         leader.state.tablets[tablet] != nil
       else { return .staleRoute(image.index) }
@@ -119,7 +119,9 @@ extension TransactionWorld {
 
   private func isFenced(_ statement: ShardStatement, _ leader: ShardLeader) -> Bool {
     if let write = statement.write, refuses(Cells.tablet(write.cell), isWrite: true, leader) { return true }
-    return statement.reads.contains { refuses(Cells.tablet($0), isWrite: false, leader) }
+    return statement.reads.contains {
+      !statement.former.contains(Cells.tablet($0)) && refuses(Cells.tablet($0), isWrite: false, leader)
+    }
   }
 
   func refuses(_ tablet: Int, isWrite: Bool, _ leader: ShardLeader) -> Bool {

@@ -55,6 +55,11 @@ package enum Mutant: String, CaseIterable, Sendable {
   case readsPastPrepared = "reads-past-prepared"
   case holdsNothing = "snapshot-holds-nothing"
   case reachesNothing = "snapshot-reaches-nothing"
+  case stampsWithinSnapshot = "stamps-within-snapshot"
+  case readsPastStamped = "reads-past-stamped"
+  case servesOlderSnapshots = "serves-older-snapshots"
+  case followsClockBack = "follows-clock-back"
+  case asksNoClocks = "asks-no-clocks"
   case losesPreparedAtFailover = "loses-prepared-at-failover"
   case forgetsLocksAtFailover = "forgets-locks-at-failover"
   case readsUnconfirmed = "deposed-shard-leader-reads"
@@ -115,7 +120,8 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .losesPreparedAtFailover: "vitess #2850"
     case .finishesBeforeDecision, .answersBeforeDecision, .reusesNames, .resolvesUnheard, .forgetsFailedFinish,
       .readsPastPrepared, .holdsNothing, .reachesNothing, .forgetsLocksAtFailover, .readsUnconfirmed,
-      .ignoresDeadlocks, .forgetsCommitted, .overlooksUnchanged:
+      .ignoresDeadlocks, .forgetsCommitted, .overlooksUnchanged, .stampsWithinSnapshot, .readsPastStamped,
+      .servesOlderSnapshots, .followsClockBack, .asksNoClocks:
       "own"
     case .fencesUnderWriters, .routesBeforeDrained, .appliesChangesTwice, .leavesOrphan, .leavesFence, .readsAfterRoute,
       .liftsByOldMetadata, .servesByOldMetadata, .snapshotForgetsPrepared, .forgetsFencesAtFailover, .rereadsAfterMove,
@@ -157,7 +163,8 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .abortsAlone, .believesItself, .finishesBeforeDecision, .answersBeforeDecision, .reusesNames, .neverResolves,
       .resolvesUnheard, .forgetsFailedFinish, .readsPastPrepared, .holdsNothing, .reachesNothing,
       .losesPreparedAtFailover, .forgetsLocksAtFailover, .readsUnconfirmed, .ignoresDeadlocks, .forgetsCommitted,
-      .overlooksUnchanged:
+      .overlooksUnchanged, .stampsWithinSnapshot, .readsPastStamped, .servesOlderSnapshots, .followsClockBack,
+      .asksNoClocks:
       [.commits, .transactions]
     case .fencesUnderWriters, .routesBeforeDrained, .appliesChangesTwice, .leavesOrphan, .leavesFence, .readsAfterRoute,
       .liftsByOldMetadata, .servesByOldMetadata, .snapshotForgetsPrepared, .forgetsFencesAtFailover, .rereadsAfterMove,
@@ -223,6 +230,11 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .readsPastPrepared: settings.coordinationMutants = .readsPastPrepared
     case .holdsNothing: settings.coordinationMutants = .holdsNothing
     case .reachesNothing: settings.coordinationMutants = .reachesNothing
+    case .stampsWithinSnapshot: settings.coordinationMutants = .stampsWithinSnapshot
+    case .readsPastStamped: settings.coordinationMutants = .readsPastStamped
+    case .servesOlderSnapshots: settings.coordinationMutants = .servesOlderSnapshots
+    case .followsClockBack: settings.coordinationMutants = .followsClockBack
+    case .asksNoClocks: settings.shellMutants = .asksNoClocks
     case .losesPreparedAtFailover: settings.shellMutants = .losesPreparedAtFailover
     case .forgetsLocksAtFailover: settings.shellMutants = .forgetsLocksAtFailover
     case .readsUnconfirmed: settings.shellMutants = .readsUnconfirmed
@@ -323,4 +335,6 @@ struct ShellMutants: OptionSet, Sendable {
   static let followsAgain = ShellMutants(rawValue: 1 << 24)
   /// A write that does not change the value takes no lock and conflicts with nothing.
   static let overlooksUnchanged = ShellMutants(rawValue: 1 << 25)
+  /// A snapshot is taken at the compute node's own clock.
+  static let asksNoClocks = ShellMutants(rawValue: 1 << 26)
 }

@@ -50,6 +50,8 @@ struct ShardCall {
     case finish(TransactionName, GlobalTransactionID, TransactionOutcome, index: UInt64)
     case rollback(TransactionName)
     case hold([UInt8])
+    /// Asks for the clock before these tablets are read.
+    case clock([Int])
     case list(onlyBlocking: Bool)
     case move(MoveCall)
     /// Read a chunk of a snapshot's rows.
@@ -64,6 +66,7 @@ struct ShardCall {
   var replica: UInt8
   var replicaLife: UInt32
   var body: Body
+  var clock: Timestamp
 }
 
 /// The part of a transaction that one shard runs: reads of cells at one moment, or one write.
@@ -78,7 +81,10 @@ struct ShardStatement {
   /// The epochs of the tablets' routes, and the metadata index of the plan.
   var epochs: [Int: UInt64]
   var metadataIndex: UInt64
-  /// The moment of a snapshot over several shards, and the epochs of all tablets read from it.
+  var readAt: Timestamp?
+  /// The tablets that are read as the shard had them before they moved.
+  var former: Set<Int> = []
+  /// From an older compute node: the moment of a snapshot over several shards, and the epochs of all tablets read from it.
   var snapshot: (hold: [UInt8], decisionIndex: UInt64, epochs: [Int: UInt64])?
 }
 
@@ -116,6 +122,7 @@ struct ShardAnswer {
   var life: UInt32
   var number: UInt32
   var body: Body
+  var clock: Timestamp
 }
 
 /// A step of a migration, requested by a manager.

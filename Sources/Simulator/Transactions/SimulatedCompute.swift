@@ -80,8 +80,11 @@ final class SimulatedTransaction {
   let compute: SimulatedCompute
   let session: Int
   let isRepeatableRead: Bool
-  /// `kunlog.snapshot = 'cluster'`.
+  /// It reads all shards as of one moment.
   let isCluster: Bool
+  /// Its snapshots are timestamps. Else it does what older compute nodes do, which shards still serve.
+  var usesTimestamps = false
+  var snapshot: TransactionWorld.TimedSnapshot?
   let rollsBack: Bool
   var steps: ArraySlice<Step>
   var joined: Set<Int> = []

@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 
 /// A process outside the metadata group: a compute node, a shard's replica or a manager. Its memory ends with it.
@@ -20,6 +21,8 @@ final class SimulatedProcess {
   var metadataTarget = 0
   /// The newest metadata it has seen.
   var image = Image()
+  /// The latest timestamp in an answer.
+  var clock = Timestamp.zero
   /// It receives no metadata until then.
   var deafUntil: UInt64 = 0
 
@@ -34,6 +37,7 @@ final class SimulatedProcess {
     calls = [:]
     asks = [:]
     image = Image()
+    clock = .zero
   }
 
   func start() { isUp = true }

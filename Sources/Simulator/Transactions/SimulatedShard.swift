@@ -90,6 +90,8 @@ final class ShardLeader {
     let isRepeatableRead: Bool
     /// The state that a REPEATABLE READ transaction sees.
     var snapshot: SimulatedShard.State?
+    /// The same as a timestamp.
+    var timestamp: Timestamp?
     var readTablets: Set<Int> = []
     var writes: [(cell: Int, value: Cell)] = []
     var isCommitting = false
@@ -121,6 +123,15 @@ final class ShardLeader {
   var open: [TransactionName: Open] = [:]
   var locks = SimulatedLocks()
   var participant: CommitParticipant
+  var clock: CommitClock
+  /// How far its wall clock is ahead.
+  var skewMicroseconds: UInt64 = 0
+  /// Of the commits that are being logged.
+  var timestamps: [TransactionName: Timestamp] = [:]
+  /// For each cell, the commits that this leader has applied, with the value before each.
+  var commits: [Int: [(timestamp: Timestamp, index: UInt64, before: Cell)]] = [:]
+  /// The state at the cut of each tablet that has begun to move away, by tablet and epoch.
+  var departures: [Int: [UInt64: SimulatedShard.State]] = [:]
   var waiters: [CommitParticipant.Waiter: (CommitParticipant.Effect) -> Void] = [:]
   var lastWaiter: CommitParticipant.Waiter = 0
   var isTicking = false
@@ -145,6 +156,7 @@ final class ShardLeader {
     self.shard = shard
     self.replica = replica
     life = shard.replicas[replica].life
+    clock = CommitClock(mutants: mutants)
     participant = CommitParticipant(
       patienceMilliseconds: patience, decisionIndex: shard.state.decisionIndex, mutants: mutants)
   }

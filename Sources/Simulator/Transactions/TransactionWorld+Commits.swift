@@ -130,7 +130,9 @@ extension TransactionWorld {
     ) { answer in
       self.stepDone(self.shards[run.transaction.written.max() ?? 0], compute)
       switch answer {
-      case .decision(let standing, let index): self.step(run, .decided(standing, index: index))
+      case .decision(let standing, let index):
+        compute.process.clock = max(compute.process.clock, Timestamp(metadataIndex: index))
+        self.step(run, .decided(standing, index: index))
       case .rejected where outcome == .commit: self.decide(run, .abort, participants)
       case .appended, .past, .rejected, .unknown: self.tell(run)
       }

@@ -40,6 +40,7 @@ extension TransactionWorld {
       guard shard.state.recent[name] == nil else {
         return world.violated("10 once", "\(name) commits twice on shard \(shard.id)")
       }
+      leader?.note(writes, at: leader?.timestamps[name] ?? .zero)
       shard.state.write(writes)
       shard.state.recent[name] = shard.state.index
       judge(history.committedAlone(name, on: shard.number))
@@ -55,6 +56,7 @@ extension TransactionWorld {
       guard let prepared = shard.state.prepared.removeValue(forKey: id) else { return }
       if outcome == .commit {
         judgeWrites(prepared.writes, on: shard)
+        leader?.note(prepared.writes, at: Timestamp(metadataIndex: index))
         shard.state.write(prepared.writes)
         shard.state.decisionIndex = max(shard.state.decisionIndex, index)
       }
@@ -66,6 +68,7 @@ extension TransactionWorld {
       judgeDrops(dropped, on: shard)
       shard.state.apply(created: created, dropped: dropped, metadataIndex: metadataIndex)
     case .fence(let tablet, let id, let attempt, let action, let metadataIndex):
+      if shard.state.fences[tablet] == nil { leader?.keepDeparting(tablet) }
       shard.state.apply(action, to: tablet, id, attempt, metadataIndex: metadataIndex)
       world.tell("shard \(shard.id), tablet \(tablet + 1): fence of migration \(id): \(action)")
     case .arrival(let tablet, let id, let step):
@@ -147,6 +150,7 @@ extension TransactionWorld {
       }
     }
     leader.isServing = true
+    leader.clock.beginLeading(at: now(leader))
     for prepared in all { wasPrepared(prepared, leader) }
     readDecisions(leader)
     // According to the metadata it knew as a follower.

@@ -6,10 +6,11 @@ extension TransactionWorld {
 
   func serve(_ call: ShardCall, _ shard: SimulatedShard) {
     let process = shard.replicas[Int(call.replica)]
-    let answer: ShardReply = { [world] body in
+    let answer: ShardReply = { [world, served = leader(shard, at: Int(call.replica))] body in
       guard process.life == call.replicaLife, !process.isPaused else { return }
+      let clock = served.map { max($0.clock.last, Timestamp(metadataIndex: $0.metadataIndex)) } ?? .zero
       world.send(
-        .shardAnswer(ShardAnswer(life: call.callerLife, number: call.number, body: body)),
+        .shardAnswer(ShardAnswer(life: call.callerLife, number: call.number, body: body, clock: clock)),
         from: shard.end, to: Int(call.caller))
     }
     // Followers serve these too.
@@ -22,7 +23,10 @@ extension TransactionWorld {
     guard let leader = leader(shard, at: Int(call.replica)) else { return answer(.notLeader(hint(shard))) }
     switch call.body {
     case .execute(let statement): execute(statement, leader, answer)
-    case .commit(let name): commit(name, leader, answer)
+    case .commit(let name):
+      leader.clock.observe(call.clock)
+      commit(name, leader, answer)
+    case .clock(let tablets): answerClockQuestion(tablets, leader, answer)
     case .prepare(let name, let id, let participants): prepare(name, id, participants, leader, answer)
     case .finish(let name, let id, let outcome, let index): finish(name, id, outcome, index, leader, answer)
     case .rollback(let name):
@@ -104,7 +108,9 @@ extension TransactionWorld {
     } else {
       open = ShardLeader.Open(TransactionName([]), isRepeatableRead: false, at: world.now)
     }
-    if let snapshot = statement.snapshot {
+    if let timestamp = statement.readAt {
+      run(statement, at: timestamp, open, leader, reply)
+    } else if let snapshot = statement.snapshot {
       readDecisions(leader)
       wait(leader, { .reach(snapshot.decisionIndex, snapshot.hold, $0) }) { effect in
         guard case .reached(_, true) = effect, leader.isServing else { return reply(.failed(.serialization)) }
@@ -136,7 +142,7 @@ extension TransactionWorld {
     reply(.cells(statement.reads.map { open.written($0) ?? state.cell($0) }))
   }
 
-  /// REPEATABLE READ keeps no old rows of tablets that it has not read yet.
+  /// A snapshot without a timestamp is refused for a tablet that has changed before it is first read.
   private func isChanged(_ cells: [Int], _ open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
     guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
     for tablet in Set(cells.map { Cells.tablet($0) }).sorted() where open.readTablets.insert(tablet).inserted {
@@ -145,13 +151,12 @@ extension TransactionWorld {
     return false
   }
 
-  /// Like the engine: locks rows one by one after the statement has run; REPEATABLE READ locks the tablet first.
-  private func write(
+  /// Like the engine: locks rows one by one after the statement has run.
+  func write(
     _ cell: Int, _ change: CellChange, _ open: ShardLeader.Open, _ leader: ShardLeader, _ reply: @escaping ShardReply
   ) {
     let tablet = Cells.tablet(cell)
-    let mode: SimulatedLocks.Table.Mode = open.isRepeatableRead ? .exclusive : .shared
-    let isAllowed = leader.locks.lock(tablet, mode, open.name, at: world.now) {
+    let isAllowed = leader.locks.lock(tablet, .shared, open.name, at: world.now) {
       self.change(cell, change, open, leader, reply)
     }
     if !isAllowed { reply(.failed(.deadlock)) }
@@ -167,14 +172,11 @@ extension TransactionWorld {
       after(1, leader.process) { if leader.open[open.name] === open { self.ended(open.name, leader) } }
       return reply(.failed(.serialization))
     }
-    if open.isRepeatableRead {
-      if open.snapshot == nil { open.snapshot = leader.state }
-      guard leader.state.versions[tablet] <= open.snapshot!.index else { return reply(.failed(.serialization)) }
-    }
+    if open.isRepeatableRead, open.timestamp == nil, open.snapshot == nil { open.snapshot = leader.state }
+    guard !hasChanged(cell, since: open, leader) else { return reply(.failed(.serialization)) }
     let seen = leader.state.versions[tablet]
     let old = open.written(cell) ?? leader.state.cell(cell)
     let new = Self.changed(old, change)
-    guard !open.isRepeatableRead else { return keep(new, over: old, cell, open, reply) }
     // The statement runs on a worker; entries may be applied meanwhile.
     after(chance.below(300), leader.process) {
       guard leader.isServing, leader.open[open.name] === open else { return reply(.failed(.lost)) }
@@ -229,7 +231,11 @@ extension TransactionWorld {
       return answer(.committed(0))
     }
     open.isCommitting = true
+    let timestamp = leader.clock.beginCommit(open.writes.map { Cells.tabletID(Cells.tablet($0.cell)) }, at: now(leader))
+    leader.timestamps[name] = timestamp
     propose(leader, .commit(name, open.writes)) { result in
+      leader.timestamps[name] = nil
+      leader.clock.endCommit(timestamp)
       switch result {
       case .applied: answer(.committed(leader.state.recent[name] ?? 0))
       case .lostLeadership: answer(.notLeader(nil))

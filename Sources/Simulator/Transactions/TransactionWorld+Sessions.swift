@@ -35,6 +35,7 @@ extension TransactionWorld {
   private func begin(_ compute: SimulatedCompute, _ session: Int) {
     let kind = chance.below(100)
     let isRepeatableRead = chance.below(3) == 0
+    let usesTimestamps = chooseTimestamps()
     var isCluster = chance.below(3) == 0
     var steps: [SimulatedTransaction.Step] = []
     var transfer: Int64 = 0
@@ -70,7 +71,8 @@ extension TransactionWorld {
     }
     let transaction = SimulatedTransaction(
       name: compute.nextName(), compute: compute, session: session, isRepeatableRead: isRepeatableRead,
-      isCluster: isCluster, rollsBack: chance.below(30) == 0, steps: steps)
+      isCluster: isCluster || usesTimestamps, rollsBack: chance.below(30) == 0, steps: steps)
+    transaction.usesTimestamps = usesTimestamps
     transaction.followUp = followUp
     begin(transaction)
   }
@@ -110,6 +112,7 @@ extension TransactionWorld {
       let transaction = SimulatedTransaction(
         name: compute.nextName(), compute: compute, session: Self.sessionCount, isRepeatableRead: false,
         isCluster: tablet != nil, rollsBack: false, steps: steps())
+      transaction.usesTimestamps = tablet != nil && self.chooseTimestamps()
       transaction.awaitsMove = tablet.map { ($0, self.world.now + Self.lateness) }
       self.begin(transaction)
     }
@@ -119,6 +122,12 @@ extension TransactionWorld {
     transaction.compute.running[transaction.name] = transaction
     history.begin(transaction)
     guard transaction.isRepeatableRead, transaction.isCluster else { return proceed(transaction) }
+    guard !transaction.usesTimestamps else {
+      return takeSnapshot(transaction, of: Array(0..<Cells.shardCount)) {
+        transaction.hasSnapshot = true
+        self.proceed(transaction)
+      }
+    }
     takeSnapshot(transaction, Array(0..<Cells.shardCount)) { snapshot in
       self.fix(transaction, snapshot, Array(0..<Cells.shardCount)[...])
     }
@@ -168,7 +177,8 @@ extension TransactionWorld {
 
   /// Plans a read, and runs it.
   private func read(_ transaction: SimulatedTransaction, _ cells: [Int]) {
-    let routes = transaction.compute.routes
+    if !transaction.hasSnapshot { transaction.snapshot = nil }
+    let routes = routesToRead(transaction)
     var shards = Set(cells.map { shard(of: $0, routes) }).sorted()
     if let tablet = transaction.awaitsMove?.tablet {
       // Its current shard comes first.
@@ -180,6 +190,11 @@ extension TransactionWorld {
     // As of one moment, if requested and not guaranteed anyway.
     guard isDistributed, !transaction.hasSnapshot else {
       return read(transaction, cells, shards[...], snapshot: nil, scope, routes)
+    }
+    guard !transaction.usesTimestamps else {
+      return takeSnapshot(transaction, of: shards) { [shards] in
+        self.read(transaction, cells, shards[...], snapshot: nil, scope, routes)
+      }
     }
     takeSnapshot(transaction, shards) { [shards] snapshot in
       var snapshot = snapshot
@@ -193,7 +208,7 @@ extension TransactionWorld {
   }
 
   /// Updates the routes from the metadata, as a subscription would.
-  private func learnRoutes(_ compute: SimulatedCompute) {
+  func learnRoutes(_ compute: SimulatedCompute) {
     follow(compute.process)
     let image = compute.process.image
     let routes = (0..<Cells.tabletCount).compactMap { image.tablets[Cells.tabletID($0)] }
@@ -203,7 +218,7 @@ extension TransactionWorld {
   }
 
   /// Calls back once the metadata up to an index is known.
-  private func learnRoutes(
+  func learnRoutes(
     _ compute: SimulatedCompute, _ index: UInt64, deadline: UInt64, _ done: @escaping (Bool) -> Void
   ) {
     learnRoutes(compute)
@@ -219,6 +234,7 @@ extension TransactionWorld {
     var scope = scope
     guard let shard = shards.first else {
       judge(history.read(transaction, scope))
+      if !transaction.hasSnapshot { transaction.snapshot = nil }
       return proceed(transaction)
     }
     let here = cells.filter { self.shard(of: $0, routes) == shard }
@@ -246,17 +262,22 @@ extension TransactionWorld {
       epochs[tablet] = routes[tablet].epoch
       // What it has seen elsewhere is from another moment.
       let isElsewhere = transaction.isRepeatableRead && transaction.usedShards[tablet].map { $0 != shard } == true
-      if isElsewhere, !world.settings.shellMutants.contains(.rereadsAfterMove) {
+      let isYounger = transaction.snapshot.map { $0.routes[tablet].epoch < routes[tablet].epoch } ?? false
+      if isElsewhere || isYounger, !world.settings.shellMutants.contains(.rereadsAfterMove) {
         history.failures[.serialization, default: 0] += 1
         return fail(transaction)
       }
     }
     let continues = transaction.joined.contains(shard)
     transaction.joined.insert(shard)
-    let statement = ShardStatement(
+    var statement = ShardStatement(
       name: transaction.name, continues: continues, isRepeatableRead: transaction.isRepeatableRead, reads: reads,
       write: write, epochs: epochs, metadataIndex: compute.routesIndex,
       snapshot: snapshot.map { ($0.hold, $0.decisionIndex, $0.epochs) })
+    statement.readAt = transaction.snapshot?.timestamp
+    if transaction.hasSnapshot, transaction.usesTimestamps, write == nil {
+      statement.former = Set(epochs.keys.filter { routes[$0].epoch < compute.routes[$0].epoch })
+    }
     let begun = world.now
     func attempt(_ tries: Int) {
       call(compute.process, shards[shard], compute.leaders[shard], .execute(statement), timeout: 3_000_000) { answer in
@@ -290,7 +311,7 @@ extension TransactionWorld {
     attempt(1)
   }
 
-  // MARK: Snapshots over several shards
+  // MARK: Snapshots of older compute nodes
 
   struct Snapshot {
     var hold: [UInt8]

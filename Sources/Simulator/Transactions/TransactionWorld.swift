@@ -174,7 +174,7 @@ final class TransactionWorld {
       .shardCall(
         ShardCall(
           caller: UInt8(process.end), callerLife: process.life, number: number, shard: UInt8(shard.number),
-          replica: UInt8(replica), replicaLife: shard.replicas[replica].life, body: body)),
+          replica: UInt8(replica), replicaLife: shard.replicas[replica].life, body: body, clock: process.clock)),
       from: process.end, to: shard.end)
     after(timeout, process) { process.calls.removeValue(forKey: number)?(nil) }
   }
@@ -189,7 +189,10 @@ final class TransactionWorld {
     case .shardAnswer(let answer):
       guard let process = processes(at: end).first(where: { $0.calls[answer.number] != nil && $0.life == answer.life })
       else { return }
-      process.run { process.calls.removeValue(forKey: answer.number)?(answer) }
+      process.run {
+        process.clock = max(process.clock, answer.clock)
+        process.calls.removeValue(forKey: answer.number)?(answer)
+      }
     case .reply(let reply):
       guard let process = asker(reply.attempt, at: end) else { return }
       process.run { self.heard(reply, process) }

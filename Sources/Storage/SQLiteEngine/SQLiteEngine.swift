@@ -2,7 +2,6 @@ import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
-import Synchronization
 
 /// Settings of the engine.
 package struct SQLiteEngineConfiguration: Sendable {
@@ -14,6 +13,10 @@ package struct SQLiteEngineConfiguration: Sendable {
   package var maximumIdleConnections: Int
   /// Most bytes of changes per transaction. They are kept in memory until they are logged.
   package var maximumTransactionBytes: Int
+  /// Most bytes of committed changes that are kept in memory for older snapshots.
+  package var maximumHistoryBytes = 256 << 20
+  /// Pages of forks beyond this size go to a file.
+  package var forkMemoryBytes = 64 << 20
   /// Space that is kept free: enough to apply what is already logged when the disk fills up, including entries that free
   /// space.
   package var reserveBytes = 16 << 20
@@ -23,7 +26,7 @@ package struct SQLiteEngineConfiguration: Sendable {
   }
   /// Settings for a storage process of the usual size.
   package init(
-    directory: String, workers: Int = 3, maximumIdleConnections: Int = 24, maximumTransactionBytes: Int = 256 << 20
+    directory: String, workers: Int = 3, maximumIdleConnections: Int = 48, maximumTransactionBytes: Int = 256 << 20
   ) {
     self.directory = directory
     self.workers = workers
@@ -34,10 +37,9 @@ package struct SQLiteEngineConfiguration: Sendable {
 
 /// The embedded engine: each tablet is one SQLite file in WAL mode.
 ///
-/// Writers lock rows or whole tablets (`TabletLocks`). A transaction that locks a whole tablet keeps a connection with
-/// an open SQLite transaction until it ends. The changes of transactions that lock rows are kept in memory until they
-/// are logged (`TabletOverlay`). Readers use a pool of connections. Changes are recorded row by row (`ChangeRecorder`)
-/// and applied on the other replicas (`ChangeApplier`).
+/// The file holds committed rows only. Statements run on private forks of it (`TabletView`) and lock the rows that they
+/// have written (`TabletLocks`). Their changes are recorded row by row (`ChangeRecorder`), and applied to the file of every
+/// replica once they are logged (`ChangeApplier`).
 @LoopActor
 package final class SQLiteEngine: StorageEngine {
   package let directory: EngineDirectory
@@ -53,9 +55,9 @@ package final class SQLiteEngine: StorageEngine {
   var endReasons: [TransactionID: SQLError] = [:]
   package internal(set) var tablets: [TabletID: TabletSummary] = [:]
   package internal(set) var highestIndex: UInt64 = 0
-  /// Held while a transaction over several tablets is committed and while a snapshot of several tablets is taken, so
-  /// that a snapshot never contains half a transaction.
-  let visibility = VisibilityGate()
+  let history: ShardHistory
+  /// Held while a SERIALIZABLE transaction is checked.
+  let serializing = SerialGate()
   /// When each tablet last changed, on the loop's clock. Tablets that the kernel has written back since are removed.
   var changedAt: [TabletID: UInt64] = [:]
   /// Entries that are applied in the background.
@@ -68,7 +70,6 @@ package final class SQLiteEngine: StorageEngine {
   var snapshots: [SnapshotInProgress] = []
   /// The highest hidden key that a transaction has given to a new row, in tables without a primary key.
   var hiddenKeys: [TabletID: Int64] = [:]
-  private var tabletGates: [TabletID: TabletGate] = [:]
   /// Copies of tablets for schema changes.
   var shadows: [TabletID: ShadowBuilder] = [:]
   /// Tablets whose files list their changes for a copy, also one that an earlier process has made.
@@ -96,6 +97,11 @@ package final class SQLiteEngine: StorageEngine {
     pool = ConnectionPool(
       workers: workers, maximumIdle: configuration.maximumIdleConnections,
       maximumChangeBytes: configuration.maximumTransactionBytes, path: { directory.tabletPath($0) })
+    history = ShardHistory(configuration, directory, workers)
+    history.oldestSnapshot = { [weak self] in
+      self?.transactions.values.reduce(Moment.never) { $0.common($1.isSealed ? .never : $1.snapshot ?? .never) }
+        ?? .never
+    }
   }
 
   package func open() async throws(SQLError) -> EngineState {
@@ -108,18 +114,11 @@ package final class SQLiteEngine: StorageEngine {
     sweeper = LoopTimer(afterMilliseconds: Self.idleMilliseconds, repeatMilliseconds: Self.idleMilliseconds / 3) {
       [weak self] in
       self?.pool.closeIdle(forMilliseconds: Self.idleMilliseconds)
+      self?.history.close(unusedSince: Loop.now - min(Loop.now, UInt64(Self.idleMilliseconds) * 1_000_000))
       Task { await self?.renewReserve() }
     }
     await renewReserve()
     return state
-  }
-
-  /// Held while entries change a tablet's file, and while a statement runs on it with an overlay.
-  func tabletGate(of tablet: TabletID) -> TabletGate {
-    if let gate = tabletGates[tablet] { return gate }
-    let gate = TabletGate()
-    tabletGates[tablet] = gate
-    return gate
   }
 
   package func checkpoint(at index: UInt64, nodeState: [UInt8]) async throws(SQLError) {
@@ -135,6 +134,7 @@ package final class SQLiteEngine: StorageEngine {
     await rollbackAll()
     for snapshot in snapshots { snapshot.isOvertaken = true }
     for id in tablets.keys { pool.retire(id) }
+    await history.removeAll()
     await pool.closeAll()
     let directory = directory
     try await onWorker { () throws(FileError) in try directory.discard() }
@@ -165,6 +165,7 @@ package final class SQLiteEngine: StorageEngine {
     try? await lanes.settle(nil)
     await abandonShadows()
     await rollbackAll()
+    await history.removeAll()
     await pool.closeAll()
     let (directory, maker) = (directory, maker)
     // If this fails, the CLEAN file is missing, and the next start checks whether the files can be trusted.
@@ -188,14 +189,5 @@ package final class SQLiteEngine: StorageEngine {
       }
     }
     return try result.get()
-  }
-}
-
-/// Keeps commits and snapshots of several tablets apart. Both take microseconds.
-final class VisibilityGate: Sendable {
-  private let mutex = Mutex<Void>(())
-
-  func pass<T>(_ body: () -> T) -> T {
-    mutex.withLock { _ in body() }
   }
 }

@@ -72,6 +72,32 @@ package enum ChangeFormat {
     }
   }
 
+  /// The changeset that undoes one without definitions.
+  package static func inverse(_ bytes: UnsafeRawBufferPointer) throws(ChangeReader.Failure) -> [UInt8] {
+    var reader = try ChangeReader(bytes)
+    var (forward, ends): ([UInt8], [Int]) = ([], [0])
+    var (old, new): ([Range<Int>], [Range<Int>]) = ([], [])
+    while let kind = try reader.nextKind() {
+      guard kind != .definition else { throw .damaged(offset: reader.offset) }
+      try reader.nextRow(into: &old)
+      if kind == .update {
+        try reader.nextRow(into: &new)
+        let isChanged = new.map { bytes[$0.lowerBound] != unchangedTag }
+        forward.append(kind.rawValue)
+        for column in old.indices { forward += bytes[isChanged[column] ? new[column] : old[column]] }
+        for column in old.indices { forward += bytes[isChanged[column] ? old[column] : new[column]] }
+      } else {
+        forward.append((kind == .insert ? Kind.delete : .insert).rawValue)
+        for value in old { forward += bytes[value] }
+      }
+      ends.append(forward.count)
+    }
+    var inverse = Array(bytes.prefix(headerBytes))
+    inverse.reserveCapacity(bytes.count)
+    for (start, end) in zip(ends.dropLast().reversed(), ends.reversed()) { inverse += forward[start..<end] }
+    return inverse
+  }
+
   /// Joins changesets of one tablet.
   package static func join(_ changes: [[UInt8]]) -> [UInt8] {
     guard var joined = changes.first else { return [] }

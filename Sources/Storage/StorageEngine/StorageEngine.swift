@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -37,12 +38,16 @@ package protocol StorageEngine: AnyObject {
   /// Reads committed rows of one tablet on the calling thread, if the engine knows that this takes microseconds. nil:
   /// `execute` has to do it.
   func lookUp(_ fragment: ShardFragment, session: ShardSession) -> EncodedRows?
-  /// Takes the snapshots of a REPEATABLE READ transaction at one moment, for each group of tablets that a fragment will
-  /// read together. Throws 40001 if a tablet has changed since the transaction's first snapshot.
-  func fixSnapshots(of id: TransactionID, tablets: [[TabletID]]) async throws(EngineFailure)
+  /// Sets which commits the transaction's next fragments see. A REPEATABLE READ transaction keeps its first snapshot, and
+  /// takes the present one at its first fragment if it was given none.
+  ///
+  /// - Parameter readsNewest: they see all commits. The snapshot still applies to writes and locks.
+  func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionID)
+  /// Keeps what is needed to read as of this timestamp, or of a later one, for some time.
+  func keepHistory(from timestamp: Timestamp, forMilliseconds milliseconds: Int)
   /// The fast path for single writes: begins a transaction and runs statements of one tablet in it. A failed statement
   /// is undone alone. Each may return up to `EngineStatement.maximumRowBytes` of rows. If no statement could run, ends
-  /// the transaction and throws.
+  /// the transaction and throws; with 54000 if they take too long for the lock on the whole tablet.
   func run(
     _ statements: [EngineStatement], on tablet: TabletID, in id: TransactionID, lockTimeoutMilliseconds: Int
   ) async throws(SQLError) -> [Result<EngineOutcome, EngineFailure>]
@@ -60,13 +65,15 @@ package protocol StorageEngine: AnyObject {
   /// The `definitionIndex` that `define` has given last to each tablet and that was not undone.
   func definitionIndexes(in id: TransactionID) -> [TabletID: UInt64]
   /// Undoes the transaction's changes since the savepoint was set. Locks stay.
-  func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) async throws(EngineFailure)
+  func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) throws(EngineFailure)
   /// Takes the transaction's changes for the log, by ascending tablet; empty if it wrote nothing. Can be called once.
   /// Throws 54000 if there are too many, and 40001 if a SERIALIZABLE transaction would not be; then it can only be rolled
   /// back.
   ///
   /// - Parameter isAlone: whether the transaction has used no other shard.
   func changes(of id: TransactionID, isAlone: Bool) async throws(SQLError) -> [TabletChangeset]
+  /// Whether others must respect what the transaction has read until it ends, even if it has changed nothing.
+  func protectsReads(_ id: TransactionID) -> Bool
   /// Takes the locks of a transaction that was prepared under another leader, according to its changes. Waits for
   /// present holders. The locks are held until the transaction commits (`EngineEntry.commit`) or is rolled back.
   func adopt(_ id: TransactionID, _ changesets: [TabletChangeset]) async
@@ -102,6 +109,10 @@ package protocol StorageEngine: AnyObject {
   /// Waits until no transaction holds a lock on the tablet, then refuses all writes with `SQLError.fenced`, also to
   /// waiting transactions. Transactions that remain after `graceMilliseconds` are rolled back.
   func fence(_ tablet: TabletID, graceMilliseconds: Int) async
+  /// Keeps a fenced tablet readable as it is, under the epoch of its route (`ShardFragment.Tablet.isFormer`).
+  func keepDeparting(_ tablet: TabletID, epoch: UInt64) async
+  /// Says which of those have left the shard by now. They are kept only for snapshots before the timestamp.
+  func noteDepartures(before timestamp: Timestamp, hasLeft: (TabletID, _ epoch: UInt64) -> Bool)
   /// Sets the fenced tablets. All others are open to transactions.
   func setFences(_ tablets: Set<TabletID>)
   /// A snapshot of the tablet's present rows.
@@ -178,6 +189,17 @@ extension StorageEngine {
   package func lookUp(_ fragment: ShardFragment, session: ShardSession) -> EncodedRows? { nil }
 }
 
+/// The commits that a fragment sees. It gets 40001 if it writes or locks a row that another commit has changed, and 72000
+/// if the engine no longer knows the commits since then.
+package enum EngineSnapshot: Sendable, Hashable {
+  /// Those that have been applied by now.
+  case present
+  /// Those up to the timestamp. All of them must have been applied to the tablets that are read.
+  case at(Timestamp)
+  /// The same, but a tablet with later commits cannot be read (40001).
+  case unchangedSince(Timestamp)
+}
+
 /// A snapshot of a tablet's rows, by ascending key.
 @LoopActor
 package protocol TabletRows: AnyObject {
@@ -199,6 +221,10 @@ extension SQLState {
 }
 
 extension SQLError {
+  package static func snapshotTooOld(_ reason: String) -> SQLError {
+    SQLError(SQLState(rawValue: "72000"), "snapshot too old", detail: reason, hint: "Retry the transaction.")
+  }
+
   package static func fenced(_ tablet: TabletID) -> SQLError {
     SQLError(.tabletFenced, "tablet \(tablet) is about to move to another shard")
   }

@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 import SQLTypes
 
@@ -17,6 +18,8 @@ package struct TabletChangeset: Sendable, Hashable {
   package var definitions: [TabletRedefinition]
   /// The record of the metadata log with which the last definition takes effect; 0: not decided yet, or there is none.
   package var definitionIndex: UInt64 = 0
+  /// Set at the leader when the transaction commits. It is not logged.
+  package var timestamp = Timestamp.zero
 
   package init(tabletID: TabletID, bytes: [UInt8], definitions: [TabletRedefinition] = []) {
     self.tabletID = tabletID

@@ -11,7 +11,10 @@ package struct ShardFragment: Sendable, Equatable {
     package var epoch: UInt64
     /// The table's `TableDefinition.definitionIndex`. The text may fit no other definition.
     package var definitionIndex: UInt64
-    package init(id: TabletID, epoch: UInt64, definitionIndex: UInt64 = 0) {
+    /// It has moved to another shard after the snapshot, and is read as this shard had it.
+    package var isFormer: Bool
+    package init(id: TabletID, epoch: UInt64, definitionIndex: UInt64 = 0, isFormer: Bool = false) {
+      self.isFormer = isFormer
       self.id = id
       self.epoch = epoch
       self.definitionIndex = definitionIndex
@@ -35,8 +38,10 @@ package struct ShardFragment: Sendable, Equatable {
   package var rowLocks: [RowLock] = []
   /// What to do if one of them is not free.
   package var lockWait = LockWait.block
-  /// The rows that SKIP LOCKED leaves out, by key. Set by the engine.
-  package var heldRows: [TabletID: Set<[UInt8]>] = [:]
+  /// The rows that SKIP LOCKED leaves out, by the hash values of their keys. Set by the engine.
+  package var heldRows: [TabletID: Set<Int>] = [:]
+  /// The rows that it deletes go to another partition.
+  package var movesRows = false
   /// Locks the first tablet like a write and runs nothing.
   package var isLockOnly = false
   /// Takes or releases an advisory lock and runs nothing. Then it names no tablets.
@@ -61,6 +66,8 @@ package struct ShardFragment: Sendable, Equatable {
 
   package var tabletIDs: [TabletID] { tablets.map(\.id) }
 
+  package var namesFormerTablet: Bool { tablets.contains(where: \.isFormer) }
+
   /// Locks a whole tablet until the end of the transaction.
   package static func lock(_ tablet: Tablet) -> ShardFragment {
     var fragment = ShardFragment(tablets: [tablet], sql: "", isWrite: true)
@@ -73,7 +80,7 @@ package struct ShardFragment: Sendable, Equatable {
 package enum WriteLocking: Sendable {
   /// The written tablet.
   case tablet
-  /// The changed rows, if the engine can lock rows; else the tablet.
+  /// The changed rows.
   case rows
   /// Like `rows`. The text contains a key and changes at most the row with that key, per parameter row.
   case keyedRows

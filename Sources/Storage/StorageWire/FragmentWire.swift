@@ -13,6 +13,7 @@ extension ShardFragment {
       parameterColumns: Int(wire.parameterColumns), parameterRows: Int(wire.parameterRows), isWrite: wire.isWrite,
       locking: WriteLocking(wire: wire.locking), resultColumns: Int(wire.resultColumns))
     isLockOnly = wire.lockOnly
+    movesRows = wire.movesRows
     if wire.hasCounting {
       counting = RowCounting(
         changed: UInt8(clamping: wire.counting.changed), unchanged: UInt8(clamping: wire.counting.unchanged))
@@ -35,6 +36,7 @@ extension ShardFragment {
       $0.parameterColumns = UInt32(clamping: parameterColumns)
       $0.parameterRows = UInt32(clamping: parameterRows)
       $0.isWrite = isWrite
+      $0.movesRows = movesRows
       $0.locking = locking.wire
       $0.resultColumns = UInt32(clamping: resultColumns)
       if let counting {
@@ -62,7 +64,9 @@ extension ShardFragment {
 
 extension ShardFragment.Tablet {
   package init(wire: Kunlog_Storage_V1_TabletReference) {
-    self.init(id: TabletID(rawValue: wire.tabletID), epoch: wire.epoch, definitionIndex: wire.definitionIndex)
+    self.init(
+      id: TabletID(rawValue: wire.tabletID), epoch: wire.epoch, definitionIndex: wire.definitionIndex,
+      isFormer: wire.isFormer)
   }
 
   package var wire: Kunlog_Storage_V1_TabletReference {
@@ -70,6 +74,7 @@ extension ShardFragment.Tablet {
       $0.tabletID = id.rawValue
       $0.epoch = epoch
       $0.definitionIndex = definitionIndex
+      $0.isFormer = isFormer
     }
   }
 }

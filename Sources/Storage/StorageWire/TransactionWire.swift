@@ -72,3 +72,15 @@ extension ShardTransactions {
     return nil
   }
 }
+
+extension Timestamp {
+  package init(wire: Kunlog_Storage_V1_Timestamp) {
+    self.init(metadataIndex: wire.metadataIndex, microseconds: wire.microseconds)
+  }
+
+  package var wire: Kunlog_Storage_V1_Timestamp {
+    var wire = Kunlog_Storage_V1_Timestamp()
+    (wire.metadataIndex, wire.microseconds) = (metadataIndex, microseconds)
+    return wire
+  }
+}

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Glibc
 import Metadata
@@ -16,13 +17,17 @@ final class EngineFixture {
   var index: UInt64 = 0
   private var counter = 0
 
-  init(_ name: String = #function) {
+  init(_ change: (inout SQLiteEngineConfiguration) -> Void = { _ in }) {
     directory = "/tmp/kunlog-engine-\(getpid())-\(UInt32.random(in: 0...UInt32.max))"
-    engine = Self.make(directory)
+    engine = Self.make(directory, change)
   }
 
-  static func make(_ directory: String) -> any StorageEngine {
-    SQLiteEngine(SQLiteEngineConfiguration(directory: directory, workers: 2))
+  static func make(_ directory: String, _ change: (inout SQLiteEngineConfiguration) -> Void = { _ in })
+    -> any StorageEngine
+  {
+    var configuration = SQLiteEngineConfiguration(directory: directory, workers: 2)
+    change(&configuration)
+    return SQLiteEngine(configuration)
   }
 
   @discardableResult
@@ -130,8 +135,9 @@ final class EngineFixture {
 
   /// Commits the transaction as the next log entry and returns its changes.
   @discardableResult
-  func commit(_ id: TransactionID) async throws -> [TabletChangeset] {
-    let changes = try await engine.changes(of: id)
+  func commit(_ id: TransactionID, at timestamp: Timestamp = .zero) async throws -> [TabletChangeset] {
+    var changes = try await engine.changes(of: id)
+    for place in changes.indices { changes[place].timestamp = timestamp }
     await applying.enter()
     defer { applying.leave() }
     index += 1

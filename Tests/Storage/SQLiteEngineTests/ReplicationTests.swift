@@ -157,7 +157,8 @@ struct ReplicationTests {
     let id = try fixture.begin()
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (1, 'one')", 1, in: id)
     await fixture.engine.lockExclusive([tablet], graceMilliseconds: 5)
-    try await fixture.engine.apply([.schema([.clear(tablet, generation: 2)], index: 2)])
+    fixture.index += 1
+    try await fixture.engine.apply([.schema([.clear(tablet, generation: 2)], index: fixture.index)])
     fixture.engine.releaseExclusive([tablet])
     let failure = await #expect(throws: EngineFailure.self) {
       try await fixture.write("INSERT INTO t1 (id, name) VALUES (2, 'two')", 1, in: id)

@@ -267,8 +267,8 @@ struct RowLockTests {
     try await add(1, to: 2, in: id, fixture)
     try fixture.engine.setSavepoints([1, 2], in: id)
     try await add(1, to: 1, in: id, fixture)
-    try await fixture.engine.rollback(id, toSavepoint: 2)
-    try await fixture.engine.rollback(id, toSavepoint: 1)
+    try fixture.engine.rollback(id, toSavepoint: 2)
+    try fixture.engine.rollback(id, toSavepoint: 1)
     try await add(1, to: 3, in: id, fixture)
     try await fixture.commit(id)
     #expect(try await amounts(fixture) == [1, 0, 1])
@@ -441,14 +441,14 @@ struct RowLockTests {
       try await fixture.read("SELECT amount FROM t1 ORDER BY id", [1], in: first) == [
         [.integer(10)], [.integer(10)], [.integer(70)],
       ])
-    try await fixture.engine.rollback(first, toSavepoint: 1)
+    try fixture.engine.rollback(first, toSavepoint: 1)
     try await add(2, to: 3, in: first, fixture)
     try await fixture.commit(first)
     #expect(try await amounts(fixture) == [1, 0, 9])
     await fixture.finish()
   }
 
-  @Test("A statement that works for long takes the tablet for itself, so that others' commits need not wait for it")
+  @Test("A statement that works for long locks only its rows")
   func longStatement() async throws {
     let fixture = try await engineWithRows()
     let id = try fixture.begin()
@@ -458,10 +458,10 @@ struct RowLockTests {
     #expect(
       try await fixture.write("UPDATE t1 SET amount = (\(counting)) WHERE id = 1", 1, in: id, locksRows: true) == 1)
     let other = try fixture.begin(TransactionOptions(lockTimeoutMilliseconds: 20))
-    await #expect(throws: EngineFailure.self) { try await add(1, to: 3, in: other, fixture) }
-    await fixture.engine.rollback(other)
+    try await add(1, to: 3, in: other, fixture)
+    try await fixture.commit(other)
     try await fixture.commit(id)
-    #expect(try await amounts(fixture) == [100_000, 1, 0])
+    #expect(try await amounts(fixture) == [100_000, 1, 1])
     await fixture.finish()
   }
 

@@ -17,10 +17,10 @@ struct SavepointTests {
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (2, 'two')", 1, in: writer)
     try fixture.engine.setSavepoints([1, 2], in: writer)
     try await fixture.write("UPDATE t1 SET name = name || '!'", 1, in: writer)
-    try await fixture.engine.rollback(writer, toSavepoint: 2)
+    try fixture.engine.rollback(writer, toSavepoint: 2)
     #expect(
       try await fixture.read("SELECT name FROM t1 ORDER BY id", [1], in: writer) == [[.text("one")], [.text("two")]])
-    try await fixture.engine.rollback(writer, toSavepoint: 1)
+    try fixture.engine.rollback(writer, toSavepoint: 1)
     // The rollback to the first savepoint has removed the second. A third one takes its place.
     try fixture.engine.setSavepoints([1, 3], in: writer)
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (3, 'three')", 1, in: writer)
@@ -45,7 +45,7 @@ struct SavepointTests {
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (1, 'one')", 1, in: writer)
     try fixture.engine.setSavepoints([1], in: writer)
     try await fixture.write("INSERT INTO t2 (id, name) VALUES (2, 'two')", 2, in: writer)
-    try await fixture.engine.rollback(writer, toSavepoint: 1)
+    try fixture.engine.rollback(writer, toSavepoint: 1)
     let changes = try await fixture.commit(writer)
     #expect(changes.map(\.tabletID) == [TabletID(rawValue: 1)])
     #expect(try await fixture.readAlone("SELECT id FROM t1", [1]) == [[.integer(1)]])
@@ -75,7 +75,7 @@ struct SavepointTests {
     try await fixture.write("INSERT INTO t1 (id, name) VALUES (2, 'two')", 1, in: writer, locksRows: locksRows)
     #expect(
       try await fixture.read("SELECT name FROM t1 ORDER BY id", [1], in: writer) == [[.text("one")], [.text("two")]])
-    try await fixture.engine.rollback(writer, toSavepoint: 1)
+    try fixture.engine.rollback(writer, toSavepoint: 1)
     try await fixture.commit(writer)
     #expect(try await fixture.readAlone("SELECT name FROM t1", [1]) == [[.text("one")]])
     await fixture.finish()

@@ -57,7 +57,7 @@ struct CursorCommands {
     defer { scope.forget(handler) }
     do {
       let cursor = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        try await session.transactions.takeClusterSnapshot(scope)
+        try await session.transactions.takeSnapshot(scope)
         let analyzed = try await failingAsync { () throws(SQLError) in
           let analyzed = try await session.plans.plan(
             .select(declaration.query), text: command.text, declaredTypes: command.declaredTypes)

@@ -5,10 +5,9 @@ import SQLTypes
 import SessionModel
 
 // Queries that lock the rows they return. A query that runs on the shards locks them there. One that the compute node
-// finishes is repeated until all rows that it returns were locked before.
+// finishes reads a snapshot and locks them afterwards. It is repeated if one of them has changed since.
 extension QueryExecution {
-  /// Queries with more rows lock whole tablets.
-  private static let maximumRows = 1000
+  /// After so many tries, whole tablets are locked.
   private static let maximumTries = 20
   /// How long NOWAIT and SKIP LOCKED wait for a row whose holder may be a single statement.
   private static let patienceMilliseconds = 200
@@ -61,34 +60,42 @@ extension QueryExecution {
   ) async throws(AttemptFailure) -> RowBatch {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
     let query = plan.bind(parameters, reading: copyChoice)
-    guard case .local = query else {
+    if plan.rowLocks != nil, !query.isLocal {
       let watched = session.transaction.map { session.services.deadlocks.begin($0.id, scope) }
       defer { if let watched { session.services.deadlocks.end(watched) } }
       return try await allRows(of: query, plan, scope)
     }
-    var locked: Set<FoundRow> = []
+    try await session.transactions.takeSnapshot(scope, joins: true)
     for _ in 0..<Self.maximumTries {
-      let rows = try await allRows(of: query, plan, scope)
-      var new: [Int: Set<FoundRow>] = [:]
-      for (place, target) in locks.targets.enumerated() {
-        for row in 0..<rows.rowCount {
-          let found = FoundRow(rows[row], target)
-          if !locked.contains(found) { new[place, default: []].insert(found) }
-        }
-      }
-      guard !new.isEmpty else { return rows }
-      guard new.values.allSatisfy({ $0.count <= Self.maximumRows }) else { break }
-      do throws(AttemptFailure) {
-        try await lock(new, plan, locks, scope)
-        for found in new.values { locked.formUnion(found) }
-      } catch {
-        // The next run leaves the row out.
-        guard locks.wait == .skipLocked, case .failed(let failure) = error, failure.sqlState == .lockNotAvailable
-        else { throw error }
-      }
+      if let rows = try await readAndLock(query, plan, locks, scope) { return rows }
     }
     try await lockTablets()
     return try await allRows(of: query, plan, scope)
+  }
+
+  /// nil: the query must run again. What its routines have done is undone then.
+  private func readAndLock(
+    _ query: BoundQuery, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> RowBatch? {
+    guard let transaction = session.transaction else { return try await allRows(of: query, plan, scope) }
+    let (effects, depth) = (session.routines.effects, transaction.savepoints.count)
+    let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
+    defer { transaction.savepoints.removeLast(max(0, transaction.savepoints.count - depth)) }
+    let reading = QueryExecution(session: session, note: SnapshotNote())
+    let rows = try await reading.allRows(of: query, plan, scope)
+    if session.routines.effects == effects { transaction.savepoints.removeLast() }
+    do throws(AttemptFailure) {
+      if try await lock(rows, readAt: reading.note?.snapshot, plan, locks, scope) { return rows }
+    } catch {
+      guard case .failed(let failure) = error,
+        failure.sqlState == .lockNotAvailable
+          ? locks.wait == .skipLocked : failure.losesSnapshot && !transaction.isRepeatableRead
+      else { throw error }
+    }
+    guard session.routines.effects != effects else { return nil }
+    _ = try await failingAsync { () throws(SQLError) in try await session.transactions.rollBack(toSavepoint: savepoint)
+    }
+    return nil
   }
 
   private func allRows(
@@ -98,35 +105,50 @@ extension QueryExecution {
     return try await failingAsync { () throws(SQLError) in try await drain(source, plan.columnCount, scope) }
   }
 
+  /// Locks the rows that a query has returned. Throws 40001 if one has changed since its snapshot; false if one is gone.
   private func lock(
-    _ rows: [Int: Set<FoundRow>], _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
-  ) async throws(AttemptFailure) {
-    var fragments: [WriteFragment] = []
-    for (place, found) in rows {
-      let target = locks.targets[place]
-      for (tablet, rows) in Dictionary(grouping: found, by: \.tablet) {
-        guard let route = plan.relations[target.relation].tablets.first(where: { $0.tabletID == tablet }) else {
-          continue
-        }
-        var fragment = WriteFragment(fragment: target.lookup(in: route), rows: rows.map(\.key), isLookup: true)
-        fragment.strength = target.strength
-        fragments.append(fragment)
+    _ rows: RowBatch, readAt snapshot: ClusterSnapshot?, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> Bool {
+    guard let transaction = session.transaction else { return true }
+    let former = (transaction.snapshot, transaction.readsNewest)
+    defer { (transaction.snapshot, transaction.readsNewest) = former }
+    if let snapshot { (transaction.snapshot, transaction.readsNewest) = (snapshot, true) }
+    for target in locks.targets {
+      let fragments = await lookups(of: rows, target, plan)
+      var outcome = WriteOutcome(columnCount: 0)
+      try await session.writes.send(
+        fragments, &outcome, scope, mayCommit: false,
+        lockTimeoutMilliseconds: locks.wait == .block ? nil : Self.patienceMilliseconds)
+      guard outcome.lookedUp == fragments.reduce(0, { $0 + $1.rows.count }) else { return false }
+    }
+    return true
+  }
+
+  /// In the order of the rows, so that statements which find the same ones do not deadlock.
+  private func lookups(of rows: RowBatch, _ target: RowLocks.Target, _ plan: QueryPlan) async -> [WriteFragment] {
+    var keys: [Int64: [[StoredValue]]] = [:]
+    for place in 0..<rows.rowCount {
+      if place % WriteExecution.sliceRows == WriteExecution.sliceRows - 1 { await session.writes.nextTurn() }
+      let row = rows[place]
+      let key = target.keyColumns.map { row[row.startIndex + $0] }
+      // An outer join may have found no row.
+      guard let tablet = row[row.startIndex + target.tabletColumn].integerValue, key.first != .null else { continue }
+      keys[tablet, default: []].append(key)
+    }
+    return plan.relations[target.relation].tablets.compactMap { tablet in
+      keys[Int64(bitPattern: tablet.tabletID.rawValue)].map {
+        WriteFragment(fragment: target.lookup(in: tablet), rows: $0, isLookup: true, strength: target.strength)
       }
     }
-    var outcome = WriteOutcome(columnCount: 0)
-    try await session.writes.send(
-      fragments, &outcome, scope, mayCommit: false,
-      lockTimeoutMilliseconds: locks.wait == .block ? nil : Self.patienceMilliseconds)
   }
 }
 
-/// A row of a table that a query has returned.
-private struct FoundRow: Hashable {
-  let tablet: TabletID
-  let key: [StoredValue]
+/// Learns which snapshot a query reads.
+@LoopActor
+final class SnapshotNote {
+  var snapshot: ClusterSnapshot?
+}
 
-  init(_ row: ArraySlice<StoredValue>, _ target: RowLocks.Target) {
-    tablet = TabletID(rawValue: UInt64(bitPattern: row[row.startIndex + target.tabletColumn].integerValue ?? 0))
-    key = target.keyColumns.map { row[row.startIndex + $0] }
-  }
+extension BoundQuery {
+  fileprivate var isLocal: Bool { if case .local = self { true } else { false } }
 }

@@ -11,12 +11,14 @@ import SystemCatalog
 @LoopActor
 package struct QueryExecution {
   let session: ComputeSession
+  /// Set if the query must read a snapshot, even of one shard.
+  var note: SnapshotNote?
 
   /// Which copies of mirror tables the next query reads.
   var copyChoice: CopyChoice {
     guard let transaction = session.transaction else { return .nearest(0) }
-    // Copies on different shards show different moments, unless the transaction has one snapshot of all shards.
-    if transaction.isRepeatableRead, transaction.isBlock, !transaction.hasClusterSnapshot { return .first }
+    // Another copy may be younger than the transaction's snapshot.
+    if transaction.isRepeatableRead, transaction.isBlock { return .first }
     return .nearest(Int(truncatingIfNeeded: transaction.number >> 10))
   }
 
@@ -27,7 +29,8 @@ package struct QueryExecution {
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope, copies: CopyChoice? = nil
   ) async throws(AttemptFailure) -> any BatchSource {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
-    return try await open(plan.bind(parameters, reading: copies ?? copyChoice), plan, scope)
+    let route = plan.locks == nil && plan.rowLocks == nil ? session.transaction?.formerRoutes : nil
+    return try await open(plan.bind(parameters, reading: copies ?? copyChoice, route: route), plan, scope)
   }
 
   func open(
@@ -79,12 +82,11 @@ package struct QueryExecution {
       let source = try await read(fragments, columnCount: columnCount, scope)
       return offset > 0 || limit < .max ? LimitSource(source, offset: offset, remaining: limit) : source
     }
-    // A transaction, and a snapshot of several shards, sends one request at a time to each shard. So its fragments
-    // cannot be read in parallel.
+    // A transaction sends one request at a time to each shard. So its fragments cannot be read in parallel.
     let isJoined = fragments.contains {
       session.transaction?.mustJoin($0.shardID) == true || !$0.rowLocks.isEmpty
     }
-    guard isJoined || session.transactions.needsSnapshot(fragments.map(\.shardID)) else {
+    guard isJoined else {
       let readers = try await readers(fragments.map { [$0] }, scope)
       return MergeSource(
         readers, columnCount: columnCount, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
@@ -112,23 +114,10 @@ package struct QueryExecution {
   private func readers(
     _ groups: [[Fragment]], _ scope: StatementScope
   ) async throws(AttemptFailure) -> [ShardReader] {
-    let shards = groups.map { $0[0].shardID }
-    if !shards.isEmpty { try await session.transactions.takeClusterSnapshot(scope, readsRows: true) }
-    guard session.transactions.needsSnapshot(shards) else { return try await readers(groups, scope, snapshot: nil) }
-    try failing { () throws(SQLError) in try session.transactions.checkSnapshot() }
-    return try await session.services.snapshots.take(shards, scope) { (point) async throws(AttemptFailure) in
-      var point = point
-      point.tablets = groups.joined().flatMap(\.tablets).map(\.reference)
-      return try await self.readers(groups, scope, snapshot: point)
-    }
-  }
-
-  /// The same with a given snapshot. Throws `AttemptFailure.snapshotLost` if a shard no longer has it.
-  private func readers(
-    _ groups: [[Fragment]], _ scope: StatementScope, snapshot: SnapshotPoint?
-  ) async throws(AttemptFailure) -> [ShardReader] {
+    let snapshot = try await session.transactions.snapshot(for: groups, isNeeded: note != nil, scope)
+    note?.snapshot = snapshot
     var readers: [ShardReader] = []
-    do {
+    do throws(AttemptFailure) {
       for group in groups {
         let fragments = try await failingAsync { () throws(SQLError) in
           var encoded: [ShardFragment] = []
@@ -137,7 +126,11 @@ package struct QueryExecution {
         }
         try checkNotMoved(fragments)
         var request = request(group[0].shardID, fragments)
-        request.snapshot = snapshot
+        if let transaction = session.transaction {
+          try transaction.setSnapshot(of: &request, snapshot)
+        } else {
+          request.readAt = snapshot?.timestamp
+        }
         readers.append(
           ShardReader(
             request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image)))
@@ -157,13 +150,10 @@ package struct QueryExecution {
   /// time.
   func checkNotMoved(_ fragments: [ShardFragment]) throws(AttemptFailure) {
     guard session.transaction?.hasMoved(fragments) == true else { return }
-    throw .failed(
-      SQLError(
-        .serializationFailure, "could not serialize access: a table has moved to another shard since it was read",
-        hint: "Retry the transaction."))
+    throw .failed(.movedSinceSnapshot)
   }
 
-  private func prime(_ reader: ShardReader) async throws(AttemptFailure) {
+  func prime(_ reader: ShardReader) async throws(AttemptFailure) {
     do {
       try await reader.prime()
     } catch {
@@ -173,7 +163,9 @@ package struct QueryExecution {
           session.transaction?.leave(reader.request.shardID)
         }
         throw .replan(atLeast: index)
-      case .transactionLost where reader.request.snapshot != nil: throw .snapshotLost
+      case .statement(let error, _)
+      where reader.request.readAt != nil && session.transaction?.snapshot == nil && error.losesSnapshot:
+        throw .snapshotLost
       default: throw .failed(reader.sqlError(error))
       }
     }

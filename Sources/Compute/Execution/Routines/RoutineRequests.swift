@@ -43,10 +43,7 @@ struct RoutineRequests {
       if await session.client?.flushAndDrain() == false { scope.cancel() }
     case .setSavepoint:
       transaction.canRestart = false
-      transaction.setSavepoint(
-        "\(Self.savepointPrefix)\(transaction.savepoints.count + 1)", settings: session.settings,
-        metadataIndex: session.services.metadata.imageIndex,
-        tableLocks: session.tableLocks.mark)
+      session.transactions.setHiddenSavepoint(in: transaction)
       return RoutineAnswer(count: transaction.savepoints.count)
     case .endSavepoint(let number, let keeps):
       if !keeps { _ = try await session.transactions.rollBack(toSavepoint: "\(Self.savepointPrefix)\(number)") }

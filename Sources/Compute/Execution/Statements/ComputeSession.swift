@@ -309,7 +309,7 @@ package final class ComputeSession: SessionBackend {
     endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
     try await withReplanning(scope) { () throws(AttemptFailure) in
-      try await transactions.takeClusterSnapshot(scope)
+      try await transactions.takeSnapshot(scope)
       let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in
         let current = try await plans.current(command, tree, parameters)
         try admit(current.analyzed.dependencies)

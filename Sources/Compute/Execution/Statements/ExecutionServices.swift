@@ -59,7 +59,7 @@ package final class ExecutionServices {
     planCache = PlanCache()
     names = TransactionNames(nodeID: nodeID, startMicroseconds: clock())
     deadlocks = DeadlockDetector(shards: shards, counter: counter)
-    snapshots = ClusterSnapshots(shards: shards, names: names, counter: counter)
+    snapshots = ClusterSnapshots(shards: shards, metadata: metadata, counter: counter)
     coordinator = TransactionCoordinator(
       nodeID: nodeID, startMicroseconds: clock(), shards: shards, metadata: metadata)
   }

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import ProtocolStorage
@@ -21,7 +22,7 @@ final class RequestSeries {
 
   /// Whether a request is small, and likely to come again.
   static func suits(_ request: ShardRequest) -> Bool {
-    guard request.fragments.count == 1, request.snapshot == nil else { return false }
+    guard request.fragments.count == 1 else { return false }
     return request.fragments[0].sql.utf8.count <= 4 << 10 && request.fragments[0].parameters.count <= 64 << 10
   }
 
@@ -34,6 +35,8 @@ final class RequestSeries {
     swap(&use.statementTimeMicroseconds, &plan.session.statementTimeMicroseconds)
     (use.transactionID, plan.transactionID) = (.init(plan.transactionID), [])
     (use.parameters, plan.fragments[0].parameters) = (.init(plan.fragments[0].parameters), [])
+    if let readAt = plan.readAt.take() { use.readAt = readAt.wire }
+    if let clock = plan.clock.take() { use.clock = clock.wire }
     let sql = plan.fragments[0].sql
     if let number = numbers[sql]?.first(where: { plans[$0] == plan }) {
       use.plan = UInt32(number)

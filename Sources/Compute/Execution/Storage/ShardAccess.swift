@@ -45,9 +45,11 @@ package protocol ShardAccess: AnyObject {
     on shardID: ShardID
   ) async throws(ShardFailure)
 
-  /// Delays the end of distributed transactions on a shard, until a request with this hold has taken its snapshot or
-  /// for half a second. Returns the last decision that the shard has applied.
-  func hold(_ name: [UInt8], on shardID: ShardID) async throws(ShardFailure) -> UInt64
+  /// Not before any commit that an answer of a shard has shown or confirmed. Later commits come after it.
+  var clock: Timestamp { get }
+
+  /// Makes `clock` at least this.
+  func observe(_ timestamp: Timestamp)
 
   /// Lists the transactions of all shards whose leaders answer.
   ///
@@ -101,8 +103,16 @@ package struct ShardRequest: Sendable, Equatable {
   package var savepoints: [UInt32] = []
   /// Savepoint to roll back to before the fragments run; 0 for none.
   package var rollbackToSavepoint: UInt32 = 0
-  /// The snapshot to read, if the same one is read on several shards.
-  package var snapshot: SnapshotPoint?
+  /// The fragments see the commits up to it; nil: those that the shard has when they run.
+  package var readAt: Timestamp?
+  /// The shard's clock was not asked for `readAt`.
+  package var isUnasked = false
+  /// The fragments see all commits. `readAt` still applies to writes and locks.
+  package var readsNewest = false
+  /// Set in a request that only asks for the shard's clock.
+  package var clockQuestion: ClockQuestion?
+  /// With `commits`: the commit gets a later timestamp. Set by `ShardAccess`.
+  var clock: Timestamp?
   package init(
     shardID: ShardID, metadataIndex: UInt64, transactionID: [UInt8] = [], isContinuation: Bool = false,
     fragments: [ShardFragment], commits: Bool = false, isReadOnly: Bool = false, isRepeatableRead: Bool = false,
@@ -121,18 +131,13 @@ package struct ShardRequest: Sendable, Equatable {
   }
 }
 
-/// A snapshot of several shards. It includes the distributed transactions that were decided up to an index of the
-/// metadata log.
-package struct SnapshotPoint: Sendable, Equatable {
-  /// The name given to `ShardAccess.hold`.
-  package var hold: [UInt8]
-  package var decisionIndex: UInt64
-  /// All tablets read in this snapshot, on any shard. None may have moved.
-  package var tablets: [ShardFragment.Tablet] = []
-  package init(hold: [UInt8], decisionIndex: UInt64) {
-    self.hold = hold
-    self.decisionIndex = decisionIndex
-  }
+/// After the answer, `ShardAccess.clock` covers all commits of the shard that clients have been told of. The shard keeps
+/// what a snapshot at that time needs for some seconds.
+package struct ClockQuestion: Sendable, Equatable {
+  /// The tablets that will be read; empty: any.
+  var tablets: [TabletID] = []
+  /// The shard keeps what this snapshot needs too.
+  var oldestSnapshot: Timestamp?
 }
 
 /// A part of the answer to a request.

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import ProtocolStorage
@@ -126,6 +127,10 @@ final class StorageCall: ShardCall {
       return
     }
     client.isLeading(node, request.shardID)
+    client.observe(Timestamp(wire: response.clock))
+    if request.clockQuestion != nil, !response.hasClock {
+      return finish(.failure(.statement(.olderStorageNode(node), nil)))
+    }
     pending += StorageMessages.answers(response)
     if let refusal = StorageMessages.refusal(response) { return finish(.failure(refusal)) }
     if response.hasCommitted { pending.append(.committed) }
@@ -177,4 +182,12 @@ final class StorageCall: ShardCall {
   /// Whether the request can be repeated safely. This holds for the first request of a transaction (the shard drops
   /// transactions that it hears nothing of), for single reads, and for requests that commit, which the shard remembers.
   private var isRepeatable: Bool { !request.isContinuation }
+}
+
+extension SQLError {
+  fileprivate static func olderStorageNode(_ node: NodeID) -> SQLError {
+    SQLError(
+      .featureNotSupported, "storage node \(node) runs a version without snapshots over shards",
+      hint: "Restart the storage nodes with the new version, before the compute nodes.")
+  }
 }

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import ProtocolStorage
 import RPC
@@ -25,7 +26,8 @@ extension StorageClient {
       statistics.ended(shard, isGood: failure == nil, startedAt: startedAt)
       then(failure.map { .failure($0) } ?? .success(answers))
     }
-    call.reader.onMessage = { response in
+    call.reader.onMessage = { [self] response in
+      observe(Timestamp(wire: response.clock))
       answers += StorageMessages.answers(response)
       bytes += response.rows.reduce(0) { $0 + $1.values.count }
       if response.hasNotLeader { failure = .unavailable("node \(node) does not lead") }

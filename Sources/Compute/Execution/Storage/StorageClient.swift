@@ -39,6 +39,7 @@ package final class StorageClient: ShardAccess {
   /// Shards whose leader is being looked up in advance.
   private var meeting: Set<ShardID> = []
   package let statistics = StorageCallStatistics()
+  package private(set) var clock = Timestamp.zero
 
   /// - Parameters:
   ///   - image: returns the newest known metadata.
@@ -64,6 +65,8 @@ package final class StorageClient: ShardAccess {
   }
 
   package func execute(_ request: ShardRequest) -> any ShardCall {
+    var request = request
+    if request.commits { request.clock = clock }
     let call = StorageCall(client: self, request: request)
     call.start()
     return call
@@ -75,9 +78,11 @@ package final class StorageClient: ShardAccess {
       $0.clusterID = Data(clusterID.rawValue)
       $0.shardID = shardID.rawValue
       $0.transactionID = Data(transactionID)
+      $0.clock = clock.wire
     }
     try await askLeader(of: shardID, StorageMethods.commit, request) { response in
-      switch response.kind {
+      observe(Timestamp(wire: response.clock))
+      return switch response.kind {
       case .committedIndex: .answer(.success(()))
       case .failure(let failure): .answer(.failure(.statement(StorageMessages.error(failure), nil)))
       case .unknownTransaction: .answer(.failure(.transactionLost))
@@ -148,21 +153,7 @@ package final class StorageClient: ShardAccess {
     }
   }
 
-  package func hold(_ name: [UInt8], on shardID: ShardID) async throws(ShardFailure) -> UInt64 {
-    let request = Kunlog_Storage_V1_HoldRequest.with {
-      $0.clusterID = Data(clusterID.rawValue)
-      $0.shardID = shardID.rawValue
-      $0.name = Data(name)
-    }
-    return try await askLeader(of: shardID, StorageMethods.hold, request) { response in
-      switch response.kind {
-      case .decisionIndex(let index): .answer(.success(index))
-      case .failure(let failure): .answer(.failure(.statement(StorageMessages.error(failure), nil)))
-      case .notLeader(let redirect): .elsewhere(redirect)
-      case nil: nil
-      }
-    }
-  }
+  package func observe(_ timestamp: Timestamp) { clock = max(clock, timestamp) }
 
   /// The result of a request that only a leader answers; nil if the response is malformed.
   private enum LeaderAnswer<Value> {

@@ -1,3 +1,4 @@
+import Coordination
 import FoundationEssentials
 import Metadata
 import ProtocolStorage
@@ -22,11 +23,14 @@ enum StorageMessages {
       $0.lockTimeoutMilliseconds = UInt32(clamping: request.lockTimeoutMilliseconds)
       $0.savepoints = request.savepoints
       $0.rollbackToSavepoint = request.rollbackToSavepoint
-      if let point = request.snapshot {
-        $0.snapshot.hold = Data(point.hold)
-        $0.snapshot.decisionIndex = point.decisionIndex
-        $0.snapshot.tablets = point.tablets.map(\.wire)
+      if let readAt = request.readAt { $0.readAt = readAt.wire }
+      $0.isUnasked = request.isUnasked
+      $0.readsNewest = request.readsNewest
+      if let question = request.clockQuestion {
+        $0.clockQuestion.tabletIds = question.tablets.map(\.rawValue)
+        if let oldest = question.oldestSnapshot { $0.clockQuestion.oldestSnapshot = oldest.wire }
       }
+      if let clock = request.clock { $0.clock = clock.wire }
     }
   }
 

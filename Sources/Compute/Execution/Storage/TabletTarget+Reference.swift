@@ -4,6 +4,6 @@ import StorageModel
 extension TabletTarget {
   /// The tablet as a request names it.
   var reference: ShardFragment.Tablet {
-    ShardFragment.Tablet(id: tabletID, epoch: epoch, definitionIndex: definitionIndex)
+    ShardFragment.Tablet(id: tabletID, epoch: epoch, definitionIndex: definitionIndex, isFormer: isFormer)
   }
 }

@@ -1,78 +1,191 @@
+import Coordination
 import EventLoop
 import Metadata
+import SQLPlan
 import SQLTypes
+import StorageModel
 
-/// Takes snapshots of several shards that include each distributed transaction entirely or not at all (`kunlog.snapshot
-/// = 'cluster'`).
-///
-/// It briefly delays the end of distributed transactions on each shard, in a fixed order of shards. The snapshot is at
-/// the highest decision that any of them has applied. Each shard applies decisions up to there, takes its snapshot, and
-/// lets transactions end again. Shards first finish prepared transactions, so the snapshot includes every transaction
-/// whose client was already told of its commit.
+/// A moment as of which shards are read. They keep what it needs as long as it exists.
+@LoopActor
+final class ClusterSnapshot {
+  let timestamp: Timestamp
+  /// The shards whose acknowledged commits it is known to cover.
+  let asked: Set<ShardID>
+  /// The metadata as this node knew them, which may be some records before the timestamp.
+  private let image: Image
+  /// The first that it has known of at the timestamp or after it. Routes that both have are those of the timestamp.
+  fileprivate var laterImage: Image?
+
+  fileprivate init(_ timestamp: Timestamp, asked: Set<ShardID>, _ image: Image) {
+    (self.timestamp, self.asked, self.image) = (timestamp, asked, image)
+  }
+
+  /// Gives a tablet the route that it had at the timestamp, if that is known.
+  var routes: (TabletTarget) -> TabletTarget {
+    { [image, laterImage] present in
+      guard let route = image.tablets[present.tabletID], route.epoch < present.epoch, route.copies.isEmpty,
+        laterImage?.tablets[present.tabletID]?.epoch == route.epoch
+      else { return present }
+      var former = present
+      (former.shardID, former.epoch, former.copies, former.isFormer) = (route.shardID, route.epoch, [], true)
+      return former
+    }
+  }
+
+  /// Whether one of the tablets has moved since.
+  func predatesRoute(of fragments: [ShardFragment]) -> Bool {
+    fragments.contains {
+      $0.tablets.contains { tablet in image.tablets[tablet.id].map { $0.epoch < tablet.epoch } ?? false }
+    }
+  }
+}
+
+/// Takes snapshots: asks the shards for their clocks, all at once, and takes the highest. That covers every commit that was
+/// acknowledged before, whatever the machines' clocks say.
 @LoopActor
 final class ClusterSnapshots {
-  private let shards: any ShardAccess
-  private let names: TransactionNames
-  /// One snapshot at a time; two would delay each other.
-  private let gate = SerialGate()
-  private let counter: HoldingCounter
+  /// A transaction does not wait longer for a shard that it may never read.
+  private static let patienceMilliseconds = 1000
+  /// Shards keep their history for 3 s after a question.
+  private static let renewalMilliseconds = 1000
 
-  init(shards: any ShardAccess, names: TransactionNames, counter: HoldingCounter) {
+  private struct Weak { weak var snapshot: ClusterSnapshot? }
+
+  private let shards: any ShardAccess
+  private let metadata: any MetadataAccess
+  private let counter: HoldingCounter
+  /// Oldest first.
+  private var lasting: [Weak] = []
+  private var renewal: LoopTimer?
+  /// Shards that have let a question wait too long. Nobody waits for them until they answer.
+  private var silent: Set<ShardID> = []
+
+  init(shards: any ShardAccess, metadata: any MetadataAccess, counter: HoldingCounter) {
     self.shards = shards
-    self.names = names
+    self.metadata = metadata
     self.counter = counter
   }
 
-  /// Delays transactions on the shards, then calls the body, which must take all snapshots before it returns.
-  func take<Result>(
-    _ shardIDs: [ShardID], _ scope: StatementScope, _ body: (SnapshotPoint) async throws(AttemptFailure) -> Result
-  ) async throws(AttemptFailure) -> Result {
-    try await enter(scope)
+  /// A snapshot for reading these tablets at once.
+  func take(of tablets: [ShardID: [TabletID]], _ scope: StatementScope) async throws(AttemptFailure) -> ClusterSnapshot
+  {
     counter.took(.clusterSnapshot)
-    defer {
-      counter.gaveBack(.clusterSnapshot)
-      gate.leave()
+    defer { counter.gaveBack(.clusterSnapshot) }
+    let readers = tablets.sorted { $0.key < $1.key }.map { shard, tablets in
+      ShardReader(
+        request(ClockQuestion(tablets: tablets), shard), shards: shards, scope: scope,
+        errors: ConstraintErrors(image: metadata.image))
     }
-    let name = names.next()
-    var index: UInt64 = 0
-    for shard in Set(shardIDs).sorted() {
-      do throws(ShardFailure) {
-        index = max(index, try await hold(name, on: shard, scope))
-      } catch {
-        switch error {
-        case .statement(let error, _): throw .failed(error)
-        case .unavailable(let reason), .interrupted(let reason):
-          throw .failed(
-            SQLError(
-              .connectionFailure, "shard \(shard) cannot be reached", detail: reason, hint: "Repeat the statement."))
-        case .transactionLost, .staleRoute: throw .snapshotLost
-        case .cancelled: throw .failed(SQLError(.queryCanceled, "canceling statement due to user request"))
-        }
-      }
-    }
-    return try await body(SnapshotPoint(hold: name, decisionIndex: index))
+    defer { for reader in readers { reader.close() } }
+    for reader in readers { _ = try await failingAsync { () throws(SQLError) in try await reader.next() } }
+    return snapshot(asked: Set(tablets.keys))
   }
 
-  /// Waits for its turn, unless the statement is stopped first.
-  private func enter(_ scope: StatementScope) async throws(AttemptFailure) {
-    let gate = self.gate
-    let entering = LoopActor.start { await gate.enter() }
-    if await scope.answer({ await entering.value }) != nil { return }
+  /// A snapshot of all shards, for a transaction.
+  func take(_ scope: StatementScope) async throws(AttemptFailure) -> ClusterSnapshot {
+    counter.took(.clusterSnapshot)
+    defer { counter.gaveBack(.clusterSnapshot) }
+    let round = Round(waitingFor: Set(all).subtracting(silent))
+    for shard in round.waiting { ask(ClockQuestion(), shard) { round.answered(shard, isGood: $0) } }
+    guard await scope.answer({ await round.end(afterMilliseconds: Self.patienceMilliseconds) }) != nil else {
+      throw .failed(scope.reason(for: SQLError(.queryCanceled, "canceling statement")))
+    }
+    for shard in round.waiting where silent.insert(shard).inserted { awaitReturn(of: shard) }
+    let snapshot = snapshot(asked: round.asked)
+    LoopActor.start { [metadata, weak snapshot, index = snapshot.timestamp.metadataIndex] in
+      if (try? await metadata.wait(for: index)) != nil { snapshot?.laterImage = metadata.image }
+    }
+    return snapshot
+  }
+
+  private var all: [ShardID] { metadata.image.shards.values.filter { !$0.replicas.isEmpty }.map(\.id) }
+
+  private func snapshot(asked: Set<ShardID>) -> ClusterSnapshot {
+    let image = metadata.image
+    shards.observe(Timestamp(metadataIndex: image.index))
+    let snapshot = ClusterSnapshot(shards.clock, asked: asked, image)
+    lasting.append(Weak(snapshot: snapshot))
+    if renewal == nil {
+      renewal = LoopTimer(afterMilliseconds: Self.renewalMilliseconds, repeatMilliseconds: Self.renewalMilliseconds) {
+        [weak self] in self?.renew()
+      }
+    }
+    return snapshot
+  }
+
+  /// Tells the shards which is the oldest snapshot.
+  private func renew() {
+    lasting.removeAll { $0.snapshot == nil }
+    guard let oldest = lasting.first?.snapshot?.timestamp else {
+      renewal?.cancel()
+      renewal = nil
+      return
+    }
+    for shard in all where !silent.contains(shard) { ask(ClockQuestion(oldestSnapshot: oldest), shard) { _ in } }
+  }
+
+  private func awaitReturn(of shard: ShardID) {
+    ask(ClockQuestion(), shard) { [weak self] isGood in
+      guard let self else { return }
+      guard !isGood, all.contains(shard) else { return _ = silent.remove(shard) }
+      LoopActor.start { [weak self] in
+        try? await loopSleep(milliseconds: Self.renewalMilliseconds)
+        self?.awaitReturn(of: shard)
+      }
+    }
+  }
+
+  private func ask(_ question: ClockQuestion, _ shard: ShardID, then: @escaping @LoopActor (_ isGood: Bool) -> Void) {
+    let call = shards.execute(request(question, shard))
     LoopActor.start {
-      await entering.value
-      gate.leave()
-    }
-    throw .failed(scope.reason(for: SQLError(.queryCanceled, "canceling statement")))
-  }
-
-  private func hold(_ name: [UInt8], on shard: ShardID, _ scope: StatementScope) async throws(ShardFailure) -> UInt64 {
-    let shards = self.shards
-    let answer = await scope.answer { () async -> Swift.Result<UInt64, ShardFailure> in
-      do throws(ShardFailure) { return .success(try await shards.hold(name, on: shard)) } catch {
-        return .failure(error)
+      do throws(ShardFailure) {
+        while try await call.next() != nil {}
+        then(true)
+      } catch {
+        then(false)
       }
     }
-    guard let answer else { throw .cancelled }
-    return try answer.get()
   }
+
+  private func request(_ question: ClockQuestion, _ shard: ShardID) -> ShardRequest {
+    var request = ShardRequest(
+      shardID: shard, metadataIndex: 0, fragments: [], isReadOnly: true,
+      session: ShardSession(
+        transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, timeZone: "", user: "", database: ""))
+    request.clockQuestion = question
+    return request
+  }
+}
+
+/// The questions for one snapshot.
+@LoopActor
+private final class Round {
+  private(set) var waiting: Set<ShardID>
+  private(set) var asked: Set<ShardID> = []
+  private var waiter: UnsafeContinuation<Void, Never>?
+
+  init(waitingFor shards: Set<ShardID>) { waiting = shards }
+
+  func answered(_ shard: ShardID, isGood: Bool) {
+    waiting.remove(shard)
+    if isGood { asked.insert(shard) }
+    if waiting.isEmpty { waiter.take()?.resume() }
+  }
+
+  /// Waits for all answers, but no longer than this.
+  func end(afterMilliseconds milliseconds: Int) async {
+    guard !waiting.isEmpty else { return }
+    let timer = LoopTimer(afterMilliseconds: milliseconds) { [self] in waiter.take()?.resume() }
+    await withUnsafeContinuation { waiter = $0 }
+    timer.cancel()
+  }
+}
+
+extension SQLError {
+  static let movedSinceSnapshot = SQLError(
+    .serializationFailure, "could not serialize access: a table has moved to another shard since it was read",
+    hint: "Retry the transaction.")
+
+  /// Whether a statement that read a snapshot may succeed with a new one.
+  var losesSnapshot: Bool { sqlState == .serializationFailure || sqlState.rawValue == "72000" }
 }

@@ -1,5 +1,7 @@
+import Coordination
 import EventLoop
 import Metadata
+import SQLPlan
 import SQLTypes
 import StorageModel
 
@@ -42,10 +44,14 @@ package final class SessionTransaction {
   /// Whether routines have run statements in it.
   var hasNestedStatements = false
   /// Whether several statements read one snapshot.
-  private var keepsSnapshot: Bool { isRepeatableRead && (isBlock || hasNestedStatements) }
-  /// Whether all shards have joined with one common snapshot (REPEATABLE READ).
-  var hasClusterSnapshot = false
-  /// Tables that it has named in LOCK TABLE, to read them as of one moment, as pg_dump does.
+  var keepsSnapshot: Bool { isRepeatableRead && (isBlock || hasNestedStatements || snapshot != nil) }
+  /// Under REPEATABLE READ, what all its statements see. Under READ COMMITTED, set while a statement reads rows and then
+  /// locks them.
+  var snapshot: ClusterSnapshot?
+  /// Set while foreign keys are checked, which must see all commits.
+  var readsNewest = false
+  /// Tables that it has named in LOCK TABLE, as pg_dump does. Their shards keep them as of its snapshot, however much is
+  /// written meanwhile.
   var announcedTables: Set<ObjectID> = []
   /// Route epochs of the tablets that it has written and, under REPEATABLE READ, read.
   private var epochs: [TabletID: UInt64] = [:]
@@ -89,6 +95,24 @@ package final class SessionTransaction {
   func mustJoin(_ shard: ShardID) -> Bool {
     keepsSnapshot || isSerializable && isWriting || written.contains(shard)
       || altersTables
+  }
+
+  /// Where tablets were at its snapshot; nil: they must be read where they are. Under SERIALIZABLE, only a transaction that
+  /// cannot write does without the check of their present rows.
+  var formerRoutes: ((TabletTarget) -> TabletTarget)? {
+    guard isRepeatableRead, !readsNewest, !isSerializable || isReadOnly else { return nil }
+    return snapshot?.routes
+  }
+
+  /// Says in a request what it is to see. Throws if it names a tablet's new shard, which cannot go back to the snapshot.
+  func setSnapshot(of request: inout ShardRequest, _ snapshot: ClusterSnapshot? = nil) throws(AttemptFailure) {
+    request.readsNewest = readsNewest
+    guard let snapshot = self.snapshot ?? snapshot else { return }
+    guard !snapshot.predatesRoute(of: request.fragments) else {
+      guard isRepeatableRead, snapshot === self.snapshot else { throw .snapshotLost }
+      throw .failed(.movedSinceSnapshot)
+    }
+    (request.readAt, request.isUnasked) = (snapshot.timestamp, !snapshot.asked.contains(request.shardID))
   }
 
   /// AND CHAIN.
@@ -142,6 +166,7 @@ package final class SessionTransaction {
   /// Continues the transaction under a new ID, after its shards were told that the old one has ended.
   func restart(id: [UInt8]) {
     forgetShards()
+    snapshot = nil
     self.id = id
   }
 

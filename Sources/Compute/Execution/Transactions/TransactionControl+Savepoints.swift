@@ -13,6 +13,16 @@ extension TransactionControl {
     return "SAVEPOINT"
   }
 
+  /// Sets a savepoint that no client can name, and returns its name.
+  @discardableResult
+  func setHiddenSavepoint(in transaction: SessionTransaction) -> String {
+    let name = "\(RoutineRequests.savepointPrefix)\(transaction.savepoints.count + 1)"
+    transaction.setSavepoint(
+      name, settings: session.settings, metadataIndex: session.services.metadata.imageIndex,
+      tableLocks: session.tableLocks.mark)
+    return name
+  }
+
   package func releaseSavepoint(_ name: String) throws(SQLError) -> String {
     let block = try block("RELEASE SAVEPOINT")
     let place = try place(of: name, in: block)

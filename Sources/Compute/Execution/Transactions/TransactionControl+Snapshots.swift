@@ -1,70 +1,62 @@
-import StorageModel
-import SQLPlan
 import EventLoop
 import Metadata
+import SQLPlan
 import SQLTypes
+import StorageModel
 
-/// Snapshots of several shards for `kunlog.snapshot = 'cluster'`.
+/// Which snapshot a statement reads.
 extension TransactionControl {
-  private var wantsClusterSnapshots: Bool { session.settings.known("kunlog.snapshot") == "cluster" }
-
-  /// Whether a read of these shards needs a common snapshot that the transaction does not have yet.
-  func needsSnapshot(_ shards: [ShardID]) -> Bool {
-    // A single SERIALIZABLE query reads all shards as of one moment; in a block, each is checked at the end.
-    let isQuery = session.transaction.map { $0.isSerializable && !$0.isBlock && $0.joined.isEmpty } ?? false
-    guard wantsClusterSnapshots || isQuery, session.transaction?.hasClusterSnapshot != true else { return false }
-    return Set(shards).count > 1
-  }
-
-  /// A transaction reads its own writes together with the latest commits of others, which does not fit a common
-  /// snapshot.
-  func checkSnapshot() throws(SQLError) {
-    guard let transaction = session.transaction, !transaction.joined.isEmpty else { return }
-    throw SQLError(
-      .featureNotSupported,
-      "a transaction that has written cannot read several shards as of one moment",
-      detail: "kunlog.snapshot is 'cluster'.",
-      hint: "Read before it writes, use REPEATABLE READ, or SET LOCAL kunlog.snapshot = 'shard'.")
-  }
-
-  /// Under REPEATABLE READ, the first statement of a block takes one snapshot of all shards for the whole block.
-  /// If the block has announced tables, its first read of rows does, and the shards keep those tables as they are then.
-  func takeClusterSnapshot(_ scope: StatementScope, readsRows: Bool = false) async throws(AttemptFailure) {
-    guard let transaction = session.transaction, transaction.isBlock, transaction.isRepeatableRead,
-      !transaction.hasClusterSnapshot,
-      transaction.joined.isEmpty, transaction.announcedTables.isEmpty ? wantsClusterSnapshots : readsRows
+  /// Under REPEATABLE READ, the first statement of a block takes the snapshot of the whole block. So does a statement outside
+  /// of a block that needs more than single requests.
+  ///
+  /// - Parameter joins: the transaction is about to join a shard.
+  func takeSnapshot(_ scope: StatementScope, joins: Bool = false) async throws(AttemptFailure) {
+    guard let transaction = session.transaction, transaction.isRepeatableRead, transaction.snapshot == nil,
+      joins || transaction.keepsSnapshot
     else { return }
-    let all = session.image.shards.values.filter { !$0.replicas.isEmpty }.map(\.id).sorted()
-    let image = session.image
-    let kept = Set(transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves }.flatMap(\.everyCopy))
-    try await session.services.snapshots.take(all, scope) { (point) async throws(AttemptFailure) in
-      for shard in all {
-        var request = ShardRequest(
-          shardID: shard, metadataIndex: session.services.metadata.schemaIndex, transactionID: transaction.id,
-          fragments: kept.filter { $0.shardID == shard }.map {
-            ShardFragment(
-              tablets: [$0.reference], sql: "SELECT 1 WHERE 0", parameters: [], parameterColumns: 0, parameterRows: 0,
-              isWrite: false, resultColumns: 1)
-          },
-          isReadOnly: transaction.isReadOnly, isRepeatableRead: true, session: session.shardSession)
-        request.isSerializable = transaction.isSerializable
-        request.snapshot = point
-        request.snapshot?.tablets = kept.map(\.reference)
-        transaction.join(shard)
-        transaction.used(request.fragments)
-        let reader = ShardReader(
-          request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
-        do throws(ShardFailure) {
-          while try await reader.nextAnswer() != nil {}
-        } catch {
-          rollback(transaction)
-          transaction.restart(id: session.transactionName())
-          if case .transactionLost = error { throw .snapshotLost }
-          if case .staleRoute(let index) = error { throw .replan(atLeast: index) }
-          throw .failed(reader.sqlError(error))
-        }
-      }
+    transaction.snapshot = try await session.services.snapshots.take(scope)
+  }
+
+  /// The snapshot for requests that a statement sends together, unless the transaction has one. nil: they need none.
+  ///
+  /// - Parameter isNeeded: the caller wants to know what even a single request has seen.
+  func snapshot(
+    for requests: [[Fragment]], isNeeded: Bool, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> ClusterSnapshot? {
+    guard !requests.isEmpty else { return nil }
+    let locks = requests.joined().contains { !$0.rowLocks.isEmpty }
+    if let transaction = session.transaction {
+      try await takeSnapshot(scope, joins: locks || requests.contains { transaction.mustJoin($0[0].shardID) })
+      try await keepAnnouncedTables(transaction, scope)
+      guard transaction.snapshot == nil else { return nil }
     }
-    transaction.hasClusterSnapshot = true
+    // One request sees one moment of its shard. Rows that are locked are the newest ones.
+    guard isNeeded || requests.count > 1 && !locks && session.transaction?.readsNewest != true else { return nil }
+    let tablets = Dictionary(grouping: requests.joined(), by: \.shardID).mapValues {
+      $0.flatMap(\.tablets).map(\.tabletID)
+    }
+    return try await session.services.snapshots.take(of: tablets, scope)
+  }
+
+  /// Reads nothing of each announced table, so that its shard makes the transaction's view of it now.
+  private func keepAnnouncedTables(_ transaction: SessionTransaction, _ scope: StatementScope)
+    async throws(AttemptFailure)
+  {
+    guard transaction.snapshot != nil, transaction.isRepeatableRead, !transaction.announcedTables.isEmpty else {
+      return
+    }
+    let image = session.image
+    let kept = Set(transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves })
+    for (shard, tablets) in Dictionary(grouping: kept, by: \.shardID).sorted(by: { $0.key < $1.key }) {
+      var request = session.queries.request(
+        shard, tablets.map { ShardFragment(tablets: [$0.reference], sql: "SELECT 1 WHERE 0", resultColumns: 1) })
+      try transaction.setSnapshot(of: &request)
+      let reader = ShardReader(
+        request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: image))
+      try await session.queries.prime(reader)
+      _ = try await failingAsync { () throws(SQLError) in try await reader.next() }
+      transaction.used(request.fragments)
+    }
+    transaction.announcedTables = []
   }
 }

@@ -240,8 +240,10 @@ package struct TransactionControl {
 
   /// Commits on the written shards and tells the others that the transaction has ended.
   private func commit(_ transaction: SessionTransaction) async throws(SQLError) {
-    let (written, onlyLocked) = (transaction.written, transaction.onlyLocked)
-    let definitions = lastingDefinitions(of: transaction)
+    let (definitions, onlyLocked) = (lastingDefinitions(of: transaction), transaction.onlyLocked)
+    // What only reads has its place among the others at its snapshot, and needs no check.
+    let isReader = transaction.isSerializable && definitions == nil && transaction.written == onlyLocked
+    let written = isReader ? [] : transaction.written
     for shard in transaction.joined.subtracting(written).sorted() {
       session.services.shards.rollback(transaction.id, on: shard)
     }

@@ -290,6 +290,7 @@ package final class TransactionCoordinator {
             return tell(nil)
           }
           decisionIndex = decision.index
+          owner.shards.observe(Timestamp(metadataIndex: decision.index))
           return step(.decided(decision.outcome, index: decision.index))
         } catch {
           switch error {

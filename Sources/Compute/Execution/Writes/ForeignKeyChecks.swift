@@ -123,7 +123,6 @@ struct ForeignKeyChecks {
     _ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope
   ) async throws(SQLError) -> [[StoredValue]] {
     guard !keys.isEmpty, let table = session.image.tables[reference.tableID] else { return [] }
-    try await lockSnapshot(of: table)
     let names = operands(reference.key, of: table)
     var found: [[StoredValue]] = []
     for part in KeyCondition.parts(keys) {
@@ -131,7 +130,9 @@ struct ForeignKeyChecks {
       let select = part.count == 1 ? "SELECT" : "SELECT DISTINCT"
       let limit = part.count == 1 ? " LIMIT 1" : ""
       let sql = "\(select) \(names.joined(separator: ", ")) FROM \(text(of: table)) WHERE \(condition.sql)\(limit)"
-      let rows = try await session.queries.rows(ofOwn: sql, condition.values, scope)
+      let rows = try await onNewestRows { () throws(SQLError) in
+        try await session.queries.rows(ofOwn: sql, condition.values, scope)
+      }
       found += (0..<rows.rowCount).map { Array(rows[$0]) }
     }
     guard found.count > 1 else { return found }
@@ -140,9 +141,13 @@ struct ForeignKeyChecks {
     return found.sorted { (places[$0] ?? .max) < (places[$1] ?? .max) }
   }
 
-  /// A REPEATABLE READ transaction reads an old snapshot. Locking the tablets makes sure that nothing is newer.
-  private func lockSnapshot(of table: TableDefinition) async throws(SQLError) {
-    if session.transaction?.isRepeatableRead == true { try await session.writes.lock(table: table.id) }
+  /// Referring rows count even if they are later than the transaction's snapshot. Changing such a row fails with 40001.
+  private func onNewestRows<Value>(_ body: () async throws(SQLError) -> Value) async throws(SQLError) -> Value {
+    let transaction = session.transaction
+    let former = transaction?.readsNewest ?? false
+    transaction?.readsNewest = true
+    defer { transaction?.readsNewest = former }
+    return try await body()
   }
 
   // MARK: Actions
@@ -205,12 +210,14 @@ struct ForeignKeyChecks {
   private func change(
     _ sql: String, _ values: [StoredValue], types: [UInt32] = [], _ scope: StatementScope
   ) async throws(SQLError) {
-    try await session.withReplanning(scope) { () throws(AttemptFailure) in
-      let analyzed = try await failingAsync { () throws(SQLError) in
-        try await session.plans.own(sql, declaredTypes: types)
+    try await onNewestRows { () throws(SQLError) in
+      try await session.withReplanning(scope) { () throws(AttemptFailure) in
+        let analyzed = try await failingAsync { () throws(SQLError) in
+          try await session.plans.own(sql, declaredTypes: types)
+        }
+        guard case .write(let plan) = analyzed.plan else { return }
+        _ = try await session.writes.write(analyzed, plan, values, scope, mayCommit: false)
       }
-      guard case .write(let plan) = analyzed.plan else { return }
-      _ = try await session.writes.write(analyzed, plan, values, scope, mayCommit: false)
     }
   }
 

@@ -7,7 +7,7 @@ import SessionModel
 extension RowwiseWrite {
   /// The rows to change, locked. Those that no action takes have no event.
   func find(_ search: RowwisePlan.Search, _ values: [StoredValue]) async throws -> [Change] {
-    let rows = try await session.writes.rowsToChange(search.query, of: search.relation, values, scope)
+    let rows = try await session.writes.rowsToChange(search.query, search.rowLocks, of: search.relation, values, scope)
     let leaves = Dictionary(
       (search.relation?.tablets ?? []).map { (StoredValue.integer(Int64($0.tabletID.rawValue)), $0) }
     ) { first, _ in first }

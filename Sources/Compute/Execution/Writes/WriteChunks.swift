@@ -7,6 +7,8 @@ import StorageModel
 /// The result of a write.
 package struct WriteOutcome {
   var affected = 0
+  /// Rows that lookups have found.
+  var lookedUp = 0
   /// Rows of RETURNING.
   var rows: RowBatch?
   /// What the rows mean for foreign keys; nil if there is nothing to check.
@@ -63,6 +65,8 @@ struct WriteFragment {
   var isNumbered = false
   /// Locks the tablet and runs nothing.
   var isLockOnly = false
+  /// The rows that it deletes go to another partition.
+  var movesRows = false
   /// Locks rows and changes nothing.
   var isLookup = false
   /// The lock of a lookup. Rows that others refer to must only keep their keys.
@@ -117,6 +121,7 @@ struct WriteChunks {
         parameterColumns: source.rows[first].count, parameterRows: row - first, isWrite: true, locking: source.locking,
         resultColumns: source.fragment.columnCount)
       fragment.isLockOnly = source.isLockOnly
+      fragment.movesRows = source.movesRows
       fragment.counting = source.fragment.counting
       if source.isLookup { fragment.unchangedStrength = source.strength }
       chunk.fragments.append(fragment)

@@ -62,7 +62,7 @@ extension WriteExecution {
       try await session.withReplanning(scope) { () throws(AttemptFailure) in
         let analyzed = try await failingAsync { () throws(SQLError) in try await session.plans.own(sql) }
         guard case .query(let query) = analyzed.plan else { return 0 }
-        return try await rowsToChange(query, of: nil, [], scope).values.first?.integerValue ?? 0
+        return try await rowsToChange(query, nil, of: nil, [], scope).values.first?.integerValue ?? 0
       }
     }
   }

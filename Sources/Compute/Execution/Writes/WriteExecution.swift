@@ -208,6 +208,8 @@ package struct WriteExecution {
   /// Removes rows from tablets before they are inserted into others. They are counted only at the insertion.
   private func remove(_ fragments: [WriteFragment], _ scope: StatementScope) async throws(AttemptFailure) {
     guard !fragments.isEmpty else { return }
+    var fragments = fragments
+    for place in fragments.indices { fragments[place].movesRows = true }
     let gone = try await send(fragments, columnCount: 0, scope, mayCommit: false)
     guard gone.affected == fragments.reduce(0, { $0 + ($1.fragment.isCopy ? 0 : $1.rows.count) }) else {
       throw .failed(
@@ -215,15 +217,20 @@ package struct WriteExecution {
     }
   }
 
-  /// The result of a query for rows to change. If the compute node finishes the query, whole tablets are locked before.
+  /// The result of a query for rows to change, with these rows locked.
+  ///
+  /// - Parameter locks: nil: whole tablets are locked before.
   func rowsToChange(
-    _ query: QueryPlan, of relation: RelationAccess?, _ parameters: [StoredValue], _ scope: StatementScope
+    _ query: QueryPlan, _ locks: RowLocks?, of relation: RelationAccess?, _ parameters: [StoredValue],
+    _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowBatch {
-    let isLocal = if case .local = query.bind(parameters, reading: session.queries.copyChoice) { true } else { false }
-    if let relation, isLocal || query.rowLocks == nil { try await lock(relation.remaining(parameters), scope) }
-    // The query may wait for rows that others have locked.
-    let watched = session.transaction.map { session.services.deadlocks.begin($0.id, scope) }
-    defer { if let watched { session.services.deadlocks.end(watched) } }
+    let tablets = relation?.remaining(parameters) ?? []
+    if let locks {
+      return try await session.queries.lockedRows(query, locks, parameters, scope) { () throws(AttemptFailure) in
+        try await lock(tablets, scope)
+      }
+    }
+    try await lock(tablets, scope)
     let source = try await session.queries.open(
       query, parameters, scope, copies: relation?.tablets.first?.copies.isEmpty == false ? .first : nil)
     return try await failingAsync { () throws(SQLError) in
@@ -235,7 +242,7 @@ package struct WriteExecution {
   private func keyedRows(
     _ plan: KeyedModifyPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> [TabletID: [[StoredValue]]] {
-    let batch = try await rowsToChange(plan.query, of: plan.relation, parameters, scope)
+    let batch = try await rowsToChange(plan.query, plan.query.rowLocks, of: plan.relation, parameters, scope)
     return try await failingAsync { () throws(SQLError) in
       var rows: [TabletID: [[StoredValue]]] = [:]
       for index in 0..<batch.rowCount {
@@ -302,6 +309,7 @@ package struct WriteExecution {
       present = chunks.next()
       try session.queries.checkNotMoved(chunk.fragments)
       let commits = mayCommit && isFirst && present == nil && transaction.joined.isEmpty && boundedRows
+      if !commits { try await session.transactions.takeSnapshot(scope, joins: true) }
       var request = ShardRequest(
         shardID: shard, metadataIndex: session.services.metadata.schemaIndex,
         transactionID: commits ? session.transactionName() : transaction.id,
@@ -311,6 +319,7 @@ package struct WriteExecution {
       request.isRepeatableRead = transaction.isRepeatableRead
       request.isSerializable = transaction.isSerializable
       request.savepoints = transaction.savepoints.map(\.number)
+      try transaction.setSnapshot(of: &request)
       if !commits {
         let redefines = transaction.redefines(chunk.fragments)
         transaction.wrote(shard, onlyLocks: !redefines && chunk.sources.allSatisfy(\.fragment.isLookup))
@@ -345,7 +354,7 @@ package struct WriteExecution {
             isNumbered: source.isNumbered)
         case .done(let fragment, let affected):
           let source = chunk.sources[fragment].fragment
-          if !source.isLookup { outcome.add(affected, by: source.fragment) }
+          if source.isLookup { outcome.lookedUp += affected } else { outcome.add(affected, by: source.fragment) }
           finished += 1
         case .committed: return scope.settle()
         }

@@ -29,7 +29,7 @@ struct WritesInWith {
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(SQLError) -> StatementResult {
     try await session.withReplanning(scope) { () throws(AttemptFailure) in
-      try await session.transactions.takeClusterSnapshot(scope)
+      try await session.transactions.takeSnapshot(scope)
       var types = command.parameterTypes.map(\.oid)
       var main = tree
       var changed: [AnalyzedStatement] = []

@@ -66,8 +66,14 @@ extension SQLTemplate.Choice {
 
 extension QueryPlan {
   /// The fragments to send for these values of $1, $2 …
-  package func bind(_ parameters: [StoredValue], reading choice: CopyChoice = .nearest(0)) -> BoundQuery {
-    let remaining = choice.chosen(of: relations.map { $0.remaining(parameters) })
+  ///
+  /// - Parameter route: where to read a tablet, if not on its present shard.
+  package func bind(
+    _ parameters: [StoredValue], reading choice: CopyChoice = .nearest(0),
+    route: ((TabletTarget) -> TabletTarget)? = nil
+  ) -> BoundQuery {
+    var remaining = choice.chosen(of: relations.map { $0.remaining(parameters) })
+    if let route { remaining = remaining.map { $0.map(route) } }
     if let pushdown, let tablets = onePerRelation(remaining) {
       return .pushdown(locking(pushdown.fragment(tablets, parameters)))
     }

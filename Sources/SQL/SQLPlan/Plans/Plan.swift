@@ -103,6 +103,8 @@ package struct TabletTarget: Sendable, Hashable {
   package var definitionIndex: UInt64
   /// For a mirror table: all shards with a copy, in the order they are written. Else empty.
   package var copies: [ShardID]
+  /// This was its route at the snapshot that is read. It has moved since.
+  package var isFormer = false
   package init(
     tableID: ObjectID, tabletID: TabletID, shardID: ShardID, epoch: UInt64, definitionIndex: UInt64 = 0,
     copies: [ShardID] = []

@@ -15,6 +15,8 @@ package struct RowwisePlan: Sendable {
     package var actions: [(event: Trigger.Kind, columns: Set<ExactText>)]
     /// A row that is found twice is an error then.
     package var isMerge = false
+    /// The rows to lock after the query. It cannot do that itself if an outer join may find none.
+    package var rowLocks: RowLocks?
   }
 
   package enum Source: Sendable {

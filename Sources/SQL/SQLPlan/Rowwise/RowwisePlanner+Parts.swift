@@ -30,11 +30,13 @@ extension RowwisePlanner {
     (query.commonTables, query.orderBy, query.limit) = (commonTables, order, limit)
     let planner = QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query)
     var plan = try planner.plan()
-    if !target.isView, !table.isMirror, from[0] == .relation(target.relation) {
+    var rowLocks: RowLocks?
+    if !target.isView, !table.isMirror {
       let lock = analyzer.rowLock(
         target.relation, table, new.isEmpty ? .update : .noKeyUpdate, tabletColumn: 0,
         keyColumns: Array(1..<identity.count))
-      plan.rowLocks = RowLocks(targets: [lock], wait: .block, visibleColumns: query.columns.count).placed(by: planner)
+      rowLocks = RowLocks(targets: [lock], wait: .block, visibleColumns: query.columns.count).placed(by: planner)
+      if from[0] == .relation(target.relation) { plan.rowLocks = rowLocks }
     }
     return RowwisePlan.Search(
       query: plan,
@@ -42,7 +44,8 @@ extension RowwisePlanner {
         ? nil
         : RelationAccess(table: table, image: image, relation: target.relation, conditions: condition?.conjuncts ?? []),
       keyCount: identity.count - 1, hasNewRows: !new.isEmpty,
-      actions: actions.map { ($0.event, Set(texts: $0.values.keys.map { table.columns[$0].name })) })
+      actions: actions.map { ($0.event, Set(texts: $0.values.keys.map { table.columns[$0].name })) }, rowLocks: rowLocks
+    )
   }
 
   /// Inserts whole rows, except those in conflict.

@@ -175,6 +175,9 @@ package nonisolated struct Kunlog_Storage_V1_TabletReference: Sendable {
   /// If the tablet has a later definition, the request is refused with `stale_route`.
   package var definitionIndex: UInt64 = 0
 
+  /// The tablet has moved to another shard after `ExecuteRequest.read_at`. It is read as this shard had it.
+  package var isFormer: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -277,11 +280,59 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   /// Clears the value of `counting`. Subsequent reads from it will return its default value.
   package mutating func clearCounting() {_uniqueStorage()._counting = nil}
 
+  /// The rows that it deletes go to another partition. Writers that have waited for them fail with 40001.
+  package var movesRows: Bool {
+    get {_storage._movesRows}
+    set {_uniqueStorage()._movesRows = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// A point in the order of all commits of the cluster, see docs/design/transactions.md.
+package nonisolated struct Kunlog_Storage_V1_Timestamp: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var metadataIndex: UInt64 = 0
+
+  package var microseconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// Asks a leader for a timestamp that covers all commits which clients have been told of. The shard keeps what is needed to
+/// read as of that timestamp, or of a later one, for 3 s.
+package nonisolated struct Kunlog_Storage_V1_ClockQuestion: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The tablets that will be read; empty: any.
+  package var tabletIds: [UInt64] = []
+
+  /// Keep the same for this older snapshot.
+  package var oldestSnapshot: Kunlog_Storage_V1_Timestamp {
+    get {_oldestSnapshot ?? Kunlog_Storage_V1_Timestamp()}
+    set {_oldestSnapshot = newValue}
+  }
+  /// Returns true if `oldestSnapshot` has been explicitly set.
+  package var hasOldestSnapshot: Bool {self._oldestSnapshot != nil}
+  /// Clears the value of `oldestSnapshot`. Subsequent reads from it will return its default value.
+  package mutating func clearOldestSnapshot() {self._oldestSnapshot = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _oldestSnapshot: Kunlog_Storage_V1_Timestamp? = nil
 }
 
 package nonisolated struct Kunlog_Storage_V1_RowCounting: Sendable {
@@ -426,6 +477,7 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
     set {_uniqueStorage()._rollbackToSavepoint = newValue}
   }
 
+  /// From older compute nodes, in place of `read_at`.
   /// The fragments read a snapshot that is consistent with those of other shards. With REPEATABLE READ, later requests
   /// read it too, and this request may have no fragments. If the snapshot is no longer available, the request fails with
   /// `transaction_lost`.
@@ -444,6 +496,50 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
     get {_storage._serializable}
     set {_uniqueStorage()._serializable = newValue}
   }
+
+  /// The fragments see the commits up to this timestamp. Writing or locking a row that a later commit has changed fails
+  /// with 40001. If the shard cannot go back so far, the request fails with 72000.
+  package var readAt: Kunlog_Storage_V1_Timestamp {
+    get {_storage._readAt ?? Kunlog_Storage_V1_Timestamp()}
+    set {_uniqueStorage()._readAt = newValue}
+  }
+  /// Returns true if `readAt` has been explicitly set.
+  package var hasReadAt: Bool {_storage._readAt != nil}
+  /// Clears the value of `readAt`. Subsequent reads from it will return its default value.
+  package mutating func clearReadAt() {_uniqueStorage()._readAt = nil}
+
+  /// This shard's clock was not asked for `read_at`. Later commits may have been acknowledged before it, so reading a
+  /// tablet that has any fails with 40001.
+  package var isUnasked: Bool {
+    get {_storage._isUnasked}
+    set {_uniqueStorage()._isUnasked = newValue}
+  }
+
+  /// The fragments see all commits, as the checks of foreign keys must. `read_at` still applies to writes and locks.
+  package var readsNewest: Bool {
+    get {_storage._readsNewest}
+    set {_uniqueStorage()._readsNewest = newValue}
+  }
+
+  /// Set in a request without fragments and transaction. The answer has the `clock`.
+  package var clockQuestion: Kunlog_Storage_V1_ClockQuestion {
+    get {_storage._clockQuestion ?? Kunlog_Storage_V1_ClockQuestion()}
+    set {_uniqueStorage()._clockQuestion = newValue}
+  }
+  /// Returns true if `clockQuestion` has been explicitly set.
+  package var hasClockQuestion: Bool {_storage._clockQuestion != nil}
+  /// Clears the value of `clockQuestion`. Subsequent reads from it will return its default value.
+  package mutating func clearClockQuestion() {_uniqueStorage()._clockQuestion = nil}
+
+  /// With `commit`: the commit gets a later timestamp than this one.
+  package var clock: Kunlog_Storage_V1_Timestamp {
+    get {_storage._clock ?? Kunlog_Storage_V1_Timestamp()}
+    set {_uniqueStorage()._clock = newValue}
+  }
+  /// Returns true if `clock` has been explicitly set.
+  package var hasClock: Bool {_storage._clock != nil}
+  /// Clears the value of `clock`. Subsequent reads from it will return its default value.
+  package mutating func clearClock() {_uniqueStorage()._clock = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -476,9 +572,30 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: Sendable {
 
   package var statementTimeMicroseconds: Int64 = 0
 
+  package var readAt: Kunlog_Storage_V1_Timestamp {
+    get {_readAt ?? Kunlog_Storage_V1_Timestamp()}
+    set {_readAt = newValue}
+  }
+  /// Returns true if `readAt` has been explicitly set.
+  package var hasReadAt: Bool {self._readAt != nil}
+  /// Clears the value of `readAt`. Subsequent reads from it will return its default value.
+  package mutating func clearReadAt() {self._readAt = nil}
+
+  package var clock: Kunlog_Storage_V1_Timestamp {
+    get {_clock ?? Kunlog_Storage_V1_Timestamp()}
+    set {_clock = newValue}
+  }
+  /// Returns true if `clock` has been explicitly set.
+  package var hasClock: Bool {self._clock != nil}
+  /// Clears the value of `clock`. Subsequent reads from it will return its default value.
+  package mutating func clearClock() {self._clock = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _readAt: Kunlog_Storage_V1_Timestamp? = nil
+  fileprivate var _clock: Kunlog_Storage_V1_Timestamp? = nil
 }
 
 package nonisolated struct Kunlog_Storage_V1_SnapshotPoint: Sendable {
@@ -610,6 +727,16 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
     set {_uniqueStorage()._allValues = newValue}
   }
 
+  /// In the last message: no commit that the request has seen or made has a later timestamp.
+  package var clock: Kunlog_Storage_V1_Timestamp {
+    get {_storage._clock ?? Kunlog_Storage_V1_Timestamp()}
+    set {_uniqueStorage()._clock = newValue}
+  }
+  /// Returns true if `clock` has been explicitly set.
+  package var hasClock: Bool {_storage._clock != nil}
+  /// Clears the value of `clock`. Subsequent reads from it will return its default value.
+  package mutating func clearClock() {_uniqueStorage()._clock = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -731,9 +858,21 @@ package nonisolated struct Kunlog_Storage_V1_CommitRequest: Sendable {
 
   package var transactionID: Data = Data()
 
+  /// The commit gets a later timestamp than this one.
+  package var clock: Kunlog_Storage_V1_Timestamp {
+    get {_clock ?? Kunlog_Storage_V1_Timestamp()}
+    set {_clock = newValue}
+  }
+  /// Returns true if `clock` has been explicitly set.
+  package var hasClock: Bool {self._clock != nil}
+  /// Clears the value of `clock`. Subsequent reads from it will return its default value.
+  package mutating func clearClock() {self._clock = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _clock: Kunlog_Storage_V1_Timestamp? = nil
 }
 
 package nonisolated struct Kunlog_Storage_V1_CommitResponse: Sendable {
@@ -777,6 +916,16 @@ package nonisolated struct Kunlog_Storage_V1_CommitResponse: Sendable {
     set {kind = .unknownTransaction(newValue)}
   }
 
+  /// Not before the commit's timestamp.
+  package var clock: Kunlog_Storage_V1_Timestamp {
+    get {_clock ?? Kunlog_Storage_V1_Timestamp()}
+    set {_clock = newValue}
+  }
+  /// Returns true if `clock` has been explicitly set.
+  package var hasClock: Bool {self._clock != nil}
+  /// Clears the value of `clock`. Subsequent reads from it will return its default value.
+  package mutating func clearClock() {self._clock = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -790,6 +939,8 @@ package nonisolated struct Kunlog_Storage_V1_CommitResponse: Sendable {
   }
 
   package init() {}
+
+  fileprivate var _clock: Kunlog_Storage_V1_Timestamp? = nil
 }
 
 /// The id of a transaction over several shards (gtid), see kunlog.metadata.v1.GlobalTransactionID.
@@ -1352,7 +1503,7 @@ nonisolated extension Kunlog_Storage_V1_WriteLocking: SwiftProtobuf._ProtoNamePr
 
 nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TabletReference"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}epoch\0\u{3}definition_index\0\u{3}is_former\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1363,6 +1514,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.definitionIndex) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isFormer) }()
       default: break
       }
     }
@@ -1378,6 +1530,9 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
     if self.definitionIndex != 0 {
       try visitor.visitSingularUInt64Field(value: self.definitionIndex, fieldNumber: 3)
     }
+    if self.isFormer != false {
+      try visitor.visitSingularBoolField(value: self.isFormer, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1385,6 +1540,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
     if lhs.tabletID != rhs.tabletID {return false}
     if lhs.epoch != rhs.epoch {return false}
     if lhs.definitionIndex != rhs.definitionIndex {return false}
+    if lhs.isFormer != rhs.isFormer {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1392,7 +1548,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -1409,6 +1565,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _lockWait: Kunlog_Storage_V1_LockWait = .block
     var _advisoryLock: Kunlog_Storage_V1_AdvisoryLock? = nil
     var _counting: Kunlog_Storage_V1_RowCounting? = nil
+    var _movesRows: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1433,6 +1590,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _lockWait = source._lockWait
       _advisoryLock = source._advisoryLock
       _counting = source._counting
+      _movesRows = source._movesRows
     }
   }
 
@@ -1465,6 +1623,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 12: try { try decoder.decodeSingularEnumField(value: &_storage._lockWait) }()
         case 13: try { try decoder.decodeSingularMessageField(value: &_storage._advisoryLock) }()
         case 14: try { try decoder.decodeSingularMessageField(value: &_storage._counting) }()
+        case 15: try { try decoder.decodeSingularBoolField(value: &_storage._movesRows) }()
         default: break
         }
       }
@@ -1519,6 +1678,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       try { if let v = _storage._counting {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 14)
       } }()
+      if _storage._movesRows != false {
+        try visitor.visitSingularBoolField(value: _storage._movesRows, fieldNumber: 15)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1542,10 +1704,85 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._lockWait != rhs_storage._lockWait {return false}
         if _storage._advisoryLock != rhs_storage._advisoryLock {return false}
         if _storage._counting != rhs_storage._counting {return false}
+        if _storage._movesRows != rhs_storage._movesRows {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_Timestamp: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Timestamp"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}metadata_index\0\u{1}microseconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.microseconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 1)
+    }
+    if self.microseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.microseconds, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_Timestamp, rhs: Kunlog_Storage_V1_Timestamp) -> Bool {
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.microseconds != rhs.microseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ClockQuestion"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_ids\0\u{3}oldest_snapshot\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedUInt64Field(value: &self.tabletIds) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._oldestSnapshot) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.tabletIds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.tabletIds, fieldNumber: 1)
+    }
+    try { if let v = self._oldestSnapshot {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_ClockQuestion, rhs: Kunlog_Storage_V1_ClockQuestion) -> Bool {
+    if lhs.tabletIds != rhs.tabletIds {return false}
+    if lhs._oldestSnapshot != rhs._oldestSnapshot {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1673,7 +1910,7 @@ nonisolated extension Kunlog_Storage_V1_AdvisoryLock: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0")
 
   fileprivate class _StorageClass {
     var _clusterID: Data = Data()
@@ -1691,6 +1928,11 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
     var _rollbackToSavepoint: UInt32 = 0
     var _snapshot: Kunlog_Storage_V1_SnapshotPoint? = nil
     var _serializable: Bool = false
+    var _readAt: Kunlog_Storage_V1_Timestamp? = nil
+    var _isUnasked: Bool = false
+    var _readsNewest: Bool = false
+    var _clockQuestion: Kunlog_Storage_V1_ClockQuestion? = nil
+    var _clock: Kunlog_Storage_V1_Timestamp? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1716,6 +1958,11 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       _rollbackToSavepoint = source._rollbackToSavepoint
       _snapshot = source._snapshot
       _serializable = source._serializable
+      _readAt = source._readAt
+      _isUnasked = source._isUnasked
+      _readsNewest = source._readsNewest
+      _clockQuestion = source._clockQuestion
+      _clock = source._clock
     }
   }
 
@@ -1749,6 +1996,11 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         case 13: try { try decoder.decodeSingularUInt32Field(value: &_storage._rollbackToSavepoint) }()
         case 14: try { try decoder.decodeSingularMessageField(value: &_storage._snapshot) }()
         case 15: try { try decoder.decodeSingularBoolField(value: &_storage._serializable) }()
+        case 16: try { try decoder.decodeSingularMessageField(value: &_storage._readAt) }()
+        case 17: try { try decoder.decodeSingularBoolField(value: &_storage._isUnasked) }()
+        case 18: try { try decoder.decodeSingularBoolField(value: &_storage._readsNewest) }()
+        case 19: try { try decoder.decodeSingularMessageField(value: &_storage._clockQuestion) }()
+        case 20: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
         default: break
         }
       }
@@ -1806,6 +2058,21 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       if _storage._serializable != false {
         try visitor.visitSingularBoolField(value: _storage._serializable, fieldNumber: 15)
       }
+      try { if let v = _storage._readAt {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 16)
+      } }()
+      if _storage._isUnasked != false {
+        try visitor.visitSingularBoolField(value: _storage._isUnasked, fieldNumber: 17)
+      }
+      if _storage._readsNewest != false {
+        try visitor.visitSingularBoolField(value: _storage._readsNewest, fieldNumber: 18)
+      }
+      try { if let v = _storage._clockQuestion {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 19)
+      } }()
+      try { if let v = _storage._clock {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 20)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1830,6 +2097,11 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         if _storage._rollbackToSavepoint != rhs_storage._rollbackToSavepoint {return false}
         if _storage._snapshot != rhs_storage._snapshot {return false}
         if _storage._serializable != rhs_storage._serializable {return false}
+        if _storage._readAt != rhs_storage._readAt {return false}
+        if _storage._isUnasked != rhs_storage._isUnasked {return false}
+        if _storage._readsNewest != rhs_storage._readsNewest {return false}
+        if _storage._clockQuestion != rhs_storage._clockQuestion {return false}
+        if _storage._clock != rhs_storage._clock {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -1841,7 +2113,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SeriesRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1856,12 +2128,18 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       case 5: try { try decoder.decodeSingularBytesField(value: &self.parameters) }()
       case 6: try { try decoder.decodeSingularInt64Field(value: &self.transactionTimeMicroseconds) }()
       case 7: try { try decoder.decodeSingularInt64Field(value: &self.statementTimeMicroseconds) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._readAt) }()
+      case 9: try { try decoder.decodeSingularMessageField(value: &self._clock) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.plan != 0 {
       try visitor.visitSingularUInt32Field(value: self.plan, fieldNumber: 1)
     }
@@ -1883,6 +2161,12 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     if self.statementTimeMicroseconds != 0 {
       try visitor.visitSingularInt64Field(value: self.statementTimeMicroseconds, fieldNumber: 7)
     }
+    try { if let v = self._readAt {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
+    try { if let v = self._clock {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1894,6 +2178,8 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     if lhs.parameters != rhs.parameters {return false}
     if lhs.transactionTimeMicroseconds != rhs.transactionTimeMicroseconds {return false}
     if lhs.statementTimeMicroseconds != rhs.statementTimeMicroseconds {return false}
+    if lhs._readAt != rhs._readAt {return false}
+    if lhs._clock != rhs._clock {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2021,7 +2307,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -2033,6 +2319,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _isLast: Bool = false
     var _allRowCount: UInt32? = nil
     var _allValues: Data = Data()
+    var _clock: Kunlog_Storage_V1_Timestamp? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2052,6 +2339,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _isLast = source._isLast
       _allRowCount = source._allRowCount
       _allValues = source._allValues
+      _clock = source._clock
     }
   }
 
@@ -2079,6 +2367,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 7: try { try decoder.decodeSingularBoolField(value: &_storage._isLast) }()
         case 8: try { try decoder.decodeSingularUInt32Field(value: &_storage._allRowCount) }()
         case 9: try { try decoder.decodeSingularBytesField(value: &_storage._allValues) }()
+        case 10: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
         default: break
         }
       }
@@ -2118,6 +2407,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       if !_storage._allValues.isEmpty {
         try visitor.visitSingularBytesField(value: _storage._allValues, fieldNumber: 9)
       }
+      try { if let v = _storage._clock {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2136,6 +2428,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._isLast != rhs_storage._isLast {return false}
         if _storage._allRowCount != rhs_storage._allRowCount {return false}
         if _storage._allValues != rhs_storage._allValues {return false}
+        if _storage._clock != rhs_storage._clock {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -2377,7 +2670,7 @@ nonisolated extension Kunlog_Storage_V1_StaleRoute: SwiftProtobuf.Message, Swift
 
 nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".CommitRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}transaction_id\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}transaction_id\0\u{1}clock\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2388,12 +2681,17 @@ nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, Sw
       case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
       case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.transactionID) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._clock) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if !self.clusterID.isEmpty {
       try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
     }
@@ -2403,6 +2701,9 @@ nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, Sw
     if !self.transactionID.isEmpty {
       try visitor.visitSingularBytesField(value: self.transactionID, fieldNumber: 3)
     }
+    try { if let v = self._clock {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2410,6 +2711,7 @@ nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, Sw
     if lhs.clusterID != rhs.clusterID {return false}
     if lhs.shardID != rhs.shardID {return false}
     if lhs.transactionID != rhs.transactionID {return false}
+    if lhs._clock != rhs._clock {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2417,7 +2719,7 @@ nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_CommitResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".CommitResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}committed_index\0\u{1}failure\0\u{3}not_leader\0\u{3}unknown_transaction\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}committed_index\0\u{1}failure\0\u{3}not_leader\0\u{3}unknown_transaction\0\u{1}clock\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2467,6 +2769,7 @@ nonisolated extension Kunlog_Storage_V1_CommitResponse: SwiftProtobuf.Message, S
           self.kind = .unknownTransaction(v)
         }
       }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._clock) }()
       default: break
       }
     }
@@ -2496,11 +2799,15 @@ nonisolated extension Kunlog_Storage_V1_CommitResponse: SwiftProtobuf.Message, S
     }()
     case nil: break
     }
+    try { if let v = self._clock {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_CommitResponse, rhs: Kunlog_Storage_V1_CommitResponse) -> Bool {
     if lhs.kind != rhs.kind {return false}
+    if lhs._clock != rhs._clock {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -11,17 +11,15 @@ import TabletSQL
 ///
 /// Confined like its connection: one worker's job at a time.
 final class ChangeRecorder {
-  private var columnCount: Int
-  private var isKey: [Bool]
+  private let columnCount: Int
+  private let isKey: [Bool]
   /// If one column of a group changes, the old values of all are recorded.
-  private var columnGroups: [[Int]]
+  private let columnGroups: [[Int]]
   /// The changes so far, in `ChangeFormat`.
   private(set) var bytes: [UInt8]
   /// Rows that updates left unchanged, in `ChangeFormat`. They are locked like changed rows but not logged.
   private var unchangedRows: [UInt8]
-  private var header: [UInt8]
-  /// Where the changes give the table another definition, and that definition's place.
-  private var definitions: [(mark: Int, place: Int)] = []
+  private let header: [UInt8]
   /// Most bytes of changes. A statement that exceeds it is interrupted.
   let maximumBytes: Int
   /// Whether a statement was interrupted because of `maximumBytes`.
@@ -52,13 +50,7 @@ final class ChangeRecorder {
   /// Whether something was changed.
   var hasChanges: Bool { bytes.count > header.count }
 
-  /// The place of the table's definition; nil: the transaction has not changed it.
-  var definition: Int? { definitions.last?.place }
-
-  func truncate(to mark: Int) {
-    bytes.removeLast(bytes.count - mark)
-    while let last = definitions.last, last.mark >= mark { definitions.removeLast() }
-  }
+  func truncate(to mark: Int) { bytes.removeLast(bytes.count - mark) }
 
   func startCounting() { counts = (0, 0, 0) }
 
@@ -70,50 +62,15 @@ final class ChangeRecorder {
   func reset() {
     isFull = false
     unchangedRows = header
-    definitions = []
     bytes.removeAll(keepingCapacity: bytes.capacity <= 1 << 16)
     bytes += header
-  }
-
-  /// The table has other columns from now on.
-  func setColumns(count: Int, key: [Int]) {
-    columnCount = count
-    isKey = (0..<count).map { key.contains($0) }
-    // The transaction has locked the whole tablet.
-    columnGroups = []
-    header = ChangeFormat.header(columnCount: count)
-    if unchangedRows.count <= header.count { unchangedRows = header }
-  }
-
-  /// Notes that the table has the definition at this place from now on.
-  func addDefinition(_ place: Int) {
-    definitions.append((bytes.count, place))
-    bytes += ChangeFormat.definition(at: place, columnCount: columnCount)
-  }
-
-  /// Adds changes that were recorded before, without their header.
-  func add(_ changes: ArraySlice<UInt8>) { bytes += changes }
-
-  /// Adds all that a transaction has changed before.
-  func restore(_ overlay: TabletOverlay) {
-    bytes = overlay.changes
-    definitions = overlay.definitions
   }
 
   /// Takes the changes; empty if there are none.
   func takeChangeset() -> [UInt8] {
     guard hasChanges else { return [] }
-    defer {
-      bytes = header
-      definitions = []
-    }
+    defer { bytes = header }
     return bytes
-  }
-
-  /// Takes the changes as an overlay.
-  func takeOverlay(_ savepoints: [(number: UInt32, mark: Int)]) -> TabletOverlay {
-    let given = definitions
-    return TabletOverlay(changes: takeChangeset(), savepoints: savepoints, definitions: given)
   }
 
   /// Takes the rows that updates left unchanged; empty if there are none.
@@ -144,9 +101,6 @@ final class ChangeRecorder {
         + "BEGIN \(calls.joined(separator: " ")) END"
     }
   }
-
-  /// The statements that drop the triggers.
-  static var triggerRemovals: [String] { events.map { "DROP TRIGGER temp.\(function)_\($0.name)" } }
 
   /// Registers the function that the triggers call; false: out of memory. The recorder must outlive the connection.
   func attach(to handle: OpaquePointer) -> Bool {

@@ -8,8 +8,9 @@ import StorageEngine
 final class ConnectionPool {
   private struct Key: Hashable {
     var purpose: TabletConnection.Purpose
-    /// The main tablet, then the attached ones.
-    var tablets: [TabletID]
+    var tablet: TabletID
+    /// `Fork.schema` of each fork; empty: the tablet's file.
+    var schemas: [UInt64]
   }
 
   private let workers: WorkerPool
@@ -30,48 +31,53 @@ final class ConnectionPool {
     self.path = path
   }
 
-  /// An idle or new connection to the first tablet, with the others attached.
-  func take(
-    _ purpose: TabletConnection.Purpose, _ tablets: [TabletID]
-  ) async throws(EngineFailure) -> TabletConnection {
-    if let connection = takeIdle(purpose, tablets) { return connection }
-    let path = path
-    let life = life(tablets)
-    let maximumChangeBytes = maximumChangeBytes
-    let result: Result<TabletConnection, EngineFailure> = await workers.run {
-      do throws(EngineFailure) {
-        let connection = try TabletConnection(
-          path: path(tablets[0]), tablet: tablets[0], purpose: purpose, maximumChangeBytes: maximumChangeBytes)
-        try connection.attach(Array(tablets.dropFirst()), path: path)
-        return .success(connection)
-      } catch {
-        return .failure(error)
+  /// An idle or new connection to a tablet's file.
+  func take(_ purpose: TabletConnection.Purpose, _ tablet: TabletID) async throws(EngineFailure) -> TabletConnection {
+    if let connection = takeIdle(Key(purpose: purpose, tablet: tablet, schemas: [])) { return connection }
+    let life = lives[tablet] ?? 0
+    let connection = try await workers.run { [path, maximumChangeBytes] in
+      Result { () throws(EngineFailure) in
+        try TabletConnection(
+          path: path(tablet), tablet: tablet, purpose: purpose, maximumChangeBytes: maximumChangeBytes)
       }
-    }
-    let connection = try result.get()
+    }.get()
     connection.life = life
     return connection
   }
 
-  /// An idle connection, if there is one.
-  func takeIdle(_ purpose: TabletConnection.Purpose, _ tablets: [TabletID]) -> TabletConnection? {
-    guard let place = idle.index(forKey: Key(purpose: purpose, tablets: tablets)),
-      let connection = idle.values[place].popLast()
+  /// An idle or new connection to the first fork, with the others attached.
+  func take(_ purpose: TabletConnection.Purpose, _ forks: [Fork]) async throws(EngineFailure) -> TabletConnection {
+    if let connection = takeIdle(purpose, forks) { return connection }
+    return try await workers.run { [maximumChangeBytes] in
+      Result { () throws(EngineFailure) in
+        try TabletConnection(forks, purpose: purpose, maximumChangeBytes: maximumChangeBytes)
+      }
+    }.get()
+  }
+
+  /// The same if there is an idle one.
+  func takeIdle(_ purpose: TabletConnection.Purpose, _ forks: [Fork]) -> TabletConnection? {
+    guard let connection = takeIdle(Key(purpose: purpose, tablet: forks[0].tablet, schemas: forks.map(\.schema)))
     else { return nil }
+    for (handle, fork) in zip(connection.handles, forks) { handle.file = fork.file }
+    return connection
+  }
+
+  private func takeIdle(_ key: Key) -> TabletConnection? {
+    guard let place = idle.index(forKey: key), let connection = idle.values[place].popLast() else { return nil }
     idleCount -= 1
     return connection
   }
 
-  /// Takes back a connection. It must have no open transaction and no running statement.
+  /// Takes back a connection. It must have no running statement.
   func give(_ connection: TabletConnection) {
-    let tablets = [connection.tablet] + connection.attached
-    assert(!connection.isInTransaction, "the next user would read an old snapshot")
-    guard connection.life == life(tablets), !connection.isInTransaction, !connection.isRedefined else {
-      close([connection])
-      return
-    }
+    for handle in connection.handles { handle.file = nil }
+    guard connection.isOnForks || connection.life == lives[connection.tablet] ?? 0, !connection.isInTransaction,
+      !connection.isRedefined
+    else { return close([connection]) }
     connection.idleSince = Loop.now
-    idle[Key(purpose: connection.purpose, tablets: tablets), default: []].append(connection)
+    idle[Key(purpose: connection.purpose, tablet: connection.tablet, schemas: connection.schemas), default: []]
+      .append(connection)
     idleCount += 1
     if idleCount > maximumIdle { closeLongestIdle() }
   }
@@ -85,7 +91,7 @@ final class ConnectionPool {
   /// Makes sure that no open connection to the tablet is reused.
   func retire(_ tablet: TabletID) {
     lives[tablet, default: 0] += 1
-    closeIdle { $0.tablet == tablet || $0.attached.contains(tablet) }
+    closeIdle { $0.tablet == tablet }
   }
 
   /// Closes all idle connections and returns when they are closed.
@@ -101,9 +107,6 @@ final class ConnectionPool {
     guard !connections.isEmpty else { return }
     Task { await workers.run { for connection in connections { connection.close() } } }
   }
-
-  /// The counters only grow, so their sum changes when any of them does.
-  private func life(_ tablets: [TabletID]) -> UInt64 { tablets.reduce(0) { $0 + (lives[$1] ?? 0) } }
 
   private func closeLongestIdle() {
     let oldest = idle.values.compactMap { $0.first?.idleSince }.min()

@@ -5,9 +5,11 @@ import SQLTypes
 import SQLite
 import StorageEngine
 import StorageModel
+import Synchronization
 import TabletSQL
 
-/// A connection to a tablet's file. If a statement reads several tablets, the files of the others are attached.
+/// A connection to a tablet's file, or to a fork of it. If a statement reads several tablets, forks of the others are
+/// attached.
 ///
 /// Unchecked: SQLite is opened without mutexes. The pool gives a connection to one user at a time, who runs at most one
 /// job with it on a worker, and the queues between loop and workers order the accesses. Only `interrupt` may be called
@@ -28,30 +30,34 @@ package final class TabletConnection: @unchecked Sendable {
   let handle: OpaquePointer
   /// Set for writers.
   let recorder: ChangeRecorder?
-  /// Tablets whose files are attached.
-  private(set) var attached: [TabletID] = []
-  /// The last log entry in each attached tablet, as the open transaction sees it.
-  private(set) var attachedIndexes: [TabletID: UInt64] = [:]
+  /// What shows it its forks, the main one first; empty if it has the tablet's file.
+  let handles: [ForkHandle]
+  /// `Fork.schema` of each.
+  let schemas: [UInt64]
   private var columns: TabletColumns?
   private var locking: RowLocking?
-  /// The definitions that the open transaction gives to tablets. Its changes name them by place.
-  var definitions: [TabletID: [TabletRedefinition]] = [:]
+  /// The definitions that changes which are applied name by place.
+  var definitions: [TabletRedefinition] = []
   /// Whether a transaction has altered a table here: then the connection is not reused.
   private(set) var isRedefined = false
   /// nil once closed.
   private var openDatabase: SQLiteDatabase?
   /// nil: PostgreSQL's functions are not registered.
   private let functions: TabletFunctions?
-  /// Savepoints of the open transaction, outermost first, with the length of the recorded changes when each was set.
-  private(set) var savepoints: [(number: UInt32, mark: Int)] = []
   /// When it was returned to the pool. Used on the loop only.
   var idleSince: UInt64 = 0
-  /// The tablets' `life` in the pool when it was opened. After a drop or replacement the connection is not reused. Used
+  /// The tablet's `life` in the pool when it was opened. After a drop or replacement the connection is not reused. Used
   /// on the loop only.
   var life: UInt64 = 0
   /// Commits on the loop since the last one on a worker. Used on the loop only.
   var briefCommits = 0
 
+  private let isInterrupted = Atomic(false)
+  /// How often the progress handler may still be called.
+  private var ticksLeft = Int.max
+
+  /// Steps of SQLite's virtual machine between two calls of the progress handler.
+  private static let stepsPerTick = 5000
   /// Most files that can be attached to a connection (SQLITE_MAX_ATTACHED in Debian's library).
   static let maximumAttached = 10
 
@@ -63,7 +69,7 @@ package final class TabletConnection: @unchecked Sendable {
   ///     most of the cost of opening.
   ///   - isAlone: nobody else opens the file before this connection is closed.
   ///   - maximumChangeBytes: most bytes that a writer's transaction may change.
-  package init(
+  package convenience init(
     path: String?, tablet: TabletID, purpose: Purpose, hasFunctions: Bool = true, isAlone: Bool = false,
     maximumChangeBytes: Int = .max
   ) throws(EngineFailure) {
@@ -71,19 +77,59 @@ package final class TabletConnection: @unchecked Sendable {
     guard path.map(FileSystem.exists) ?? true else {
       throw EngineFailure(error: SQLError(.undefinedTable, "tablet \(tablet) does not exist on this shard"))
     }
+    var options = Self.options(purpose)
+    (options.isExclusive, options.fileSystem) = (isAlone, WatchedFiles.name)
     let database: SQLiteDatabase
-    do throws(SQLiteError) {
-      var options = SQLiteDatabase.Options()
-      options.cacheKilobytes = 256
-      options.busyTimeoutMilliseconds = 10_000
-      options.isExclusive = isAlone
-      options.statementCacheSize = purpose == .reader ? 16 : 32
-      database = try SQLiteDatabase(path.map { .file($0) } ?? .memory, options: options)
-      functions = hasFunctions ? try TabletFunctions(database) : nil
-    } catch {
+    do throws(SQLiteError) { database = try SQLiteDatabase(path.map { .file($0) } ?? .memory, options: options) } catch
+    {
       throw EngineFailure(error, tablet: tablet)
     }
-    do throws(SQLiteError) { try database.execute(Self.settings(purpose)) } catch {
+    try self.init(database, tablet, purpose, hasFunctions: hasFunctions, maximumChangeBytes, handles: [], schemas: [])
+  }
+
+  /// Opens the first fork and attaches the others. Blocks.
+  convenience init(_ forks: [Fork], purpose: Purpose, maximumChangeBytes: Int) throws(EngineFailure) {
+    guard forks.count <= Self.maximumAttached + 1 else {
+      throw EngineFailure(
+        error: SQLError(
+          .featureNotSupported,
+          "a statement cannot read more than \(Self.maximumAttached + 1) tablets at once on a shard"))
+    }
+    var options = Self.options(purpose)
+    (options.journalMode, options.fileSystem) = ("DELETE", ForkHandle.fileSystem)
+    let handles = forks.map { ForkHandle($0.file) }
+    let opened = ForkHandle.offering(handles) {
+      Result { () throws(SQLiteError) in
+        let database = try SQLiteDatabase(.file(handles[0].name), options: options)
+        for (fork, handle) in zip(forks, handles).dropFirst() {
+          try database.execute("ATTACH '\(handle.name)' AS a\(fork.tablet)")
+        }
+        return database
+      }
+    }
+    try self.init(
+      opened.mapError { EngineFailure($0, tablet: forks[0].tablet) }.get(), forks[0].tablet, purpose,
+      hasFunctions: true,
+      maximumChangeBytes, handles: handles, schemas: forks.map(\.schema))
+  }
+
+  private static func options(_ purpose: Purpose) -> SQLiteDatabase.Options {
+    var options = SQLiteDatabase.Options()
+    options.cacheKilobytes = 256
+    options.busyTimeoutMilliseconds = 10_000
+    options.statementCacheSize = purpose == .reader ? 16 : 32
+    return options
+  }
+
+  private init(
+    _ database: SQLiteDatabase, _ tablet: TabletID, _ purpose: Purpose, hasFunctions: Bool, _ maximumChangeBytes: Int,
+    handles: [ForkHandle], schemas: [UInt64]
+  ) throws(EngineFailure) {
+    (self.handles, self.schemas) = (handles, schemas)
+    do throws(SQLiteError) {
+      if hasFunctions { functions = try TabletFunctions(database) } else { functions = nil }
+      try database.execute(Self.settings(purpose))
+    } catch {
       throw EngineFailure(error, tablet: tablet)
     }
     handle = database.pointer
@@ -123,51 +169,28 @@ package final class TabletConnection: @unchecked Sendable {
     return openDatabase
   }
 
-  /// Alters a tablet's table within the open transaction. If that fails, the tablet is as before.
-  func redefine(_ other: TabletID, as definition: TabletRedefinition) throws(EngineFailure) {
+  var isOnForks: Bool { !handles.isEmpty }
+
+  /// Alters the tablet's table within the open transaction of an applier.
+  func redefine(as definition: TabletRedefinition) throws(EngineFailure) {
     isRedefined = true
     forgetStatements()
-    try run("SAVEPOINT redefinition")
-    do throws(EngineFailure) {
-      // The recorder's triggers name columns. A rollback brings them back together with the table's definition.
-      if recorder != nil { try execute(ChangeRecorder.triggerRemovals) }
-      var alteration = TabletAlteration(id: other, table: definition.table, indexes: definition.indexes)
-      if other != tablet { alteration.database = "a\(other)" }
-      let refusals = try alteration.perform(self)
-      // A logged definition was accepted when the transaction ran, or is noted as refused on every replica.
-      if purpose != .applier, let reason = refusals.values.min() {
-        throw EngineFailure(
-          error: SQLError(.featureNotSupported, "the definition of the table is not supported", detail: reason),
-          tabletID: other)
-      }
-      try readSchema()
-      if recorder != nil {
-        try execute(ChangeRecorder.triggers(on: TabletSchema.tableName(tablet), columns: tableColumns().names))
-      }
-      try run("RELEASE redefinition")
-    } catch {
-      if isInTransaction {
-        try run("ROLLBACK TO redefinition")
-        try run("RELEASE redefinition")
-        try readSchema()
-      }
-      throw error
+    defer {
+      forgetStatements()
+      (columns, locking) = (nil, nil)
     }
-  }
-
-  /// Follows a change of the tablet's table, or its return to an earlier definition.
-  private func readSchema() throws(EngineFailure) {
-    forgetStatements()
-    columns = nil
-    locking = nil
-    let present = try tableColumns()
-    recorder?.setColumns(count: present.names.count, key: present.key)
+    let refusals = try TabletAlteration(id: tablet, table: definition.table, indexes: definition.indexes).perform(self)
+    // In the log, a refused definition is noted on every replica.
+    guard isOnForks, let reason = refusals.values.min() else { return }
+    throw EngineFailure(
+      error: SQLError(.featureNotSupported, "the definition of the table is not supported", detail: reason),
+      tabletID: tablet)
   }
 
   /// The columns of the tablet's table.
   func tableColumns() throws(EngineFailure) -> TabletColumns {
     if let columns { return columns }
-    let read = try tableColumns(of: tablet)
+    let read = try readColumns()
     columns = read
     return read
   }
@@ -180,8 +203,8 @@ package final class TabletConnection: @unchecked Sendable {
     return read
   }
 
-  /// The columns of an attached tablet's table, or of the connection's own.
-  func tableColumns(of tablet: TabletID) throws(EngineFailure) -> TabletColumns {
+  /// The columns as they are now, also within a transaction that alters the table.
+  func readColumns() throws(EngineFailure) -> TabletColumns {
     try TabletColumns(database(), tablet)
   }
 
@@ -204,22 +227,59 @@ package final class TabletConnection: @unchecked Sendable {
     }
   }
 
-  /// Interrupts the running statement. Can be called from any thread until the connection is closed.
-  func interrupt() { sqlite3_interrupt(handle) }
+  /// Interrupts the present job, also if its statement has not begun yet. Can be called from any thread until the
+  /// connection is closed.
+  func interrupt() {
+    isInterrupted.store(true, ordering: .relaxed)
+    sqlite3_interrupt(handle)
+  }
+
+  /// Call it before a job is queued.
+  func forgetInterrupt() { isInterrupted.store(false, ordering: .relaxed) }
+
+  /// Runs a job. SQLite forgets an interrupt that comes while no statement runs, so its statements ask for one.
+  func interruptibly<Value>(_ job: () -> Value) -> Value {
+    openDatabase?.setProgressHandler(everyInstructions: Self.stepsPerTick) { [unowned self] in
+      ticksLeft -= 1
+      return ticksLeft < 0 || isInterrupted.load(ordering: .relaxed)
+    }
+    defer { openDatabase?.setProgressHandler(everyInstructions: 0, nil) }
+    return job()
+  }
 
   /// Whether a transaction is open.
   var isInTransaction: Bool { sqlite3_get_autocommit(handle) == 0 }
 
-  /// Interrupts a statement after a number of steps of SQLite's virtual machine and calls the closure; 0: no limit.
-  func limitSteps(_ steps: Int, _ onReached: @escaping () -> Void) {
-    guard steps > 0 else {
-      openDatabase?.setProgressHandler(everyInstructions: 0, nil)
-      return
+  /// Runs the body in a transaction, which is committed unless it throws.
+  func inTransaction<Value>(_ body: () throws(EngineFailure) -> Value) throws(EngineFailure) -> Value {
+    guard handles.first?.file?.isDamaged != true else {
+      throw EngineFailure(error: SQLError(.diskFull, "there is no space for the transaction's pages"), tabletID: tablet)
     }
-    openDatabase?.setProgressHandler(everyInstructions: steps) {
-      onReached()
-      return true
+    defer { rollBack() }
+    try run("BEGIN")
+    let value = try body()
+    do throws(EngineFailure) { try run("COMMIT") } catch {
+      // The progress handler is also called after the last step.
+      guard error.error.sqlState == .queryCanceled, !isInTransaction else { throw error }
     }
+    return value
+  }
+
+  /// Ends the open transaction, if any, and resets the connection for its next user.
+  func rollBack() {
+    // An interrupt may hit the first try.
+    for _ in 0..<2 where isInTransaction { try? run("ROLLBACK") }
+    if isInTransaction { handles.first?.file?.isDamaged = true }
+    recorder?.reset()
+    definitions = []
+  }
+
+  /// Runs a part of a job; nil if its statements were interrupted after about so many steps of SQLite's virtual machine.
+  func within<Value>(steps: Int, _ body: () -> Value) -> Value? {
+    ticksLeft = steps / Self.stepsPerTick
+    defer { ticksLeft = .max }
+    let value = body()
+    return ticksLeft < 0 ? nil : value
   }
 
   /// Runs the body within the limits of brief work; nil if the connection is closed.
@@ -239,7 +299,7 @@ package final class TabletConnection: @unchecked Sendable {
   var workMemoryBytes: Int { functions?.session?.workMemoryBytes ?? 0 }
 
   /// Sets which rows SKIP LOCKED leaves out.
-  func setHeldRows(_ rows: [TabletID: Set<[UInt8]>]) { functions?.setHeldRows(rows) }
+  func setHeldRows(_ rows: [TabletID: Set<Int>]) { functions?.setHeldRows(rows) }
 
   // MARK: Statements
 
@@ -310,101 +370,15 @@ package final class TabletConnection: @unchecked Sendable {
     return EngineFailure(error: .transactionTooLarge(maximumBytes: recorder.maximumBytes), tabletID: tablet)
   }
 
-  // MARK: Savepoints
-
-  /// Makes the open savepoints those given: sets missing ones and releases the others.
-  func setSavepoints(_ numbers: [UInt32]) throws(EngineFailure) {
-    let kept = zip(savepoints, numbers).prefix { $0.number == $1 }.count
-    if kept < savepoints.count {
-      try run("RELEASE level\(kept)")
-      savepoints.removeLast(savepoints.count - kept)
-    }
-    for number in numbers[kept...] {
-      try run("SAVEPOINT level\(savepoints.count)")
-      savepoints.append((number, recorder?.mark ?? 0))
-    }
+  /// The last entry of the shard's log that the tablet contains.
+  func appliedIndex() throws(EngineFailure) -> UInt64 {
+    UInt64(try integer("SELECT applied_index FROM main._kunlog_tablet") ?? 0)
   }
 
-  /// Rolls back to a savepoint. If it was never set here, nothing was written after it.
-  func rollback(toSavepoint number: UInt32) throws(EngineFailure) {
-    guard isInTransaction else {
-      // The transaction has locked the tablet and not written there: there is nothing to undo.
-      guard recorder?.hasChanges == true else { return forgetSavepoints() }
-      throw EngineFailure(error: SQLError(.internalError, "the tablet lost its transaction"), tabletID: tablet)
-    }
-    guard let place = savepoints.firstIndex(where: { $0.number >= number }) else { return }
-    try run("ROLLBACK TO level\(place)")
-    recorder?.truncate(to: savepoints[place].mark)
-    savepoints.removeLast(savepoints.count - place - 1)
-    if isRedefined { try readSchema() }
-  }
-
-  /// The transaction is over.
-  func forgetSavepoints() { savepoints = [] }
-
-  // MARK: Further files
-
-  /// Attaches the files of other tablets for reading. Files attached before stay attached.
-  func attach(_ tablets: [TabletID], path: (TabletID) -> String) throws(EngineFailure) {
-    for other in tablets where other != tablet && !attached.contains(other) {
-      guard attached.count < Self.maximumAttached else {
-        throw EngineFailure(
-          error: SQLError(
-            .featureNotSupported,
-            "a statement cannot read more than \(Self.maximumAttached + 1) tablets at once on a shard"))
-      }
-      let file = "file:\(Self.escaped(path(other)))?mode=rw"
-      let sql =
-        "ATTACH '\(file.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "''"))' AS a\(other)"
-      let database = try database()
-      try checked { () throws(SQLiteError) in try database.execute(sql) }
-      attached.append(other)
-    }
-  }
-
-  /// Detaches all attached files. Must be called outside a transaction.
-  func detachAll() {
-    guard !attached.isEmpty else { return }
-    // SQLite would prepare statements over the attached tables again anyway.
-    forgetStatements()
-    for other in attached { try? openDatabase?.execute("DETACH a\(other)") }
-    attached = []
-    attachedIndexes = [:]
-  }
-
-  /// Attaches other tablets within a transaction and takes snapshots of all new ones at one moment.
-  func attachSnapshots(
-    of tablets: [TabletID], path: (TabletID) -> String, _ visibility: VisibilityGate
-  ) throws(EngineFailure) {
-    let new = tablets.filter { $0 != tablet && attachedIndexes[$0] == nil }
-    guard !new.isEmpty else { return }
-    try attach(new, path: path)
-    let found: Result<[TabletID: UInt64], EngineFailure> = visibility.pass {
-      do throws(EngineFailure) {
-        var indexes: [TabletID: UInt64] = [:]
-        for other in new { indexes[other] = try appliedIndex(ofAttached: other) }
-        return .success(indexes)
-      } catch {
-        return .failure(error)
-      }
-    }
-    attachedIndexes.merge(try found.get()) { $1 }
-  }
-
-  private func appliedIndex(ofAttached other: TabletID) throws(EngineFailure) -> UInt64 {
-    UInt64(try integer("SELECT applied_index FROM a\(other)._kunlog_tablet") ?? 0)
-  }
-
-  /// Takes a snapshot of all files now instead of at the first read of each. Returns the last log entry that each
-  /// contains.
-  @discardableResult
-  package func beginSnapshot() throws(EngineFailure) -> [TabletID: UInt64] {
+  /// Begins a read transaction, which takes its snapshot now.
+  package func beginSnapshot() throws(EngineFailure) {
     try run("BEGIN")
-    var indexes = [tablet: UInt64(try integer("SELECT applied_index FROM main._kunlog_tablet") ?? 0)]
-    for other in attached {
-      indexes[other] = try appliedIndex(ofAttached: other)
-    }
-    return indexes
+    _ = try appliedIndex()
   }
 
   /// Escapes a path for a `file:` URI.

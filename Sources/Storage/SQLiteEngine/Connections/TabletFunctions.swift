@@ -20,7 +20,7 @@ final class TabletFunctions {
   }
 
   /// Sets which rows SKIP LOCKED leaves out.
-  func setHeldRows(_ rows: [TabletID: Set<[UInt8]>]) {
+  func setHeldRows(_ rows: [TabletID: Set<Int>]) {
     context.heldRows = Dictionary(uniqueKeysWithValues: rows.map { (Int64(bitPattern: $0.key.rawValue), $0.value) })
   }
 

@@ -22,28 +22,18 @@ struct ChangeApplier {
   }
 
   /// Call it within a transaction of the connection.
-  ///
-  /// - Parameter tablet: an attached tablet to change; nil: the connection's own.
-  init(_ connection: TabletConnection, tablet: TabletID? = nil) throws(EngineFailure) {
+  init(_ connection: TabletConnection) throws(EngineFailure) {
     self.connection = connection
-    self.tablet = tablet ?? connection.tablet
-    texts = Texts(try Self.columns(of: self.tablet, connection))
-    table = TabletSchema.quoted(TabletSchema.tableName(self.tablet))
-  }
-
-  private static func columns(of tablet: TabletID, _ connection: TabletConnection) throws(EngineFailure)
-    -> TabletColumns
-  {
-    try tablet == connection.tablet ? connection.tableColumns() : connection.tableColumns(of: tablet)
+    tablet = connection.tablet
+    texts = Texts(try connection.tableColumns())
+    table = TabletSchema.quoted(TabletSchema.tableName(tablet))
   }
 
   /// The transaction has altered the table here.
   private func redefine(_ place: Int) throws(EngineFailure) {
-    guard let definitions = connection.definitions[tablet], definitions.indices.contains(place) else {
-      throw mismatch("a definition is missing")
-    }
-    try connection.redefine(tablet, as: definitions[place])
-    texts.columns = try Self.columns(of: tablet, connection)
+    guard connection.definitions.indices.contains(place) else { throw mismatch("a definition is missing") }
+    try connection.redefine(as: connection.definitions[place])
+    texts.columns = try connection.tableColumns()
     texts.delete = nil
     texts.updates = [:]
   }

@@ -7,12 +7,12 @@ import TabletSQL
 extension SQLiteEngine {
   /// One step of applying entries, run on a worker.
   private enum Step: Sendable {
-    /// Rolls back a transaction's open SQLite transactions: its logged changes are applied instead.
-    case undo([TabletConnection])
-    /// Commits the open SQLite transactions of a transaction that ran here.
-    case commit([TabletConnection], index: UInt64)
+    /// Rolls back the open SQLite transaction of single writes: their logged changes are applied instead.
+    case undo(TabletConnection)
+    /// Commits the open SQLite transaction of single writes.
+    case commit(TabletConnection, index: UInt64)
     /// Applies logged changes.
-    case changes(TabletConnection, TabletChangeset, index: UInt64, TabletGate)
+    case changes(TabletConnection, TabletChangeset, index: UInt64)
   }
 
   /// Applies entries in order.
@@ -26,7 +26,10 @@ extension SQLiteEngine {
         continue
       }
       if case .schema(let changes, let index) = entries[place] {
-        for change in changes { try await apply(change, at: index, acceptance) }
+        for change in changes {
+          try await apply(change, at: index, acceptance)
+          history.publish(change, at: tablets[change.tabletID]?.appliedIndex)
+        }
         highestIndex = max(highestIndex, index)
         place += 1
         continue
@@ -43,7 +46,6 @@ extension SQLiteEngine {
   private func applyRows(_ entries: [EngineEntry], _ acceptance: UInt64) async throws(SQLError) {
     var steps: [Step] = []
     var ended: [EngineTransaction] = []
-    var undone: [TabletConnection] = []
     var appliers: [TabletID: TabletConnection] = [:]
     var indexes: [TabletID: UInt64] = [:]
     do throws(SQLError) {
@@ -52,21 +54,16 @@ extension SQLiteEngine {
         case .commit(let id, let changesets, let index):
           if let transaction = transactions[id], transaction.claimEnd() || resumed.contains(id) {
             ended.append(transaction)
-            if !resumed.contains(id), !transaction.isAdopted, transaction.overlays.isEmpty,
-              transaction.definitions.isEmpty
-            {
-              for tablet in transaction.writers.keys { indexes[tablet] = index }
-              steps.append(.commit(transaction.writers.sorted { $0.key < $1.key }.map(\.value), index: index))
-            } else {
-              let own = transaction.writers.sorted { $0.key < $1.key }.map(\.value)
-              if !own.isEmpty { steps.append(.undo(own)) }
-              undone += own
-              transaction.writers = [:]
-              steps += try await self.steps(for: changesets, index, &appliers, &indexes)
+            if let writer = transaction.writer {
+              guard resumed.contains(id) else {
+                indexes[writer.tablet] = index
+                steps.append(.commit(writer, index: index))
+                continue
+              }
+              steps.append(.undo(writer))
             }
-          } else {
-            steps += try await self.steps(for: changesets, index, &appliers, &indexes)
           }
+          steps += try await self.steps(for: changesets, index, &appliers, &indexes)
         case .changes(let changesets, let index):
           steps += try await self.steps(for: changesets, index, &appliers, &indexes)
         case .schema:
@@ -81,17 +78,17 @@ extension SQLiteEngine {
       await fixForSnapshots(indexes.keys, acceptance)
       try await perform(steps)
     } catch {
-      pool.close(Array(appliers.values) + undone)
+      pool.close(Array(appliers.values))
       resumed.formUnion(ended.map(\.id))
       throw error
     }
     for (tablet, index) in indexes { contains(tablet, through: index) }
+    publish(entries, changed: indexes.keys)
     for tablet in Set(entries.flatMap(\.redefined)) where indexes[tablet] != nil {
       try await readDefinition(of: tablet)
     }
     highestIndex = max(highestIndex, indexes.values.max() ?? 0)
-    for connection in Array(appliers.values) + undone { pool.give(connection) }
-    await endSnapshots(of: ended)
+    for connection in appliers.values { pool.give(connection) }
     for transaction in ended {
       transactions[transaction.id] = nil
       free(transaction)
@@ -113,7 +110,7 @@ extension SQLiteEngine {
         // Set this before the file changes, so that present readers plan again (see SQLiteEngine+Definitions).
         tablets[changeset.tabletID]!.definitionIndex = changeset.definitionIndex
       }
-      steps.append(.changes(applier, changeset, index: index, tabletGate(of: changeset.tabletID)))
+      steps.append(.changes(applier, changeset, index: index))
     }
     return steps
   }
@@ -131,12 +128,12 @@ extension SQLiteEngine {
     if let applier = appliers[tablet] { return applier }
     // An open transaction from this node's time as leader may still lock the tablet. The new leader's log wins.
     if case .transaction(let id) = tabletLocks.table.exclusiveHolder(of: tablet),
-      transactions[id]?.writers[tablet] != nil
+      transactions[id]?.writer != nil, !resumed.contains(id)
     {
       await rollback(id)
     }
     do throws(EngineFailure) {
-      let applier = try await pool.take(.applier, [tablet])
+      let applier = try await pool.take(.applier, tablet)
       appliers[tablet] = applier
       return applier
     } catch {
@@ -146,73 +143,36 @@ extension SQLiteEngine {
 
   private func perform(_ steps: [Step]) async throws(SQLError) {
     guard !steps.isEmpty else { return }
-    let gate = visibility
-    let conflicts: [TabletID: Int] = try await work { () throws(EngineFailure) in
-      var conflicts: [TabletID: Int] = [:]
-      var open: [TabletID: (applier: TabletConnection, index: UInt64, gate: TabletGate)] = [:]
-      defer { for (_, _, gate) in open.values { gate.leave() } }
-      do throws(EngineFailure) {
-        for step in steps {
-          switch step {
-          case .undo(let connections): for connection in connections { connection.endTransaction("ROLLBACK") }
-          case .changes(let applier, let changeset, let index, let tabletGate):
-            if open[applier.tablet] == nil {
-              tabletGate.enter()
-              open[applier.tablet] = (applier, index, tabletGate)
-              try applier.run("BEGIN IMMEDIATE")
-            }
-            open[applier.tablet]!.index = index
-            applier.definitions = [applier.tablet: changeset.definitions]
-            let count = try ChangeApplier(applier).apply(changeset.bytes, at: index)
-            if count > 0 { conflicts[applier.tablet, default: 0] += count }
-            if !changeset.definitions.isEmpty { try applier.setDefinitionIndex(changeset.definitionIndex) }
-          case .commit(let writers, let index):
-            try Self.commit(writers, index, gate)
-          }
-        }
-        for (applier, index, _) in open.values { try applier.setAppliedIndex(index) }
-        try Self.commit(open.values.map(\.applier), gate)
-        return conflicts
-      } catch {
-        for (applier, _, _) in open.values { applier.endTransaction("ROLLBACK") }
-        throw error
-      }
-    }
+    let conflicts = try await work { () throws(EngineFailure) in try Self.run(steps) }
     for (tablet, count) in conflicts.sorted(by: { $0.key < $1.key }) {
       if tablets[tablet]?.conflicts == 0 { onSetAside?(tablet) }
       tablets[tablet]?.conflicts += count
     }
   }
 
-  /// On a worker. Commits all tablets of a transaction at once, so that readers of several tablets see all of it or
-  /// nothing.
-  private nonisolated static func commit(
-    _ writers: [TabletConnection], _ index: UInt64, _ gate: VisibilityGate
-  ) throws(EngineFailure) {
-    for writer in writers {
-      writer.recorder?.reset()
-      try writer.setAppliedIndex(index)
-    }
-    defer { for writer in writers { writer.endTransaction("ROLLBACK") } }
-    try commit(writers, gate)
-  }
-
-  private nonisolated static func commit(
-    _ connections: [TabletConnection], _ gate: VisibilityGate
-  ) throws(EngineFailure) {
-    guard connections.count > 1 else {
-      try connections.first?.run("COMMIT")
-      return
-    }
-    let result: Result<Void, EngineFailure> = gate.pass {
-      do throws(EngineFailure) {
-        for connection in connections { try connection.run("COMMIT") }
-        return .success(())
-      } catch {
-        return .failure(error)
+  /// Blocks. Returns the number of changes that each tablet could not take.
+  private nonisolated static func run(_ steps: [Step]) throws(EngineFailure) -> [TabletID: Int] {
+    var conflicts: [TabletID: Int] = [:]
+    var open: [TabletID: (applier: TabletConnection, index: UInt64)] = [:]
+    defer { for (applier, _) in open.values { applier.rollBack() } }
+    for step in steps {
+      switch step {
+      case .undo(let writer): writer.rollBack()
+      case .changes(let applier, let changeset, let index):
+        if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
+        applier.definitions = changeset.definitions
+        let count = try ChangeApplier(applier).apply(changeset.bytes, at: index)
+        if count > 0 { conflicts[applier.tablet, default: 0] += count }
+        if !changeset.definitions.isEmpty { try applier.setDefinitionIndex(changeset.definitionIndex) }
+      case .commit(let writer, let index):
+        defer { writer.rollBack() }
+        try writer.setAppliedIndex(index)
+        try writer.run("COMMIT")
       }
     }
-    try result.get()
+    for (applier, index) in open.values { try applier.setAppliedIndex(index) }
+    for (applier, _) in open.values { try applier.run("COMMIT") }
+    return conflicts
   }
 
   // MARK: Schema
@@ -371,7 +331,7 @@ extension TabletFile {
     in database: String = "main"
   ) throws(EngineFailure) -> String? {
     // If SQLite has refused the table, it refuses the index too.
-    let columns = try? connection.tableColumns(of: id)
+    let columns = try? connection.readColumns()
     let key = columns.map { columns in columns.key.map { columns.names[$0] } } ?? []
     // Files of versions without key tables have an index that is only a name.
     if !definition.options.isOrdered { try connection.dropIndex(definition.id, in: database) }
@@ -384,10 +344,12 @@ extension TabletFile {
 
 extension EngineEntry {
   /// The tablets to which it gives other definitions.
-  fileprivate var redefined: [TabletID] {
+  fileprivate var redefined: [TabletID] { changesets.filter { !$0.definitions.isEmpty }.map(\.tabletID) }
+
+  /// The rows that it changes.
+  var changesets: [TabletChangeset] {
     switch self {
-    case .commit(_, let changesets, _), .changes(let changesets, _):
-      changesets.filter { !$0.definitions.isEmpty }.map(\.tabletID)
+    case .commit(_, let changesets, _), .changes(let changesets, _): changesets
     case .schema: []
     }
   }

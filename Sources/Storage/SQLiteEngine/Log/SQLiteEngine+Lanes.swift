@@ -25,15 +25,7 @@ extension SQLiteEngine {
     for part in entries.flatMap(\.parts) {
       let tablets = part.tablets
       let isBehind = lanes.isBusy(tablets) || beside.contains { !$0.tablets.isDisjoint(with: tablets) }
-      if tablets.count > 1, isExecutedHere(part) {
-        // Its parts must become visible together: see `isExecutedHere`.
-        if isBehind {
-          try await apply(line, beside: beside, acceptance)
-          (line, beside) = ([], [])
-          try await lanes.settle(tablets)
-        }
-        line.append(part)
-      } else if isBehind || part.isLong {
+      if isBehind || part.isLong {
         beside.append(part)
       } else {
         line.append(part)
@@ -49,13 +41,6 @@ extension SQLiteEngine {
     for entry in beside {
       lanes.add(entry) { [unowned self] (entry) throws(SQLError) in try await applyWithSpace([entry], acceptance) }
     }
-  }
-
-  /// Whether the transaction ran on this node, so that readers may be using its tablets. A REPEATABLE READ transaction
-  /// takes its snapshots tablet by tablet and compares their applied indexes to see whether they fit together. That
-  /// works only if an entry for several tablets becomes visible before all later entries.
-  private func isExecutedHere(_ entry: EngineEntry) -> Bool {
-    if case .commit(let id, _, _) = entry { transactions[id] != nil } else { false }
   }
 
   package func settle(entry index: UInt64) async throws(SQLError) { try await lanes.settle(entry: index) }

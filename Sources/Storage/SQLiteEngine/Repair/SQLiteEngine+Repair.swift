@@ -47,6 +47,7 @@ extension SQLiteEngine {
       }
       pool.retire(tablet)
       tablets[tablet] = summary
+      history.replace(tablet, at: summary.appliedIndex)
       if summary.notesChanges { notingChanges.insert(tablet) } else { notingChanges.remove(tablet) }
       contains(tablet, through: summary.appliedIndex)
       highestIndex = max(highestIndex, summary.appliedIndex)

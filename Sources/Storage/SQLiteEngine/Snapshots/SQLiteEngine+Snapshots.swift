@@ -140,6 +140,7 @@ extension SQLiteEngine {
     case .failure(let error): return .failure(error)
     }
     for id in tablets.keys { pool.retire(id) }
+    await history.removeAll()
     await pool.closeAll()
     return await workers.run { directory.adopt(state) }.map { (state, $0) }
   }

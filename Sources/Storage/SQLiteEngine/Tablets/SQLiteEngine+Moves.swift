@@ -1,8 +1,10 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
 import SQLite
 import StorageEngine
+import StorageModel
 import TabletSQL
 
 // Tablets that move from shard to shard.
@@ -20,6 +22,34 @@ extension SQLiteEngine {
     timer.cancel()
     tabletLocks.setFences(tabletLocks.table.fenced.union([tablet]))
     tabletLocks.release(tablet, by: owner)
+  }
+
+  package func keepDeparting(_ tablet: TabletID, epoch: UInt64) async {
+    // If this fails, older snapshots get 40001.
+    guard let opened = try? await opened([tablet]), let summary = tablets[tablet], summary.isUsable else { return }
+    history.keepDeparting(opened[0], epoch: epoch, definitionIndex: summary.definitionIndex)
+  }
+
+  package func noteDepartures(before timestamp: Timestamp, hasLeft: (TabletID, UInt64) -> Bool) {
+    history.noteDepartures(before: timestamp, hasLeft: hasLeft)
+  }
+
+  /// The tablets of a fragment that are read as they were before they moved.
+  func formerTablets(of fragment: ShardFragment) throws(EngineFailure) -> [TabletID: ShardHistory.Departure] {
+    var former: [TabletID: ShardHistory.Departure] = [:]
+    for tablet in fragment.tablets where tablet.isFormer {
+      guard !fragment.isWrite, fragment.rowLocks.isEmpty,
+        let departure = history.departure(of: tablet.id, epoch: tablet.epoch),
+        departure.definitionIndex == tablet.definitionIndex
+      else {
+        throw EngineFailure(
+          error: .concurrentChange(
+            detail: "A table has moved to another shard since the transaction's first statement."),
+          tabletID: tablet.id)
+      }
+      former[tablet.id] = departure
+    }
+    return former
   }
 
   package func setFences(_ tablets: Set<TabletID>) { tabletLocks.setFences(tablets) }

@@ -215,16 +215,13 @@ extension SQLiteEngine {
     return known + [new]
   }
 
-  /// Changes a tablet while transactions may hold rows of it: their statements wait meanwhile.
+  /// Changes a tablet while transactions may hold rows of it.
   private func change<T: Sendable>(
     _ id: TabletID, at index: UInt64, _ body: @escaping @Sendable (TabletConnection) throws(EngineFailure) -> T
   ) async throws(SQLError) -> T {
     var appliers: [TabletID: TabletConnection] = [:]
     let connection = try await applier(of: id, &appliers)
-    let gate = tabletGate(of: id)
     let result: Result<T, EngineFailure> = await workers.run {
-      gate.enter()
-      defer { gate.leave() }
       do throws(EngineFailure) {
         try connection.run("BEGIN IMMEDIATE")
         let result = try body(connection)
@@ -232,7 +229,7 @@ extension SQLiteEngine {
         try connection.run("COMMIT")
         return .success(result)
       } catch {
-        connection.endTransaction("ROLLBACK")
+        connection.rollBack()
         return .failure(error)
       }
     }

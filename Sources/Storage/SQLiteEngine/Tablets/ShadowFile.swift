@@ -140,7 +140,7 @@ final class ShadowFile: @unchecked Sendable {
       try connection.run("COMMIT")
       return changes
     } catch {
-      connection.endTransaction("ROLLBACK")
+      connection.rollBack()
       throw error
     }
   }

@@ -57,11 +57,6 @@ struct TabletAlteration {
       let kept = former.indexes.intersection(wanted)
       statements += try relabel(kept, connection) + triggers(kept)
     }
-    // The compute node has checked the rows, and those that are older than a NOT VALID check may violate it. An applier
-    // ignores checks anyway, and a writer must get the same rows.
-    let enforcesChecks = isRewritten && connection.purpose == .writer
-    if enforcesChecks { try connection.run("PRAGMA ignore_check_constraints = ON") }
-    defer { if enforcesChecks { try? connection.run("PRAGMA ignore_check_constraints = OFF") } }
     var refusals: [TabletPart: String] = [:]
     if let refusal = try connection.attempt(trialStatements + statements + [TabletSchema.trialStatement(id)]) {
       refusals[.table] = refusal.error.message

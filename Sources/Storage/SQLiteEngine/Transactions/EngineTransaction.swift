@@ -3,49 +3,37 @@ import Metadata
 import SQLTypes
 import StorageEngine
 
-/// A transaction at the leader, with its locks, connections and changes.
+/// A transaction at the leader, with its locks and views.
 @LoopActor
 final class EngineTransaction {
   let id: TransactionID
   var options: TransactionOptions
-  /// Connections with an open SQLite transaction, for tablets that it has locked as a whole.
-  var writers: [TabletID: TabletConnection] = [:]
-  /// Its changes in tablets where it has locked rows only.
-  var overlays: [TabletID: TabletOverlay] = [:]
-  /// The definitions that it has given to tablets, in order. Its changes name them by place.
-  var definitions: [TabletID: [TabletRedefinition]] = [:]
+  /// What it sees of the tablets that it has written, or has read in a snapshot.
+  var views: [TabletID: TabletView] = [:]
+  /// Single writes have this connection to their tablet's file instead, with an open SQLite transaction.
+  var writer: TabletConnection?
   /// Tablets that it has locked, as a whole or by rows.
   var locked: Set<TabletID> = []
   /// It was prepared under another leader: its changes are in the log only.
   var isAdopted = false
   /// It consists of writes to one tablet that ran on the loop.
   var isBrief = false
-  /// Open savepoints, outermost first. They are set on a connection before its next write.
+  /// Open savepoints, outermost first. They are set in a view before its next write.
   var savepoints: [UInt32] = []
-  /// REPEATABLE READ: connections with an open read transaction, by the tablets that they read together.
-  var snapshots: [[TabletID]: TabletConnection] = [:]
-  /// REPEATABLE READ: the last log entry in each tablet's snapshot.
-  var snapshotIndexes: [TabletID: UInt64] = [:]
-  /// REPEATABLE READ: the definition that each tablet's table had when its first snapshot was taken.
-  var snapshotDefinitions: [TabletID: UInt64] = [:]
-  /// REPEATABLE READ: the shard's last log entry when the first snapshot was taken. Tablets that have changed since can
-  /// no longer be read as of that moment.
-  var snapshotIndex: UInt64?
-  /// The transaction writes: without an earlier snapshot, it sees the shard as of this log entry.
-  func beginSnapshot(at index: UInt64) {
-    if options.isRepeatableRead, snapshotIndex == nil { snapshotIndex = index }
-  }
-  /// REPEATABLE READ: the last log entry that it sees in a tablet; nil: it has not read or written yet.
-  func snapshotIndex(of tablet: TabletID) -> UInt64? { snapshotIndexes[tablet] ?? snapshotIndex }
-  /// SERIALIZABLE: the tablets that it has searched.
-  var searched: Set<TabletID> = []
+  /// The commits that its statements see; nil: all.
+  var snapshot: Moment?
+  /// See `EngineSnapshot.unchangedSince`.
+  var refusesLaterCommits = false
+  /// See `StorageEngine.setSnapshot`.
+  var readsNewest = false
+  /// The tablets of the running fragment that have moved away.
+  var formerTablets: [TabletID: ShardHistory.Departure] = [:]
+  /// Empty unless it is SERIALIZABLE.
+  var reads = TransactionReads()
   /// The tablets whose changes are being logged.
   var sealed: Set<TabletID> = []
-  /// Set in a REPEATABLE READ transaction that has read or written.
-  var snapshot: TransactionSnapshot? {
-    guard options.isRepeatableRead, let snapshotIndex else { return nil }
-    return TransactionSnapshot(index: snapshotIndex, indexes: snapshotIndexes)
-  }
+  /// It is sealed, and ends without waiting for another shard.
+  var commitsAlone = false
   /// Its changes are being logged. Only the log or a loss of leadership can end it now.
   var isSealed = false
   /// Why it can only be rolled back.
@@ -61,21 +49,18 @@ final class EngineTransaction {
   private var isEntered = false
   private var leaveWaiters: [UnsafeContinuation<Void, Never>] = []
 
-  /// Whether it has changed the tablet, not only locked it.
-  func hasWritten(_ tablet: TabletID) -> Bool {
-    writers[tablet]?.recorder?.hasChanges == true || overlays[tablet]?.isEmpty == false
+  func view(of tablet: TabletID) -> TabletView {
+    if let view = views[tablet] { return view }
+    let view = TabletView()
+    views[tablet] = view
+    return view
   }
+
+  /// Whether it has changed the tablet, not only locked it.
+  func hasWritten(_ tablet: TabletID) -> Bool { views[tablet]?.own.mark ?? 0 > 0 }
 
   /// The `definitionIndex` of the definition that it has given to the tablet; nil: none.
-  func definitionIndex(of tablet: TabletID) -> UInt64? {
-    guard let given = definitions[tablet] else { return nil }
-    return (writers[tablet]?.recorder?.definition ?? overlays[tablet]?.definition).map {
-      given[$0].table.definitionIndex
-    }
-  }
-
-  /// Whether it must keep the tablet's lock, because it has changed or locked rows there.
-  func needsLock(_ tablet: TabletID) -> Bool { hasWritten(tablet) || overlays[tablet]?.holdsRows == true }
+  func definitionIndex(of tablet: TabletID) -> UInt64? { views[tablet]?.own.definition?.table.definitionIndex }
 
   init(id: TransactionID, options: TransactionOptions) {
     self.id = id
@@ -109,8 +94,13 @@ final class EngineTransaction {
       isEnding = true
       return true
     }
-    while !hasEnded { await withUnsafeContinuation { endWaiters.append($0) } }
+    await ended()
     return false
+  }
+
+  /// Waits until it has ended.
+  func ended() async {
+    while !hasEnded { await withUnsafeContinuation { endWaiters.append($0) } }
   }
 
   /// Like `beginEnd`, without waiting: false if somebody else is ending it.

@@ -41,19 +41,11 @@ struct RowLocking: Sendable {
 
   // MARK: Changes
 
-  /// What a changeset locks, except for `computedValues`.
+  /// What a changeset locks, except for `computedValues`. A row may come several times.
   func rows(of changeset: [UInt8]) throws(ChangeReader.Failure) -> [Row] {
     guard !changeset.isEmpty else { return [] }
     var rows: [Row] = []
-    var places: [RowKey: Int] = [:]
-    func add(_ key: RowKey, _ strength: RowLockStrength) {
-      if let place = places[key] {
-        rows[place].strength = max(rows[place].strength, strength)
-      } else {
-        places[key] = rows.count
-        rows.append(Row(key, strength))
-      }
-    }
+    func add(_ key: RowKey, _ strength: RowLockStrength) { rows.append(Row(key, strength)) }
     try Self.read(changeset) { kind, bytes, old, new in
       guard kind == .update else {
         add(name(of: old, bytes), .update)

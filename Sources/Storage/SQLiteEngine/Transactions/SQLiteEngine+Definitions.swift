@@ -19,13 +19,6 @@ extension SQLiteEngine {
     if let lock = fragment.advisoryLock { return try await advise(lock, fragment.lockWait, transaction) }
     try checkDefinitions(fragment, transaction)
     transaction.hasGivenRows = false
-    // A write that finds and changes each row that it names has their locks instead. Any other has read what is there.
-    var hasLockedAll = false
-    defer {
-      if transaction.options.isSerializable {
-        transaction.searched.formUnion(fragment.tabletIDs.dropFirst(hasLockedAll ? 1 : 0))
-      }
-    }
     let checkedRows: @LoopActor (EncodedRows) async -> Bool = { batch in
       if !transaction.hasGivenRows {
         guard self.redefinition(of: fragment, transaction) == nil else { return false }
@@ -35,12 +28,11 @@ extension SQLiteEngine {
     }
     let affected: UInt64
     do throws(EngineFailure) {
-      affected =
-        fragment.isWrite
-        ? try await write(fragment, transaction, session, checkedRows)
-        : fragment.rowLocks.isEmpty
-          ? try await read(fragment, transaction, session, checkedRows)
-          : try await readLocking(fragment, transaction, session, checkedRows)
+      if transaction.options.isSerializable, !transaction.readsNewest {
+        affected = try await noting(fragment, transaction, session, checkedRows)
+      } else {
+        affected = try await perform(fragment, transaction, session, checkedRows)
+      }
     } catch {
       // It may have failed because of the new definition, for instance because a column is gone.
       if !transaction.hasGivenRows { try checkDefinitions(fragment, transaction) }
@@ -51,7 +43,6 @@ extension SQLiteEngine {
       if fragment.isWrite { transaction.doom = .alteredSinceFirstRead }
       throw failure
     }
-    hasLockedAll = fragment.isWrite && fragment.locking == .keyedRows && affected == max(1, fragment.parameterRows)
     return affected
   }
 
@@ -61,7 +52,7 @@ extension SQLiteEngine {
 
   /// The error for a fragment that was planned for another definition of a table; nil if all definitions match.
   func redefinition(of fragment: ShardFragment, _ transaction: EngineTransaction) -> EngineFailure? {
-    for tablet in fragment.tablets {
+    for tablet in fragment.tablets where !tablet.isFormer {
       let present = transaction.definitionIndex(of: tablet.id) ?? tablets[tablet.id]?.definitionIndex
       guard let present, present != tablet.definitionIndex else { continue }
       return EngineFailure(error: .redefined(tablet.id), tabletID: tablet.id)
@@ -75,7 +66,7 @@ extension SQLiteEngine {
 extension SQLiteEngine {
   package func definitionIndexes(in id: TransactionID) -> [TabletID: UInt64] {
     guard let transaction = transactions[id] else { return [:] }
-    return transaction.definitions.keys.reduce(into: [:]) { $0[$1] = transaction.definitionIndex(of: $1) }
+    return transaction.views.keys.reduce(into: [:]) { $0[$1] = transaction.definitionIndex(of: $1) }
   }
 
   package func define(
@@ -84,29 +75,11 @@ extension SQLiteEngine {
     let transaction = try entered(id)
     defer { transaction.leave() }
     try checkUsable(tablet)
-    try await lock(tablet, .exclusive, transaction)
-    let place = transaction.definitions[tablet, default: []].count
-    transaction.definitions[tablet, default: []].append(definition)
-    let savepoints = transaction.savepoints
-    guard let writer = transaction.writers[tablet] else {
-      transaction.overlays[tablet, default: TabletOverlay()].setSavepoints(savepoints)
-      transaction.overlays[tablet]!.addDefinition(place, columnCount: definition.columnCount)
-      return
-    }
-    let failure: EngineFailure? = await job(transaction, writer) {
-      do throws(EngineFailure) {
-        if !writer.isInTransaction { try writer.run("BEGIN IMMEDIATE") }
-        try writer.setSavepoints(savepoints)
-        try writer.redefine(tablet, as: definition)
-        writer.recorder?.addDefinition(place)
-        return nil
-      } catch {
-        return error
-      }
-    }
-    guard let failure else { return }
-    keepRecorded(writer, transaction)
-    throw transaction.stop.map { EngineFailure(error: $0) } ?? failure
+    defer { unlockIfUnused(tablet, transaction) }
+    try await lockWhole(tablet, transaction)
+    let view = transaction.view(of: tablet)
+    view.setSavepoints(transaction.savepoints)
+    view.define(definition, columnCount: definition.columnCount)
   }
 }
 

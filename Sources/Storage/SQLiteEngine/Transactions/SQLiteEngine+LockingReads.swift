@@ -4,30 +4,24 @@ import SQLTypes
 import StorageEngine
 import StorageModel
 
-// SELECT … FOR UPDATE and similar clauses. The query runs, then the rows that it returns are locked. If one is held by
-// another transaction, or may have changed since it was read, the query runs again.
+// SELECT … FOR UPDATE and similar clauses. The query runs, then the rows that it returns are locked. If another transaction
+// has changed one of them meanwhile, the query runs again; under a snapshot it fails.
 extension SQLiteEngine {
   /// NOWAIT and SKIP LOCKED wait this long for who has the whole tablet: usually a batch of single writes, which takes
   /// milliseconds.
   private static let tabletPatienceMilliseconds = 200
+  /// A run with more rows keeps their locks, even if the last run does not return them.
+  private static let releasedRows = 8192
 
   /// Runs a query that locks the rows it returns.
   func readLocking(
-    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession,
-    _ rows: @escaping @LoopActor (EncodedRows) async -> Bool
-  ) async throws(EngineFailure) -> UInt64 {
+    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
+  ) async throws(EngineFailure) {
     guard fragment.rowLocks.allSatisfy({ fragment.tablets.indices.contains($0.tablet) }),
       fragment.rowLocks.allSatisfy({ $0.keyColumns.allSatisfy { $0 < fragment.resultColumns } })
     else { throw EngineFailure(error: SQLError(.protocolViolation, "a row lock names no tablet or column")) }
     let tablets = unique(fragment.rowLocks.map { fragment.tablets[$0.tablet].id })
-    if transaction.options.isRepeatableRead {
-      // Throws if a tablet has changed since the snapshot.
-      for tablet in tablets {
-        _ = try await writer(of: tablet, transaction)
-        transaction.overlays[tablet, default: TabletOverlay()].holdsRows = true
-      }
-      return try await read(fragment, transaction, session, rows)
-    }
+    defer { for tablet in tablets { unlockIfUnused(tablet, transaction) } }
     do throws(EngineFailure) {
       for tablet in tablets {
         try await lock(
@@ -35,109 +29,89 @@ extension SQLiteEngine {
           timeoutMilliseconds: fragment.lockWait == .block ? nil : Self.tabletPatienceMilliseconds)
       }
       try checkDefinitions(fragment, transaction)
-      let found = try await lockFoundRows(fragment, tablets, transaction, session)
-      for tablet in tablets where !transaction.needsLock(tablet) { unlock(tablet, transaction) }
-      guard let found else { return try await read(fragment, transaction, session, rows) }
-      for batch in found where await !rows(batch) { throw EngineFailure(error: .canceled) }
-      return 0
-    } catch {
-      for tablet in tablets where transaction.locked.contains(tablet) && !transaction.needsLock(tablet) {
-        unlock(tablet, transaction)
+      let histories = try tablets.map { (tablet) throws(EngineFailure) in try history(of: tablet) }
+      for history in histories { history.watchers += 1 }
+      defer { for history in histories { history.watchers -= 1 } }
+      for batch in try await lockFoundRows(fragment, histories, transaction, session) where await !rows(batch) {
+        throw EngineFailure(error: .canceled)
       }
+    } catch {
       guard error.error.sqlState == .lockNotAvailable else { throw error }
       switch fragment.lockWait {
       case .block: throw error
       case .noWait: throw EngineFailure(error: .rowNotFree, tabletID: error.tabletID)
       // The whole tablet is locked, and so are all of its rows.
-      case .skipLocked: return 0
+      case .skipLocked: return
       }
     }
   }
 
-  /// The rows, locked; nil if there are too many for memory: then whole tablets are locked instead.
   private func lockFoundRows(
-    _ fragment: ShardFragment, _ tablets: [TabletID], _ transaction: EngineTransaction, _ session: ShardSession
-  ) async throws(EngineFailure) -> [EncodedRows]? {
+    _ fragment: ShardFragment, _ histories: [TabletHistory], _ transaction: EngineTransaction, _ session: ShardSession
+  ) async throws(EngineFailure) -> [EncodedRows] {
     let owner = TabletLocks.Owner.transaction(transaction.id)
     var fragment = fragment
     /// Rows that earlier runs have locked. They are released if the last one does not return them.
     var former: [TabletID: Set<TabletLocks.RowKey>] = [:]
+    var isRepeated = false
     while true {
-      let seen = tablets.map { self.tablets[$0]?.appliedIndex ?? 0 }
+      defer { isRepeated = true }
+      if let stop = transaction.stop { throw EngineFailure(error: stop) }
       if fragment.lockWait == .skipLocked {
         for lock in fragment.rowLocks {
           let tablet = fragment.tablets[lock.tablet].id
           fragment.heldRows[tablet] = tabletLocks.table.heldRows(of: tablet, lock.strength, againstOwner: owner)
         }
       }
-      guard let found = try await gather(fragment, transaction, session) else {
-        for tablet in tablets {
-          try await lock(tablet, .exclusive, transaction)
-          transaction.overlays[tablet, default: TabletOverlay()].holdsRows = true
-        }
-        return nil
-      }
-      let rows = try FoundRows(found, fragment)
+      let (found, seen) = try await gather(fragment, transaction, session)
+      let wanted = try await locks(for: found, fragment)
       var areStable = true
-      var held: (TabletID, TabletLocks.Row)?
-      for (tablet, seen) in zip(tablets, seen) {
-        let wanted = rows.locks[tablet] ?? []
-        let new = wanted.map(\.key).filter { !tabletLocks.table.hasLocked(tablet, $0, owner) }
-        switch tabletLocks.settle(
-          tablet, wanted, for: owner, seen: seen, applied: self.tablets[tablet]?.appliedIndex ?? 0)
+      for history in histories where areStable {
+        let (tablet, rows) = (history.tablet, wanted[history.tablet] ?? [])
+        if fragment.lockWait != .block,
+          rows.contains(where: { tabletLocks.table.isHeld(tablet, $0, againstOwner: owner) })
         {
-        case .stands: break
-        case .repeats: areStable = false
-        case .waits(let row):
-          held = (tablet, row)
+          if fragment.lockWait == .noWait { throw EngineFailure(error: .rowNotFree, tabletID: tablet) }
+          areStable = false
           continue
         }
-        if !wanted.isEmpty { transaction.overlays[tablet, default: TabletOverlay()].holdsRows = true }
-        former[tablet, default: []].formUnion(new)
+        let new = rows.count > Self.releasedRows ? [] : rows.filter { !tabletLocks.table.hasLocked(tablet, $0, owner) }
+        former[tablet, default: []].formUnion(new.map(\.key))
+        areStable = try await claim(rows, history, seen: seen[tablet] ?? .zero, transaction, waitsForAll: isRepeated)
       }
-      if let (tablet, row) = held {
-        switch fragment.lockWait {
-        case .block: try await wait(for: row, tablet, transaction)
-        case .noWait: throw EngineFailure(error: .rowNotFree, tabletID: tablet)
-        case .skipLocked: break
-        }
-      } else if areStable {
-        for (tablet, keys) in former {
-          let returned = Set((rows.locks[tablet] ?? []).map(\.key))
-          tabletLocks.release(keys.subtracting(returned), of: tablet, by: owner)
-        }
-        return found
+      guard areStable else { continue }
+      for (tablet, rows) in wanted {
+        transaction.view(of: tablet).holdsLocks = true
+        if isRepeated { for row in rows { former[tablet]?.remove(row.key) } }
       }
-      if let stop = transaction.stop { throw EngineFailure(error: stop) }
+      for (tablet, keys) in former where isRepeated { tabletLocks.release(keys, of: tablet, by: owner) }
+      return found
     }
   }
 
-  /// All rows of a query; nil if they are too many.
+  /// All rows of a query, and the commits that each tablet had by then.
   private func gather(
     _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession
-  ) async throws(EngineFailure) -> [EncodedRows]? {
-    let gathered = GatheredRows()
+  ) async throws(EngineFailure) -> ([EncodedRows], [TabletID: Moment]) {
+    var (batches, size): ([EncodedRows], Int) = ([], 0)
     do throws(EngineFailure) {
-      _ = try await read(fragment, transaction, session) { gathered.add($0) }
+      let seen = try await read(fragment, transaction, session) { batch in
+        batches.append(batch)
+        size += batch.bytes.count
+        return size <= maximumTransactionBytes
+      }
+      return (batches, seen)
     } catch {
-      guard gathered.isFull else { throw error }
-      return nil
+      guard size > maximumTransactionBytes else { throw error }
+      throw EngineFailure(error: .tooManyRows(maximumBytes: maximumTransactionBytes))
     }
-    return gathered.batches
   }
-}
 
-@LoopActor
-private final class GatheredRows {
-  private(set) var batches: [EncodedRows] = []
-  private var size = 0
-  var isFull: Bool { size > EngineStatement.maximumRowBytes }
-
-  /// False if there are too many.
-  func add(_ rows: EncodedRows) -> Bool {
-    size += rows.bytes.count
-    if rows.count > 0 { batches.append(rows) }
-    return !isFull
+  private func locks(
+    for rows: [EncodedRows], _ fragment: ShardFragment
+  ) async throws(EngineFailure) -> [TabletID: [TabletLocks.Row]] {
+    guard rows.count > 1 else { return try FoundRows(rows, fragment).locks }
+    return try await workers.run { Result { () throws(EngineFailure) in try FoundRows(rows, fragment).locks } }.get()
   }
 }
 

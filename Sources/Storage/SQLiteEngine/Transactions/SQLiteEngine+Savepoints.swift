@@ -1,8 +1,8 @@
 import SQLTypes
 import StorageEngine
 
-// A savepoint is set lazily, on a tablet's connection just before its next write. So tablets that are not written after
-// it cost nothing.
+// A savepoint is set lazily, in a tablet's view just before its next write. So tablets that are not written after it cost
+// nothing.
 extension SQLiteEngine {
   package func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionID) throws(SQLError) {
     let transaction = try known(id)
@@ -21,33 +21,15 @@ extension SQLiteEngine {
     transaction.running?.interrupt()
   }
 
-  /// When a write is interrupted, SQLite rolls back the whole transaction. The recorder still has the earlier changes:
-  /// they are kept as an overlay.
-  func keepRecorded(_ connection: TabletConnection, _ transaction: EngineTransaction) {
-    guard transaction.writers[connection.tablet] === connection, !connection.isInTransaction else { return }
-    transaction.overlays[connection.tablet] = connection.takeOverlay()
-    transaction.writers[connection.tablet] = nil
-    pool.give(connection)
-  }
-
-  package func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) async throws(EngineFailure) {
+  package func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) throws(EngineFailure) {
     let transaction = try entered(id)
     defer { transaction.leave() }
-    for tablet in transaction.overlays.keys { transaction.overlays[tablet]!.rollback(toSavepoint: savepoint) }
-    let connections = transaction.writers.keys.sorted().compactMap { transaction.writers[$0] }
-    guard !connections.isEmpty else { return }
-    let failure: EngineFailure? = await workers.run {
-      do throws(EngineFailure) {
-        for connection in connections { try connection.rollback(toSavepoint: savepoint) }
-        return nil
-      } catch {
-        return error
-      }
+    for view in transaction.views.values {
+      let mark = view.own.mark
+      view.rollback(toSavepoint: savepoint)
+      // They have seen the changes that are gone now.
+      if view.own.mark < mark { transaction.reads.forgetStatements() }
     }
-    guard let failure else { return }
-    // Some tablets may be rolled back to the savepoint and others not, so only a full rollback is possible.
-    transaction.doom = failure.error
-    throw failure
   }
 }
 

@@ -1,29 +1,133 @@
+import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
+import StorageModel
 
-// SERIALIZABLE is REPEATABLE READ with a check at the end: nobody may have changed a tablet that the transaction has
-// searched. So all that it has read is still true when it commits, as if it had run at that moment.
-extension SQLiteEngine {
-  /// Throws 40001 if what the transaction has read may no longer be true when it commits.
-  func checkSerializable(_ transaction: EngineTransaction, written: Set<TabletID>) throws(SQLError) {
-    let hasChanged = transaction.searched.contains { tablet in
-      guard let seen = transaction.snapshotIndex(of: tablet), let summary = tablets[tablet] else { return false }
-      return summary.appliedIndex > seen
-    }
-    // Those that are being logged, or are prepared, will probably commit. One that is prepared may depend on what this
-    // transaction changes; what it has read is not known under a new leader.
-    let conflicts = transactions.values.contains { other in
-      guard other !== transaction, other.isSealed else { return false }
-      return !other.sealed.isDisjoint(with: transaction.searched) || !other.searched.isDisjoint(with: written)
-        || other.isAdopted
-    }
-    guard hasChanged || conflicts else { return }
-    let error = SQLError(
-      .serializationFailure, "could not serialize access due to read/write dependencies among transactions",
-      detail: "Another transaction has changed a table that this one has read.",
-      hint: "The transaction might succeed if retried.")
-    transaction.doom = error
-    throw error
+/// What a SERIALIZABLE transaction has read on this shard.
+struct TransactionReads {
+  /// A statement, and a digest of what came of it.
+  struct Statement {
+    let fragment: ShardFragment
+    let session: ShardSession
+    /// The transaction's own changes in each of its tablets before it.
+    let marks: [TabletID: Int]
+    var digest = Hasher()
+
+    mutating func add(_ bytes: ArraySlice<UInt8>) { bytes.withUnsafeBytes { digest.combine(bytes: $0) } }
   }
+
+  /// The statements are kept up to this size.
+  private static let maximumBytes = 4 << 20
+
+  private(set) var tablets: Set<TabletID> = []
+  /// nil: they cannot be run again as they were.
+  private(set) var statements: [Statement]? = []
+  private var sizeBytes = 0
+
+  /// - Parameter statement: nil if it has failed.
+  mutating func add(_ statement: Statement?, of read: some Sequence<TabletID>) {
+    tablets.formUnion(read)
+    sizeBytes += statement.map { $0.fragment.sql.utf8.count + $0.fragment.parameters.count + 512 } ?? 0
+    guard let statement, sizeBytes <= Self.maximumBytes else { return forgetStatements() }
+    statements?.append(statement)
+  }
+
+  mutating func forgetStatements() { statements = nil }
+}
+
+// SERIALIZABLE is REPEATABLE READ with a check at the end. If others have changed tablets that the transaction has read, its
+// statements run again on the newest rows, and must give the same results. Then it is as if it had run at its commit.
+extension SQLiteEngine {
+  /// Throws 40001 if what the transaction has read may not be true at its commit. Call it for one transaction at a time,
+  /// and seal that one before the next.
+  func checkSerializable(_ transaction: EngineTransaction, written: Set<TabletID>) async throws(SQLError) {
+    let read = transaction.reads.tablets
+    let rivals = transactions.values.filter { other in
+      other.isAdopted
+        || other.isSealed && other.options.isSerializable
+          && !(other.sealed.isDisjoint(with: read) && other.reads.tablets.isDisjoint(with: written))
+    }
+    // A prepared one may wait for this transaction on another shard.
+    guard rivals.allSatisfy(\.commitsAlone) else { throw .unserializable }
+    for rival in rivals { await rival.ended() }
+    // Its new shard may have changed a tablet that has moved.
+    guard
+      read.allSatisfy({
+        tablets[$0] != nil && !tabletLocks.table.fenced.contains($0)
+          && !history.hasDeparted($0, after: transaction.snapshot ?? .zero)
+      })
+    else { throw .unserializable }
+    let changed = read.filter { tablet in
+      history[tablet].map { transaction.snapshot?.covers($0.last) == false } ?? false
+    }
+    guard !changed.isEmpty else { return }
+    guard let statements = transaction.reads.statements, transaction.views.values.allSatisfy(\.own.definitions.isEmpty)
+    else { throw .unserializable }
+    let again = EngineTransaction(id: transaction.id, options: TransactionOptions())
+    again.views = transaction.views.mapValues { TabletView($0.own) }
+    for statement in statements where !changed.isDisjoint(with: statement.marks.keys) {
+      for (tablet, mark) in statement.marks { again.views[tablet]?.limit = mark }
+      guard (try? await digest(of: statement, in: again)) == statement.digest.finalize() else { throw .unserializable }
+      if let doom = transaction.doom { throw doom }
+    }
+  }
+
+  private func digest(
+    of statement: TransactionReads.Statement, in transaction: EngineTransaction
+  ) async throws(EngineFailure) -> Int {
+    var found = TransactionReads.Statement(fragment: statement.fragment, session: statement.session, marks: [:])
+    if statement.fragment.isWrite {
+      let written = try await run(statement.fragment, transaction, statement.session).0.mapError(\.cause).get()
+      for batch in written.rows { found.add(batch.bytes[...]) }
+      found.add(written.changes.dropFirst(ChangeFormat.headerBytes))
+      found.digest.combine(written.affected)
+    } else {
+      try await read(statement.fragment, transaction, statement.session) {
+        found.add($0.bytes[...])
+        return true
+      }
+    }
+    return found.digest.finalize()
+  }
+
+  /// Runs a statement of a SERIALIZABLE transaction, and notes what it has read.
+  func noting(
+    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
+  ) async throws(EngineFailure) -> UInt64 {
+    let marks = Dictionary(fragment.tabletIDs.map { ($0, transaction.views[$0]?.own.mark ?? 0) }) { first, _ in first }
+    var statement = TransactionReads.Statement(fragment: fragment, session: session, marks: marks)
+    let affected: UInt64
+    do throws(EngineFailure) {
+      affected = try await perform(fragment, transaction, session) { batch in
+        statement.add(batch.bytes[...])
+        return await rows(batch)
+      }
+    } catch {
+      // The failure may have shown a row.
+      transaction.reads.add(nil, of: marks.keys)
+      throw error
+    }
+    guard fragment.isWrite, let tablet = fragment.tablets.first?.id else {
+      transaction.reads.add(statement, of: marks.keys)
+      return affected
+    }
+    // A write that finds and changes each row that it names has their locks instead.
+    let hasLockedAll = fragment.locking == .keyedRows && affected == max(1, fragment.parameterRows)
+    guard !fragment.isLockOnly, !hasLockedAll || marks.count > 1 else { return affected }
+    let changes = transaction.view(of: tablet).own.bytes
+    statement.add(changes.dropFirst(max(marks[tablet] ?? 0, ChangeFormat.headerBytes)))
+    statement.digest.combine(affected)
+    transaction.reads.add(statement, of: marks.keys)
+    return affected
+  }
+
+  package func protectsReads(_ id: TransactionID) -> Bool { transactions[id]?.reads.tablets.isEmpty == false }
+}
+
+extension SQLError {
+  fileprivate static let unserializable = SQLError(
+    .serializationFailure, "could not serialize access due to read/write dependencies among transactions",
+    detail: "Another transaction has changed what this one has read, or has read what this one changes.",
+    hint: "The transaction might succeed if retried.")
 }

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Logging
 import Metadata
@@ -372,6 +373,7 @@ package final class ShardStateMachine: StateMachine {
     state.decisionIndex = max(state.decisionIndex, decisionIndex)
     let changesets = prepared.changesets.map { changeset in
       var changeset = changeset
+      changeset.timestamp = Timestamp(metadataIndex: decisionIndex)
       // The record of the decision is the one that gives the table its new definition.
       if !changeset.definitions.isEmpty { changeset.definitionIndex = decisionIndex }
       return changeset

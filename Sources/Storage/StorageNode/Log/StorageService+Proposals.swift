@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Replica
 import StorageEngine
@@ -15,6 +16,8 @@ extension StorageService {
     }
     let payload: [UInt8]
     let sequence: UInt64
+    let (body, timestamp) = clock.begin(body)
+    defer { clock.end(timestamp) }
     do {
       (payload, sequence) = try machine.hold(id, body)
     } catch {
@@ -47,6 +50,8 @@ extension StorageService {
     let leadership = machine.leadership
     let number = machine.newPartsNumber()
     let last: (payload: [UInt8], sequence: UInt64)
+    var timestamp: Timestamp?
+    defer { clock.end(timestamp) }
     do {
       let pieces = try await machine.pieces(body)
       let parts = PartsUnderWay()
@@ -56,8 +61,9 @@ extension StorageService {
       }
       try await parts.settle()
       guard isLeading(leadership) else { throw ReplicaError.lostLeadership }
-      last = try machine.holdLast(
-        pieces[pieces.count - 1], number: pieces.count - 1, of: number, id, body)
+      let stamped = clock.begin(body)
+      timestamp = stamped.timestamp
+      last = try machine.holdLast(pieces[pieces.count - 1], number: pieces.count - 1, of: number, id, stamped.body)
     } catch {
       await engine.rollback(id)
       abandon(number, leadership)

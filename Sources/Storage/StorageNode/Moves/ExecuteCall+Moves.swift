@@ -32,8 +32,8 @@ extension ExecuteCall {
 
   private var isFenced: Bool {
     fragments.contains { fragment in
-      fragment.tabletIDs.enumerated().contains { place, tablet in
-        service.moves.refuses(tablet, isWrite: fragment.isWrite && place == 0)
+      fragment.tablets.enumerated().contains { place, tablet in
+        !tablet.isFormer && service.moves.refuses(tablet.id, isWrite: fragment.isWrite && place == 0)
       }
     }
   }
@@ -43,7 +43,7 @@ extension ExecuteCall {
   private var isAhead: Bool {
     fragments.contains { fragment in
       fragment.tablets.contains { tablet in
-        !TableDefinition.isProvisional(tablet.definitionIndex)
+        !tablet.isFormer && !TableDefinition.isProvisional(tablet.definitionIndex)
           && service.engine.tablets[tablet.id].map { $0.definitionIndex < tablet.definitionIndex } ?? false
       }
     }

@@ -230,6 +230,7 @@ final class MoveDesk {
         if machine.leadership == leadership { fencing.remove(tablet) }
         fencesChanged()
       }
+      if let route = feed.image.tablets[tablet] { await machine.engine.keepDeparting(tablet, epoch: route.epoch) }
       // The migration may have been reversed while this waited for transactions.
       guard let now = feed.image.migrations.open[migration.plan.id], now.isCutting(attempt: migration.attempt)
       else {

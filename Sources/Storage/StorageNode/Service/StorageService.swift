@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import FoundationEssentials
 import Logging
@@ -26,6 +27,7 @@ final class StorageService {
   let transactions: OpenTransactions
   let prepared: PreparedTransactions
   let moves: MoveDesk
+  let clock: ShardClock
   private(set) var batcher: WriteBatcher!
   /// Running single writes. A retry waits for the original.
   var writesAtWork: Set<TransactionID> = []
@@ -56,6 +58,7 @@ final class StorageService {
     moves = MoveDesk(
       configuration: configuration, feed: feed, machine: machine, replica: replica, reconciler: reconciler,
       logger: logger)
+    clock = ShardClock { max(feed.image.index, machine.state.decisionIndex) }
     transactions = OpenTransactions(engine: machine.engine)
     prepared = PreparedTransactions(machine: machine, feed: feed) { (payload) async throws(ReplicaError) in
       try await replica.propose(payload)
@@ -67,6 +70,10 @@ final class StorageService {
       },
       confirm: { () async throws(ReplicaError) in try await replica.readIndex() },
       areRowsLocked: { [unowned self] in engine.hasLockedRows($0, besides: briefTransactions) })
+    feed.observe { [weak self] in
+      guard let self else { return }
+      engine.noteDepartures(before: clock.last) { feed.image.tablets[$0]?.epoch != $1 }
+    }
   }
 
   func register(on server: RPCServer) {
@@ -86,8 +93,10 @@ final class StorageService {
     }
     server.handle(StorageMethods.commit) { [unowned self] request, _ in
       try check(request.clusterID, request.shardID)
-      let response = await commit(TransactionID(bytes: Array(request.transactionID)))
+      clock.observe(Timestamp(wire: request.clock))
+      var response = await commit(TransactionID(bytes: Array(request.transactionID)))
       await machine.waitUntilEffective(response.committedIndex)
+      response.clock = clock.last.wire
       return response
     }
     server.handle(StorageMethods.prepare) { [unowned self] request, _ in
@@ -154,7 +163,12 @@ final class StorageService {
   }
 
   func leadershipChanged(_ isLeader: Bool) {
-    if isLeader { leadingSince = Loop.now } else { transactions.forgetAll() }
+    if isLeader {
+      leadingSince = Loop.now
+      clock.beginLeading()
+    } else {
+      transactions.forgetAll()
+    }
     prepared.leadershipChanged(isLeader)
     moves.leadershipChanged(isLeader)
   }

@@ -1,3 +1,4 @@
+import Coordination
 import ProtocolStorage
 import StorageEngine
 import StorageModel
@@ -11,6 +12,8 @@ struct DecodedRequest {
   var transaction: TransactionID
   var session: ShardSession
   var fragments: [ShardFragment]
+  var readAt: Timestamp?
+  var clock: Timestamp
 
   init(_ message: Kunlog_Storage_V1_ExecuteRequest) {
     options = message
@@ -18,6 +21,8 @@ struct DecodedRequest {
     transaction = TransactionID(bytes: Array(message.transactionID))
     session = ShardSession(wire: message.session)
     fragments = message.fragments.map { ShardFragment(wire: $0) }
+    readAt = message.hasReadAt ? Timestamp(wire: message.readAt) : nil
+    clock = Timestamp(wire: message.clock)
   }
 
   /// Fills a plan, which has one fragment, with the values of one use.
@@ -27,5 +32,7 @@ struct DecodedRequest {
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
     fragments[0].parameters = Array(use.parameters)
+    if use.hasReadAt { readAt = Timestamp(wire: use.readAt) }
+    if use.hasClock { clock = Timestamp(wire: use.clock) }
   }
 }

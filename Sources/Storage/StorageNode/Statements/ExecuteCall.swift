@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import FoundationEssentials
 import Metadata
@@ -28,9 +29,10 @@ final class ExecuteCall {
   let request: Kunlog_Storage_V1_ExecuteRequest
   private let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
   let context: RPCContext
-  private let id: TransactionID
+  let id: TransactionID
   private let session: ShardSession
   let fragments: [ShardFragment]
+  let readAt: Timestamp?
   private var pending = Kunlog_Storage_V1_ExecuteResponse()
   private var pendingBytes = 0
   /// Rows were sent, so the request cannot be repeated unnoticed.
@@ -55,11 +57,13 @@ final class ExecuteCall {
     id = decoded.transaction
     session = decoded.session
     fragments = decoded.fragments
+    readAt = decoded.readAt
+    service.clock.observe(decoded.clock)
   }
 
   /// Answers a read at once, without a task, if nothing is in its way. False: nothing was done, and `run` has to answer.
   func answersAtOnce() -> Bool {
-    guard id.bytes.isEmpty, fragments.count == 1, !request.hasSnapshot, !request.repeatableRead,
+    guard id.bytes.isEmpty, fragments.count == 1, readAt == nil, !request.hasSnapshot, !request.repeatableRead,
       let rows = service.readAtOnce(fragments[0], session, metadataIndex: metadataIndex)
     else { return false }
     if isInSeries {
@@ -68,6 +72,7 @@ final class ExecuteCall {
       if rows.count > 0 { add(rows, fragment: 0) }
       add(done: 0, affected: 0)
     }
+    pending.clock = service.clock.last.wire
     if !writer.trySend(pending) { result = .gone }
     return true
   }
@@ -83,7 +88,9 @@ final class ExecuteCall {
       }
       try validate()
       try await catchUp()
-      if id.bytes.isEmpty {
+      if request.hasClockQuestion {
+        try await answerClockQuestion()
+      } else if id.bytes.isEmpty {
         try await runReadsAlone()
       } else if isSingleWrite {
         try await runSingleWrite()
@@ -115,6 +122,7 @@ final class ExecuteCall {
     // A retry may be answered before the changes of the original request are visible to readers.
     if pending.hasCommitted { await service.machine.waitUntilEffective(pending.committed.committedIndex) }
     pending.isLast = isInSeries
+    pending.clock = service.clock.last.wire
     do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
   }
 
@@ -126,6 +134,9 @@ final class ExecuteCall {
     guard id.bytes.count <= 64 else { throw protocolViolation("the transaction's name is longer than 64 bytes") }
     let writes = fragments.contains(where: \.isWrite)
     guard !writes || !id.bytes.isEmpty else { throw protocolViolation("a write needs a transaction's name") }
+    guard !fragments.contains(where: \.namesFormerTablet) || readAt != nil && !request.readsNewest else {
+      throw protocolViolation("a tablet that has moved can only be read as of a snapshot")
+    }
     guard request.savepoints.count <= 1 << 12 else { throw protocolViolation("too many savepoints are open") }
     for fragment in fragments {
       guard !fragment.tablets.isEmpty || fragment.advisoryLock != nil else {
@@ -177,7 +188,7 @@ final class ExecuteCall {
   }
 
   func checkRoutes() throws(Stop) {
-    for tablet in fragments.lazy.flatMap(\.tablets) {
+    for tablet in fragments.lazy.flatMap(\.tablets) where !tablet.isFormer {
       if let stop = service.obstacle(to: tablet) { throw stop }
     }
     let image = service.feed.image
@@ -217,7 +228,7 @@ final class ExecuteCall {
   /// Whether the request can use `WriteBatcher`: one statement on one tablet that commits at once. The batcher locks
   /// the whole tablet. So if other transactions hold rows there, the request locks only its own rows instead.
   private var isSingleWrite: Bool {
-    guard request.commit, !request.continues, fragments.count == 1, let fragment = fragments.first
+    guard request.commit, !request.continues, readAt == nil, fragments.count == 1, let fragment = fragments.first
     else { return false }
     guard fragment.isWrite, fragment.tablets.count == 1, !request.readOnly, service.transactions[id] == nil else {
       return false
@@ -295,8 +306,7 @@ final class ExecuteCall {
     }
     do throws(Stop) {
       if fragments.contains(where: { !$0.isWrite }) { try await confirmLeadership() }
-      try await applySavepoints()
-      try await define()
+      try applySavepoints()
       let affected = try await runFragments(id)
       guard request.commit else {
         transactions.rest(entry)
@@ -320,10 +330,10 @@ final class ExecuteCall {
     }
   }
 
-  private func applySavepoints() async throws(Stop) {
+  private func applySavepoints() throws(Stop) {
     do throws(EngineFailure) {
       if request.rollbackToSavepoint > 0 {
-        try await service.engine.rollback(id, toSavepoint: request.rollbackToSavepoint)
+        try service.engine.rollback(id, toSavepoint: request.rollbackToSavepoint)
       }
       do throws(SQLError) {
         // Requests that only read do not name the savepoints, unless they alter a tablet.
@@ -401,27 +411,21 @@ final class ExecuteCall {
   /// Runs the request's fragments in order. Returns the number of rows that each has changed.
   private func runFragments(_ id: TransactionID) async throws(Stop) -> [UInt64] {
     var all: [UInt64] = []
-    if request.hasSnapshot {
-      try await takeSnapshot(id)
-    } else if request.repeatableRead, !request.continues {
-      // The snapshot holds for all tablets, also for those that later requests read.
-      await service.prepared.settleAll()
-    } else {
-      await service.prepared.settle(readTablets)
-    }
+    try await setSnapshot(of: id)
     if fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
     if context.isCancelled { throw .gone }
     guard service.machine.isLeader else { throw .notLeader }
     // A tablet may have moved in the meantime.
     try checkRoutes()
+    try await define()
     for (place, fragment) in fragments.enumerated() {
       do throws(EngineFailure) {
         // The row may belong to a prepared transaction that is committed but not yet applied here. That can happen
         // while the fragment runs, so look before it.
-        let written = Self.isKeyed(fragment) ? Self.written(fragment) : []
+        let written = Self.isKeyed(fragment) && readAt == nil ? Self.written(fragment) : []
         let mayMiss = service.prepared.hasUnsettled(written)
         // With several keys it could miss only some, and rows that were sent cannot be taken back.
-        if fragment.locking == .keyedRows, fragment.parameterRows > 1 {
+        if fragment.locking == .keyedRows, fragment.parameterRows > 1, readAt == nil {
           await service.prepared.settle(Self.written(fragment))
         }
         var affected = try await execute(fragment, place, id)
@@ -450,36 +454,9 @@ final class ExecuteCall {
     }
   }
 
-  /// Takes the shard's part of a cluster-wide snapshot, and ends the hold on transactions.
-  private func takeSnapshot(_ id: TransactionID) async throws(Stop) {
-    let hold = Array(request.snapshot.hold)
-    try await reachSnapshot(under: hold)
-    do throws(EngineFailure) {
-      try await service.engine.fixSnapshots(
-        of: id, tablets: fragments.map(\.tabletIDs))
-    } catch {
-      if !service.machine.isLeader { throw .notLeader }
-      throw .failure(Failures.message(error, fragment: 0))
-    }
-    // Opening the tablets takes time. Meanwhile the hold may expire, or another snapshot may apply later decisions.
-    try await reachSnapshot(under: hold)
-    service.prepared.release(hold)
-  }
-
-  /// Applies the decisions up to the snapshot's. Throws if the hold has expired or a later decision was applied.
-  private func reachSnapshot(under hold: [UInt8]) async throws(Stop) {
-    guard await service.prepared.reach(request.snapshot.decisionIndex, under: hold) else {
-      throw .failure(
-        Failures.message(
-          SQLError(
-            .serializationFailure, "the snapshot over several shards took too long", hint: "Retry the statement."),
-          isTransactionLost: true))
-    }
-  }
-
   /// The tablets that the request reads. A write that locks its tablet, or a row by its key, waits through that lock
   /// and need not be listed. A write that searches for its rows reads the tablet too.
-  private var readTablets: [TabletID] {
+  var readTablets: [TabletID] {
     fragments.flatMap { fragment in
       let waitsByLock = fragment.isWrite && (fragment.locking == .tablet || Self.isKeyed(fragment))
       return fragment.tabletIDs.dropFirst(waitsByLock ? 1 : 0)
@@ -494,7 +471,7 @@ final class ExecuteCall {
   private static func written(_ fragment: ShardFragment) -> [TabletID] { Array(fragment.tabletIDs.prefix(1)) }
 
   /// Reads must not miss what a newer leader has committed.
-  private func confirmLeadership() async throws(Stop) {
+  func confirmLeadership() async throws(Stop) {
     do throws(ReplicaError) {
       try await service.replica.readIndex()
     } catch {

@@ -13,7 +13,7 @@ final class WriteBatcher {
     /// Committed with the log entry at the index; 0 if it changed nothing.
     case committed(EngineOutcome, index: UInt64)
     case failed(EngineFailure)
-    /// It returns too many rows, was in a batch with one that writes too much, or others have locked rows. It must run
+    /// It returns too many rows, was in a batch with one that does too much, or others have locked rows. It must run
     /// alone.
     case tooLarge
     case replica(ReplicaError)
@@ -210,8 +210,8 @@ final class WriteBatcher {
 
   /// The batch waits for the lock as long as its least patient write. The others try again.
   private func retryOrFail(_ batch: [Item], _ tablet: TabletID, _ error: SQLError) {
-    if error.sqlState == .programLimitExceeded, batch.count > 1 {
-      // One of them writes too much. Run alone, the others succeed.
+    if error.sqlState == .programLimitExceeded {
+      // One of them writes too much or takes too long.
       for item in batch { finish(item, .tooLarge) }
       return
     }

@@ -1,4 +1,6 @@
+import Coordination
 import EventLoop
+import Metadata
 import SQLTypes
 import StorageEngine
 
@@ -23,6 +25,8 @@ final class OpenTransactions {
     var isCommitting = false
     /// It only holds a session's advisory locks.
     var isAdvisory = false
+    /// Tablets to which all commits up to its snapshot have been applied.
+    var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])
     fileprivate var waiters: [UnsafeContinuation<Void, Never>] = []
     init(id: TransactionID, isConnected: @escaping @LoopActor () -> Bool) {
       self.id = id

@@ -47,7 +47,7 @@ extension StorageService {
         throw SQLError(.internalError, "the shard does not know the last definition of tablet \(tablet)")
       }
       let changes = try await engine.changes(of: entry.id, isAlone: false)
-      guard !changes.isEmpty else {
+      guard !changes.isEmpty || engine.protectsReads(entry.id) else {
         await engine.rollback(entry.id)
         return .with { $0.nothingWritten = true }
       }

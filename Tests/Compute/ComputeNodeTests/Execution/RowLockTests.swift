@@ -39,14 +39,13 @@ import Testing
     #expect(try await cluster.query("select b from l order by a for update") == [["1"], ["8"]])
   }
 
-  @Test func `Views lock whole tablets; a join over shards locks the rows it has found, then reads again`() async throws
-  {
+  @Test func `Views lock whole tablets; a join over shards locks the rows it has found`() async throws {
     let cluster = try await cluster()
     #expect(try await cluster.query("select * from v order by 1 for update") == [["1"], ["2"]])
     #expect(cluster.shards.requests[0].fragments.map(\.isLockOnly) == [true])
     cluster.shards.forgetRequests()
     #expect(try await cluster.query("select a from l join m using (a) for update of m") == [["1"]])
-    let locking = cluster.shards.requests.filter { $0.fragments[0].isWrite }
+    let locking = cluster.shards.requests.filter { $0.fragments.first?.isWrite == true }
     #expect(
       locking.map { $0.fragments.map(\.sql) } == [["UPDATE \"t2\" SET \"b\" = \"b\" WHERE \"a\" = ?1 RETURNING ?1"]])
     #expect(locking.first?.fragments.first?.unchangedStrength == .update)

@@ -84,9 +84,9 @@ final class ObservedShards: ShardAccess {
     finishes[shardID] = outcome
   }
 
-  func hold(_ name: [UInt8], on shardID: ShardID) async throws(ShardFailure) -> UInt64 {
-    try await real.hold(name, on: shardID)
-  }
+  var clock: Timestamp { real.clock }
+
+  func observe(_ timestamp: Timestamp) { real.observe(timestamp) }
 
   func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {
     await real.transactions(onlyBlocking: onlyBlocking)

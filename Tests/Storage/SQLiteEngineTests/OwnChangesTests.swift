@@ -8,7 +8,7 @@ import Testing
 /// Statements over several tablets, some of which their transaction has written.
 @LoopActor
 @Suite("Reading several tablets with one's own changes")
-struct OverlaidReadTests {
+struct OwnChangesTests {
   /// Two tablets with a row each: (1, 'one') and (2, 'two').
   private func twoTablets() async throws -> EngineFixture {
     let fixture = EngineFixture()
@@ -45,7 +45,7 @@ struct OverlaidReadTests {
     try fixture.engine.setSavepoints([1], in: id)
     try await fixture.write("DELETE FROM t1 WHERE id = 1", 1, in: id, locksRows: locksRows)
     #expect(try await names(fixture, in: id) == ["three", "zwei"])
-    try await fixture.engine.rollback(id, toSavepoint: 1)
+    try fixture.engine.rollback(id, toSavepoint: 1)
     try await fixture.write("INSERT INTO t2 (id, name) VALUES (4, 'four')", 2, in: id, locksRows: locksRows)
     #expect(try await names(fixture, in: id) == ["four", "one", "three", "zwei"])
     try await fixture.commit(id)
@@ -84,7 +84,7 @@ struct OverlaidReadTests {
     await fixture.finish()
   }
 
-  @Test("A repeatable read joins what it has written with what was there at its first read, or is told to begin again")
+  @Test("A repeatable read joins what it has written with what was there at its first statement")
   func repeatable() async throws {
     let fixture = try await twoTablets()
     let id = try fixture.begin(TransactionOptions(isRepeatableRead: true))
@@ -96,8 +96,7 @@ struct OverlaidReadTests {
     let late = try fixture.begin(TransactionOptions(isRepeatableRead: true))
     try await fixture.write("DELETE FROM t1 WHERE id = 3", 1, in: late)
     try await fixture.writeAlone("UPDATE t2 SET name = 'deux'", 2)
-    let failure = await #expect(throws: EngineFailure.self) { try await names(fixture, in: late) }
-    #expect(failure?.error.sqlState == .serializationFailure)
+    #expect(try await names(fixture, in: late) == ["one", "zwei"])
     await fixture.engine.rollback(late)
     await fixture.finish()
   }

@@ -1,0 +1,125 @@
+import Coordination
+import Metadata
+
+/// Snapshots as timestamps, with wall clocks that are up to two seconds apart and jump.
+extension TransactionWorld {
+  struct TimedSnapshot {
+    let timestamp: Timestamp
+    /// As the compute node knew them, and as it knew them first at the timestamp or after it.
+    let routes: [TabletDefinition]
+    var laterRoutes: [TabletDefinition]?
+  }
+
+  // MARK: Compute nodes
+
+  /// Whether a new transaction uses timestamps. Mutants of the older protocol get all transactions.
+  func chooseTimestamps() -> Bool {
+    let isOlder =
+      !mutants.isDisjoint(with: [.holdsNothing, .reachesNothing])
+      || world.settings.shellMutants.contains(.snapshotIgnoresMoves)
+    return chance.below(4) > 0 && !isOlder
+  }
+
+  /// Asks the shards for their clocks, all at once, and gives the transaction a snapshot at the highest.
+  func takeSnapshot(_ transaction: SimulatedTransaction, of shards: [Int], _ done: @escaping () -> Void) {
+    let compute = transaction.compute
+    func take() {
+      learnRoutes(compute)
+      let timestamp = max(compute.process.clock, Timestamp(metadataIndex: compute.process.image.index))
+      compute.process.clock = timestamp
+      transaction.snapshot = TimedSnapshot(timestamp: timestamp, routes: compute.routes)
+      learnRoutes(compute, timestamp.metadataIndex, deadline: world.now + 3_000_000) { knows in
+        if knows, transaction.snapshot?.timestamp == timestamp { transaction.snapshot?.laterRoutes = compute.routes }
+      }
+      done()
+    }
+    guard !world.settings.shellMutants.contains(.asksNoClocks) else { return take() }
+    var left = shards.count
+    for shard in shards {
+      askLeader(compute, shard, .clock(Array(0..<Cells.tabletCount)), patience: 3_000_000) { answer in
+        guard !transaction.isOver else { return }
+        guard case .done? = answer else { return self.fail(transaction) }
+        left -= 1
+        if left == 0 { take() }
+      }
+    }
+  }
+
+  /// A transaction with a snapshot reads tablets where they were at that moment, if that is known.
+  func routesToRead(_ transaction: SimulatedTransaction) -> [TabletDefinition] {
+    let present = transaction.compute.routes
+    guard let snapshot = transaction.snapshot, let later = snapshot.laterRoutes else { return present }
+    return present.indices.map { snapshot.routes[$0].epoch == later[$0].epoch ? snapshot.routes[$0] : present[$0] }
+  }
+
+  // MARK: Shards
+
+  func now(_ leader: ShardLeader) -> Timestamp {
+    if leader.skewMicroseconds == 0 || chance.below(8) == 0 { leader.skewMicroseconds = 1 + chance.below(2_000_000) }
+    return Timestamp(metadataIndex: leader.metadataIndex, microseconds: world.now + leader.skewMicroseconds)
+  }
+
+  func answerClockQuestion(_ tablets: [Int], _ leader: ShardLeader, _ answer: @escaping ShardReply) {
+    confirm(leader) { isLeading in
+      guard isLeading, leader.isServing else { return answer(.notLeader(nil)) }
+      self.wait(leader, { .settle(tablets.map { Cells.tabletID($0) }, $0) }) { _ in
+        guard leader.isServing else { return answer(.notLeader(nil)) }
+        _ = leader.clock.advance(to: self.now(leader))
+        answer(.done)
+      }
+    }
+  }
+
+  /// Waits for the commits that the snapshot covers, then reads or writes.
+  func run(
+    _ statement: ShardStatement, at timestamp: Timestamp, _ open: ShardLeader.Open, _ leader: ShardLeader,
+    _ reply: @escaping ShardReply
+  ) {
+    guard leader.isServing else { return reply(.notLeader(nil)) }
+    guard leader.clock.serves(timestamp) else { return reply(.failed(.serialization)) }
+    let tablets = statement.epochs.keys.sorted().map { Cells.tabletID($0) }
+    guard leader.clock.close(tablets, at: timestamp) == nil else {
+      return after(1_000, leader.process) { self.run(statement, at: timestamp, open, leader, reply) }
+    }
+    wait(leader, { .settle(tablets, $0) }) { _ in
+      guard leader.isServing else { return reply(.notLeader(nil)) }
+      if let stale = self.staleRoute(statement, leader) { return reply(stale) }
+      if open.isRepeatableRead { open.timestamp = timestamp }
+      if let write = statement.write { return self.write(write.cell, write.change, open, leader, reply) }
+      let cells = statement.reads.compactMap { cell -> Cell? in
+        let tablet = Cells.tablet(cell)
+        let state =
+          statement.former.contains(tablet) ? leader.departures[tablet]?[statement.epochs[tablet]!] : leader.state
+        return open.written(cell) ?? state.map { leader.value(of: cell, in: $0, at: timestamp) }
+      }
+      reply(cells.count == statement.reads.count ? .cells(cells) : .failed(.serialization))
+    }
+  }
+
+  /// Whether a commit that a REPEATABLE READ transaction does not see has changed the cell.
+  func hasChanged(_ cell: Int, since open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
+    if let timestamp = open.timestamp { return leader.commits[cell]?.last.map { $0.timestamp > timestamp } ?? false }
+    guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
+    return leader.state.versions[Cells.tablet(cell)] > snapshot.index
+  }
+}
+
+extension ShardLeader {
+  /// The last record of the metadata log that it knows of.
+  var metadataIndex: UInt64 { max(process.image.index, state.decisionIndex) }
+
+  /// Call it before a commit is applied.
+  func note(_ writes: [(cell: Int, value: Cell)], at timestamp: Timestamp) {
+    for (cell, _) in writes { commits[cell, default: []].append((timestamp, state.index, state.cell(cell))) }
+  }
+
+  func keepDeparting(_ tablet: Int) {
+    guard let route = process.image.tablets[Cells.tabletID(tablet)], route.shardID == shard.id else { return }
+    departures[tablet, default: [:]][route.epoch] = state
+  }
+
+  /// Undoes the commits in a state that are later than the timestamp.
+  func value(of cell: Int, in state: SimulatedShard.State, at timestamp: Timestamp) -> Cell {
+    commits[cell]?.first { $0.timestamp > timestamp && $0.index <= state.index }?.before ?? state.cell(cell)
+  }
+}

@@ -1,0 +1,63 @@
+import EventLoop
+import Metadata
+import SQLite
+import StorageEngine
+import StorageModel
+
+// Most statements take SQLite some microseconds, less than it takes to wake a worker. They are first tried on the loop's
+// thread, within the limits of `SQLiteDatabase.briefly`. If that fails, for whatever reason, a worker runs them again.
+extension SQLiteEngine {
+  /// Steps of SQLite's virtual machine for one try.
+  private static let briefSteps = 4_000
+  /// Changesets up to this size are read and applied on the loop.
+  static let briefChangeBytes = 2 << 10
+
+  package func lookUp(_ fragment: ShardFragment, session: ShardSession) -> EncodedRows? {
+    guard fragment.tablets.count == 1, let tablet = fragment.tablets.first, !fragment.isWrite,
+      let summary = tablets[tablet.id], summary.isUsable, summary.definitionIndex == tablet.definitionIndex,
+      let history = history[tablet.id], let fork = history.readOnlyFork, let connection = pool.takeIdle(.reader, [fork])
+    else { return nil }
+    defer { pool.give(connection) }
+    history.usedAt = Loop.now
+    return readBriefly(fragment, on: connection, session)
+  }
+
+  /// All rows of a query; nil: nothing was done.
+  func readBriefly(_ fragment: ShardFragment, on connection: TabletConnection, _ session: ShardSession) -> EncodedRows?
+  {
+    briefly(fragment, on: connection) {
+      connection.setSession(session)
+      let cursor = FragmentCursor(fragment, on: connection)
+      defer { cursor.abandon() }
+      let rows = try? cursor.next(limitBytes: Self.batchBytes)
+      return cursor.isDone ? rows : nil
+    }
+  }
+
+  /// Tries work that runs a fragment, if that is small, prepared, and has not failed here lately.
+  func briefly<Value>(_ fragment: ShardFragment, on connection: TabletConnection, _ work: () -> Value?) -> Value? {
+    guard connection.looksBrief(fragment) else { return nil }
+    let value = briefly(on: connection, work)
+    if value == nil { connection.wasNotBrief(fragment) }
+    return value
+  }
+
+  /// Tries work that changes nothing if it returns nil.
+  func briefly<Value>(on connection: TabletConnection, _ work: () -> Value?) -> Value? {
+    guard !connection.isOnForks || !history.store.hasSpilled else { return nil }
+    return connection.briefly(steps: Self.briefSteps, work)
+  }
+}
+
+extension TabletConnection {
+  func looksBrief(_ fragment: ShardFragment) -> Bool {
+    guard fragment.parameterRows <= 1, fragment.parameters.count <= SQLiteDatabase.briefBytes,
+      let statement = preparedStatement(fragment.sql)
+    else { return false }
+    guard statement.runsUntilBrief > 0 else { return true }
+    statement.runsUntilBrief -= 1
+    return false
+  }
+
+  func wasNotBrief(_ fragment: ShardFragment) { preparedStatement(fragment.sql)?.runsUntilBrief = 32 }
+}

@@ -1,0 +1,96 @@
+import CSQLite
+import Metadata
+import Synchronization
+
+/// A private, writable copy of a tablet. Making one copies nothing.
+struct Fork: Sendable {
+  let tablet: TabletID
+  /// Names its tables and indexes. Forks with the same number can use the same connections.
+  var schema: UInt64
+  let file: PageFile
+}
+
+/// A file whose written pages are in a `PageStore`. The others are those of a version of a tablet.
+///
+/// Unchecked: one job at a time uses a file that is written. Many may read one that never is.
+final class PageFile: @unchecked Sendable {
+  private static let lastStamp = Atomic<UInt64>(0)
+
+  /// A number that was never given out before.
+  static func newStamp() -> UInt64 { lastStamp.add(1, ordering: .relaxed).newValue }
+
+  let store: PageStore
+  private let base: TabletVersion?
+  private var pages: [Int: PageStore.Page] = [:]
+  private(set) var size: Int
+  /// Files with the same stamp have the same bytes.
+  private(set) var stamp: UInt64
+  /// It may hold half a transaction, and must not be used again.
+  var isDamaged = false
+
+  init(_ base: TabletVersion) {
+    self.base = base
+    (store, size, stamp) = (base.source.store, base.pageCount * PageStore.pageBytes, base.stamp)
+  }
+
+  /// An empty file.
+  init(_ store: PageStore) {
+    (self.store, base, size, stamp) = (store, nil, 0, 0)
+  }
+
+  /// Returns SQLite's result code.
+  func read(into bytes: UnsafeMutableRawPointer, at start: Int, count: Int) -> Int32 {
+    let present = max(0, min(count, size - start))
+    let result = forEachPage(start, present) { number, offset, count, done in
+      if let page = pages[number] {
+        return page.read(into: bytes + done, offset: offset, count: count) ? SQLITE_OK : SQLITE_IOERR
+      }
+      if let base, number < base.pageCount {
+        return base.source.read(UInt32(number + 1), of: base, into: bytes + done, offset: offset, count: count)
+      }
+      (bytes + done).initializeMemory(as: UInt8.self, repeating: 0, count: count)
+      return SQLITE_OK
+    }
+    guard result == SQLITE_OK, present < count else { return result }
+    (bytes + present).initializeMemory(as: UInt8.self, repeating: 0, count: count - present)
+    // SQLITE_IOERR_SHORT_READ
+    return SQLITE_IOERR | 2 << 8
+  }
+
+  /// A version's pages must be written whole, as SQLite does. Returns SQLite's result code.
+  func write(_ bytes: UnsafeRawPointer, at start: Int, count: Int) -> Int32 {
+    if base != nil { stamp = Self.newStamp() }
+    size = max(size, start + count)
+    let result = forEachPage(start, count) { number, offset, count, done in
+      guard let page = pages[number] ?? store.page() else { return SQLITE_FULL }
+      pages[number] = page
+      return page.write(bytes + done, offset: offset, count: count) ? SQLITE_OK : SQLITE_FULL
+    }
+    if result != SQLITE_OK { isDamaged = true }
+    return result
+  }
+
+  func truncate(to newSize: Int) {
+    for number in stride(
+      from: (newSize + PageStore.pageBytes - 1) / PageStore.pageBytes, through: size / PageStore.pageBytes, by: 1)
+    {
+      pages[number] = nil
+    }
+    size = newSize
+  }
+
+  /// Passes each part of a range that lies in one page, until the body returns a failure.
+  private func forEachPage(
+    _ start: Int, _ count: Int, _ body: (_ number: Int, _ offset: Int, _ count: Int, _ done: Int) -> Int32
+  ) -> Int32 {
+    var done = 0
+    while done < count {
+      let (number, offset) = (start + done).quotientAndRemainder(dividingBy: PageStore.pageBytes)
+      let part = min(count - done, PageStore.pageBytes - offset)
+      let result = body(number, offset, part, done)
+      guard result == SQLITE_OK else { return result }
+      done += part
+    }
+    return SQLITE_OK
+  }
+}

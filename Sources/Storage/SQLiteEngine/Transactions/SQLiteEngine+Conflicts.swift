@@ -1,0 +1,185 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+
+// Locks rows after a statement has used them, and finds out whether others have changed them before.
+extension SQLiteEngine {
+  /// So many rows are locked in one turn of the loop.
+  private static let rowsPerTurn = 8192
+
+  /// Locks the rows, waiting for them if necessary. False: one has changed since it was read, and the statement must run
+  /// again.
+  ///
+  /// - Parameters:
+  ///   - seen: the commits that the statement has seen.
+  ///   - waitsForAll: goes on after it has waited for a row that has changed. Else a statement of many rows could meet
+  ///     another one each time.
+  func claim(
+    _ rows: [TabletLocks.Row], _ history: TabletHistory, seen: Moment, _ transaction: EngineTransaction,
+    waitsForAll: Bool
+  ) async throws(EngineFailure) -> Bool {
+    let tablet = history.tablet
+    var mayHaveChanged = transaction.snapshot != nil
+    var start = 0
+    while start < rows.count {
+      let part = rows.count <= Self.rowsPerTurn ? rows : Array(rows[start...].prefix(Self.rowsPerTurn))
+      switch tabletLocks.settle(
+        tablet, part, for: .transaction(transaction.id), seen: seen.sequence, applied: history.last.sequence)
+      {
+      case .stands: break
+      case .repeats: mayHaveChanged = true
+      case .waits(let row):
+        try await wait(for: row, tablet, transaction)
+        if !waitsForAll, transaction.snapshot == nil || transaction.options.isRepeatableRead,
+          try await hasChanged([row], history, seen: seen, transaction)
+        {
+          return false
+        }
+        mayHaveChanged = true
+        continue
+      }
+      start += part.count
+      if start < rows.count { try? await loopSleep(milliseconds: 0) }
+      if let stop = transaction.stop { throw EngineFailure(error: stop) }
+    }
+    guard mayHaveChanged else { return true }
+    return try await !hasChanged(rows, history, seen: seen, transaction)
+  }
+
+  func wait(
+    for row: TabletLocks.Row, _ tablet: TabletID, _ transaction: EngineTransaction
+  ) async throws(EngineFailure) {
+    do throws(SQLError) {
+      try await tabletLocks.acquireRow(
+        tablet, row, for: .transaction(transaction.id),
+        timeoutMilliseconds: transaction.options.lockTimeoutMilliseconds)
+    } catch {
+      throw EngineFailure(error: error, tabletID: tablet)
+    }
+    if let stop = transaction.stop { throw EngineFailure(error: stop) }
+  }
+
+  /// Whether a commit that a statement has not seen has changed one of its locked rows. Throws 40001 if running it again
+  /// does not help: the commit is later than its snapshot, or has moved the row to another partition.
+  func hasChanged(
+    _ rows: [TabletLocks.Row], _ history: TabletHistory, seen: Moment, _ transaction: EngineTransaction
+  ) async throws(EngineFailure) -> Bool {
+    guard !rows.isEmpty else { return false }
+    if let later = try await changedAfterSnapshot(history, transaction) {
+      guard rows.contains(where: later.conflicts) else { return false }
+      // A statement that takes a new snapshot and tries again finds them free.
+      transaction.view(of: history.tablet).holdsLocks = true
+      throw EngineFailure(error: .concurrentChange(), tabletID: history.tablet)
+    }
+    guard transaction.snapshot == nil else { return false }
+    guard let commits = history.commits(after: seen) else { return true }
+    guard !commits.isEmpty else { return false }
+    let changed = try await changedRows(by: commits, history)
+    guard rows.contains(where: changed.hasMoved) else { return rows.contains(where: changed.conflicts) }
+    throw EngineFailure(
+      error: SQLError(
+        .serializationFailure, "tuple to be locked was already moved to another partition due to concurrent update",
+        hint: "Retry the transaction."), tabletID: history.tablet)
+  }
+
+  /// What the commits after the transaction's snapshot have changed; nil: it has none, or there are none.
+  func changedAfterSnapshot(
+    _ history: TabletHistory, _ transaction: EngineTransaction
+  ) async throws(EngineFailure) -> ChangedRows? {
+    guard let snapshot = transaction.snapshot, !snapshot.covers(history.last) else { return nil }
+    guard snapshot.covers(history.indexedSince) else {
+      throw EngineFailure(
+        error: .concurrentChange(
+          detail: "A table was changed and then altered since the transaction's first statement."),
+        tabletID: history.tablet)
+    }
+    let view = transaction.view(of: history.tablet)
+    if view.later?.snapshot != snapshot { view.later = nil }
+    let known = view.later.map { Moment(timestamp: .never, sequence: $0.sequence) }
+    guard let commits = history.commits(after: known ?? snapshot) else { throw tooOld(history) }
+    let sequence = history.last.sequence
+    let changed = try await changedRows(by: commits.filter { !snapshot.covers($0.moment) }, history)
+    if view.later == nil { view.later = (snapshot, sequence, ChangedRows()) }
+    view.later!.sequence = sequence
+    view.later!.rows.add(changed)
+    return view.later!.rows
+  }
+
+  private func changedRows(
+    by commits: [TabletHistory.Commit], _ history: TabletHistory
+  ) async throws(EngineFailure) -> ChangedRows {
+    let unread = commits.filter { $0.rows == nil }
+    if !unread.isEmpty {
+      let changes = unread.map { ($0.changes, $0.movedRows) }
+      let found = try await withLocking(of: history.tablet, changeBytes: changes.reduce(0) { $0 + $1.0.count }) {
+        (connection) throws(EngineFailure) in
+        try changes.map { (change) throws(EngineFailure) in
+          let (rows, hiddenKey) = try connection.locks(of: change.0)
+          return ChangedRows(rows, moved: change.1, highestHiddenKey: hiddenKey)
+        }
+      }
+      for (commit, rows) in zip(unread, found) { commit.rows = rows }
+    }
+    return commits.reduce(into: ChangedRows()) { $0.add($1.rows!) }
+  }
+
+  /// Runs work that reads changes with the help of the tablet's schema.
+  private func withLocking<Value: Sendable>(
+    of tablet: TabletID, changeBytes: Int, _ work: @escaping @Sendable (TabletConnection) throws(EngineFailure) -> Value
+  ) async throws(EngineFailure) -> Value {
+    let connection = try await pool.take(.reader, opened([tablet]).compactMap(\.readOnlyFork))
+    defer { pool.give(connection) }
+    if changeBytes <= Self.briefChangeBytes, let value = briefly(on: connection, { try? work(connection) }) {
+      return value
+    }
+    return try await workers.run { Result { () throws(EngineFailure) in try work(connection) } }.get()
+  }
+
+  // MARK: Prepared under another leader
+
+  package func adopt(_ id: TransactionID, _ changesets: [TabletChangeset]) async {
+    let transaction = EngineTransaction(id: id, options: TransactionOptions())
+    transaction.isSealed = true
+    transaction.isAdopted = true
+    transactions[id] = transaction
+    for changeset in changesets.sorted(by: { $0.tabletID < $1.tabletID }) {
+      await adopt(changeset, .transaction(id))
+      transaction.locked.insert(changeset.tabletID)
+    }
+  }
+
+  private func adopt(_ changeset: TabletChangeset, _ owner: TabletLocks.Owner) async {
+    let tablet = changeset.tabletID
+    // The only possible holders are schema changes of an earlier leadership, and those end by themselves.
+    try? await tabletLocks.acquire(tablet, .shared, for: owner, timeoutMilliseconds: 0)
+    if changeset.definitions.isEmpty,
+      let (rows, hiddenKey) = try? await withLocking(
+        of: tablet, changeBytes: changeset.bytes.count,
+        { (connection) throws(EngineFailure) in try connection.locks(of: changeset.bytes) })
+    {
+      hiddenKeys[tablet] = max(hiddenKey, hiddenKeys[tablet] ?? 0)
+      var areFree = !rows.isEmpty
+      for start in stride(from: 0, to: rows.count, by: Self.rowsPerTurn) where areFree {
+        if start > 0 { try? await loopSleep(milliseconds: 0) }
+        areFree = tabletLocks.takeRows(tablet, Array(rows[start...].prefix(Self.rowsPerTurn)), for: owner)
+      }
+      if areFree { return }
+    }
+    // A transaction that has locked the whole tablet is the only one that is prepared there.
+    try? await tabletLocks.acquire(tablet, .exclusive, for: owner, timeoutMilliseconds: 0)
+  }
+}
+
+extension TabletConnection {
+  /// What a changeset locks, and the highest hidden key of a new row.
+  fileprivate func locks(of changes: [UInt8]) throws(EngineFailure) -> (rows: [TabletLocks.Row], hiddenKey: Int64) {
+    let locking = try rowLocking()
+    let computed = try locking.computedValues(of: changes, on: self)
+    do throws(ChangeReader.Failure) {
+      return (try locking.rows(of: changes) + computed, try locking.newHiddenKeys(in: changes)?.upperBound ?? 0)
+    } catch {
+      throw .damagedChanges(error, tablet)
+    }
+  }
+}

@@ -1,0 +1,107 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+import StorageModel
+
+// Small writes that commit at once need no fork. They lock the whole tablet for a moment, and run in an open SQLite
+// transaction on its file, which is committed when the log has them.
+extension SQLiteEngine {
+  /// Writes that take more steps of SQLite's virtual machine, some milliseconds, must lock their rows instead.
+  private nonisolated static let singleWriteSteps = 300_000
+  /// After this many commits on the loop a worker makes one, which may start a checkpoint.
+  private static let briefCommits = 64
+
+  package func run(
+    _ statements: [EngineStatement], on tablet: TabletID, in id: TransactionID, lockTimeoutMilliseconds: Int
+  ) async throws(SQLError) -> [Result<EngineOutcome, EngineFailure>] {
+    try begin(id, options: TransactionOptions(lockTimeoutMilliseconds: lockTimeoutMilliseconds))
+    do throws(EngineFailure) {
+      let transaction = try entered(id)
+      defer { transaction.leave() }
+      try checkUsable(tablet)
+      try await lock(tablet, .exclusive, transaction)
+      let connection = try await pool.take(.writer, tablet)
+      transaction.writer = connection
+      // The table may have been altered while they waited for the lock.
+      let refusals = statements.map { redefinition(of: $0.fragment, transaction) }
+      if transaction.doom == nil, refusals.allSatisfy({ $0 == nil }),
+        let outcomes = writeBriefly(statements, on: connection)
+      {
+        transaction.isBrief = true
+        return outcomes.map { .success($0) }
+      }
+      let outcomes = try await job(transaction, connection) { () throws(EngineFailure) in
+        try Self.write(statements, refusals, on: connection)
+      }
+      if let doom = transaction.doom { throw EngineFailure(error: doom) }
+      return outcomes
+    } catch {
+      await rollback(id)
+      throw error.error
+    }
+  }
+
+  /// On a worker. A statement that fails is undone alone.
+  ///
+  /// - Parameter refusals: for each statement, why it must not run; nil: it runs.
+  private nonisolated static func write(
+    _ statements: [EngineStatement], _ refusals: [EngineFailure?], on connection: TabletConnection
+  ) throws(EngineFailure) -> [Result<EngineOutcome, EngineFailure>] {
+    try connection.run("BEGIN IMMEDIATE")
+    var outcomes: [Result<EngineOutcome, EngineFailure>] = []
+    for (statement, refusal) in zip(statements, refusals) {
+      let outcome = connection.within(steps: singleWriteSteps) {
+        Result { () throws(EngineFailure) in
+          if let refusal { throw refusal }
+          return try statement.run(on: connection, maximumRowBytes: EngineStatement.maximumRowBytes)
+        }
+      }
+      guard let outcome else {
+        throw EngineFailure(error: SQLError(.programLimitExceeded, "the statement takes too long for a single write"))
+      }
+      // SQLite rolls the whole transaction back if the disk is full.
+      if case .failure(let failure) = outcome, !connection.isInTransaction { throw failure }
+      outcomes.append(outcome)
+    }
+    return outcomes
+  }
+
+  /// Runs writes in a new SQLite transaction, which stays open. nil: nothing was done.
+  private func writeBriefly(_ statements: [EngineStatement], on connection: TabletConnection) -> [EngineOutcome]? {
+    guard statements.count <= 32, statements.allSatisfy({ connection.looksBrief($0.fragment) }) else { return nil }
+    let outcomes: [EngineOutcome]? = briefly(on: connection) {
+      guard (try? connection.run("BEGIN IMMEDIATE")) != nil else { return nil }
+      return try? statements.map { try $0.run(on: connection, maximumRowBytes: EngineStatement.maximumRowBytes) }
+    }
+    if outcomes == nil {
+      connection.rollBack()
+      for statement in statements { connection.wasNotBrief(statement.fragment) }
+    }
+    return outcomes
+  }
+
+  /// Commits the entry of a transaction that `writeBriefly` has run. False: the entry is still to be applied.
+  func commitBriefly(_ entry: EngineEntry) -> Bool {
+    // Beside large writes, the kernel makes even a small one wait.
+    guard case .commit(let id, _, let index) = entry, lanes.isEmpty, snapshots.isEmpty, shadows.isEmpty,
+      let transaction = transactions[id], transaction.isBrief, let connection = transaction.writer
+    else { return false }
+    connection.briefCommits = (connection.briefCommits + 1) % Self.briefCommits
+    guard connection.briefCommits > 0, transaction.claimEnd() else { return false }
+    let committed: Void? = briefly(on: connection) {
+      (try? connection.setAppliedIndex(index)).flatMap { _ in try? connection.run("COMMIT") }
+    }
+    connection.rollBack()
+    guard committed != nil else {
+      resumed.insert(id)
+      return false
+    }
+    contains(connection.tablet, through: index)
+    publish([entry], changed: [connection.tablet])
+    highestIndex = max(highestIndex, index)
+    transactions[id] = nil
+    free(transaction)
+    return true
+  }
+}

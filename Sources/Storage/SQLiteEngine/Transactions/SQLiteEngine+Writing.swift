@@ -1,0 +1,177 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+import StorageModel
+
+// A write runs on its transaction's fork first, and then locks the rows that it has written. If another transaction has
+// changed one of them meanwhile, it is undone and runs again; under a snapshot it fails.
+extension SQLiteEngine {
+  func write(
+    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession, _ rows: RowSink
+  ) async throws(EngineFailure) -> UInt64 {
+    guard let tablet = fragment.tablets.first?.id else {
+      throw EngineFailure(error: SQLError(.protocolViolation, "a fragment that writes must name the tablet"))
+    }
+    guard !transaction.options.isReadOnly else {
+      throw EngineFailure(
+        error: SQLError(.readOnlySQLTransaction, "cannot execute a statement that writes in a read-only transaction"))
+    }
+    defer { unlockIfUnused(tablet, transaction) }
+    if fragment.locking == .tablet || fragment.isLockOnly {
+      try await lockWhole(tablet, transaction)
+    } else {
+      try await lock(tablet, .shared, transaction)
+    }
+    // No schema change comes while the lock is held.
+    try checkDefinitions(fragment, transaction)
+    guard !fragment.isLockOnly else { return 0 }
+    let (view, history) = (transaction.view(of: tablet), try history(of: tablet))
+    view.setSavepoints(transaction.savepoints)
+    history.watchers += 1
+    defer { history.watchers -= 1 }
+    let mark = view.own.mark
+    let written = try await change(fragment, view, history, transaction, session)
+    for batch in written.rows where await !rows(batch) {
+      view.undo(to: mark)
+      throw EngineFailure(error: .canceled)
+    }
+    return written.affected
+  }
+
+  /// Runs the statement until its changes can be kept.
+  private func change(
+    _ fragment: ShardFragment, _ view: TabletView, _ history: TabletHistory, _ transaction: EngineTransaction,
+    _ session: ShardSession
+  ) async throws(EngineFailure) -> ForkWrite {
+    var isRepeated = false
+    while true {
+      defer { isRepeated = true }
+      let (outcome, seen) = try await run(fragment, transaction, session)
+      var written: ForkWrite
+      switch outcome {
+      case .success(let found): written = found
+      case .failure(let failure):
+        try await waitForCause(of: failure, in: fragment, history, transaction, session)
+        continue
+      }
+      try checkSize(adding: written.changes.count, transaction)
+      var areAsRun = true
+      if !hasLockedWhole(history.tablet, transaction) {
+        areAsRun = try await number(&written, history, transaction)
+        do throws(EngineFailure) {
+          guard try await claim(written.locks, history, seen: seen, transaction, waitsForAll: isRepeated) else {
+            continue
+          }
+        } catch {
+          throw await violation(by: fragment, written, transaction, session, insteadOf: error)
+        }
+      }
+      view.keep(written.changes, areAsRun: areAsRun)
+      if !written.locks.isEmpty { view.holdsLocks = true }
+      if fragment.movesRows { view.movedRows.formUnion(written.locks.map(\.name)) }
+      return written
+    }
+  }
+
+  /// Runs a write once, on the transaction's views, and locks nothing.
+  ///
+  /// - Returns: also the commits that the written tablet had by then.
+  func run(
+    _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession
+  ) async throws(EngineFailure) -> (Result<ForkWrite, ForkWrite.Failure>, Moment) {
+    let tablet = fragment.tablets[0].id
+    let others = unique(fragment.tabletIDs).filter { $0 != tablet }
+    let (forks, seen) = try await forks(of: [tablet] + others, transaction, isWrite: true)
+    let connection = try await pool.take(.writer, forks)
+    defer { pool.give(connection) }
+    let locksRows = !hasLockedWhole(tablet, transaction)
+    let work: @Sendable () -> Result<ForkWrite, ForkWrite.Failure> = { [maximumTransactionBytes] in
+      ForkWrite.run(fragment, on: connection, session, locksRows: locksRows, maximumRowBytes: maximumTransactionBytes)
+    }
+    let outcome: Result<ForkWrite, ForkWrite.Failure>
+    if let written = briefly(fragment, on: connection, { try? work().get() }) {
+      outcome = .success(written)
+    } else {
+      outcome = try await job(transaction, connection) { work() }
+    }
+    if case .success(let written) = outcome { transaction.view(of: tablet).ran(written.changes) }
+    if let stop = transaction.stop { throw EngineFailure(error: stop) }
+    return (outcome, seen[0])
+  }
+
+  private func checkSize(adding bytes: Int, _ transaction: EngineTransaction) throws(EngineFailure) {
+    guard transaction.views.values.reduce(bytes, { $0 + $1.own.mark }) > maximumTransactionBytes else { return }
+    throw EngineFailure(error: .transactionTooLarge(maximumBytes: maximumTransactionBytes))
+  }
+
+  /// Gives new rows without a primary key numbers that no other transaction has given to its own. False if that has
+  /// changed them.
+  private func number(
+    _ written: inout ForkWrite, _ history: TabletHistory, _ transaction: EngineTransaction
+  ) async throws(EngineFailure) -> Bool {
+    guard let keys = written.newHiddenKeys else { return true }
+    let tablet = history.tablet
+    // Single writes take their numbers from the file.
+    let committed = try await changedAfterSnapshot(history, transaction)?.highestHiddenKey ?? 0
+    let last = max(hiddenKeys[tablet] ?? 0, committed)
+    let distance = max(0, last + 1 - keys.lowerBound)
+    hiddenKeys[tablet] = max(last, keys.upperBound + distance)
+    guard distance > 0 else { return true }
+    let renumber: @Sendable () -> Result<ForkWrite, EngineFailure> = { [written] in
+      Result { () throws(EngineFailure) in try written.renumbered(by: distance, tablet) }
+    }
+    written = try (written.changes.count <= Self.briefChangeBytes ? renumber() : await workers.run(renumber)).get()
+    return false
+  }
+
+  /// Throws the failure, unless an open transaction may take away the row that is in the way. Then it waits for that one.
+  private func waitForCause(
+    of failure: ForkWrite.Failure, in fragment: ShardFragment, _ history: TabletHistory,
+    _ transaction: EngineTransaction, _ session: ShardSession
+  ) async throws(EngineFailure) {
+    guard failure.cause.isDuplicate else { throw failure.cause }
+    let (tablet, owner) = (history.tablet, TabletLocks.Owner.transaction(transaction.id))
+    guard !failure.rows.isEmpty else {
+      // The row is unknown, so any of the others may hold it.
+      guard tabletLocks.table.isShared(tablet, by: { $0 != owner }), !hasLockedWhole(tablet, transaction) else {
+        throw failure.cause
+      }
+      return try await lockWhole(tablet, transaction)
+    }
+    if let held = failure.rows.first(where: { tabletLocks.table.isHeld(tablet, $0, againstOwner: owner) }) {
+      return try await wait(for: held, tablet, transaction)
+    }
+    // The row may be in the snapshot only.
+    guard !transaction.readsNewest, let later = try await changedAfterSnapshot(history, transaction),
+      failure.rows.contains(where: later.conflicts)
+    else { throw failure.cause }
+    throw await violation(by: fragment, nil, transaction, session, insteadOf: EngineFailure(error: .concurrentChange()))
+  }
+
+  /// A value that was committed after the snapshot is a duplicate like any other. But a SERIALIZABLE transaction that has
+  /// looked for it before must start again.
+  private func violation(
+    by fragment: ShardFragment, _ written: ForkWrite?, _ transaction: EngineTransaction, _ session: ShardSession,
+    insteadOf conflict: EngineFailure
+  ) async -> EngineFailure {
+    guard conflict.error.sqlState == .serializationFailure, transaction.snapshot != nil, !transaction.readsNewest,
+      written?.locks.contains(where: { $0.strength == .update }) != false,
+      !transaction.reads.tablets.contains(fragment.tablets[0].id)
+    else { return conflict }
+    transaction.readsNewest = true
+    defer { transaction.readsNewest = false }
+    guard case (.failure(let failure), _)? = try? await run(fragment, transaction, session), failure.cause.isDuplicate
+    else { return conflict }
+    return failure.cause
+  }
+}
+
+extension EngineFailure {
+  fileprivate var isDuplicate: Bool {
+    switch constraint {
+    case .primaryKey, .unique, .index: true
+    case .notNull, .check, nil: false
+    }
+  }
+}

@@ -1,0 +1,186 @@
+import Coordination
+import EventLoop
+import Metadata
+import SQLTypes
+import SQLite
+import StorageEngine
+
+// Every statement of a transaction runs on forks of its tablets. This file makes them show what the transaction is to see.
+extension SQLiteEngine {
+  package func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionID) {
+    guard let transaction = transactions[id] else { return }
+    transaction.readsNewest = readsNewest
+    guard !transaction.options.isRepeatableRead || transaction.snapshot == nil || snapshot?.timestamp != nil else {
+      return
+    }
+    transaction.snapshot = snapshot.map {
+      $0.timestamp.map { Moment(timestamp: $0, sequence: .max) } ?? history.present
+    }
+    if case .unchangedSince = snapshot {
+      transaction.refusesLaterCommits = true
+    } else {
+      transaction.refusesLaterCommits = false
+    }
+  }
+
+  package func keepHistory(from timestamp: Timestamp, forMilliseconds milliseconds: Int) {
+    history.keep(from: timestamp, forMilliseconds: milliseconds)
+  }
+
+  func history(of tablet: TabletID) throws(EngineFailure) -> TabletHistory {
+    guard let summary = tablets[tablet] else { throw missing(tablet) }
+    return history.history(of: tablet, index: summary.appliedIndex)
+  }
+
+  /// Makes the rows of applied entries visible, all at once.
+  ///
+  /// - Parameter changed: the tablets that the entries have just changed.
+  func publish(_ entries: [EngineEntry], changed: some Sequence<TabletID>) {
+    var all = Set(changed)
+    for entry in entries {
+      var transaction: EngineTransaction?
+      if case .commit(let id, _, _) = entry { transaction = transactions[id] }
+      for changeset in entry.changesets where tablets[changeset.tabletID] != nil {
+        history.add(
+          changeset, of: entry.index, movedRows: transaction.map { $0.views[changeset.tabletID]?.movedRows ?? [] })
+        all.insert(changeset.tabletID)
+      }
+    }
+    for tablet in all { if let summary = tablets[tablet] { history.publish(tablet, at: summary.appliedIndex) } }
+  }
+
+  /// The histories of tablets, each with a newest version.
+  func opened(_ names: [TabletID], former: [TabletID: ShardHistory.Departure] = [:]) async throws(EngineFailure)
+    -> [TabletHistory]
+  {
+    while true {
+      let all = try names.map { (name) throws(EngineFailure) in
+        if let departure = former[name] { return departure.history }
+        return try history(of: name)
+      }
+      for each in all { each.usedAt = Loop.now }
+      guard let closed = all.first(where: { $0.newest == nil }) else { return all }
+      try await history.open(closed)
+      if Task.isCancelled { throw EngineFailure(error: .canceled) }
+    }
+  }
+
+  /// Forks of distinct tablets, all as of one moment, with the transaction's changes.
+  ///
+  /// - Parameter isWrite: whether the first one will be written.
+  /// - Returns: also the commits that each tablet had at that moment.
+  func forks(
+    of names: [TabletID], _ transaction: EngineTransaction, isWrite: Bool = false
+  ) async throws(EngineFailure) -> (forks: [Fork], seen: [Moment]) {
+    attempt: while true {
+      let histories = try await opened(names, former: transaction.formerTablets)
+      var forks: [Fork?] = []
+      var updates: [(place: Int, view: TabletView, update: TabletView.Update)] = []
+      // Nothing waits in this loop, so no commit comes between two tablets.
+      for (place, history) in histories.enumerated() {
+        let planned = try update(of: history, transaction, isWritten: isWrite && place == 0)
+        forks.append(planned == nil ? history.readOnlyFork : nil)
+        if let (view, update) = planned { updates.append((place, view, update)) }
+      }
+      let seen = histories.map(\.applied)
+      for (place, view, update) in updates {
+        do throws(EngineFailure) { try await apply(update, view.own.definitions, transaction) } catch {
+          guard transaction.stop == nil, error.constraint != nil || error.error.sqlState == .internalError else {
+            throw error
+          }
+          // Changes that were made without a lock, such as the rows of a move, need not fit on top of the own ones.
+          if !update.isNew { continue attempt }
+          throw EngineFailure(error: .concurrentChange(detail: error.error.message), tabletID: names[place])
+        }
+        forks[place] = view.finish(update)
+      }
+      return (forks.map { $0! }, seen)
+    }
+  }
+
+  /// nil: the transaction reads the tablet's newest version as it is.
+  private func update(
+    of history: TabletHistory, _ transaction: EngineTransaction, isWritten: Bool
+  ) throws(EngineFailure) -> (TabletView, TabletView.Update)? {
+    let tablet = history.tablet
+    var snapshot = transaction.readsNewest ? nil : transaction.snapshot
+    if let moment = snapshot, moment.covers(history.last) {
+      // A fork of a statement's snapshot would be of no use to the next statement.
+      if !transaction.options.isRepeatableRead { snapshot = nil }
+    } else if let moment = snapshot, transaction.refusesLaterCommits,
+      transaction.views[tablet]?.hasFork(at: moment) != true
+    {
+      throw EngineFailure(
+        error: .concurrentChange(detail: "The table's shard did not answer when the transaction took its snapshot."),
+        tabletID: tablet)
+    }
+    guard snapshot != nil || isWritten || transaction.hasWritten(tablet) else { return nil }
+    let view = transaction.view(of: tablet)
+    guard
+      let update = view.update(
+        to: snapshot, history,
+        definitionIndex: (transaction.formerTablets[tablet]?.definitionIndex ?? tablets[tablet]?.definitionIndex) ?? 0,
+        isWritten: isWritten)
+    else { throw tooOld(history) }
+    return (view, update)
+  }
+
+  /// The error for a snapshot that a tablet's history no longer reaches.
+  func tooOld(_ tabletHistory: TabletHistory) -> EngineFailure {
+    let error: SQLError =
+      tabletHistory.indexedSince.covers(tabletHistory.horizon)
+      ? .concurrentChange(detail: "A table was changed and then altered since the transaction's first statement.")
+      : .snapshotTooOld("A shard keeps \(history.maximumBytes >> 20) MiB of changes for older snapshots.")
+    return EngineFailure(error: error, tabletID: tabletHistory.tablet)
+  }
+
+  private func apply(
+    _ update: TabletView.Update, _ definitions: [TabletRedefinition], _ transaction: EngineTransaction
+  ) async throws(EngineFailure) {
+    let steps = update.steps
+    guard !steps.isEmpty else { return }
+    let connection = try await pool.take(.applier, [update.cache.fork])
+    defer { pool.give(connection) }
+    let work: @Sendable () throws(EngineFailure) -> Void = { () throws(EngineFailure) in
+      try connection.inTransaction { () throws(EngineFailure) in
+        connection.definitions = definitions
+        let applier = try ChangeApplier(connection)
+        for step in steps {
+          try applier.apply(step.isUndone ? Self.inverse(step.changes, connection.tablet) : step.changes)
+        }
+      }
+    }
+    let isSmall = definitions.isEmpty && steps.reduce(0) { $0 + $1.changes.count } <= Self.briefChangeBytes
+    if isSmall, briefly(on: connection, { try? work() }) != nil { return }
+    try await job(transaction, connection, work)
+  }
+
+  private nonisolated static func inverse(_ changes: [UInt8], _ tablet: TabletID) throws(EngineFailure) -> [UInt8] {
+    try changes.withUnsafeBytes { bytes in Result { () throws(ChangeReader.Failure) in try ChangeFormat.inverse(bytes) }
+    }
+    .mapError { EngineFailure.damagedChanges($0, tablet) }.get()
+  }
+}
+
+extension EngineSnapshot {
+  fileprivate var timestamp: Timestamp? {
+    switch self {
+    case .present: nil
+    case .at(let timestamp), .unchangedSince(let timestamp): timestamp
+    }
+  }
+}
+
+extension SQLError {
+  static func concurrentChange(detail: String? = nil) -> SQLError {
+    SQLError(
+      .serializationFailure, "could not serialize access due to concurrent update", detail: detail,
+      hint: "Retry the transaction.")
+  }
+}
+
+extension EngineFailure {
+  static func damagedChanges(_ failure: ChangeReader.Failure, _ tablet: TabletID) -> EngineFailure {
+    EngineFailure(error: SQLError(.internalError, "recorded changes are damaged: \(failure)"), tabletID: tablet)
+  }
+}

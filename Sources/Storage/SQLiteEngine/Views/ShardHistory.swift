@@ -1,0 +1,248 @@
+import Coordination
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+
+/// The histories of the tablets that transactions have used on this replica. It opens and closes their files, and bounds
+/// the memory of their commits.
+@LoopActor
+final class ShardHistory {
+  /// A tablet as it was when its writes were cut for a move.
+  struct Departure {
+    let history: TabletHistory
+    let definitionIndex: UInt64
+    fileprivate let epoch: UInt64
+    /// Snapshots from then on read it elsewhere; nil: it has not left yet.
+    fileprivate var until: Timestamp?
+  }
+
+  /// Commits that no snapshot needs are kept for a moment, for views that catch up; but no more bytes than these.
+  private static let recentNanoseconds: UInt64 = 1_000_000_000
+  private static let recentBytes = 4 << 20
+  private static let tidyMilliseconds = 250
+  /// Most open files, besides those that transactions still read.
+  private static let maximumOpen = 64
+
+  let store: PageStore
+  let maximumBytes: Int
+  /// Covers nothing that an open transaction's snapshot does not.
+  var oldestSnapshot: @LoopActor () -> Moment = { .never }
+  private let workers: WorkerPool
+  private let directory: EngineDirectory
+  private let closer = WorkerThread(name: "closer")
+  private var histories: [TabletID: TabletHistory] = [:]
+  private var open: Set<TabletID> = []
+  /// Files that are being opened.
+  private var opening: [TabletID: Task<EngineFailure?, Never>] = [:]
+  private var withCommits: Set<TabletID> = []
+  private var departures: [Departure] = []
+  private var addedBytes = 0
+  private var sequence: UInt64 = 0
+  /// Snapshots that compute nodes may still ask for, each until a time on the loop's clock.
+  private var leases: [(timestamp: Timestamp, until: UInt64)] = []
+  private var timer: LoopTimer?
+
+  init(_ configuration: SQLiteEngineConfiguration, _ directory: EngineDirectory, _ workers: WorkerPool) {
+    store = PageStore(directory: directory.path, memoryBytes: configuration.forkMemoryBytes, closer: closer)
+    maximumBytes = configuration.maximumHistoryBytes
+    self.directory = directory
+    self.workers = workers
+  }
+
+  /// Covers the commits applied so far, and no later one.
+  var present: Moment { Moment(timestamp: .never, sequence: sequence) }
+
+  subscript(tablet: TabletID) -> TabletHistory? { histories[tablet] }
+
+  /// - Parameter index: the last entry in the tablet.
+  func history(of tablet: TabletID, index: UInt64) -> TabletHistory {
+    if let history = histories[tablet] { return history }
+    let history = TabletHistory(tablet, index: index)
+    histories[tablet] = history
+    return history
+  }
+
+  // MARK: Entries
+
+  /// Notes what an entry has changed in a tablet. It becomes visible with `publish`, which must follow in the same turn.
+  ///
+  /// - Parameter movedRows: see `TabletHistory.Commit`; nil: the transaction has not run here, so its changes are not kept.
+  func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: Set<Int>?) {
+    let tablet = changeset.tabletID
+    // A follower needs no history.
+    guard let history = histories[tablet] ?? movedRows.map({ _ in self.history(of: tablet, index: entry - 1) }),
+      history.index < entry
+    else { return }
+    sequence += 1
+    let moment = Moment(timestamp: changeset.timestamp, sequence: sequence)
+    guard let movedRows, changeset.definitions.isEmpty else {
+      history.addUnknown(at: moment)
+      if !changeset.definitions.isEmpty { history.changeSchema(at: entry, keepsRows: false) }
+      return
+    }
+    history.add(changeset.bytes, at: moment, movedRows: movedRows)
+    withCommits.insert(tablet)
+    // A move was given up.
+    departures.removeAll { $0.history.tablet == tablet && $0.until == nil }
+    addedBytes += changeset.bytes.count
+  }
+
+  /// The tablet's file contains the entries up to the index, and none is being applied.
+  func publish(_ tablet: TabletID, at index: UInt64) {
+    histories[tablet]?.reach(index)
+    if addedBytes > Self.recentBytes { tidy() }
+    if !withCommits.isEmpty { tidyLater() }
+  }
+
+  /// - Parameter index: the last entry in the tablet afterwards; nil: it does not exist.
+  func publish(_ change: TabletChange, at index: UInt64?) {
+    guard let index else { return remove(change.tabletID) }
+    guard let history = histories[change.tabletID], history.index < index else { return }
+    switch change {
+    case .create, .drop: remove(change.tabletID)
+    case .clear, .alter: history.changeSchema(at: index, keepsRows: false)
+    case .createIndex, .dropIndex, .beginShadow, .endShadow, .dropConflicts:
+      history.changeSchema(at: index, keepsRows: true)
+    }
+  }
+
+  /// The tablet's file was replaced by another replica's.
+  func replace(_ tablet: TabletID, at index: UInt64) {
+    sequence += 1
+    histories[tablet]?.addUnknown(at: Moment(timestamp: .zero, sequence: sequence))
+    histories[tablet]?.changeSchema(at: index, keepsRows: false)
+  }
+
+  private func remove(_ tablet: TabletID) {
+    histories.removeValue(forKey: tablet)?.close()
+    open.remove(tablet)
+    withCommits.remove(tablet)
+  }
+
+  /// Forgets all, and returns when the files are closed that nobody reads any more.
+  func removeAll() async {
+    for task in opening.values { _ = await task.value }
+    for tablet in Array(histories.keys) { remove(tablet) }
+    forgetDepartures()
+    try? await closer.run {}
+  }
+
+  // MARK: Tablets that move away
+
+  func keepDeparting(_ history: TabletHistory, epoch: UInt64, definitionIndex: UInt64) {
+    departures.removeAll { $0.history.tablet == history.tablet && $0.epoch == epoch }
+    departures.append(Departure(history: history.frozen(), definitionIndex: definitionIndex, epoch: epoch))
+  }
+
+  func noteDepartures(before timestamp: Timestamp, hasLeft: (TabletID, UInt64) -> Bool) {
+    for (place, departure) in departures.enumerated() where departure.until == nil {
+      guard hasLeft(departure.history.tablet, departure.epoch) else { continue }
+      departures[place].until = timestamp
+      tidyLater()
+    }
+  }
+
+  func departure(of tablet: TabletID, epoch: UInt64) -> Departure? {
+    departures.first { $0.history.tablet == tablet && $0.epoch == epoch }
+  }
+
+  /// Whether the tablet has left since the snapshot.
+  func hasDeparted(_ tablet: TabletID, after snapshot: Moment) -> Bool {
+    departures.contains { $0.history.tablet == tablet && $0.until ?? .zero > snapshot.timestamp }
+  }
+
+  func forgetDepartures() { departures = [] }
+
+  // MARK: Files
+
+  /// Returns when the history has a newest version, or when it is worth asking again.
+  func open(_ history: TabletHistory) async throws(EngineFailure) {
+    let task = opening[history.tablet] ?? LoopActor.start { await self.findNewest(history) }
+    opening[history.tablet] = task
+    let failure = await task.value
+    if opening[history.tablet] == task { opening[history.tablet] = nil }
+    if let failure { throw failure }
+  }
+
+  private func findNewest(_ history: TabletHistory) async -> EngineFailure? {
+    let (tablet, schema, present) = (history.tablet, history.schema, history.source)
+    let (path, store, closer) = (directory.tabletPath(tablet), store, closer)
+    let result = await workers.run {
+      Result { () throws(EngineFailure) in
+        let source: PageSource
+        if let present {
+          source = present
+        } else {
+          source = try PageSource(path: path, tablet: tablet, store, closer: closer)
+        }
+        return (source, try source.indexedVersion())
+      }
+    }
+    guard history.schema == schema, histories[tablet] === history, history.newest == nil else { return nil }
+    switch result {
+    case .failure(let failure): return failure
+    case .success(let (source, found)):
+      (history.source, history.usedAt) = (source, Loop.now)
+      open.insert(tablet)
+      if let found, found.index == history.index {
+        history.newest = found.version
+      } else {
+        // An entry is just being applied.
+        try? await loopSleep(milliseconds: 1)
+      }
+      if open.count > Self.maximumOpen, let oldest = open.compactMap({ histories[$0]?.usedAt }).min() {
+        close(unusedSince: oldest)
+      }
+      return nil
+    }
+  }
+
+  /// - Parameter time: on the loop's clock.
+  func close(unusedSince time: UInt64) {
+    for tablet in open where histories[tablet].map({ $0.usedAt <= time }) != false {
+      histories[tablet]?.close()
+      open.remove(tablet)
+    }
+  }
+
+  // MARK: Memory
+
+  /// Keeps the commits after the timestamp for some time.
+  func keep(from timestamp: Timestamp, forMilliseconds milliseconds: Int) {
+    let (now, duration) = (Loop.now, UInt64(milliseconds) * 1_000_000)
+    leases.removeAll { $0.until < now }
+    guard !leases.contains(where: { $0.timestamp <= timestamp && $0.until >= now + duration }) else { return }
+    // A little longer, so that it serves for the next questions too.
+    leases.append((timestamp, now + duration + duration / 4))
+  }
+
+  private func tidyLater() {
+    guard timer == nil else { return }
+    timer = LoopTimer(afterMilliseconds: Self.tidyMilliseconds, repeatMilliseconds: Self.tidyMilliseconds) {
+      [weak self] in self?.tidy()
+    }
+  }
+
+  private func tidy() {
+    let now = Loop.now
+    let all = withCommits.compactMap { histories[$0] }
+    let needed = leases.filter { $0.until >= now }.reduce(oldestSnapshot()) {
+      $0.common(Moment(timestamp: $1.timestamp, sequence: .max))
+    }
+    var bytes: Int { all.reduce(0) { $0 + $1.sizeBytes } }
+    let time = bytes > Self.recentBytes ? .max : now - min(now, Self.recentNanoseconds)
+    for history in all { history.forget(coveredBy: needed, appliedBefore: time) }
+    while case let excess = bytes - maximumBytes, excess > 0, let largest = all.max(by: { $0.sizeBytes < $1.sizeBytes })
+    {
+      let wanted = largest.sizeBytes - excess
+      largest.forget { _ in largest.sizeBytes > wanted }
+    }
+    withCommits = Set(all.filter { $0.sizeBytes > 0 }.map(\.tablet))
+    addedBytes = 0
+    departures.removeAll { $0.until.map { $0 <= needed.timestamp } ?? false }
+    guard withCommits.isEmpty, departures.allSatisfy({ $0.until == nil }) else { return }
+    timer?.cancel()
+    timer = nil
+  }
+}

@@ -1,0 +1,200 @@
+import Coordination
+import EventLoop
+import Metadata
+import SQLTypes
+
+/// When a commit happened, or which commits a snapshot sees: those that it covers.
+struct Moment: Sendable, Equatable {
+  var timestamp: Timestamp
+  /// Counts the commits that this engine has applied.
+  var sequence: UInt64
+
+  static let zero = Moment(timestamp: .zero, sequence: 0)
+  static let never = Moment(timestamp: .never, sequence: .max)
+
+  func covers(_ other: Moment) -> Bool { timestamp >= other.timestamp && sequence >= other.sequence }
+
+  /// The earliest moment that covers both.
+  func joined(_ other: Moment) -> Moment {
+    Moment(timestamp: max(timestamp, other.timestamp), sequence: max(sequence, other.sequence))
+  }
+
+  /// The latest moment that both cover.
+  func common(_ other: Moment) -> Moment {
+    Moment(timestamp: min(timestamp, other.timestamp), sequence: min(sequence, other.sequence))
+  }
+}
+
+/// The newest version of a tablet at the leader, and the commits that have led to it. Views catch up with them, go back to
+/// a snapshot by undoing them, and look in them for conflicts.
+@LoopActor
+final class TabletHistory {
+  /// A transaction's changes in the tablet.
+  @LoopActor
+  final class Commit {
+    let moment: Moment
+    /// Covers this commit and all that were applied before it.
+    fileprivate let highest: Moment
+    let changes: [UInt8]
+    /// The rows that it has deleted because they went to another partition, by `Row.name`.
+    let movedRows: Set<Int>
+    fileprivate let appliedAt = Loop.now
+    /// Read from the changes when they are first needed.
+    var rows: ChangedRows?
+
+    fileprivate var sizeBytes: Int { changes.count + 256 }
+
+    fileprivate init(_ moment: Moment, highest: Moment, _ changes: [UInt8], movedRows: Set<Int>) {
+      (self.moment, self.highest, self.changes, self.movedRows) = (moment, highest, changes, movedRows)
+    }
+  }
+
+  let tablet: TabletID
+  /// The last entry of the shard's log that has changed the tablet.
+  private(set) var index: UInt64
+  /// See `Fork.schema`.
+  private(set) var schema = PageFile.newStamp()
+  /// Covers all commits.
+  private(set) var last = Moment.zero
+  /// Covers the commits that are not known any more.
+  private(set) var horizon = Moment.zero
+  /// Covers the commits before the last change of the indexes. They may lack the values of a new unique one.
+  private(set) var indexedSince = Moment.zero
+  private(set) var sizeBytes = 0
+  private var commits: [Commit?] = []
+  /// The place of the oldest commit that is kept.
+  private var first = 0
+  /// Statements that will ask what was committed while they ran.
+  var watchers = 0
+
+  /// nil while the file is not open.
+  var source: PageSource?
+  /// Contains the entries up to `index`; nil until that is known of a version.
+  var newest: TabletVersion? { didSet { readOnlyFile = nil } }
+  private var readOnlyFile: PageFile?
+  /// On the loop's clock.
+  var usedAt: UInt64 = 0
+
+  init(_ tablet: TabletID, index: UInt64) {
+    self.tablet = tablet
+    self.index = index
+  }
+
+  /// The newest version, for all who only read it.
+  var readOnlyFork: Fork? {
+    if readOnlyFile == nil { readOnlyFile = newest.map { PageFile($0) } }
+    return readOnlyFile.map { Fork(tablet: tablet, schema: schema, file: $0) }
+  }
+
+  /// A copy that later entries do not change.
+  func frozen() -> TabletHistory {
+    let copy = TabletHistory(tablet, index: index)
+    (copy.schema, copy.last, copy.horizon, copy.indexedSince) = (schema, last, horizon, indexedSince)
+    (copy.commits, copy.sizeBytes, copy.newest) = (Array(commits[first...]), sizeBytes, newest)
+    return copy
+  }
+
+  func close() { (source, newest) = (nil, nil) }
+
+  // MARK: Entries
+
+  func add(_ changes: [UInt8], at moment: Moment, movedRows: Set<Int>) {
+    last = last.joined(moment)
+    let commit = Commit(moment, highest: last, changes, movedRows: movedRows)
+    commits.append(commit)
+    sizeBytes += commit.sizeBytes
+  }
+
+  /// Rows have changed in a way that cannot be undone.
+  func addUnknown(at moment: Moment) {
+    last = last.joined(moment)
+    forget { _ in true }
+    horizon = last
+  }
+
+  /// The file contains the entries up to the index, and none is being applied.
+  func reach(_ index: UInt64) {
+    self.index = index
+    newest = source?.version()
+  }
+
+  /// - Parameter keepsRows: whether only indexes have changed.
+  func changeSchema(at index: UInt64, keepsRows: Bool) {
+    if !keepsRows { addUnknown(at: last) }
+    (self.index, schema, indexedSince) = (index, PageFile.newStamp(), last)
+    // It may be another file now.
+    close()
+  }
+
+  // MARK: Commits
+
+  /// The commits that the moment does not cover, in the order in which they were applied; nil if some are forgotten.
+  func commits(after moment: Moment) -> [Commit]? {
+    guard moment.covers(horizon) else { return nil }
+    var later: [Commit] = []
+    for case let commit? in commits[first...].reversed() {
+      guard !moment.covers(commit.highest) else { break }
+      if !moment.covers(commit.moment) { later.append(commit) }
+    }
+    return later.reversed()
+  }
+
+  /// Forgets the oldest commits that no snapshot needs.
+  ///
+  /// - Parameter time: keeps those applied after it, on the loop's clock.
+  func forget(coveredBy moment: Moment, appliedBefore time: UInt64) {
+    if watchers == 0 { forget { moment.covers($0.moment) && $0.appliedAt < time } }
+  }
+
+  func forget(while isOver: (Commit) -> Bool) {
+    while first < commits.count, let commit = commits[first], isOver(commit) {
+      horizon = commit.highest
+      sizeBytes -= commit.sizeBytes
+      commits[first] = nil
+      first += 1
+    }
+    guard first * 2 >= commits.count else { return }
+    commits = Array(commits[first...])
+    first = 0
+  }
+}
+
+/// The rows and unique values that commits have changed, by `Row.name`.
+struct ChangedRows: Sendable {
+  /// Larger sets are not merged, which would take long.
+  private static let mergedRows = 1024
+
+  private var merged: [Int: RowLockStrength] = [:]
+  private var large: [[Int: RowLockStrength]] = []
+  private var moved: [Set<Int>] = []
+  /// Of a new row, in a table without a primary key.
+  private(set) var highestHiddenKey: Int64 = 0
+
+  init() {}
+
+  init(_ rows: [TabletLocks.Row], moved: Set<Int>, highestHiddenKey: Int64) {
+    merged = Dictionary(rows.lazy.map { ($0.name, $0.strength) }, uniquingKeysWith: max)
+    if !moved.isEmpty { self.moved = [moved] }
+    self.highestHiddenKey = highestHiddenKey
+  }
+
+  mutating func add(_ other: ChangedRows) {
+    if other.merged.count > Self.mergedRows {
+      large.append(other.merged)
+    } else {
+      merged.merge(other.merged, uniquingKeysWith: max)
+    }
+    large += other.large
+    moved += other.moved
+    highestHiddenKey = max(highestHiddenKey, other.highestHiddenKey)
+  }
+
+  /// Whether a lock on the row would have kept out one of the changes.
+  func conflicts(with row: TabletLocks.Row) -> Bool {
+    merged[row.name]?.conflicts(with: row.strength) == true
+      || large.contains { $0[row.name]?.conflicts(with: row.strength) == true }
+  }
+
+  /// Whether the row has gone to another partition.
+  func hasMoved(_ row: TabletLocks.Row) -> Bool { moved.contains { $0.contains(row.name) } }
+}

@@ -1,0 +1,163 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+
+/// What a transaction sees of a tablet: the commits up to a moment, and its own changes.
+///
+/// A fork holds that for SQLite. It is only a cache, which is brought up to date before each statement, or made anew if
+/// that is less work.
+@LoopActor
+final class TabletView {
+  /// A fork, and what it contains.
+  struct Cache {
+    var fork: Fork
+    /// The commits that it contains.
+    fileprivate var moment: Moment
+    /// `TabletHistory.schema` and the `definitionIndex` when it was made.
+    fileprivate let origin: (schema: UInt64, definitionIndex: UInt64)
+    /// How much of the own changes it contains.
+    fileprivate var mark = 0
+    /// Changesets that it contains after those, and that are to be undone.
+    fileprivate var surplus: [[UInt8]] = []
+  }
+
+  /// What is to be applied to a fork.
+  struct Update {
+    struct Step: Sendable {
+      let changes: [UInt8]
+      var isUndone = false
+    }
+
+    /// As it is afterwards.
+    fileprivate(set) var cache: Cache
+    fileprivate(set) var steps: [Step] = []
+    fileprivate(set) var isNew = false
+    fileprivate var redefines = false
+    fileprivate let isPast: Bool
+  }
+
+  private(set) var own = OwnChanges()
+  /// Shows the own changes only up to this mark.
+  var limit: Int?
+  /// Whether it has locked rows or the whole tablet, even without changing them. Undoing changes releases no locks.
+  var holdsLocks = false
+  /// See `TabletHistory.Commit`.
+  var movedRows: Set<Int> = []
+  /// What was changed after a snapshot, by the commits up to a sequence number.
+  var later: (snapshot: Moment, sequence: UInt64, rows: ChangedRows)?
+  /// The forks with all commits and with those of a snapshot.
+  private var newest: Cache?
+  private var past: Cache?
+  private var isPastInUse = false
+
+  init(_ own: OwnChanges = OwnChanges()) { self.own = own }
+
+  /// The fork of the last update.
+  private var current: Cache? {
+    get { isPastInUse ? past : newest }
+    set { if isPastInUse { past = newValue } else { newest = newValue } }
+  }
+
+  /// Whether it has a fork of this snapshot, which can be read whatever has happened since.
+  func hasFork(at snapshot: Moment) -> Bool { past?.moment == snapshot }
+
+  // MARK: Bringing a fork up to date
+
+  /// Takes out a fork and says what it lacks. `finish` puts it back. nil: the history no longer goes back to the snapshot.
+  ///
+  /// - Parameters:
+  ///   - snapshot: nil: all commits.
+  ///   - history: with a newest version.
+  ///   - isWritten: a statement will write to the fork, and needs the present unique indexes.
+  func update(to snapshot: Moment?, _ history: TabletHistory, definitionIndex: UInt64, isWritten: Bool) -> Update? {
+    isPastInUse = snapshot != nil
+    let former = current
+    current = nil
+    var found = former.flatMap { cache -> Update? in
+      let fits =
+        snapshot == nil || isWritten
+        ? cache.origin.schema == history.schema : cache.origin.definitionIndex == definitionIndex
+      return fits && !cache.fork.file.isDamaged ? catchUp(cache, to: snapshot, history) : nil
+    }
+    if found == nil, let version = history.newest, let later = history.commits(after: snapshot ?? .never) {
+      let fork = Fork(tablet: history.tablet, schema: history.schema, file: PageFile(version))
+      found = Update(
+        cache: Cache(fork: fork, moment: snapshot ?? history.applied, origin: (history.schema, definitionIndex)),
+        steps: later.reversed().map { Update.Step(changes: $0.changes, isUndone: true) }, isNew: true,
+        isPast: isPastInUse)
+    }
+    guard var update = found else { return nil }
+    let lacking = update.cache.mark..<(limit ?? own.mark)
+    if !lacking.isEmpty { update.steps.append(Update.Step(changes: own.changeset(lacking))) }
+    update.redefines = !lacking.isEmpty && own.redefines(after: lacking.lowerBound)
+    update.cache.mark = lacking.upperBound
+    return update
+  }
+
+  /// nil: a new fork is needed, or is less work.
+  private func catchUp(_ cache: Cache, to snapshot: Moment?, _ history: TabletHistory) -> Update? {
+    var update = Update(cache: cache, isPast: isPastInUse)
+    update.steps = cache.surplus.reversed().map { Update.Step(changes: $0, isUndone: true) }
+    update.cache.surplus = []
+    guard snapshot == nil else { return cache.moment == snapshot ? update : nil }
+    guard let commits = history.commits(after: cache.moment) else { return nil }
+    update.steps += commits.map { Update.Step(changes: $0.changes) }
+    update.cache.moment = history.applied
+    let isWorthIt = own.definition != nil || update.steps.reduce(0) { $0 + $1.changes.count } <= cache.mark
+    return isWorthIt ? update : nil
+  }
+
+  /// The steps have been applied.
+  func finish(_ update: Update) -> Fork {
+    var cache = update.cache
+    if update.redefines { cache.fork.schema = PageFile.newStamp() }
+    isPastInUse = update.isPast
+    current = cache
+    return cache.fork
+  }
+
+  // MARK: Changes
+
+  /// A statement has made these changes in the fork of the last update. Unless they are kept, the next one undoes them.
+  func ran(_ changes: [UInt8]) { if !changes.isEmpty { current?.surplus.append(changes) } }
+
+  /// Makes a statement's changes the transaction's.
+  ///
+  /// - Parameter areAsRun: whether they are those passed to `ran`.
+  func keep(_ changes: [UInt8], areAsRun: Bool) {
+    guard !changes.isEmpty else { return }
+    own.append(changes)
+    guard areAsRun else { return }
+    current?.surplus = []
+    current?.mark = own.mark
+  }
+
+  /// The table is altered when a statement needs it.
+  func define(_ definition: TabletRedefinition, columnCount: Int) { own.append(definition, columnCount: columnCount) }
+
+  func setSavepoints(_ numbers: [UInt32]) { own.setSavepoints(numbers) }
+
+  func rollback(toSavepoint number: UInt32) { undo(to: own.returnTo(savepoint: number)) }
+
+  /// Drops the own changes after the mark.
+  func undo(to mark: Int) {
+    func undone(_ cache: Cache?) -> Cache? {
+      guard var cache, cache.mark > mark else { return cache }
+      guard !own.redefines(after: mark) else { return nil }
+      cache.surplus.insert(own.changeset(mark..<cache.mark), at: 0)
+      cache.mark = mark
+      return cache
+    }
+    (newest, past) = (undone(newest), undone(past))
+    own.truncate(to: mark)
+  }
+
+  /// Frees the pages.
+  func dropForks() { (newest, past) = (nil, nil) }
+}
+
+extension TabletHistory {
+  /// Covers the commits applied so far, and no later one.
+  var applied: Moment { Moment(timestamp: .never, sequence: last.sequence) }
+}

@@ -1,0 +1,84 @@
+import Coordination
+import Metadata
+import ProtocolStorage
+import SQLTypes
+import StorageEngine
+import StorageWire
+
+// Which commits a request sees.
+extension ExecuteCall {
+  /// How long a shard keeps its history after a question for its clock.
+  private static let leaseMilliseconds = 3000
+
+  /// Moves the clock, which the answer carries, beyond every commit that a client may have been told of.
+  func answerClockQuestion() async throws(Stop) {
+    let question = request.clockQuestion
+    if question.hasOldestSnapshot {
+      service.engine.keepHistory(
+        from: Timestamp(wire: question.oldestSnapshot), forMilliseconds: Self.leaseMilliseconds)
+    }
+    try await confirmLeadership()
+    if question.tabletIds.isEmpty {
+      await service.prepared.settleAll()
+    } else {
+      await service.prepared.settle(question.tabletIds.map { TabletID(rawValue: $0) })
+    }
+    guard service.machine.isLeader else { throw .notLeader }
+    service.engine.keepHistory(from: service.clock.advance(), forMilliseconds: Self.leaseMilliseconds)
+  }
+
+  /// Waits for the commits that the request must see, and tells the engine which they are.
+  func setSnapshot(of id: TransactionID) async throws(Stop) {
+    var snapshot: EngineSnapshot?
+    if let readAt {
+      try await settle(at: readAt)
+      snapshot = request.isUnasked ? .unchangedSince(readAt) : .at(readAt)
+    } else if request.hasSnapshot {
+      return try await takeHeldSnapshot(id)
+    } else if request.repeatableRead, !request.continues {
+      // The snapshot holds for all tablets, also for those that later requests read.
+      await service.prepared.settleAll()
+    } else {
+      await service.prepared.settle(readTablets)
+      if fragments.count > 1, fragments.allSatisfy({ !$0.isWrite && $0.rowLocks.isEmpty }) { snapshot = .present }
+    }
+    service.engine.setSnapshot(snapshot, readsNewest: request.readsNewest, of: id)
+  }
+
+  private func settle(at snapshot: Timestamp) async throws(Stop) {
+    guard service.clock.serves(snapshot) else {
+      let error = SQLError(
+        .serializationFailure,
+        "could not serialize access: shard \(service.configuration.shardID) has changed its leader since the snapshot",
+        hint: "Retry the transaction.")
+      throw .failure(Failures.message(error))
+    }
+    let entry = service.transactions[id]
+    if entry?.settled.snapshot != snapshot { entry?.settled = (snapshot, []) }
+    let tablets = fragments.flatMap(\.tabletIDs).filter {
+      request.readsNewest || entry?.settled.tablets.contains($0) != true
+    }
+    await service.clock.settle(tablets, at: snapshot)
+    // Whatever is prepared later is decided after the snapshot.
+    await service.prepared.settle(tablets)
+    entry?.settled.tablets.formUnion(tablets)
+  }
+
+  // MARK: Older compute nodes
+
+  /// Takes the shard's part of a cluster-wide snapshot, and ends the hold on transactions.
+  private func takeHeldSnapshot(_ id: TransactionID) async throws(Stop) {
+    let hold = Array(request.snapshot.hold)
+    guard await service.prepared.reach(request.snapshot.decisionIndex, under: hold),
+      service.machine.state.decisionIndex <= request.snapshot.decisionIndex
+    else {
+      throw .failure(
+        Failures.message(
+          SQLError(
+            .serializationFailure, "the snapshot over several shards took too long", hint: "Retry the statement."),
+          isTransactionLost: true))
+    }
+    service.engine.setSnapshot(.present, readsNewest: false, of: id)
+    service.prepared.release(hold)
+  }
+}
