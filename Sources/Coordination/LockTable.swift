@@ -130,6 +130,8 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
   private var locks: [TabletID: Lock] = [:]
   /// The rows locked by each owner, in locking order.
   private var heldRows: [Owner: [TabletID: [RowKey]]] = [:]
+  /// For owners that have asked for a `mark`: the row locks that they have taken or made stronger since.
+  private var journals: [Owner: [(tablet: TabletID, row: Row, former: RowLockStrength?)]] = [:]
   private var waits: [Ticket: Wait] = [:]
   /// Each owner has at most one wait.
   private var tickets: [Owner: Ticket] = [:]
@@ -153,7 +155,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
   }
 
   /// Whether there are no locks and no waits.
-  package var isEmpty: Bool { locks.isEmpty && waits.isEmpty && heldRows.isEmpty }
+  package var isEmpty: Bool { locks.isEmpty && waits.isEmpty && heldRows.isEmpty && journals.isEmpty }
 
   // MARK: Tablets
 
@@ -257,6 +259,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
       } else {
         former = hold(row, of: tablet, owner)
       }
+      note(row, of: tablet, owner, former: former)
       // Beside a key share lock, others may have changed all but the key.
       let isProtected = former.map { $0 >= min(row.strength, .share) } ?? false
       if !isProtected { areNew = true }
@@ -322,7 +325,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
   package mutating func acquireRow(_ tablet: TabletID, _ row: Row, for owner: Owner, now: UInt64) -> Answer {
     singleOut(row, of: tablet)
     guard isHeld(tablet, row, againstOwner: owner), let lock = locks[tablet]?.rows[row.key] else {
-      if locks[tablet] != nil { _ = hold(row, of: tablet, owner) }
+      if locks[tablet] != nil { note(row, of: tablet, owner, former: hold(row, of: tablet, owner)) }
       return .granted
     }
     let isHolder = lock.strength(of: owner) != nil
@@ -370,14 +373,53 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
         left.append(ticket)
         continue
       }
-      if row.hold(strength, wait.owner) == nil {
-        heldRows[wait.owner, default: [:]][tablet, default: []].append(key)
-      }
+      let former = row.hold(strength, wait.owner)
+      if former == nil { heldRows[wait.owner, default: [:]][tablet, default: []].append(key) }
+      note(wait.row!, of: tablet, wait.owner, former: former)
       admitted.append(ticket)
     }
     row.queue = left
     lock.rows[key] = row
     return admitted
+  }
+
+  // MARK: Savepoints
+
+  /// A point to which `restoreRows` can take the owner's row locks back, until `forgetMarks`.
+  package mutating func mark(_ owner: Owner) -> Int {
+    if journals[owner] == nil { journals[owner] = [] }
+    return journals[owner]!.count
+  }
+
+  package mutating func forgetMarks(_ owner: Owner) { if !journals.isEmpty { journals[owner] = nil } }
+
+  /// Releases or weakens the row locks that the owner has taken since the mark; returns the waits that are granted.
+  package mutating func restoreRows(to mark: Int, of owner: Owner) -> [Ticket] {
+    var next: [Ticket] = []
+    var released: [TabletID: Set<RowKey>] = [:]
+    while journals[owner]?.count ?? 0 > mark, let (tablet, row, former) = journals[owner]?.popLast() {
+      guard var lock = locks.removeValue(forKey: tablet) else { continue }
+      if lock.many[owner]?[row.name] != nil { lock.many[owner]![row.name] = former }
+      if let place = lock.rows[row.key]?.holders.firstIndex(where: { $0.owner == owner }) {
+        if let former {
+          lock.rows[row.key]!.holders[place].strength = former
+        } else {
+          lock.rows[row.key]!.holders.remove(at: place)
+          released[tablet, default: []].insert(row.key)
+        }
+        let admitted = admit(&lock, row.key, tablet)
+        for ticket in admitted { end(ticket) }
+        next += admitted
+      }
+      locks[tablet] = lock
+    }
+    for (tablet, keys) in released { heldRows[owner]?[tablet]?.removeAll(where: keys.contains) }
+    return next
+  }
+
+  private mutating func note(_ row: Row, of tablet: TabletID, _ owner: Owner, former: RowLockStrength?) {
+    guard !journals.isEmpty, former.map({ $0 < row.strength }) ?? true else { return }
+    journals[owner]?.append((tablet, row, former))
   }
 
   // MARK: Waits

@@ -100,6 +100,24 @@ struct LockTableTests {
   }
 
   @Test(
+    "The way back to a mark releases later row locks and weakens those that were made stronger", arguments: [1, 100])
+  func marks(count: Int) {
+    var table = Table()
+    for id in 1...3 { #expect(table.acquire(tablet, .shared, for: .transaction(id), now: 0) == .granted) }
+    _ = table.takeRows(tablet, [Row](repeating: Row([1], .keyShare), count: count), for: .transaction(1))
+    let mark = table.mark(.transaction(1))
+    _ = table.takeRows(tablet, [Row([1], .update), Row([2], .update), Row([3], .update)], for: .transaction(1))
+    #expect(table.acquireRow(tablet, Row([1], .noKeyUpdate), for: .transaction(2), now: 0) == .waits(1))
+    #expect(table.acquireRow(tablet, Row([2], .update), for: .transaction(3), now: 0) == .waits(2))
+    #expect(table.restoreRows(to: mark, of: .transaction(1)) == [2, 1])
+    #expect(table.isHeld(tablet, Row([1], .update), againstOwner: .transaction(2)))
+    #expect(!table.isHeld(tablet, Row([3], .update), againstOwner: .transaction(2)))
+    table.forgetMarks(.transaction(1))
+    for id in 1...3 { #expect(table.release(tablet, by: .transaction(id)) == []) }
+    #expect(table.isEmpty)
+  }
+
+  @Test(
     "Whatever is asked for, in whatever order, no two hold what conflicts, and all that waits ends", arguments: 0..<40)
   func random(seed: Int) {
     var state = UInt64(seed) &* 0x9E37_79B9_7F4A_7C15 | 1

@@ -29,8 +29,6 @@ WORKLOADS: tuple[tuple[str, str, dict[str, str | None]], ...] = (
     ("one_shard", "one-shard", {}),
     ("two_shards", "two-shards", {"spider": "SET spider_internal_xa = 1"}),
     ("read_both", "read-both", {}),
-    ("read_both_snapshot", "read-both", {
-        "kunlog": "SET kunlog.snapshot = 'cluster'", "spider": None, "postgresql": None}),
 )
 
 

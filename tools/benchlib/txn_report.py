@@ -7,7 +7,6 @@ NAMES = {"kunlog": "Kunlog", "spider": "Spider", "postgresql": "PostgreSQL"}
 WORKLOADS = {
     "read": "point read", "update": "single-row update", "one_shard": "transfer within a shard",
     "two_shards": "transfer over two shards", "read_both": "read of both shards",
-    "read_both_snapshot": "the same, kunlog.snapshot = 'cluster'",
 }
 
 

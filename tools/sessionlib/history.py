@@ -118,8 +118,6 @@ class Transaction:
     node: str = ""
     style: Style = Style.AUTOCOMMIT
     is_repeatable: bool = False
-    # All that one statement reads (REPEATABLE READ: all statements) is of one moment of all shards.
-    is_cluster: bool = False
     steps: list[Step] = field(default_factory=list)
     outcome: Outcome = Outcome.COMMITTED
     # When the client asked for the commit, and when it was answered or gave up.
@@ -149,8 +147,6 @@ class History:
     initial: dict[Row, Value]
     # A register that several sessions change, and the list that each of them appends to in the same transaction.
     pairs: dict[Row, Row]
-    # Tables of one domain are read at one moment by one statement. None: each row for itself.
-    domains: dict[str, str | None]
 
 
 State = TypeVar("State")

@@ -104,13 +104,11 @@ class _Reader:
 
     def __init__(self, history: History, transaction: Transaction, lists: Lists, faults: Faults) -> None:
         self.history, self.transaction, self.lists, self.faults = history, transaction, lists, faults
-        self.moments: dict[tuple[object, int], Moment] = {}
+        self.moments: dict[int, Moment] = {}
 
-    def moment(self, row: Row, index: int, step: Step) -> Moment:
-        domain: object = "all" if self.transaction.is_cluster else self.history.domains[row.table] or row
-        key = (domain, 0 if self.transaction.is_repeatable else index)
+    def moment(self, index: int, step: Step) -> Moment:
+        key = 0 if self.transaction.is_repeatable else index
         if key not in self.moments:
-            # A partition that an earlier statement read may lie on the same shard, whose snapshot is as old then.
             first = self.transaction.steps[0] if self.transaction.is_repeatable else step
             self.moments[key] = Moment(self.transaction, first.began, step.ended)
         return self.moments[key]
@@ -123,7 +121,7 @@ class _Reader:
                 continue
             match step.action:
                 case Append(row, element):
-                    moment = self.moment(row, index, step)
+                    moment = self.moment(index, step)
                     if self.transaction.is_repeatable:
                         moment.appended.add(row)
                     own[row] = (*own.get(row, ()), element)
@@ -131,10 +129,10 @@ class _Reader:
                         self.fault(f"appends to {row}, and is told of {step.answer.count} rows", row, step)
                 case Look():
                     for row, value in (step.answer.values or {}).items():
-                        self.see(row, value, own.get(row), self.moment(row, index, step), step)
+                        self.see(row, value, own.get(row), self.moment(index, step), step)
                 case Change(rows):
                     for row in rows:
-                        self.moment(row, index, step)
+                        self.moment(index, step)
                         own[row] = ()
         return list(self.moments.values())
 

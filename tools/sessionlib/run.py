@@ -49,13 +49,6 @@ class Runner:
     def events(self) -> list[Event]:
         return self.disturbances.events if self.disturbances else []
 
-    @property
-    def domains(self) -> dict[str, str | None]:
-        """Tables that move are not on one shard for long: each is read at a moment of its own."""
-        if self.disturbances and self.disturbances.intervals.move > 0:
-            return {table: domain and table for table, domain in DOMAINS.items()}
-        return DOMAINS
-
     def client(self, name: str, is_extended: bool = False) -> Client:
         return Client(self.server, random.Random(f"{self.options.seed} {name}"), self.clock, is_extended)
 
@@ -139,14 +132,11 @@ class Runner:
         """All rows of the round in one moment, once the sessions have ended."""
         keys = f"key >= {layout.first_key} and key < {layout.first_key + ROUND_KEYS}"
         select = " union all ".join(f"select '{table}', key, value from {table} where {keys}" for table in DOMAINS)
-        if self.server.is_sharded:
-            select = f"set kunlog.snapshot = 'cluster'; {select}"
         began = self.clock()
         rows = self.insist(client, select)[-1].rows
         values: dict[Row, Value] = {Row(str(table), int(key or 0)): value for table, key, value in rows}
         step = Step(Look(tuple(values)), began, self.clock(), Answer(len(rows), values))
-        return Transaction(
-            "end", 0, client.node, Style.AUTOCOMMIT, is_cluster=True, steps=[step], asked=began, told=step.ended)
+        return Transaction("end", 0, client.node, Style.AUTOCOMMIT, steps=[step], asked=began, told=step.ended)
 
     def find_locks(self, client: Client, layout: Layout, final: Transaction) -> list[Fault]:
         """Nobody holds a row any more: an update of all rows ends, and meets all."""
@@ -183,7 +173,7 @@ class Runner:
                             values.setdefault(row, None)
                     case Append(row):
                         values.setdefault(row, None)
-        return History(transactions, final, layout.initial, layout.pairs, self.domains)
+        return History(transactions, final, layout.initial, layout.pairs)
 
     # What people see
 

@@ -38,11 +38,10 @@ class Server:
 
 
 class Settings(NamedTuple):
-    is_cluster: bool
     timeout_milliseconds: int
 
 
-NO_SETTINGS = Settings(False, 0)
+NO_SETTINGS = Settings(0)
 
 
 class Client:
@@ -109,8 +108,6 @@ class Client:
         if settings == self.settings:
             return
         commands = f"set statement_timeout = {settings.timeout_milliseconds}"
-        if self.server.is_sharded:
-            commands = f"set kunlog.snapshot = '{'cluster' if settings.is_cluster else 'shard'}'; {commands}"
         if self.execute(commands)[-1].error:
             # The timeout of before may have ended it.
             self.close()
@@ -155,9 +152,9 @@ class Session(threading.Thread):
         self.client.connect()
         transaction = Transaction(
             f"{self.workload.session}.{len(self.transactions) + 1}", self.workload.session, self.client.node,
-            program.style, program.is_repeatable, program.is_cluster or not self.client.server.is_sharded)
+            program.style, program.is_repeatable)
         try:
-            self.client.use(Settings(program.is_cluster, program.timeout_milliseconds))
+            self.client.use(Settings(program.timeout_milliseconds))
         except Lost:
             return
         self.transactions.append(transaction)

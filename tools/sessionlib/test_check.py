@@ -58,11 +58,9 @@ class Story:
     def faults(self, **final: Value) -> list[str]:
         values: dict[str, Value] = {"one": None, "two": None, "other": None, "shared": "a", "list": "", "far": ""}
         answer = found(**(values | final))
-        end = Transaction("end", 0, is_cluster=True, asked=self.time + 1, told=self.time + 2)
+        end = Transaction("end", 0, asked=self.time + 1, told=self.time + 2)
         end.steps.append(Step(Look(tuple(answer.values or ())), end.asked, end.told, answer))
-        history = History(
-            self.transactions, end, {SHARED: "a", LIST: "", FAR: ""}, {SHARED: LIST},
-            {"register_1": "shard 1", "list_1": "shard 1", "list_2": "shard 2"})
+        history = History(self.transactions, end, {SHARED: "a", LIST: "", FAR: ""}, {SHARED: LIST})
         return [fault.text for fault in check(history)]
 
 
@@ -211,15 +209,10 @@ class OrderTests(unittest.TestCase):
 
     def test_half_a_transaction_in_one_moment_is_found(self) -> None:
         self.story.run("1.1", append(LIST, "x"), append(FAR, "y"), at=(1, 9))
-        self.story.run("2.1", (Look((LIST, FAR)), found(list=" x", far="")), at=(2, 3), is_cluster=True)
+        self.story.run("2.1", (Look((LIST, FAR)), found(list=" x", far="")), at=(2, 3))
         self.assertEqual(self.story.faults(list=" x", far=" y"), [
             "no order of transactions explains that 2.1 saw what 1.1 appended to list_1[9];"
             " 2.1 did not see what 1.1 appended to list_2[9]"])
-
-    def test_half_a_transaction_is_right_where_each_shard_is_read_at_its_own_moment(self) -> None:
-        self.story.run("1.1", append(LIST, "x"), append(FAR, "y"), at=(1, 9))
-        self.story.run("2.1", (Look((LIST, FAR)), found(list=" x", far="")), at=(2, 3))
-        self.assertEqual(self.story.faults(list=" x", far=" y"), [])
 
     def test_a_reading_that_misses_what_was_told_before_is_found(self) -> None:
         self.story.run("1.1", append(LIST, "x"))
@@ -269,9 +262,9 @@ class OrderTests(unittest.TestCase):
     def test_readers_that_saw_two_appends_in_different_orders_are_found(self) -> None:
         self.story.run("1.1", append(LIST, "x"), at=(1, 9))
         self.story.run("2.1", append(FAR, "y"), at=(1, 9))
-        self.story.run("3.1", (Look((LIST, FAR)), found(list=" x", far="")), at=(2, 8), is_cluster=True)
+        self.story.run("3.1", (Look((LIST, FAR)), found(list=" x", far="")), at=(2, 8))
         self.assertEqual(self.story.faults(list=" x", far=" y"), [])
-        self.story.run("4.1", (Look((LIST, FAR)), found(list="", far=" y")), at=(2, 8), is_cluster=True)
+        self.story.run("4.1", (Look((LIST, FAR)), found(list="", far=" y")), at=(2, 8))
         self.assertEqual(len(self.story.faults(list=" x", far=" y")), 1)
 
 

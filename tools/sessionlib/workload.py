@@ -9,15 +9,14 @@ from random import Random
 
 from .history import Action, Append, Change, Form, Look, RollBackTo, Row, Savepoint, Style, Value
 
-# By table: which one it is read with at one moment. The rows of `register_split` lie on both shards.
+# By table: where it is created. The rows of `register_split` lie on both shards.
 DOMAINS: dict[str, str | None] = {
     "register_1": "shard 1", "list_1": "shard 1", "register_2": "shard 2", "list_2": "shard 2", "register_split": None}
 REGISTERS = ("register_1", "register_2", "register_split")
 LISTS = ("list_1", "list_2")
 
 # What can be left out of the transactions, to find the cause of a fault.
-KINDS = ("repeatable-read", "cluster-snapshots", "savepoints", "timeouts", "leaving", "queries", "same-values", "locking-reads",
-    "guards")
+KINDS = ("repeatable-read", "savepoints", "timeouts", "leaving", "queries", "same-values", "locking-reads", "guards")
 
 # Rows of each register table that one session has for itself.
 OWN_ROWS = 2
@@ -72,7 +71,6 @@ class Program:
     style: Style
     actions: tuple[Action, ...]
     is_repeatable: bool = False
-    is_cluster: bool = False
     end: End = End.COMMIT
     # 0: none.
     timeout_milliseconds: int = 0
@@ -123,7 +121,7 @@ class Workload:
         if kind < 0.33:
             return Program(Style.AUTOCOMMIT, (self._append(self.random.choice(list(self.layout.pairs.values()))),))
         if kind < 0.45:
-            return Program(Style.AUTOCOMMIT, (self._look(),), is_cluster=self._wants("cluster-snapshots", 0.3))
+            return Program(Style.AUTOCOMMIT, (self._look(),))
         if kind < 0.55 and "queries" not in self.without:
             return Program(Style.QUERY, self._flat(self._units(self.random.randint(2, 3))))
         return self._block()
@@ -134,8 +132,7 @@ class Workload:
         if self._wants("savepoints", 0.3):
             self._add_savepoints(units)
         return Program(
-            Style.BLOCK, self._flat(units), is_repeatable, is_cluster=is_repeatable and self._wants("cluster-snapshots", 0.3),
-            end=End.COMMIT if self.random.random() < 0.92 else End.ROLL_BACK)
+            Style.BLOCK, self._flat(units), is_repeatable, end=End.COMMIT if self.random.random() < 0.92 else End.ROLL_BACK)
 
     def _add_savepoints(self, units: list[tuple[Action, ...]]) -> None:
         """Between whole units only: what belongs together is undone together."""

@@ -30,8 +30,7 @@ def scripts(program: str) -> dict[str, list[str]]:
     return {
         "sessions-checker": [sys.executable, "-B", "-m", "unittest", "-q", "sessionlib.test_check"],
         "check-sessions": [
-            "tools/check-sessions", "--kunlog", program, "--seconds", "20", "--sessions", "6", "--kill-every", "6",
-            "--without", "repeatable-read,timeouts,same-values"],
+            "tools/check-sessions", "--kunlog", program, "--seconds", "20", "--sessions", "6", "--kill-every", "6"],
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
         "reference": ["tools/reference", program, "--check"],

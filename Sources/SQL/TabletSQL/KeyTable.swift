@@ -61,28 +61,26 @@ package struct KeyTable: Sendable, Hashable {
 
   /// The statement that creates it.
   ///
-  /// - Parameters:
-  ///   - key: the columns that identify a row, in the table's order.
-  ///   - database: the name under which the connection has the tablet's file.
-  func creation(_ table: TableDefinition, key: [String], in database: String) -> String {
+  /// - Parameter key: the columns that identify a row, in the table's order.
+  func creation(_ table: TableDefinition, key: [String]) -> String {
     let columns = key.enumerated().map { place, name in
       let type = table.columns.first { $0.name == name }?.type
       let collation = type?.sqliteCollation.map { " COLLATE \($0)" } ?? ""
       return "p\(place + 1) \(type?.sqliteColumnType ?? "INTEGER")\(collation)"
     }
-    return "CREATE TABLE IF NOT EXISTS \(database).\(quotedName) (k INTEGER, \(columns.joined(separator: ", ")), "
+    return "CREATE TABLE IF NOT EXISTS main.\(quotedName) (k INTEGER, \(columns.joined(separator: ", ")), "
       + "PRIMARY KEY (k, \(Self.places(key)))) WITHOUT ROWID"
   }
 
   /// The statement that fills it from the tablet's rows, in its order.
-  func filling(_ tablet: TabletID, key: [String], in database: String) -> String {
-    let rows = "\(database).\(TabletSchema.quoted(TabletSchema.tableName(tablet)))"
-    return insertion(into: "\(database).\(quotedName)", from: rows, key) + " ORDER BY 1, \(Self.numbers(key))"
+  func filling(_ tablet: TabletID, key: [String]) -> String {
+    let rows = "main.\(TabletSchema.quoted(TabletSchema.tableName(tablet)))"
+    return insertion(into: "main.\(quotedName)", from: rows, key) + " ORDER BY 1, \(Self.numbers(key))"
   }
 
   /// The statements that create its triggers.
   package func triggers(
-    _ tablet: TabletID, _ table: TableDefinition, key: [String], in database: String = "main"
+    _ tablet: TabletID, _ table: TableDefinition, key: [String]
   ) -> [String] {
     let target = TabletSchema.quoted(TabletSchema.tableName(tablet))
     let read = table.columns.map(\.name).filter { value.contains(TabletSchema.quoted($0)) && !key.contains($0) } + key
@@ -96,7 +94,7 @@ package struct KeyTable: Sendable, Hashable {
       + key.enumerated().map { "p\($0 + 1) = OLD.\(TabletSchema.quoted($1))" }.joined(separator: " AND ")
     let isChanged = columns.map { "OLD.\($0) IS NOT NEW.\($0)" }.joined(separator: " OR ")
     func trigger(_ event: String, _ when: String, _ body: String) -> String {
-      "CREATE TRIGGER IF NOT EXISTS \(database).\(TabletSchema.quoted("\(name)_\(event)")) AFTER \(when) BEGIN \(body); END"
+      "CREATE TRIGGER IF NOT EXISTS main.\(TabletSchema.quoted("\(name)_\(event)")) AFTER \(when) BEGIN \(body); END"
     }
     return [
       trigger("insert", "INSERT ON \(target)", insert),

@@ -75,18 +75,16 @@ package enum TabletSchema {
 
   /// The statements that create an index and fill it.
   ///
-  /// - Parameters:
-  ///   - key: see `keyColumns`.
-  ///   - database: the name under which the connection has the tablet's file.
+  /// - Parameter key: see `keyColumns`.
   package static func indexStatements(
-    _ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition, key: [String], in database: String = "main"
+    _ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition, key: [String]
   ) -> [String] {
     let create = indexStatement(id, table, index)
-      .replacing(" IF NOT EXISTS ", with: " IF NOT EXISTS \(database).", maxReplacements: 1)
+      .replacing(" IF NOT EXISTS ", with: " IF NOT EXISTS main.", maxReplacements: 1)
     return [create]
       + KeyTable.tables(of: index, in: table).flatMap {
-        [$0.creation(table, key: key, in: database), $0.filling(id, key: key, in: database)]
-          + $0.triggers(id, table, key: key, in: database)
+        [$0.creation(table, key: key), $0.filling(id, key: key)]
+          + $0.triggers(id, table, key: key)
       }
   }
 

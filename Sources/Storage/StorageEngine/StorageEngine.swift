@@ -64,7 +64,7 @@ package protocol StorageEngine: AnyObject {
   func define(_ tablet: TabletID, as definition: TabletRedefinition, in id: TransactionID) async throws(EngineFailure)
   /// The `definitionIndex` that `define` has given last to each tablet and that was not undone.
   func definitionIndexes(in id: TransactionID) -> [TabletID: UInt64]
-  /// Undoes the transaction's changes since the savepoint was set. Locks stay.
+  /// Undoes the transaction's changes since the savepoint was set, and releases the rows that it has locked since.
   func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) throws(EngineFailure)
   /// Takes the transaction's changes for the log, by ascending tablet; empty if it wrote nothing. Can be called once.
   /// Throws 54000 if there are too many, and 40001 if a SERIALIZABLE transaction would not be; then it can only be rolled
@@ -107,8 +107,9 @@ package protocol StorageEngine: AnyObject {
   // Moves of tablets between shards.
 
   /// Waits until no transaction holds a lock on the tablet, then refuses all writes with `SQLError.fenced`, also to
-  /// waiting transactions. Transactions that remain after `graceMilliseconds` are rolled back.
-  func fence(_ tablet: TabletID, graceMilliseconds: Int) async
+  /// waiting transactions. If some remain after `graceMilliseconds`, it rolls them back if it `insists`; else it lets all
+  /// go on and returns false.
+  func fence(_ tablet: TabletID, graceMilliseconds: Int, insists: Bool) async -> Bool
   /// Keeps a fenced tablet readable as it is, under the epoch of its route (`ShardFragment.Tablet.isFormer`).
   func keepDeparting(_ tablet: TabletID, epoch: UInt64) async
   /// Says which of those have left the shard by now. They are kept only for snapshots before the timestamp.

@@ -5,7 +5,7 @@ extension SecondLane {
   /// Transactions that used a table before it moved.
   @Suite
   struct MovedReadTests {
-    @Test("REPEATABLE READ does not see a table's later moment where it has moved to; READ COMMITTED goes on")
+    @Test("REPEATABLE READ cannot write a table that has moved since its snapshot; READ COMMITTED goes on")
     func moved() throws {
       let cluster = try Cluster.shared()
       _ = try cluster.query(
@@ -23,21 +23,22 @@ extension SecondLane {
         )
         return (result.output, result.errors)
       }
-      for (target, statement) in [(2, "SELECT 'a', v FROM moved"), (1, "UPDATE moved SET v = v + 1")] {
-        let result = try session("BEGIN ISOLATION LEVEL REPEATABLE READ", moves: target, then: statement)
-        #expect(result.errors.contains("40001"), "\(result)")
-        #expect(
-          result.errors.contains("could not serialize access: a table has moved to another shard since it was read"),
-          "\(result)")
-        #expect(result.output == "a|10\n", "\(result)")
-      }
-      let result = try session("BEGIN", moves: 2, then: "UPDATE moved SET v = v + 1 RETURNING 'now', v")
+      let refused = try session("BEGIN ISOLATION LEVEL REPEATABLE READ", moves: 2, then: "UPDATE moved SET v = v + 1")
+      #expect(
+        refused.errors.contains(
+          "40001: could not serialize access: a table has moved to another shard since it was read"),
+        "\(refused)")
+      #expect(refused.output == "a|10\n", "\(refused)")
+      let result = try session("BEGIN", moves: 1, then: "UPDATE moved SET v = v + 1 RETURNING 'now', v")
       #expect(result.errors == "", "\(result)")
       #expect(result.output == "a|10\nnow|11\nb|20\n", "\(result)")
       #expect(
         try cluster.query(
           "SELECT moved.v, unmoved.v, (SELECT relshardid FROM pg_class WHERE relname = 'moved') FROM moved, unmoved")
-          == "11|20|2")
+          == "11|20|1")
     }
+
+    @Test("Reports, exported snapshots and parallel dumps see one moment, beside transfers and moves")
+    func snapshots() throws { try Cluster.shared().run(script: "snapshots") }
   }
 }

@@ -35,7 +35,7 @@ extension SecondLane {
 }
 
 extension Cluster {
-  fileprivate func run(script name: String) throws {
+  func run(script name: String) throws {
     try Program.script(name, Program.kunlog, data, "\(ports.postgres)")
   }
 }

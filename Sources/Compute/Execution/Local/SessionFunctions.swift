@@ -67,6 +67,7 @@ final class SessionFunctions: LocalSessionFunctions {
   /// The names that `call` knows.
   static let names = [
     "pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset", "pg_trigger_depth",
+    "pg_export_snapshot",
   ]
 
   func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
@@ -74,6 +75,7 @@ final class SessionFunctions: LocalSessionFunctions {
       let (activity, pid) = (session.services.activity, arguments.first?.integerValue ?? 0)
       switch name {
       case "pg_trigger_depth": return .integer(Int64(session.routines.triggerDepth))
+      case "pg_export_snapshot": return .text(try await session.transactions.exportSnapshot())
       case "pg_notify":
         try session.notifications.notify(arguments[0].textValue ?? "", arguments[1].textValue ?? "")
         return .text("")

@@ -15,7 +15,12 @@ package struct SettingCommands {
     case .reset(let name):
       _ = try set(name, [], isLocal: false)
       return .done(.command("RESET"))
-    case .setTransaction(let options, let isSession): return try setTransaction(options, isSession: isSession)
+    case .setTransaction(let options, let isSession):
+      let result = try setTransaction(options, isSession: isSession)
+      if !isSession, let option = options.first, option.name == "snapshot", case .string(let name) = option.value {
+        try await session.transactions.importSnapshot(name, isolation: shownValue("transaction_isolation"))
+      }
+      return result
     case .resetAll:
       session.settings.resetAll(isInTransaction: session.transaction != nil)
       reportAllSettings()
@@ -166,27 +171,11 @@ package struct SettingCommands {
     if !session.isInBlock {
       session.report(.warning(.noActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
     }
-    if let option = options.first, option.name == "snapshot", case .string(let name) = option.value {
-      throw refusal(ofSnapshot: name)
-    }
     guard session.isInBlock else { return .done(.command("SET")) }
     session.transactions.beginImplicitly()
     guard let transaction = session.transaction else { return .done(.command("SET")) }
     try session.transactions.apply(options, to: transaction)
     return .done(.command("SET"))
-  }
-
-  /// SET TRANSACTION SNAPSHOT, with PostgreSQL's checks in their order. No session exports snapshots, so no name is valid.
-  private func refusal(ofSnapshot name: String) -> SQLError {
-    if let transaction = session.transaction, transaction.hasRun || !transaction.savepoints.isEmpty {
-      return SQLError(.activeSQLTransaction, "SET TRANSACTION SNAPSHOT must be called before any query")
-    }
-    guard ["repeatable read", "serializable"].contains(shownValue("transaction_isolation")) else {
-      return SQLError(
-        .featureNotSupported,
-        "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ")
-    }
-    return SQLError(.invalidParameterValue, "invalid snapshot identifier: \"\(name)\"")
   }
 
   /// The columns of SHOW.

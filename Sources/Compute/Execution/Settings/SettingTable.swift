@@ -55,8 +55,8 @@ enum SettingTable {
       name: "idle_session_timeout", kind: .integer(minimum: 0, maximum: noLimit, unit: .milliseconds), standard: "0",
       summary: "Longest silence of a client outside of transactions; 0: no limit."),
     SettingDefinition(
-      name: "kunlog.snapshot", kind: .choice(["shard", "cluster"]), standard: "shard",
-      summary: "Whether reads of several shards see one moment of all (cluster) or of each."),
+      name: "kunlog.snapshot", kind: .choice(["shard", "cluster"]), standard: "cluster",
+      summary: "Accepted for older applications. Reads always see one moment of all shards."),
     SettingDefinition(
       name: "lock_timeout", kind: .integer(minimum: 0, maximum: noLimit, unit: .milliseconds), standard: "0",
       summary: "Longest wait for a lock; 0: no limit."),

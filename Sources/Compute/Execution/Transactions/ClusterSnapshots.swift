@@ -20,6 +20,13 @@ final class ClusterSnapshot {
     (self.timestamp, self.asked, self.image) = (timestamp, asked, image)
   }
 
+  /// What pg_export_snapshot() returns: the timestamp, a digest of the routes, and whether all shards were asked.
+  var name: String {
+    let isComplete = image.shards.values.allSatisfy { $0.replicas.isEmpty || asked.contains($0.id) }
+    return [timestamp.metadataIndex, timestamp.microseconds, image.routesDigest, isComplete ? 1 : 0]
+      .map { String($0, radix: 16, uppercase: true) }.joined(separator: "-")
+  }
+
   /// Gives a tablet the route that it had at the timestamp, if that is known.
   var routes: (TabletTarget) -> TabletTarget {
     { [image, laterImage] present in
@@ -54,7 +61,6 @@ final class ClusterSnapshots {
   private let shards: any ShardAccess
   private let metadata: any MetadataAccess
   private let counter: HoldingCounter
-  /// Oldest first.
   private var lasting: [Weak] = []
   private var renewal: LoopTimer?
   /// Shards that have let a question wait too long. Nobody waits for them until they answer.
@@ -82,13 +88,13 @@ final class ClusterSnapshots {
   }
 
   /// A snapshot of all shards, for a transaction.
-  func take(_ scope: StatementScope) async throws(AttemptFailure) -> ClusterSnapshot {
+  func take(_ scope: StatementScope) async throws(SQLError) -> ClusterSnapshot {
     counter.took(.clusterSnapshot)
     defer { counter.gaveBack(.clusterSnapshot) }
     let round = Round(waitingFor: Set(all).subtracting(silent))
     for shard in round.waiting { ask(ClockQuestion(), shard) { round.answered(shard, isGood: $0) } }
     guard await scope.answer({ await round.end(afterMilliseconds: Self.patienceMilliseconds) }) != nil else {
-      throw .failed(scope.reason(for: SQLError(.queryCanceled, "canceling statement")))
+      throw scope.reason(for: SQLError(.queryCanceled, "canceling statement"))
     }
     for shard in round.waiting where silent.insert(shard).inserted { awaitReturn(of: shard) }
     let snapshot = snapshot(asked: round.asked)
@@ -98,25 +104,48 @@ final class ClusterSnapshots {
     return snapshot
   }
 
+  /// The snapshot that a session of any compute node has exported.
+  ///
+  /// - Parameter present: a new one. A later timestamp would move the shards' clocks beyond the metadata log.
+  func find(_ name: String, before present: ClusterSnapshot) async throws(SQLError) -> ClusterSnapshot {
+    let numbers = name.split(separator: "-", omittingEmptySubsequences: false).map { UInt64($0, radix: 16) }
+    guard numbers.count == 4, let index = numbers[0], let microseconds = numbers[1], let digest = numbers[2],
+      case let timestamp = Timestamp(metadataIndex: index, microseconds: microseconds), timestamp <= present.timestamp
+    else { throw SQLError(.invalidParameterValue, "invalid snapshot identifier: \"\(name)\"") }
+    if let own = lasting.lazy.compactMap(\.snapshot).first(where: { $0.timestamp == timestamp && $0.name == name }) {
+      return own
+    }
+    try await metadata.wait(for: index)
+    let image = metadata.image
+    guard image.routesDigest == digest else { throw .movedSinceSnapshot }
+    let snapshot = ClusterSnapshot(timestamp, asked: numbers[3] == 1 ? Set(all) : [], image)
+    snapshot.laterImage = image
+    keep(snapshot)
+    return snapshot
+  }
+
   private var all: [ShardID] { metadata.image.shards.values.filter { !$0.replicas.isEmpty }.map(\.id) }
 
   private func snapshot(asked: Set<ShardID>) -> ClusterSnapshot {
     let image = metadata.image
     shards.observe(Timestamp(metadataIndex: image.index))
     let snapshot = ClusterSnapshot(shards.clock, asked: asked, image)
-    lasting.append(Weak(snapshot: snapshot))
-    if renewal == nil {
-      renewal = LoopTimer(afterMilliseconds: Self.renewalMilliseconds, repeatMilliseconds: Self.renewalMilliseconds) {
-        [weak self] in self?.renew()
-      }
-    }
+    keep(snapshot)
     return snapshot
+  }
+
+  private func keep(_ snapshot: ClusterSnapshot) {
+    lasting.append(Weak(snapshot: snapshot))
+    guard renewal == nil else { return }
+    renewal = LoopTimer(afterMilliseconds: Self.renewalMilliseconds, repeatMilliseconds: Self.renewalMilliseconds) {
+      [weak self] in self?.renew()
+    }
   }
 
   /// Tells the shards which is the oldest snapshot.
   private func renew() {
     lasting.removeAll { $0.snapshot == nil }
-    guard let oldest = lasting.first?.snapshot?.timestamp else {
+    guard let oldest = lasting.compactMap({ $0.snapshot?.timestamp }).min() else {
       renewal?.cancel()
       renewal = nil
       return
@@ -178,6 +207,13 @@ private final class Round {
     let timer = LoopTimer(afterMilliseconds: milliseconds) { [self] in waiter.take()?.resume() }
     await withUnsafeContinuation { waiter = $0 }
     timer.cancel()
+  }
+}
+
+extension Image {
+  /// Changes when a tablet moves.
+  fileprivate var routesDigest: UInt64 {
+    tablets.values.reduce(0) { $0 &+ ($1.epoch - 1) &* ($1.id.rawValue &* 0x9E37_79B9_7F4A_7C15 | 1) }
   }
 }
 

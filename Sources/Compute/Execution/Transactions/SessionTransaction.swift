@@ -45,9 +45,11 @@ package final class SessionTransaction {
   var hasNestedStatements = false
   /// Whether several statements read one snapshot.
   var keepsSnapshot: Bool { isRepeatableRead && (isBlock || hasNestedStatements || snapshot != nil) }
-  /// Under REPEATABLE READ, what all its statements see. Under READ COMMITTED, set while a statement reads rows and then
-  /// locks them.
+  /// Under REPEATABLE READ, what all its statements see. Under READ COMMITTED, set while a statement locks the rows
+  /// that it has read.
   var snapshot: ClusterSnapshot?
+  /// Those of pg_export_snapshot(), which shards keep until it ends.
+  var exportedSnapshots: [ClusterSnapshot] = []
   /// Set while foreign keys are checked, which must see all commits.
   var readsNewest = false
   /// Tables that it has named in LOCK TABLE, as pg_dump does. Their shards keep them as of its snapshot, however much is

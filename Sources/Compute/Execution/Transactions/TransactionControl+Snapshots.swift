@@ -14,7 +14,9 @@ extension TransactionControl {
     guard let transaction = session.transaction, transaction.isRepeatableRead, transaction.snapshot == nil,
       joins || transaction.keepsSnapshot
     else { return }
-    transaction.snapshot = try await session.services.snapshots.take(scope)
+    transaction.snapshot = try await failingAsync { () throws(SQLError) in
+      try await session.services.snapshots.take(scope)
+    }
   }
 
   /// The snapshot for requests that a statement sends together, unless the transaction has one. nil: they need none.
@@ -36,6 +38,38 @@ extension TransactionControl {
       $0.flatMap(\.tablets).map(\.tabletID)
     }
     return try await session.services.snapshots.take(of: tablets, scope)
+  }
+
+  /// pg_export_snapshot().
+  func exportSnapshot() async throws(SQLError) -> String {
+    guard let transaction = session.transaction, transaction.savepoints.isEmpty else {
+      throw SQLError(.activeSQLTransaction, "cannot export a snapshot from a subtransaction")
+    }
+    let snapshot: ClusterSnapshot
+    if let own = transaction.snapshot { snapshot = own } else { snapshot = try await newSnapshot() }
+    transaction.exportedSnapshots.append(snapshot)
+    return snapshot.name
+  }
+
+  /// SET TRANSACTION SNAPSHOT, with PostgreSQL's checks in their order.
+  func importSnapshot(_ name: String, isolation: String?) async throws(SQLError) {
+    if let transaction = session.transaction, transaction.hasRun || !transaction.savepoints.isEmpty {
+      throw SQLError(.activeSQLTransaction, "SET TRANSACTION SNAPSHOT must be called before any query")
+    }
+    guard isolation == "repeatable read" || isolation == "serializable" else {
+      throw SQLError(
+        .featureNotSupported,
+        "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ")
+    }
+    let snapshot = try await session.services.snapshots.find(name, before: newSnapshot())
+    guard session.isInBlock else { return }
+    beginImplicitly()
+    session.transaction?.snapshot = snapshot
+    session.transaction?.hasRun = true
+  }
+
+  private func newSnapshot() async throws(SQLError) -> ClusterSnapshot {
+    try await session.inScope { (scope) throws(SQLError) in try await session.services.snapshots.take(scope) }
   }
 
   /// Reads nothing of each announced table, so that its shard makes the transaction's view of it now.

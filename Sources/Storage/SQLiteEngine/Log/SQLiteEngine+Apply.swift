@@ -327,15 +327,14 @@ extension TabletFile {
   ///
   /// - Returns: SQLite's message if it refused the index.
   static func createIndex(
-    _ connection: TabletConnection, _ id: TabletID, _ table: TableDefinition, _ definition: IndexDefinition,
-    in database: String = "main"
+    _ connection: TabletConnection, _ id: TabletID, _ table: TableDefinition, _ definition: IndexDefinition
   ) throws(EngineFailure) -> String? {
     // If SQLite has refused the table, it refuses the index too.
     let columns = try? connection.readColumns()
     let key = columns.map { columns in columns.key.map { columns.names[$0] } } ?? []
     // Files of versions without key tables have an index that is only a name.
-    if !definition.options.isOrdered { try connection.dropIndex(definition.id, in: database) }
-    let statements = TabletSchema.indexStatements(id, table, definition, key: key, in: database)
+    if !definition.options.isOrdered { try connection.dropIndex(definition.id) }
+    let statements = TabletSchema.indexStatements(id, table, definition, key: key)
     guard let refusal = try connection.attempt(statements + [TabletSchema.trialStatement(id)]) else { return nil }
     try connection.note(refusal.error.message, .index(definition.id))
     return refusal.error.message

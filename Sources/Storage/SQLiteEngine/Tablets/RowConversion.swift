@@ -96,21 +96,20 @@ struct FormerTable: Equatable {
   var indexes: Set<ObjectID> = []
   var definitionIndex: UInt64 = 0
 
-  /// - Parameter database: the name under which the connection has the file.
-  init(_ connection: TabletConnection, _ id: TabletID, _ database: String = "main") throws(EngineFailure) {
-    if try connection.hasDefinitionIndex(in: database) {
-      definitionIndex = UInt64(try connection.integer("SELECT definition_index FROM \(database)._kunlog_tablet") ?? 0)
+  init(_ connection: TabletConnection, _ id: TabletID) throws(EngineFailure) {
+    if try connection.hasDefinitionIndex() {
+      definitionIndex = UInt64(try connection.integer("SELECT definition_index FROM main._kunlog_tablet") ?? 0)
     }
     var places: [(place: Int64, number: Int)] = []
     for row in try connection.rows(
-      "SELECT name, pk FROM pragma_table_info('\(TabletSchema.tableName(id))', '\(database)') ORDER BY cid")
+      "SELECT name, pk FROM pragma_table_info('\(TabletSchema.tableName(id))', 'main') ORDER BY cid")
     {
       guard let name = row[0].textValue, name != TabletSchema.hiddenKeyColumn else { continue }
       columns.append(name)
       if let place = row[1].integerValue, place > 0 { places.append((place, columns.count)) }
     }
     key = places.sorted { $0.place < $1.place }.map(\.number)
-    indexes = try connection.indexes(in: database)
+    indexes = try connection.indexes()
   }
 
   /// The columns by which rows are found.

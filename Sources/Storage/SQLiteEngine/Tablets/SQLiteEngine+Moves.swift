@@ -9,19 +9,21 @@ import TabletSQL
 
 // Tablets that move from shard to shard.
 extension SQLiteEngine {
-  package func fence(_ tablet: TabletID, graceMilliseconds: Int) async {
+  package func fence(_ tablet: TabletID, graceMilliseconds: Int, insists: Bool) async -> Bool {
+    let owner = TabletLocks.Owner.fence(tablet)
     let timer = LoopTimer(afterMilliseconds: graceMilliseconds, repeatMilliseconds: max(1, graceMilliseconds)) {
       [weak self] in
       guard let self else { return }
-
+      guard insists else { return tabletLocks.cancel(owner, error: .canceled) }
       for case .transaction(let id) in tabletLocks.table.holders(of: tablet) { end(id, .heldMovingTable) }
     }
-    let owner = TabletLocks.Owner.fence(tablet)
-    // Waits for the present holders; the timer ends those that take too long.
-    try? await tabletLocks.acquire(tablet, for: owner, timeoutMilliseconds: 0)
-    timer.cancel()
+    defer { timer.cancel() }
+    do throws(SQLError) { try await tabletLocks.acquire(tablet, for: owner, timeoutMilliseconds: 0) } catch {
+      return false
+    }
     tabletLocks.setFences(tabletLocks.table.fenced.union([tablet]))
     tabletLocks.release(tablet, by: owner)
+    return true
   }
 
   package func keepDeparting(_ tablet: TabletID, epoch: UInt64) async {

@@ -95,9 +95,9 @@ final class ShadowFile: @unchecked Sendable {
   }
 
   /// Ends that, within a transaction.
-  static func forgetChanges(_ connection: TabletConnection, in database: String = "main") throws(EngineFailure) {
-    for trigger in triggers { try connection.run("DROP TRIGGER IF EXISTS \(database).\(trigger)") }
-    try connection.run("DROP TABLE IF EXISTS \(database)._kunlog_change")
+  static func forgetChanges(_ connection: TabletConnection) throws(EngineFailure) {
+    for trigger in triggers { try connection.run("DROP TRIGGER IF EXISTS main.\(trigger)") }
+    try connection.run("DROP TABLE IF EXISTS main._kunlog_change")
   }
 
   // MARK: Rows

@@ -12,26 +12,24 @@ struct TabletAlteration {
   let id: TabletID
   let table: TableDefinition
   let indexes: [IndexDefinition]
-  /// The name under which the connection has the tablet's file.
-  var database = "main"
 
   private static let formerTable = "_kunlog_former"
   /// A table that is created as a trial first, because a text that SQLite cannot parse would damage the schema.
   private static let trial = TabletID(rawValue: 0)
 
-  private var name: String { "\(database).\(TabletSchema.quoted(TabletSchema.tableName(id)))" }
+  private var name: String { "main.\(TabletSchema.quoted(TabletSchema.tableName(id)))" }
   private var secondary: [IndexDefinition] { indexes.filter { $0.constraint != .primaryKey } }
 
   /// Call it within a transaction of a connection that is closed after it.
   ///
   /// - Returns: the refused definitions, with the reasons.
   func perform(_ connection: TabletConnection) throws(EngineFailure) -> [TabletPart: String] {
-    let former = try FormerTable(connection, id, database)
-    try ShadowFile.forgetChanges(connection, in: database)
-    try connection.setDefinitionIndex(table.definitionIndex, in: database)
+    let former = try FormerTable(connection, id)
+    try ShadowFile.forgetChanges(connection)
+    try connection.setDefinitionIndex(table.definitionIndex)
     let wanted = Set(secondary.map(\.id))
     for index in former.indexes.subtracting(wanted).sorted() {
-      try connection.dropIndex(index, in: database)
+      try connection.dropIndex(index)
       try connection.forgetRefusal(of: .index(index))
     }
     // Those that were refused are not in the schema.
@@ -40,17 +38,17 @@ struct TabletAlteration {
     }
     // Those of versions without key tables are made again.
     for index in secondary where !index.options.isOrdered && !former.indexes.contains(index.id) {
-      try connection.dropIndex(index.id, in: database)
+      try connection.dropIndex(index.id)
     }
     let conversion = RowConversion(former, table, indexes)
     let isRewritten = former.key != conversion.key || !conversion.conversions.isEmpty || former.columns.isEmpty
     // Triggers name columns, so they are created again.
-    var statements = try connection.names("trigger", in: database).map {
-      "DROP TRIGGER \(database).\(TabletSchema.quoted($0))"
+    var statements = try connection.names("trigger").map {
+      "DROP TRIGGER main.\(TabletSchema.quoted($0))"
     }
     if isRewritten {
-      statements += try connection.names("table", in: database).map {
-        "DROP TABLE \(database).\(TabletSchema.quoted($0))"
+      statements += try connection.names("table").map {
+        "DROP TABLE main.\(TabletSchema.quoted($0))"
       }
       statements += rewrite(conversion)
     } else {
@@ -65,7 +63,7 @@ struct TabletAlteration {
     }
     try connection.forgetRefusal(of: .table)
     for index in secondary where isRewritten || !former.indexes.contains(index.id) {
-      refusals[.index(index.id)] = try TabletFile.createIndex(connection, id, table, index, in: database)
+      refusals[.index(index.id)] = try TabletFile.createIndex(connection, id, table, index)
     }
     return refusals
   }
@@ -83,7 +81,7 @@ struct TabletAlteration {
     _ kept: Set<ObjectID>, _ connection: TabletConnection
   ) throws(EngineFailure) -> [String] {
     // Leave room: the trial that runs before increments the schema version too.
-    let version = (try connection.integer("PRAGMA \(database).schema_version") ?? 0) + 16
+    let version = (try connection.integer("PRAGMA main.schema_version") ?? 0) + 16
     var statements = ["PRAGMA writable_schema = ON"]
     statements.append(
       replacement("table", TabletSchema.tableName(id), TabletSchema.tableStatement(id, table, indexes: indexes)))
@@ -94,35 +92,35 @@ struct TabletAlteration {
           // SQLite stores the text without this.
           TabletSchema.indexStatement(id, table, index).replacing(" IF NOT EXISTS", with: "")))
     }
-    return statements + ["PRAGMA \(database).schema_version = \(version)", "PRAGMA writable_schema = RESET"]
+    return statements + ["PRAGMA main.schema_version = \(version)", "PRAGMA writable_schema = RESET"]
   }
 
   private func triggers(_ kept: Set<ObjectID>) -> [String] {
     let key = TabletSchema.keyColumns(table, indexes: indexes)
     return secondary.filter { kept.contains($0.id) }.flatMap { KeyTable.tables(of: $0, in: table) }
-      .flatMap { $0.triggers(id, table, key: key, in: database) }
+      .flatMap { $0.triggers(id, table, key: key) }
   }
 
   private func replacement(_ type: String, _ name: String, _ text: String) -> String {
-    "UPDATE \(database).sqlite_schema SET sql = \(TabletSchema.literal(.text(text))) WHERE type = '\(type)' AND name = '\(name)'"
+    "UPDATE main.sqlite_schema SET sql = \(TabletSchema.literal(.text(text))) WHERE type = '\(type)' AND name = '\(name)'"
   }
 
   // MARK: The rows too
 
   private func rewrite(_ conversion: RowConversion) -> [String] {
     let create = TabletSchema.tableStatement(id, table, indexes: indexes)
-      .replacing("CREATE TABLE ", with: "CREATE TABLE \(database).", maxReplacements: 1)
+      .replacing("CREATE TABLE ", with: "CREATE TABLE main.", maxReplacements: 1)
     let former = conversion.former
     guard !former.columns.isEmpty else { return [create] }
     var statements = former.indexes.sorted().map {
-      "DROP INDEX IF EXISTS \(database).\(TabletSchema.quoted(TabletSchema.indexName($0)))"
+      "DROP INDEX IF EXISTS main.\(TabletSchema.quoted(TabletSchema.indexName($0)))"
     }
     let old = TabletSchema.quoted(Self.formerTable)
     statements += ["ALTER TABLE \(name) RENAME TO \(old)", create]
     statements.append(
       "INSERT INTO \(name) (\(conversion.targets)) SELECT \(conversion.values) "
-        + "FROM (\(conversion.source(of: "\(database).\(old)"))) ORDER BY \(conversion.order)")
-    statements.append("DROP TABLE \(database).\(old)")
+        + "FROM (\(conversion.source(of: "main.\(old)"))) ORDER BY \(conversion.order)")
+    statements.append("DROP TABLE main.\(old)")
     return statements
   }
 }

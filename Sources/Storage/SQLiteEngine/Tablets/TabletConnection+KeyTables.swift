@@ -6,21 +6,19 @@ import TabletSQL
 /// methods within a transaction.
 extension TabletConnection {
   /// Drops an index with its key tables, if it exists.
-  ///
-  /// - Parameter database: the name under which the connection has the tablet's file.
-  func dropIndex(_ id: ObjectID, in database: String = "main") throws(EngineFailure) {
-    try run("DROP INDEX IF EXISTS \(database).\(TabletSchema.quoted(TabletSchema.indexName(id)))")
+  func dropIndex(_ id: ObjectID) throws(EngineFailure) {
+    try run("DROP INDEX IF EXISTS main.\(TabletSchema.quoted(TabletSchema.indexName(id)))")
     let prefix = KeyTable.prefix(id)
     for type in ["trigger", "table"] {
-      for name in try names(type, in: database) where name.hasPrefix(prefix) {
-        try run("DROP \(type) \(database).\(TabletSchema.quoted(name))")
+      for name in try names(type) where name.hasPrefix(prefix) {
+        try run("DROP \(type) main.\(TabletSchema.quoted(name))")
       }
     }
   }
 
   /// The triggers, or the key tables.
-  func names(_ type: String, in database: String = "main") throws(EngineFailure) -> [String] {
-    try rows("SELECT name FROM \(database).sqlite_schema WHERE type = '\(type)' AND name GLOB 'k[0-9]*' ORDER BY name")
+  func names(_ type: String) throws(EngineFailure) -> [String] {
+    try rows("SELECT name FROM main.sqlite_schema WHERE type = '\(type)' AND name GLOB 'k[0-9]*' ORDER BY name")
       .compactMap { $0[0].textValue }
   }
 

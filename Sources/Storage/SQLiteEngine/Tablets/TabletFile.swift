@@ -60,25 +60,25 @@ extension TabletConnection {
   }
 
   /// Records, within a transaction, which definition the tablet's table has, by `TableDefinition.definitionIndex`.
-  package func setDefinitionIndex(_ index: UInt64, in database: String = "main") throws(EngineFailure) {
-    if try !hasDefinitionIndex(in: database) {
-      try run("ALTER TABLE \(database)._kunlog_tablet ADD COLUMN definition_index INTEGER")
+  package func setDefinitionIndex(_ index: UInt64) throws(EngineFailure) {
+    if try !hasDefinitionIndex() {
+      try run("ALTER TABLE main._kunlog_tablet ADD COLUMN definition_index INTEGER")
     }
-    try integer("UPDATE \(database)._kunlog_tablet SET definition_index = ?1", Int64(index))
+    try integer("UPDATE main._kunlog_tablet SET definition_index = ?1", Int64(index))
   }
 
   /// The indexes besides the primary key, except GIN indexes of versions without key tables: those are made again.
-  func indexes(in database: String = "main") throws(EngineFailure) -> Set<ObjectID> {
+  func indexes() throws(EngineFailure) -> Set<ObjectID> {
     let rows = try rows(
-      "SELECT name FROM \(database).sqlite_schema WHERE type = 'index' AND sql IS NOT NULL "
+      "SELECT name FROM main.sqlite_schema WHERE type = 'index' AND sql IS NOT NULL "
         + "AND sql NOT LIKE '%\(TabletSchema.formerEmptyCondition)'")
     return Set(rows.compactMap { row in row[0].textValue.flatMap { TabletSchema.indexID($0) } })
   }
 
   /// False in files of versions that could not alter tables.
-  func hasDefinitionIndex(in database: String = "main") throws(EngineFailure) -> Bool {
+  func hasDefinitionIndex() throws(EngineFailure) -> Bool {
     try integer(
-      "SELECT count(*) FROM pragma_table_info('_kunlog_tablet', '\(database)') WHERE name = 'definition_index'") == 1
+      "SELECT count(*) FROM pragma_table_info('_kunlog_tablet', 'main') WHERE name = 'definition_index'") == 1
   }
 }
 

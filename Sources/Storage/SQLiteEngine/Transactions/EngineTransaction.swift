@@ -20,6 +20,8 @@ final class EngineTransaction {
   var isBrief = false
   /// Open savepoints, outermost first. They are set in a view before its next write.
   var savepoints: [UInt32] = []
+  /// Where they are among its row locks.
+  var lockMarks = SavepointMarks()
   /// The commits that its statements see; nil: all.
   var snapshot: Moment?
   /// See `EngineSnapshot.unchangedSince`.

@@ -6,7 +6,11 @@ import StorageEngine
 extension SQLiteEngine {
   package func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionID) throws(SQLError) {
     let transaction = try known(id)
-    if let savepoints { transaction.savepoints = savepoints }
+    if let savepoints, savepoints != transaction.savepoints {
+      transaction.savepoints = savepoints
+      transaction.lockMarks.set(savepoints, at: tabletLocks.mark(.transaction(id)))
+      if savepoints.isEmpty { tabletLocks.forgetMarks(.transaction(id)) }
+    }
     transaction.isInterrupted = false
   }
 
@@ -24,12 +28,32 @@ extension SQLiteEngine {
   package func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) throws(EngineFailure) {
     let transaction = try entered(id)
     defer { transaction.leave() }
-    for view in transaction.views.values {
+    for (tablet, view) in transaction.views {
       let mark = view.own.mark
       view.rollback(toSavepoint: savepoint)
-      // They have seen the changes that are gone now.
-      if view.own.mark < mark { transaction.reads.forgetStatements() }
+      // Its statements have seen the changes that are gone now, and rows that are no longer locked.
+      if transaction.options.isSerializable, view.own.mark < mark { transaction.reads.add(nil, of: [tablet]) }
     }
+    if let mark = transaction.lockMarks.returnTo(savepoint) { tabletLocks.restoreRows(to: mark, of: .transaction(id)) }
+  }
+}
+
+/// Open savepoints, outermost first, each with a position in something that grows.
+struct SavepointMarks {
+  private var marks: [(number: UInt32, mark: Int)] = []
+
+  /// Makes the open savepoints those given: sets missing ones at the mark, and releases the others.
+  mutating func set(_ numbers: [UInt32], at mark: Int) {
+    let kept = zip(marks, numbers).prefix { $0.number == $1 }.count
+    marks.removeLast(marks.count - kept)
+    for number in numbers[kept...] { marks.append((number, mark)) }
+  }
+
+  /// Releases the savepoints after this one, and returns its mark. nil: it was never set, so nothing came after it.
+  mutating func returnTo(_ number: UInt32) -> Int? {
+    guard let place = marks.firstIndex(where: { $0.number >= number }) else { return nil }
+    marks.removeLast(marks.count - place - 1)
+    return marks[place].mark
   }
 }
 

@@ -29,11 +29,8 @@ struct TransactionReads {
   mutating func add(_ statement: Statement?, of read: some Sequence<TabletID>) {
     tablets.formUnion(read)
     sizeBytes += statement.map { $0.fragment.sql.utf8.count + $0.fragment.parameters.count + 512 } ?? 0
-    guard let statement, sizeBytes <= Self.maximumBytes else { return forgetStatements() }
-    statements?.append(statement)
+    if let statement, sizeBytes <= Self.maximumBytes { statements?.append(statement) } else { statements = nil }
   }
-
-  mutating func forgetStatements() { statements = nil }
 }
 
 // SERIALIZABLE is REPEATABLE READ with a check at the end. If others have changed tablets that the transaction has read, its
@@ -114,7 +111,7 @@ extension SQLiteEngine {
     }
     // A write that finds and changes each row that it names has their locks instead.
     let hasLockedAll = fragment.locking == .keyedRows && affected == max(1, fragment.parameterRows)
-    guard !fragment.isLockOnly, !hasLockedAll || marks.count > 1 else { return affected }
+    guard !fragment.isLockOnly, !hasLockedAll || fragment.tablets.count > 1 else { return affected }
     let changes = transaction.view(of: tablet).own.bytes
     statement.add(changes.dropFirst(max(marks[tablet] ?? 0, ChangeFormat.headerBytes)))
     statement.digest.combine(affected)

@@ -209,6 +209,7 @@ extension SQLiteEngine {
   /// Releases the connection, forks and locks of an ended transaction.
   func free(_ transaction: EngineTransaction) {
     if let writer = transaction.writer { pool.give(writer) }
+    tabletLocks.forgetMarks(.transaction(transaction.id))
     for tablet in transaction.locked.sorted() {
       tabletLocks.release(tablet, by: .transaction(transaction.id))
     }

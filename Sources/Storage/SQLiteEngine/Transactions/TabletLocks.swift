@@ -56,6 +56,14 @@ final class TabletLocks {
     grant(table.releaseRows(tablet, rows, by: owner))
   }
 
+  /// As `LockTable.mark`.
+  func mark(_ owner: Owner) -> Int { table.mark(owner) }
+
+  func forgetMarks(_ owner: Owner) { table.forgetMarks(owner) }
+
+  /// Takes the owner's row locks back to a mark.
+  func restoreRows(to mark: Int, of owner: Owner) { grant(table.restoreRows(to: mark, of: owner)) }
+
   /// Ends an owner's wait, if any, with an error.
   func cancel(_ owner: Owner, error: SQLError) {
     if let ticket = table.ticket(of: owner) { cancel(ticket, error) }

@@ -4,8 +4,7 @@ import StorageEngine
 struct OwnChanges {
   /// In `ChangeFormat`; empty if nothing was changed.
   private(set) var bytes: [UInt8] = []
-  /// Open savepoints, outermost first, with the mark at which each was set.
-  private var savepoints: [(number: UInt32, mark: Int)] = []
+  private var savepoints = SavepointMarks()
   /// The definitions that the transaction has given to the tablet, also undone ones. The changes name them by place.
   private(set) var definitions: [TabletRedefinition] = []
   /// Where the changes give the table another definition.
@@ -40,19 +39,10 @@ struct OwnChanges {
     return (header ?? Array(bytes.prefix(ChangeFormat.headerBytes))) + bytes[marks]
   }
 
-  /// Makes the open savepoints those given: sets missing ones and releases the others.
-  mutating func setSavepoints(_ numbers: [UInt32]) {
-    let kept = zip(savepoints, numbers).prefix { $0.number == $1 }.count
-    savepoints.removeLast(savepoints.count - kept)
-    for number in numbers[kept...] { savepoints.append((number, mark)) }
-  }
+  mutating func setSavepoints(_ numbers: [UInt32]) { savepoints.set(numbers, at: mark) }
 
-  /// Releases the savepoints after this one, and returns its mark. If it was never set here, nothing was written after it.
-  mutating func returnTo(savepoint number: UInt32) -> Int {
-    guard let place = savepoints.firstIndex(where: { $0.number >= number }) else { return mark }
-    savepoints.removeLast(savepoints.count - place - 1)
-    return savepoints[place].mark
-  }
+  /// Releases the savepoints after this one, and returns its mark.
+  mutating func returnTo(savepoint number: UInt32) -> Int { savepoints.returnTo(number) ?? mark }
 
   mutating func truncate(to mark: Int) {
     bytes.removeLast(bytes.count - mark)

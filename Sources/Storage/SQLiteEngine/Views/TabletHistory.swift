@@ -196,5 +196,5 @@ struct ChangedRows: Sendable {
   }
 
   /// Whether the row has gone to another partition.
-  func hasMoved(_ row: TabletLocks.Row) -> Bool { moved.contains { $0.contains(row.name) } }
+  func hasMoved(_ row: TabletLocks.Row) -> Bool { moved.contains { $0.contains(row.name) } && conflicts(with: row) }
 }

@@ -40,7 +40,7 @@ final class TabletView {
   private(set) var own = OwnChanges()
   /// Shows the own changes only up to this mark.
   var limit: Int?
-  /// Whether it has locked rows or the whole tablet, even without changing them. Undoing changes releases no locks.
+  /// Whether it has locked rows or the whole tablet, even without changing them.
   var holdsLocks = false
   /// See `TabletHistory.Commit`.
   var movedRows: Set<Int> = []

@@ -216,12 +216,24 @@ final class MoveDesk {
 
   // MARK: Fences
 
+  /// Closes the tablet to writers once those that are open have ended. Each attempt at a cut waits longer for them, then lets
+  /// those that have queued meanwhile go on. Only the last one rolls them back.
+  private func awaitWriters(_ migration: Migration) async throws {
+    let earlier = migration.phase == .reversing ? migration.wayBack?.requestedAttempt ?? 0 : 0
+    let attempt = migration.attempt - min(migration.attempt, earlier)
+    let insists = attempt >= migration.plan.maximumRetries
+    let grace = MoveLimits.graceMilliseconds << (insists ? 0 : Int(min(attempt, 2)))
+    if await machine.engine.fence(migration.plan.tabletID, graceMilliseconds: grace, insists: insists) { return }
+    try await loopSleep(milliseconds: MoveLimits.backOffMilliseconds)
+    throw MoveFailure("open transactions hold rows of the table")
+  }
+
   private func fence(_ migration: Migration, reads: Bool) async throws -> MoveStepResult {
     let tablet = migration.plan.tabletID
     if let index = fenceIndex(migration, reads: reads) { return MoveStepResult(shardIndex: index) }
     if !reads {
       let leadership = machine.leadership
-      await machine.engine.fence(tablet, graceMilliseconds: MoveLimits.graceMilliseconds)
+      try await awaitWriters(migration)
       guard machine.isLeader, machine.leadership == leadership else {
         throw MoveFailure(.notLeader, "the shard changed its leader")
       }

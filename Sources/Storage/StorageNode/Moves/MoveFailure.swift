@@ -51,8 +51,9 @@ enum MoveLimits {
   /// How long writes may be refused before the shard asks the metadata log to end the cut. A manager does so after 3 s,
   /// so none is acting.
   static let cutMilliseconds: UInt64 = 5000
-  /// How long a fence waits for open transactions before it ends them.
+  /// How long a fence first waits for open transactions, and how long it then lets writers go on.
   static let graceMilliseconds = 250
+  static let backOffMilliseconds = 500
   /// How long a snapshot waits for a suitable moment.
   static let quietMilliseconds = 5000
   /// How long a call waits for a step to end.

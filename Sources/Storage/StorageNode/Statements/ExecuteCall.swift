@@ -338,7 +338,7 @@ final class ExecuteCall {
       do throws(SQLError) {
         // Requests that only read do not name the savepoints, unless they alter a tablet.
         let namesSavepoints =
-          request.rollbackToSavepoint > 0 || fragments.contains(where: \.isWrite)
+          request.rollbackToSavepoint > 0 || fragments.contains { $0.isWrite || !$0.rowLocks.isEmpty }
           || fragments.contains { $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) } }
         try service.engine.setSavepoints(namesSavepoints ? request.savepoints : nil, in: id)
       } catch {
@@ -412,6 +412,8 @@ final class ExecuteCall {
   private func runFragments(_ id: TransactionID) async throws(Stop) -> [UInt64] {
     var all: [UInt64] = []
     try await setSnapshot(of: id)
+    // A statement's snapshot must not keep the history while its transaction is idle.
+    defer { service.engine.setSnapshot(nil, readsNewest: false, of: id) }
     if fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
     if context.isCancelled { throw .gone }
     guard service.machine.isLeader else { throw .notLeader }

@@ -128,7 +128,6 @@ class Bank:
             try:
                 if connection is None or connection.is_closed():
                     connection = await self.connect(self.random.randrange(3))
-                    await connection.execute("SET kunlog.snapshot = 'cluster'")
                 total = await connection.fetchval("SELECT sum(balance) FROM account")
                 self.reads += 1
                 if total != ACCOUNTS * START:

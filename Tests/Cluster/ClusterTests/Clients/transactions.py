@@ -60,7 +60,6 @@ def snapshot_after_savepoint():
     with psycopg.connect(DSN.format(PORT), autocommit=True) as one, psycopg.connect(DSN.format(PORT), autocommit=True) as other:
         other.execute("CREATE TABLE beside (id int PRIMARY KEY, v int) WITH (shard = 1)")
         one.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SAVEPOINT s")
-        # Another table than the one that both change: what this locks stays locked.
         one.execute("UPDATE beside SET v = v WHERE id = 0")
         one.execute("ROLLBACK TO s")
         other.execute("UPDATE a SET v = v + 1 WHERE id = 1")
