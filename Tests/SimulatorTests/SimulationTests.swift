@@ -76,7 +76,7 @@ struct SimulationTests {
     "A mistake in the code under test is found",
     arguments: [
       Mutant.acknowledgesBeforeDurable, .votesBeforeDurable, .keepsSpeculation, .bookmarksAhead, .abortsAlone,
-      .believesItself, .answersBeforeDecision, .losesPreparedAtFailover, .readsPastPrepared,
+      .believesItself, .answersBeforeDecision, .losesPreparedAtFailover, .readsPastPrepared, .asksNoClocks,
     ])
   func mutants(mutant: Mutant) throws {
     var search = MutantSearch()

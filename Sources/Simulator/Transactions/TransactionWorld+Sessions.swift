@@ -101,6 +101,43 @@ extension TransactionWorld {
     }
   }
 
+  /// Now and then, snapshots of one list are taken while all compute nodes append to it, and a slow report reads all shards.
+  func contend() {
+    after(chance.wait(mean: 15_000_000), end: Self.managerEnd) {
+      defer { self.contend() }
+      let list = self.firstList + self.chance.below(8)
+      for compute in self.computes where self.isFounded {
+        for _ in 0..<3 {
+          self.visit(compute, after: self.chance.below(30_000)) { [.write(list, .append(self.history.nextElement()))] }
+        }
+        self.report(compute, pause: 20_000, [.read([list]), .read([list])])
+        self.report(
+          compute, pause: 5_000_000,
+          (0..<Cells.tabletCount).map { Array(stride(from: $0, to: Cells.accountCount, by: Cells.tabletCount)) }.map {
+            .read($0)
+          })
+      }
+    }
+  }
+
+  /// Runs a REPEATABLE READ transaction that waits up to so many microseconds after its snapshot.
+  private func report(_ compute: SimulatedCompute, pause: UInt64, _ steps: [SimulatedTransaction.Step]) {
+    after(chance.below(20_000), compute.process) {
+      self.learnRoutes(compute)
+      guard compute.routes.count == Cells.tabletCount else { return }
+      let transaction = SimulatedTransaction(
+        name: compute.nextName(), compute: compute, session: Self.sessionCount, isRepeatableRead: true, isCluster: true,
+        rollsBack: false, steps: steps)
+      transaction.usesTimestamps = true
+      compute.running[transaction.name] = transaction
+      self.history.begin(transaction)
+      self.takeSnapshot(transaction, of: Array(0..<Cells.shardCount)) {
+        transaction.hasSnapshot = true
+        self.after(self.chance.below(2) * self.chance.below(pause), compute.process) { self.next(transaction) }
+      }
+    }
+  }
+
   /// Runs a single transaction. `awaiting`: it reads as of one moment, and waits for the move of that tablet meanwhile.
   func visit(
     _ compute: SimulatedCompute, after microseconds: UInt64, awaiting tablet: Int? = nil,

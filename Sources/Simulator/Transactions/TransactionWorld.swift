@@ -57,6 +57,7 @@ final class TransactionWorld {
     for shard in shards { elect(shard, after: 100_000) }
     for compute in computes { start(compute) }
     for manager in managers { start(manager) }
+    contend()
     if world.options.profile.hasMoves {
       // Shorter than in a storage node, so that the limit is often reached.
       moves.longestCut = [300_000, 1_000_000, 5_000_000][chance.below(3)]
