@@ -101,6 +101,7 @@ package enum ChangeFormat {
   /// Joins changesets of one tablet.
   package static func join(_ changes: [[UInt8]]) -> [UInt8] {
     guard var joined = changes.first else { return [] }
+    if changes.count > 1 { joined.reserveCapacity(changes.reduce(0) { $0 + $1.count }) }
     for more in changes.dropFirst() { joined += more.dropFirst(headerBytes) }
     return joined
   }

@@ -27,6 +27,8 @@ final class ChangeRecorder {
   var isEnabled = true
   /// Set while a statement runs that locks rows.
   var notesUnchangedRows = false
+  /// The rows that an INSERT has been given, as inserts in `ChangeFormat`; nil: they are not noted.
+  var proposedRows: [UInt8]?
 
   /// Rows since `startCounting`.
   private var counts: (all: UInt64, changed: UInt64, unchanged: UInt64) = (0, 0, 0)
@@ -52,6 +54,8 @@ final class ChangeRecorder {
 
   func truncate(to mark: Int) { bytes.removeLast(bytes.count - mark) }
 
+  func noteProposedRows() { proposedRows = header }
+
   func startCounting() { counts = (0, 0, 0) }
 
   func affectedRows(_ counting: RowCounting) -> UInt64 {
@@ -61,6 +65,7 @@ final class ChangeRecorder {
 
   func reset() {
     isFull = false
+    proposedRows = nil
     unchangedRows = header
     bytes.removeAll(keepingCapacity: bytes.capacity <= 1 << 16)
     bytes += header
@@ -85,21 +90,25 @@ final class ChangeRecorder {
   private static let function = "_kunlog_record"
   /// Values in one call. SQLite allows 127 arguments.
   private static let valuesPerCall = 120
-  private static let events: [(name: String, kind: ChangeFormat.Kind, rows: [String])] = [
-    ("INSERT", .insert, ["NEW"]), ("UPDATE", .update, ["OLD", "NEW"]), ("DELETE", .delete, ["OLD"]),
-  ]
+  /// In place of a kind of change: a row that is about to be inserted. Without further arguments: whether those are noted.
+  private static let proposal: UInt8 = 0
 
   /// The statements that create the triggers for a table with these columns.
-  static func triggers(on table: String, columns: [String]) -> [String] {
-    events.map { event in
-      let values = event.rows.flatMap { row in columns.map { "\(row).\(TabletSchema.quoted($0))" } }
+  static func triggers(on table: String, columns: [String], notesProposals: Bool) -> [String] {
+    func trigger(_ event: String, _ kind: UInt8, _ rows: [String], when condition: String = "") -> String {
+      let values = rows.flatMap { row in columns.map { "\(row).\(TabletSchema.quoted($0))" } }
       let calls = stride(from: 0, to: values.count, by: valuesPerCall).map { first in
         let list = values[first...].prefix(valuesPerCall).joined(separator: ", ")
-        return "SELECT \(function)(\(event.kind.rawValue), \(first), \(list));"
+        return "SELECT \(function)(\(kind), \(first), \(list));"
       }
-      return "CREATE TEMP TRIGGER \(function)_\(event.name) AFTER \(event.name) ON main.\(TabletSchema.quoted(table)) "
+      return "CREATE TEMP TRIGGER \(function)_\(kind) \(event) ON main.\(TabletSchema.quoted(table)) \(condition) "
         + "BEGIN \(calls.joined(separator: " ")) END"
     }
+    return [
+      trigger("AFTER INSERT", ChangeFormat.Kind.insert.rawValue, ["NEW"]),
+      trigger("AFTER UPDATE", ChangeFormat.Kind.update.rawValue, ["OLD", "NEW"]),
+      trigger("AFTER DELETE", ChangeFormat.Kind.delete.rawValue, ["OLD"]),
+    ] + (notesProposals ? [trigger("BEFORE INSERT", proposal, ["NEW"], when: "WHEN \(function)(\(proposal))")] : [])
   }
 
   /// Registers the function that the triggers call; false: out of memory. The recorder must outlive the connection.
@@ -114,7 +123,9 @@ final class ChangeRecorder {
 
   /// - Parameter arguments: the kind of change, how many of its values have come before, and the next values.
   private func take(_ arguments: UnsafeBufferPointer<OpaquePointer?>, _ context: OpaquePointer?) {
-    guard isEnabled, let kind = ChangeFormat.Kind(rawValue: UInt8(sqlite3_value_int(arguments[0]))) else { return }
+    guard isEnabled else { return }
+    guard arguments.count > 1 else { return sqlite3_result_int(context, proposedRows == nil ? 0 : 1) }
+    let kind = ChangeFormat.Kind(rawValue: UInt8(sqlite3_value_int(arguments[0])))
     guard bytes.count <= maximumBytes else {
       isFull = true
       sqlite3_interrupt(sqlite3_context_db_handle(context))
@@ -130,6 +141,11 @@ final class ChangeRecorder {
       places.append(start..<values.count)
     }
     guard places.count == (kind == .update ? 2 : 1) * columnCount else { return }
+    guard let kind else {
+      proposedRows?.append(ChangeFormat.Kind.insert.rawValue)
+      proposedRows?.append(contentsOf: values)
+      return
+    }
     counts.all += 1
     guard kind != .update else { return recordUpdate() }
     bytes.append(kind.rawValue)

@@ -151,7 +151,8 @@ package final class TabletConnection: @unchecked Sendable {
     guard recorder.attach(to: handle) else {
       throw EngineFailure(error: SQLError(.outOfMemory, "out of memory"), tabletID: tablet)
     }
-    try execute(ChangeRecorder.triggers(on: TabletSchema.tableName(tablet), columns: columns.names))
+    try execute(
+      ChangeRecorder.triggers(on: TabletSchema.tableName(tablet), columns: columns.names, notesProposals: isOnForks))
   }
 
   deinit { close() }

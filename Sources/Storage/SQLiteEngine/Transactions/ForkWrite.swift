@@ -18,6 +18,8 @@ struct ForkWrite: Sendable {
   private(set) var changes: [UInt8] = []
   /// What it must lock: the rows that it has written, including those that an update left unchanged, and unique values.
   private(set) var locks: [TabletLocks.Row] = []
+  /// The keys and unique values of rows that ON CONFLICT has kept out, and of other rows of that statement.
+  private(set) var obstacles: [TabletLocks.Row] = []
   /// The hidden keys of new rows, in a table without a primary key.
   private(set) var newHiddenKeys: ClosedRange<Int64>?
   /// The locks that do not follow from the bytes of the changes.
@@ -32,6 +34,7 @@ struct ForkWrite: Sendable {
     maximumRowBytes: Int
   ) -> Result<ForkWrite, Failure> {
     connection.recorder?.notesUnchangedRows = locksRows
+    if locksRows, fragment.isInsert, fragment.sql.contains("ON CONFLICT") { connection.recorder?.noteProposedRows() }
     do throws(EngineFailure) {
       return .success(
         try connection.inTransaction { () throws(EngineFailure) in
@@ -51,6 +54,10 @@ struct ForkWrite: Sendable {
     let locking = try connection.rowLocking()
     self.locking = locking
     otherLocks = try locking.computedValues(of: changes, on: connection)
+    if let proposed = connection.recorder?.proposedRows, affected < max(1, fragment.parameterRows) {
+      obstacles = try connection.locks(of: proposed).rows
+      for place in obstacles.indices { obstacles[place].strength = .keyShare }
+    }
     do throws(ChangeReader.Failure) {
       for var row in try locking.rows(of: connection.recorder?.takeUnchangedRows() ?? []) {
         row.strength = fragment.unchangedStrength
@@ -75,6 +82,10 @@ struct ForkWrite: Sendable {
     }
     return written
   }
+}
+
+extension ShardFragment {
+  var isInsert: Bool { sql.utf8.starts(with: "INSERT".utf8) }
 }
 
 extension EngineStatement {

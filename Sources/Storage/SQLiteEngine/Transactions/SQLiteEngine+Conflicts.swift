@@ -15,9 +15,10 @@ extension SQLiteEngine {
   ///   - seen: the commits that the statement has seen.
   ///   - waitsForAll: goes on after it has waited for a row that has changed. Else a statement of many rows could meet
   ///     another one each time.
+  ///   - mindsMoves: see `hasChanged`.
   func claim(
     _ rows: [TabletLocks.Row], _ history: TabletHistory, seen: Moment, _ transaction: EngineTransaction,
-    waitsForAll: Bool
+    waitsForAll: Bool, mindsMoves: Bool = true
   ) async throws(EngineFailure) -> Bool {
     let tablet = history.tablet
     var mayHaveChanged = transaction.snapshot != nil
@@ -32,7 +33,7 @@ extension SQLiteEngine {
       case .waits(let row):
         try await wait(for: row, tablet, transaction)
         if !waitsForAll, transaction.snapshot == nil || transaction.options.isRepeatableRead,
-          try await hasChanged([row], history, seen: seen, transaction)
+          try await hasChanged([row], history, seen: seen, transaction, mindsMoves: mindsMoves)
         {
           return false
         }
@@ -44,7 +45,7 @@ extension SQLiteEngine {
       if let stop = transaction.stop { throw EngineFailure(error: stop) }
     }
     guard mayHaveChanged else { return true }
-    return try await !hasChanged(rows, history, seen: seen, transaction)
+    return try await !hasChanged(rows, history, seen: seen, transaction, mindsMoves: mindsMoves)
   }
 
   func wait(
@@ -62,8 +63,11 @@ extension SQLiteEngine {
 
   /// Whether a commit that a statement has not seen has changed one of its locked rows. Throws 40001 if running it again
   /// does not help: the commit is later than its snapshot, or has moved the row to another partition.
+  ///
+  /// - Parameter mindsMoves: false for an INSERT, to which a row that has gone is just gone.
   func hasChanged(
-    _ rows: [TabletLocks.Row], _ history: TabletHistory, seen: Moment, _ transaction: EngineTransaction
+    _ rows: [TabletLocks.Row], _ history: TabletHistory, seen: Moment, _ transaction: EngineTransaction,
+    mindsMoves: Bool
   ) async throws(EngineFailure) -> Bool {
     guard !rows.isEmpty else { return false }
     if let later = try await changedAfterSnapshot(history, transaction) {
@@ -76,7 +80,7 @@ extension SQLiteEngine {
     guard let commits = history.commits(after: seen) else { return true }
     guard !commits.isEmpty else { return false }
     let changed = try await changedRows(by: commits, history)
-    guard rows.contains(where: changed.hasMoved) else { return rows.contains(where: changed.conflicts) }
+    guard mindsMoves, rows.contains(where: changed.hasMoved) else { return rows.contains(where: changed.conflicts) }
     throw EngineFailure(
       error: SQLError(
         .serializationFailure, "tuple to be locked was already moved to another partition due to concurrent update",
@@ -173,7 +177,7 @@ extension SQLiteEngine {
 
 extension TabletConnection {
   /// What a changeset locks, and the highest hidden key of a new row.
-  fileprivate func locks(of changes: [UInt8]) throws(EngineFailure) -> (rows: [TabletLocks.Row], hiddenKey: Int64) {
+  func locks(of changes: [UInt8]) throws(EngineFailure) -> (rows: [TabletLocks.Row], hiddenKey: Int64) {
     let locking = try rowLocking()
     let computed = try locking.computedValues(of: changes, on: self)
     do throws(ChangeReader.Failure) {

@@ -14,7 +14,7 @@ struct TransactionReads {
     let marks: [TabletID: Int]
     var digest = Hasher()
 
-    mutating func add(_ bytes: ArraySlice<UInt8>) { bytes.withUnsafeBytes { digest.combine(bytes: $0) } }
+    mutating func add(_ bytes: [UInt8]) { bytes.withUnsafeBytes { digest.combine(bytes: $0) } }
   }
 
   /// The statements are kept up to this size.
@@ -76,12 +76,12 @@ extension SQLiteEngine {
     var found = TransactionReads.Statement(fragment: statement.fragment, session: statement.session, marks: [:])
     if statement.fragment.isWrite {
       let written = try await run(statement.fragment, transaction, statement.session).0.mapError(\.cause).get()
-      for batch in written.rows { found.add(batch.bytes[...]) }
-      found.add(written.changes.dropFirst(ChangeFormat.headerBytes))
+      for batch in written.rows { found.add(batch.bytes) }
+      found.add(written.changes)
       found.digest.combine(written.affected)
     } else {
       try await read(statement.fragment, transaction, statement.session) {
-        found.add($0.bytes[...])
+        found.add($0.bytes)
         return true
       }
     }
@@ -97,7 +97,7 @@ extension SQLiteEngine {
     let affected: UInt64
     do throws(EngineFailure) {
       affected = try await perform(fragment, transaction, session) { batch in
-        statement.add(batch.bytes[...])
+        statement.add(batch.bytes)
         return await rows(batch)
       }
     } catch {
@@ -112,8 +112,7 @@ extension SQLiteEngine {
     // A write that finds and changes each row that it names has their locks instead.
     let hasLockedAll = fragment.locking == .keyedRows && affected == max(1, fragment.parameterRows)
     guard !fragment.isLockOnly, !hasLockedAll || fragment.tablets.count > 1 else { return affected }
-    let changes = transaction.view(of: tablet).own.bytes
-    statement.add(changes.dropFirst(max(marks[tablet] ?? 0, ChangeFormat.headerBytes)))
+    for changes in transaction.view(of: tablet).own.changesets.dropFirst(marks[tablet] ?? 0) { statement.add(changes) }
     statement.digest.combine(affected)
     transaction.reads.add(statement, of: marks.keys)
     return affected

@@ -41,14 +41,20 @@ extension SQLiteEngine {
     let transaction = try known(id)
     try transaction.enter()
     defer { transaction.leave() }
-    var changed = transaction.views.filter { $0.value.own.mark > 0 }.map { tablet, view in
-      TabletChangeset(
-        tabletID: tablet, bytes: view.own.bytes, definitions: view.own.definition == nil ? [] : view.own.definitions)
+    var changed: [TabletChangeset] = []
+    for (tablet, view) in transaction.views where view.own.mark > 0 {
+      let parts = view.own.changesets
+      let bytes =
+        view.own.sizeBytes <= Self.batchBytes
+        ? ChangeFormat.join(parts) : await workers.run { ChangeFormat.join(parts) }
+      changed.append(
+        TabletChangeset(
+          tabletID: tablet, bytes: bytes, definitions: view.own.definition == nil ? [] : view.own.definitions))
+      view.dropForks()
     }
     if let writer = transaction.writer, let bytes = writer.recorder?.takeChangeset(), !bytes.isEmpty {
       changed.append(TabletChangeset(tabletID: writer.tablet, bytes: bytes))
     }
-    for view in transaction.views.values { view.dropForks() }
     let written = Set(changed.map(\.tabletID))
     let isChecked = transaction.options.isSerializable && (!isAlone || !changed.isEmpty)
     if isChecked { await serializing.enter() }
@@ -60,6 +66,7 @@ extension SQLiteEngine {
       transaction.doom = error
       throw error
     }
+    for view in transaction.views.values { view.dropChanges() }
     transaction.isSealed = !changed.isEmpty || isChecked && protectsReads(id)
     (transaction.sealed, transaction.commitsAlone) = (written, isAlone)
     return changed.sorted { $0.tabletID < $1.tabletID }
@@ -80,7 +87,8 @@ extension SQLiteEngine {
     endReasons = [:]
     history.forgetDepartures()
     for transaction in all { doom(transaction, error) }
-    for transaction in all { await undo(transaction, error) }
+    // The check of a SERIALIZABLE transaction may be waiting for the end of a sealed one.
+    for transaction in all.filter(\.isSealed) + all.filter({ !$0.isSealed }) { await undo(transaction, error) }
   }
 
   package func lockExclusive(_ tablets: [TabletID], graceMilliseconds: Int) async {

@@ -58,9 +58,15 @@ extension SQLiteEngine {
       try checkSize(adding: written.changes.count, transaction)
       var areAsRun = true
       if !hasLockedWhole(history.tablet, transaction) {
+        // The row that was in the way may be about to go.
+        if try await waitForHolder(of: written.obstacles, history.tablet, transaction) { continue }
+        if try await hasChanged(written.obstacles, history, seen: seen, transaction, mindsMoves: false) { continue }
         areAsRun = try await number(&written, history, transaction)
         do throws(EngineFailure) {
-          guard try await claim(written.locks, history, seen: seen, transaction, waitsForAll: isRepeated) else {
+          guard
+            try await claim(
+              written.locks, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.isInsert)
+          else {
             continue
           }
         } catch {
@@ -101,7 +107,7 @@ extension SQLiteEngine {
   }
 
   private func checkSize(adding bytes: Int, _ transaction: EngineTransaction) throws(EngineFailure) {
-    guard transaction.views.values.reduce(bytes, { $0 + $1.own.mark }) > maximumTransactionBytes else { return }
+    guard transaction.views.values.reduce(bytes, { $0 + $1.own.sizeBytes }) > maximumTransactionBytes else { return }
     throw EngineFailure(error: .transactionTooLarge(maximumBytes: maximumTransactionBytes))
   }
 
@@ -139,14 +145,24 @@ extension SQLiteEngine {
       }
       return try await lockWhole(tablet, transaction)
     }
-    if let held = failure.rows.first(where: { tabletLocks.table.isHeld(tablet, $0, againstOwner: owner) }) {
-      return try await wait(for: held, tablet, transaction)
-    }
+    if try await waitForHolder(of: failure.rows, tablet, transaction) { return }
     // The row may be in the snapshot only.
     guard !transaction.readsNewest, let later = try await changedAfterSnapshot(history, transaction),
       failure.rows.contains(where: later.conflicts)
     else { throw failure.cause }
     throw await violation(by: fragment, nil, transaction, session, insteadOf: EngineFailure(error: .concurrentChange()))
+  }
+
+  /// Waits for the first of the rows that another transaction holds; false if there is none.
+  private func waitForHolder(
+    of rows: [TabletLocks.Row], _ tablet: TabletID, _ transaction: EngineTransaction
+  ) async throws(EngineFailure) -> Bool {
+    let owner = TabletLocks.Owner.transaction(transaction.id)
+    guard let held = rows.first(where: { tabletLocks.table.isHeld(tablet, $0, againstOwner: owner) }) else {
+      return false
+    }
+    try await wait(for: held, tablet, transaction)
+    return true
   }
 
   /// A value that was committed after the snapshot is a duplicate like any other. But a SERIALIZABLE transaction that has

@@ -71,8 +71,8 @@ final class ShardHistory {
   func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: Set<Int>?) {
     let tablet = changeset.tabletID
     // A follower needs no history.
-    guard let history = histories[tablet] ?? movedRows.map({ _ in self.history(of: tablet, index: entry - 1) }),
-      history.index < entry
+    guard histories[tablet] != nil || movedRows != nil || oldestSnapshot() != .never,
+      case let history = history(of: tablet, index: entry - 1), history.index < entry
     else { return }
     sequence += 1
     let moment = Moment(timestamp: changeset.timestamp, sequence: sequence)

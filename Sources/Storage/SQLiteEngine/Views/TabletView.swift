@@ -89,7 +89,7 @@ final class TabletView {
     }
     guard var update = found else { return nil }
     let lacking = update.cache.mark..<(limit ?? own.mark)
-    if !lacking.isEmpty { update.steps.append(Update.Step(changes: own.changeset(lacking))) }
+    update.steps += own.changesets[lacking].map { Update.Step(changes: $0) }
     update.redefines = !lacking.isEmpty && own.redefines(after: lacking.lowerBound)
     update.cache.mark = lacking.upperBound
     return update
@@ -104,7 +104,8 @@ final class TabletView {
     guard let commits = history.commits(after: cache.moment) else { return nil }
     update.steps += commits.map { Update.Step(changes: $0.changes) }
     update.cache.moment = history.applied
-    let isWorthIt = own.definition != nil || update.steps.reduce(0) { $0 + $1.changes.count } <= cache.mark
+    let isWorthIt =
+      own.definition != nil || update.steps.reduce(0) { $0 + $1.changes.count } <= own.sizeBytes(before: cache.mark)
     return isWorthIt ? update : nil
   }
 
@@ -145,13 +146,16 @@ final class TabletView {
     func undone(_ cache: Cache?) -> Cache? {
       guard var cache, cache.mark > mark else { return cache }
       guard !own.redefines(after: mark) else { return nil }
-      cache.surplus.insert(own.changeset(mark..<cache.mark), at: 0)
+      cache.surplus.insert(contentsOf: own.changesets[mark..<cache.mark], at: 0)
       cache.mark = mark
       return cache
     }
     (newest, past) = (undone(newest), undone(past))
     own.truncate(to: mark)
   }
+
+  /// Frees the changes, once the log has a copy. Their definitions are no longer needed either.
+  func dropChanges() { (own, newest, past) = (OwnChanges(), nil, nil) }
 
   /// Frees the pages.
   func dropForks() { (newest, past) = (nil, nil) }

@@ -118,3 +118,32 @@ COMMIT;
 SELECT * FROM p;
 --> [id int4 | n int4]
 --> 5 | 0
+-- ON CONFLICT waits for a transaction that takes the row in its way away.
+-- session: main
+BEGIN;
+--> BEGIN
+DELETE FROM t WHERE id = 1;
+--> DELETE 1
+UPDATE p SET id = 15;
+--> UPDATE 1
+-- session: b
+INSERT INTO t VALUES (1, 50), (2, 50) ON CONFLICT DO NOTHING RETURNING id;
+--> waits
+-- session: c
+INSERT INTO p VALUES (5, 1) ON CONFLICT (id) DO UPDATE SET n = 2;
+--> waits
+-- session: main
+COMMIT;
+--> COMMIT
+-- session: b
+\answer
+--> [id int4]
+--> 1
+--> INSERT 0 1
+-- session: c
+\answer
+--> INSERT 0 1
+SELECT * FROM p ORDER BY id;
+--> [id int4 | n int4]
+--> 5 | 1
+--> 15 | 0
