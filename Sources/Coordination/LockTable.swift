@@ -286,14 +286,12 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     }
   }
 
-  /// Whether the owner would have to wait for the row. One that has no lock on it yet lets earlier waits go first, so
-  /// that nobody waits forever.
+  /// Whether another owner's lock keeps this one out. As in PostgreSQL, a statement does not queue behind those who wait.
   package func isHeld(_ tablet: TabletID, _ row: Row, againstOwner owner: Owner) -> Bool {
     guard let lock = locks[tablet]?.rows[row.key] else {
       return locks[tablet]?.many.contains { $1[row.name]?.conflicts(with: row.strength) == true && $0 != owner } == true
     }
-    if !lock.admits(row.strength, owner) { return true }
-    return !lock.queue.isEmpty && lock.strength(of: owner) == nil && conflicts(row.strength, with: lock.queue)
+    return !lock.admits(row.strength, owner)
   }
 
   /// The rows of a tablet that `acquireRow` has locked, and possibly others, by owner.
@@ -321,10 +319,12 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     return held
   }
 
-  /// Locks a row, at once or later. Owners with a weaker lock go first.
+  /// Locks a row, at once or later. Earlier waits go first, unless the owner has a weaker lock already.
   package mutating func acquireRow(_ tablet: TabletID, _ row: Row, for owner: Owner, now: UInt64) -> Answer {
     singleOut(row, of: tablet)
-    guard isHeld(tablet, row, againstOwner: owner), let lock = locks[tablet]?.rows[row.key] else {
+    guard let lock = locks[tablet]?.rows[row.key],
+      !lock.admits(row.strength, owner) || lock.strength(of: owner) == nil && conflicts(row.strength, with: lock.queue)
+    else {
       if locks[tablet] != nil { note(row, of: tablet, owner, former: hold(row, of: tablet, owner)) }
       return .granted
     }

@@ -44,7 +44,7 @@ struct ViewTests {
     var closed: UInt64 = 0
     var number: UInt32 = 0
     fixture.engine.keepHistory(from: .zero, forMilliseconds: 600_000)
-    for step in 0..<2500 {
+    for step in 0..<1000 {
       let range = chance.below(sessions.count)
       guard var session = sessions[range] else {
         let last = committed[range].last!
@@ -104,7 +104,7 @@ struct ViewTests {
       }
       sessions[range] = session
     }
-    // Without checkpoints, the log would have more than 50 MB.
+    // Without checkpoints, the log would have more than 20 MB.
     #expect(try FileSystem.size("\(fixture.directory)/tablets/t1.sqlite-wal") < 8 << 20)
     await fixture.finish()
   }

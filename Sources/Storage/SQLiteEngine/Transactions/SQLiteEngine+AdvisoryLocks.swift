@@ -18,7 +18,7 @@ extension SQLiteEngine {
     }
     try await self.lock(tablet, .shared, transaction)
     let row = TabletLocks.Row(lock.name, lock.isShared ? .share : .update)
-    if wait != .block, tabletLocks.table.isHeld(tablet, row, againstOwner: owner) { return 0 }
+    guard wait == .block else { return tabletLocks.tryRow(tablet, row, for: owner) ? 1 : 0 }
     try await self.wait(for: row, tablet, transaction)
     return 1
   }

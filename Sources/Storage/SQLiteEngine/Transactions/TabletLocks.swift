@@ -36,6 +36,13 @@ final class TabletLocks {
     try await pass(table.acquireRow(tablet, row, for: owner, now: Loop.now), tablet, timeoutMilliseconds)
   }
 
+  /// The same if it need not wait. Returns whether it has the lock.
+  func tryRow(_ tablet: TabletID, _ row: Row, for owner: Owner) -> Bool {
+    let answer = table.acquireRow(tablet, row, for: owner, now: Loop.now)
+    if case .waits(let ticket) = answer { grant(table.cancel(ticket) ?? []) }
+    return answer == .granted
+  }
+
   /// As `LockTable.settle`.
   func settle(_ tablet: TabletID, _ rows: [Row], for owner: Owner, seen: UInt64, applied: UInt64)
     -> Table.StatementEnd

@@ -16,11 +16,7 @@ extension SQLiteEngine {
     transaction.snapshot = snapshot.map {
       $0.timestamp.map { Moment(timestamp: $0, sequence: .max) } ?? history.present
     }
-    if case .unchangedSince = snapshot {
-      transaction.refusesLaterCommits = true
-    } else {
-      transaction.refusesLaterCommits = false
-    }
+    transaction.refusesLaterCommits = if case .unchangedSince = snapshot { true } else { false }
   }
 
   package func keepHistory(from timestamp: Timestamp, forMilliseconds milliseconds: Int) {

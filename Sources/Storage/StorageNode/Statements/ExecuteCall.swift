@@ -174,11 +174,12 @@ final class ExecuteCall {
     try await passFences()
   }
 
-  /// The tablets whose schema must be up to date. For writes this includes indexes, since ON CONFLICT may name one.
+  /// The tablets whose schema must be up to date. For writes this includes indexes, since ON CONFLICT may name one. So
+  /// it does for locks: a new index would wait for them, and their transaction's next write for the index.
   private var neededTablets: SchemaReconciler.Needed {
     var needed = SchemaReconciler.Needed()
     for fragment in fragments {
-      if fragment.isWrite {
+      if fragment.isWrite || !fragment.rowLocks.isEmpty {
         needed.written.formUnion(fragment.tabletIDs)
       } else {
         needed.read.formUnion(fragment.tabletIDs)
@@ -233,6 +234,8 @@ final class ExecuteCall {
     guard fragment.isWrite, fragment.tablets.count == 1, !request.readOnly, service.transactions[id] == nil else {
       return false
     }
+    // A batch knows nothing of what SERIALIZABLE transactions have read.
+    guard !request.serializable else { return false }
     // A retry must take the same path as the original request.
     return fragment.locking == .tablet || service.writesAtWork.contains(id)
       || !service.engine.hasLockedRows(

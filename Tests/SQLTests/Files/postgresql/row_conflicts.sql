@@ -147,3 +147,35 @@ SELECT * FROM p ORDER BY id;
 --> [id int4 | n int4]
 --> 5 | 1
 --> 15 | 0
+-- A shared lock does not queue behind a writer that waits.
+-- session: main
+BEGIN;
+--> BEGIN
+SELECT id FROM t WHERE id = 5 FOR KEY SHARE;
+--> [id int4]
+--> 5
+-- session: b
+DELETE FROM t WHERE id = 5;
+--> waits
+-- session: c
+SELECT id FROM t WHERE id = 5 FOR KEY SHARE;
+--> [id int4]
+--> 5
+-- session: main
+COMMIT;
+--> COMMIT
+-- session: b
+\answer
+--> DELETE 1
+-- Rows that are locked right after a new index do not hold it up.
+CREATE INDEX ON t (n);
+--> CREATE INDEX
+BEGIN;
+--> BEGIN
+SELECT id FROM t WHERE id = 6 FOR UPDATE;
+--> [id int4]
+--> 6
+UPDATE t SET n = 1 WHERE id = 6;
+--> UPDATE 1
+COMMIT;
+--> COMMIT
