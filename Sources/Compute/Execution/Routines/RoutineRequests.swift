@@ -87,7 +87,11 @@ struct RoutineRequests {
     session.routines.mayCommit = outer.mayCommit && statement.mayCommit && statement.tree.runsProcedure
     session.transaction?.hasNestedStatements = true
     session.transaction?.canRestart = false
+    // A trigger of a foreign key's action sees the transaction's snapshot.
+    let (transaction, readsNewest) = (session.transaction, session.transaction?.readsNewest ?? false)
+    transaction?.readsNewest = false
     defer {
+      transaction?.readsNewest = readsNewest
       scope.finish()
       if !parent.isOver { session.scope = parent }
       (session.routines.statement, session.routines.depth, session.routines.mayCommit) = (

@@ -6,7 +6,7 @@ import StorageEngine
 // Locks rows after a statement has used them, and finds out whether others have changed them before.
 extension SQLiteEngine {
   /// So many rows are locked in one turn of the loop.
-  private static let rowsPerTurn = 8192
+  static let rowsPerTurn = 8192
 
   /// Locks the rows, waiting for them if necessary. False: one has changed since it was read, and the statement must run
   /// again.

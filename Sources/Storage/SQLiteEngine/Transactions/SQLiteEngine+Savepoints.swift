@@ -34,7 +34,11 @@ extension SQLiteEngine {
       // Its statements have seen the changes that are gone now, and rows that are no longer locked.
       if transaction.options.isSerializable, view.own.mark < mark { transaction.reads.add(nil, of: [tablet]) }
     }
-    if let mark = transaction.lockMarks.returnTo(savepoint) { tabletLocks.restoreRows(to: mark, of: .transaction(id)) }
+    let owner = TabletLocks.Owner.transaction(id)
+    // More locks would hold up the loop. They stay until the transaction ends.
+    guard let mark = transaction.lockMarks.returnTo(savepoint), tabletLocks.mark(owner) - mark <= Self.rowsPerTurn
+    else { return }
+    tabletLocks.restoreRows(to: mark, of: owner)
   }
 }
 
