@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from .history import LOST, Fault, Faults, History, Row
+from bisect import bisect_left
+
+from .history import LOST, Fault, Faults, History, Level, Look, Row
 from .lists import Lists, Moment, check_lists, final_values, moments, versions
-from .order import check_order
+from .order import check_serial_order, check_snapshot_order
 from .registers import UNIQUE_VIOLATION, Doubt, Timeline, check_own_rows, own_rows, shown
 
 # SQLSTATEs, or their beginnings: not supported, connection, duplicate key, rolled back, resources, lock timeout, cancelled or
@@ -12,17 +14,21 @@ from .registers import UNIQUE_VIOLATION, Doubt, Timeline, check_own_rows, own_ro
 EXPECTED_ERRORS = ("0A", "08", UNIQUE_VIOLATION, "40", "53", "55P03", "57", LOST)
 
 
-def check(history: History) -> list[Fault]:
+def check(history: History, expects_serializable: bool = False) -> list[Fault]:
+    """`expects_serializable`: REPEATABLE READ is judged as SERIALIZABLE, to show that the check can fail."""
     faults = Faults()
     _check_errors(history, faults)
+    _check_scans(history, faults)
     owners = own_rows(history)
     timelines, doubts = check_own_rows(history, owners, faults)
     lists = check_lists(history, faults)
     read = list(moments(history, lists, faults))
-    _check_others_rows(read, owners, timelines, faults)
+    _check_others_rows(read, lists, owners, timelines, faults)
     _check_shared_registers(history, lists, read, faults)
     _check_doubts(history, lists, doubts, faults)
-    check_order(lists, read, faults)
+    check_snapshot_order(lists, read, faults)
+    serial = {Level.SERIALIZABLE, Level.REPEATABLE_READ} if expects_serializable else {Level.SERIALIZABLE}
+    check_serial_order(lists, read, serial, faults)
     return sorted(faults.found, key=lambda fault: fault.at)
 
 
@@ -36,8 +42,41 @@ def _check_errors(history: History, faults: Faults) -> None:
                     (transaction,), (), step.ended)
 
 
+def _check_scans(history: History, faults: Faults) -> None:
+    """A report finds each row once, and the same rows each time that it reads a table."""
+    for transaction in history.transactions:
+        first: dict[str, dict[Row, str]] = {}
+        for step in transaction.steps:
+            if not isinstance(step.action, Look) or step.action.keys is None or step.answer is None:
+                continue
+            table = step.action.rows[0].table
+            found = {row: value for row, value in (step.answer.values or {}).items() if value is not None}
+            if step.answer.count != len(found):
+                text = f"{transaction} reads {step.answer.count} rows with {len(found)} keys in {table}"
+                faults.add(text, (transaction,), step.action.rows[:1], step.ended)
+            before = first.setdefault(table, found)
+            for row in sorted(before.keys() ^ found.keys()):
+                text = f"{transaction} reads {shown(before.get(row))} in {row}, then {shown(found.get(row))}"
+                faults.add(text, (transaction,), (row,), step.ended)
+
+
+def _window(moment: Moment, lists: Lists, session: int, timeline: Timeline) -> range:
+    """How many of a session's transactions a snapshot may contain, by the time and by what it shows of the lists."""
+    window = timeline.window(moment.began, moment.ended)
+    start, stop = window.start, window.stop
+    for row, count in moment.lists.items():
+        positions = lists.positions.get((row, session), [])
+        seen = bisect_left(positions, count)
+        if seen > 0:
+            start = max(start, timeline.count_with(lists.owner_at(row, positions[seen - 1])))
+        if seen < len(positions):
+            stop = min(stop, timeline.count_with(lists.owner_at(row, positions[seen])))
+    # If the lists contradict each other or the time, the check of the order says how.
+    return range(start, stop) or window
+
+
 def _check_others_rows(
-    read: list[Moment], owners: dict[Row, int], timelines: dict[int, Timeline], faults: Faults
+    read: list[Moment], lists: Lists, owners: dict[Row, int], timelines: dict[int, Timeline], faults: Faults
 ) -> None:
     """What is read of another session's registers is how they were together after one of its transactions."""
     for moment in read:
@@ -47,7 +86,7 @@ def _check_others_rows(
                 by_session.setdefault(owners[row], []).append(row)
         for session, rows in by_session.items():
             timeline = timelines[session]
-            window = timeline.window(moment.began, moment.ended)
+            window = _window(moment, lists, session, timeline)
             if any(all(moment.registers[row] in timeline.possible(row, count) for row in rows) for count in window):
                 continue
             last = tuple(timeline.transactions[max(0, window.start - 1):window.stop - 1])

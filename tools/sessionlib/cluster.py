@@ -44,20 +44,21 @@ class Cluster:
                 f"host=127.0.0.1 port={self.postgres_port + number} user=abc password=abc dbname=postgres sslmode=disable"
             for number in range(COMPUTE_NODES)}
 
-    def run(self, *arguments: str) -> str:
+    def run(self, *arguments: str, program: str | None = None) -> str:
         try:
             result = subprocess.run(
-                [self.kunlog, *arguments], capture_output=True, text=True, timeout=120, check=False)
+                [program or self.kunlog, *arguments], capture_output=True, text=True, timeout=120, check=False)
         except (OSError, subprocess.TimeoutExpired) as error:
             raise Failure(f"kunlog {' '.join(arguments)}: {error}") from None
         if result.returncode != 0:
             raise Failure(f"kunlog {' '.join(arguments)}: {result.stderr.strip() or result.stdout.strip()}")
         return result.stdout
 
-    def start(self) -> None:
+    def start(self, launcher: str | None = None) -> None:
+        """`launcher`: a program that stands in for kunlog."""
         self.run(
             "quickstart", "--data", self.data, "--node-port", str(self.node_port), "--postgres-port",
-            str(self.postgres_port), "--fresh", "--detach")
+            str(self.postgres_port), "--fresh", "--detach", program=launcher)
 
     def stop(self) -> None:
         self.run("quickstart", "stop", "--data", self.data)

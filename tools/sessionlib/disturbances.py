@@ -50,7 +50,7 @@ class Disturbances:
             self.resume(now)
         if self._is_due("kill", self.intervals.kill, now) and (victim := self._victim(now)):
             self._signal(victim, signal.SIGKILL)
-            self.events.append(Event(now, f"kill -9 {victim}"))
+            self.events.append(Event(now, f"kill -9 {victim}", is_kill=True))
         if self._is_due("pause", self.intervals.pause, now) and not self._paused and (victim := self._victim(now)):
             self._signal(victim, signal.SIGSTOP)
             self._paused = victim, now + self.chance.uniform(0.5, 5)

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import threading
-
-from .session import Client
-from .wire import Lost, Result
+from .session import ClientThread
+from .wire import Result
 
 WORKERS = 3
 JOBS = 2000
@@ -28,21 +26,13 @@ def fill(number: int) -> list[str]:
         "delete from duty", f"insert into duty select n, n / 2, 1 from generate_series(2, {2 * PAIRS + 1}) n"]
 
 
-class Worker(threading.Thread):
-    """Works until it is told to end."""
+class Worker(ClientThread):
+    """Takes a job, then takes somebody off duty."""
 
-    def __init__(self, client: Client, until: float) -> None:
-        super().__init__(daemon=True)
-        self.client, self.until = client, until
-
-    def run(self) -> None:
-        while self.client.clock() < self.until and not self.client.silences:
-            try:
-                self.client.connect()
-                if not (self._take_job() and self._leave_duty()):
-                    self.client.execute("rollback")
-            except Lost:
-                pass
+    def work(self) -> None:
+        self.client.connect()
+        if not (self._take_job() and self._leave_duty()):
+            self.client.execute("rollback")
 
     def _succeeds(self, text: str) -> Result | None:
         result = self.client.execute(text)[-1]

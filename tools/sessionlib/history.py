@@ -62,6 +62,8 @@ class Look:
     rows: tuple[Row, ...]
     # FOR UPDATE; of one table only.
     locks: bool = False
+    # Reads all rows of one table with keys in this range, also those that `rows` does not name.
+    keys: range | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,6 +97,7 @@ class Step:
     answer: Answer | None = None
     # SQLSTATE, or LOST.
     error: str | None = None
+    # Of the error; for an answer, who got it if it was not the session.
     message: str = ""
 
 
@@ -111,13 +114,26 @@ class Style(enum.Enum):
     QUERY = "one query"
 
 
+class Level(enum.Enum):
+    """An isolation level, as SQL names it."""
+
+    READ_COMMITTED = "read committed"
+    REPEATABLE_READ = "repeatable read"
+    SERIALIZABLE = "serializable"
+
+    @property
+    def option(self) -> str:
+        """Its name on the command line."""
+        return self.value.replace(" ", "-")
+
+
 @dataclass(slots=True)
 class Transaction:
     name: str
     session: int
     node: str = ""
     style: Style = Style.AUTOCOMMIT
-    is_repeatable: bool = False
+    level: Level = Level.READ_COMMITTED
     steps: list[Step] = field(default_factory=list)
     outcome: Outcome = Outcome.COMMITTED
     # When the client asked for the commit, and when it was answered or gave up.
@@ -128,6 +144,11 @@ class Transaction:
 
     def __str__(self) -> str:
         return self.name
+
+    @property
+    def is_repeatable(self) -> bool:
+        """Whether all its statements use one snapshot."""
+        return self.level is not Level.READ_COMMITTED
 
     @property
     def committed_by(self) -> float:

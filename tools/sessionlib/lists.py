@@ -24,6 +24,8 @@ class Lists:
     owners: dict[str, Transaction] = field(default_factory=dict)
     # What no other transaction may ever see: it was rolled back.
     withdrawn: dict[str, Transaction] = field(default_factory=dict)
+    # By list and session: the positions of the elements that the session was told to be committed, ascending.
+    positions: dict[tuple[Row, int], list[int]] = field(default_factory=dict)
 
     def owner_at(self, row: Row, position: int) -> Transaction:
         return self.owners[self.final[row][position]]
@@ -46,6 +48,9 @@ def check_lists(history: History, faults: Faults) -> Lists:
                 faults.add(f"{row} holds {element}, which nobody has appended", (), (row,), history.final.asked)
             seen.add(element)
         lists.final[row] = [element for element in dict.fromkeys(final) if element in lists.owners]
+        for position, element in enumerate(lists.final[row]):
+            if lists.owners[element].outcome is Outcome.COMMITTED:
+                lists.positions.setdefault((row, lists.owners[element].session), []).append(position)
     return lists
 
 
@@ -87,7 +92,7 @@ def _check_transaction(transaction: Transaction, lists: Lists, there: set[str], 
 
 @dataclass(slots=True)
 class Moment:
-    """What a statement (REPEATABLE READ: a transaction) has read of one domain, which is as it was at one moment."""
+    """What was read in one snapshot: by a statement under READ COMMITTED, otherwise by a transaction."""
 
     reader: Transaction
     began: float
@@ -95,7 +100,7 @@ class Moment:
     registers: dict[Row, Value] = field(default_factory=dict)
     # How many elements of others were there.
     lists: dict[Row, int] = field(default_factory=dict)
-    # Lists that the reader appends to under REPEATABLE READ: it must have seen all that came before.
+    # Lists that the reader appends to under REPEATABLE READ or SERIALIZABLE: it must have seen all that came before.
     appended: set[Row] = field(default_factory=set)
 
 

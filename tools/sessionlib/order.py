@@ -1,8 +1,18 @@
 """Whether there is an order in which all commits and all readings can have happened.
 
-Each commit and each moment at which something was read is a point. What a list holds, what was seen of it, and what had ended
-before something else began say which point comes before which. A circle is an answer that no order explains: half a transaction, a
-stale reading, a lost update, a fork.
+The lists give the dependencies between transactions (Adya, "Weak Consistency", 1999; Kingsbury and Alvaro, "Elle", 2020):
+
+- ww: one appended to a list before the other;
+- wr: the second saw what the first appended;
+- rw: the first did not see what the second appended.
+
+In the snapshot order each commit is a point, and each snapshot is a point before its transaction's commit. wr leads from a commit
+to a snapshot, rw from a snapshot to a commit, and ww from a commit to the next writer's commit, and to its snapshot if it has only
+one. No edge leads from a commit back to its snapshot, so a circle never has two rw edges in a row: these are the circles that
+snapshot isolation forbids (Cerone and Gotsman, "Analysing Snapshot Isolation", 2016). Further edges lead from what had ended to
+what began later. A circle is half a transaction, a stale reading, a lost update or a fork.
+
+In the serial order each committed SERIALIZABLE transaction is one point, so every circle of dependencies counts: write skew too.
 """
 
 from __future__ import annotations
@@ -10,89 +20,101 @@ from __future__ import annotations
 import itertools
 import math
 from bisect import bisect_left
-from collections import deque
-from dataclasses import dataclass, field
 
-from .history import Faults, Row, Transaction
+from .graph import Graph, explain, involved, shortest_circle
+from .history import Faults, Level, Outcome, Row, Transaction
 from .lists import Lists, Moment
 
-# How many edges a shortest circle is looked for from: any circle is a fault, a short one is easier to read.
-SEARCHES = 300
+
+def check_snapshot_order(lists: Lists, moments: list[Moment], faults: Faults) -> None:
+    _check(_snapshot_graph(lists, moments), "no order of transactions", faults)
 
 
-@dataclass(frozen=True, slots=True)
-class Edge:
-    source: int
-    target: int
-    reason: str = ""
-    row: Row | None = None
+def check_serial_order(lists: Lists, moments: list[Moment], levels: set[Level], faults: Faults) -> None:
+    """Among the committed transactions of these levels."""
+    _check(_serial_graph(lists, moments, levels), "no serial order", faults)
 
 
-@dataclass(slots=True)
-class Graph:
-    transactions: list[Transaction | None] = field(default_factory=list)
-    edges: list[list[Edge]] = field(default_factory=list)
-
-    def point(self, transaction: Transaction | None) -> int:
-        self.transactions.append(transaction)
-        self.edges.append([])
-        return len(self.edges) - 1
-
-    def connect(self, source: int, target: int, reason: str = "", row: Row | None = None) -> None:
-        if source != target:
-            self.edges[source].append(Edge(source, target, reason, row))
+def _check(graph: Graph, subject: str, faults: Faults) -> None:
+    circle = shortest_circle(graph)
+    if not circle:
+        return
+    transactions = involved(graph, circle)
+    rows = tuple(dict.fromkeys(edge.row for edge in circle if edge.row))
+    faults.add(
+        f"{subject} explains that {explain(graph, circle)}", tuple(transactions), rows,
+        max(transaction.told for transaction in transactions))
 
 
-def build(lists: Lists, moments: list[Moment]) -> Graph:
-    graph = Graph()
-    commits: dict[str, int] = {}
-    spans: list[tuple[float, float, int]] = []
-    for final in lists.final.values():
-        for element in final:
-            owner = lists.owners[element]
-            if owner.name not in commits:
-                commits[owner.name] = graph.point(owner)
-                spans.append((owner.asked, owner.committed_by, commits[owner.name]))
-    for row, final in lists.final.items():
-        owners = [lists.owners[element] for element in final]
-        for one, other in itertools.pairwise(owners):
-            graph.connect(commits[one.name], commits[other.name], f"{one} appended to {row} before {other}", row)
-    for moment in moments:
-        point = graph.point(moment.reader)
-        spans.append((moment.began, moment.ended, point))
-        if moment.reader.name in commits:
-            graph.connect(point, commits[moment.reader.name])
-        for row, count in moment.lists.items():
-            _connect_reading(graph, commits, lists, moment.reader, point, row, count)
-        for row in moment.appended:
-            _connect_repeatable(graph, commits, lists, moment.reader, point, row)
-    _connect_times(graph, spans)
-    return graph
+def _writers(lists: Lists) -> dict[Row, list[Transaction]]:
+    """By list: who appended each element."""
+    return {row: [lists.owners[element] for element in final] for row, final in lists.final.items()}
+
+
+def _connect_writers(graph: Graph, commits: dict[str, int], writers: list[Transaction], row: Row) -> None:
+    """ww, between those that have a point."""
+    for one, other in itertools.pairwise(writer for writer in writers if writer.name in commits):
+        graph.connect(commits[one.name], commits[other.name], f"{one} appended to {row} before {other}", row)
 
 
 def _connect_reading(
-    graph: Graph, commits: dict[str, int], lists: Lists, reader: Transaction, point: int, row: Row, count: int
+    graph: Graph, commits: dict[str, int], writers: list[Transaction], reader: Transaction, point: int, row: Row, count: int
 ) -> None:
-    if count > 0:
-        seen = lists.owner_at(row, count - 1)
+    """wr from the last writer with a point among the first `count`, and rw to the very next writer.
+
+    PostgreSQL notices no conflict with a later writer if one of another level came in between.
+    """
+    seen = next((writers[place] for place in reversed(range(count)) if writers[place].name in commits), None)
+    if seen is not None:
         graph.connect(commits[seen.name], point, f"{reader} saw what {seen} appended to {row}", row)
-    for position in range(count, len(lists.final[row])):
-        later = lists.owner_at(row, position)
-        if later is not reader:
-            graph.connect(point, commits[later.name], f"{reader} did not see what {later} appended to {row}", row)
-            return
+    later = next((writers[place] for place in range(count, len(writers)) if writers[place] is not reader), None)
+    if later is not None and later.name in commits:
+        graph.connect(point, commits[later.name], f"{reader} did not see what {later} appended to {row}", row)
 
 
-def _connect_repeatable(
-    graph: Graph, commits: dict[str, int], lists: Lists, reader: Transaction, point: int, row: Row
-) -> None:
-    owners = [lists.owners[element].name for element in lists.final[row]]
-    place = owners.index(reader.name) if reader.name in owners else 0
-    if place > 0:
-        before = lists.owner_at(row, place - 1)
-        graph.connect(
-            commits[before.name], point,
-            f"{before} appended to {row} before {reader}, which is REPEATABLE READ and so must have seen it", row)
+def _serial_graph(lists: Lists, moments: list[Moment], levels: set[Level]) -> Graph:
+    graph = Graph()
+    writers = _writers(lists)
+    # A commit in doubt has happened if its elements are there.
+    committed = [writer for order in writers.values() for writer in order]
+    committed += [moment.reader for moment in moments if moment.reader.outcome is Outcome.COMMITTED]
+    members = {transaction.name: transaction for transaction in committed if transaction.level in levels}
+    points = {name: graph.point(transaction) for name, transaction in members.items()}
+    for row, order in writers.items():
+        _connect_writers(graph, points, order, row)
+    for moment in moments:
+        if moment.reader.name in points:
+            for row, count in moment.lists.items():
+                _connect_reading(graph, points, writers[row], moment.reader, points[moment.reader.name], row, count)
+    return graph
+
+
+def _snapshot_graph(lists: Lists, moments: list[Moment]) -> Graph:
+    graph = Graph()
+    writers = _writers(lists)
+    members = {writer.name: writer for order in writers.values() for writer in order}
+    commits = {name: graph.point(writer) for name, writer in members.items()}
+    spans = [(writer.asked, writer.committed_by, commits[name]) for name, writer in members.items()]
+    # By list and writer: who appended just before its first element.
+    previous: dict[tuple[Row, str], Transaction | None] = {}
+    for row, order in writers.items():
+        _connect_writers(graph, commits, order, row)
+        for one, other in zip([None, *order], order):
+            previous.setdefault((row, other.name), one)
+    for moment in moments:
+        reader = moment.reader
+        point = graph.point(reader)
+        spans.append((moment.began, moment.ended, point))
+        if reader.name in commits:
+            graph.connect(point, commits[reader.name])
+        for row, count in moment.lists.items():
+            _connect_reading(graph, commits, writers[row], reader, point, row, count)
+        for row in sorted(moment.appended):
+            if before := previous.get((row, reader.name)):
+                reason = f"{before} appended to {row} before {reader}, which is {reader.level.value.upper()}"
+                graph.connect(commits[before.name], point, f"{reason} and so must have seen it", row)
+    _connect_times(graph, spans)
+    return graph
 
 
 def _connect_times(graph: Graph, spans: list[tuple[float, float, int]]) -> None:
@@ -108,100 +130,3 @@ def _connect_times(graph: Graph, spans: list[tuple[float, float, int]]) -> None:
         place = bisect_left(times, began) - 1
         if place >= 0:
             graph.connect(chain[place], point)
-
-
-def core(graph: Graph) -> set[int]:
-    """The points that are left when those are taken away, again and again, that have nothing before or nothing after them."""
-    left = set(range(len(graph.edges)))
-    forward = [[edge.target for edge in edges] for edges in graph.edges]
-    backward: list[list[int]] = [[] for _ in forward]
-    for source, targets in enumerate(forward):
-        for target in targets:
-            backward[target].append(source)
-    for outgoing, incoming in ((forward, backward), (backward, forward)):
-        degrees = {point: sum(other in left for other in incoming[point]) for point in left}
-        free = [point for point, degree in degrees.items() if degree == 0]
-        while free:
-            point = free.pop()
-            left.discard(point)
-            for other in outgoing[point]:
-                if other in left:
-                    degrees[other] -= 1
-                    if degrees[other] == 0:
-                        free.append(other)
-    return left
-
-
-def shortest_circle(graph: Graph) -> list[Edge]:
-    """The edges of a circle with few reasons; empty: there is none."""
-    left = core(graph)
-    best: list[Edge] = []
-    candidates = (edge for point in sorted(left) for edge in graph.edges[point] if edge.reason and edge.target in left)
-    for edge in itertools.islice(candidates, SEARCHES):
-        path = _path(graph, left, edge.target, edge.source)
-        if path is not None and (not best or _weight([edge, *path]) < _weight(best)):
-            best = [edge, *path]
-    return best
-
-
-def _weight(edges: list[Edge]) -> int:
-    return sum(1 for edge in edges if edge.reason)
-
-
-def _path(graph: Graph, left: set[int], start: int, end: int) -> list[Edge] | None:
-    """A path with few reasons: steps in time cost nothing."""
-    came: dict[int, Edge | None] = {start: None}
-    done: set[int] = set()
-    waiting = deque([start])
-    distance = {start: 0}
-    while waiting:
-        point = waiting.popleft()
-        if point == end:
-            break
-        if point in done:
-            continue
-        done.add(point)
-        for edge in graph.edges[point]:
-            cost = distance[point] + (1 if edge.reason else 0)
-            if edge.target in left and cost < distance.get(edge.target, len(graph.edges)):
-                distance[edge.target], came[edge.target] = cost, edge
-                (waiting.append if edge.reason else waiting.appendleft)(edge.target)
-    if end not in came:
-        return None
-    path: list[Edge] = []
-    while (step := came[end]) is not None:
-        path.append(step)
-        end = step.source
-    return path[::-1]
-
-
-def explain(graph: Graph, circle: list[Edge]) -> str:
-    """The circle, which begins with a reason, as a sentence; all steps in time between two reasons are one."""
-    reasons: list[str] = []
-    for has_reason, group in itertools.groupby(circle, key=lambda edge: bool(edge.reason)):
-        edges = list(group)
-        first, last = graph.transactions[edges[0].source], graph.transactions[edges[-1].target]
-        if has_reason:
-            reasons += [edge.reason for edge in edges]
-        elif first is not last:
-            reasons.append(f"{first} had ended before {last} began")
-    return "; ".join(reasons)
-
-
-def involved(graph: Graph, circle: list[Edge]) -> list[Transaction]:
-    """The transactions that the sentence names."""
-    points = [point for edge in circle if edge.reason for point in (edge.source, edge.target)]
-    found = [transaction for point in points if (transaction := graph.transactions[point])]
-    return list({transaction.name: transaction for transaction in found}.values())
-
-
-def check_order(lists: Lists, moments: list[Moment], faults: Faults) -> None:
-    graph = build(lists, moments)
-    circle = shortest_circle(graph)
-    if not circle:
-        return
-    transactions = involved(graph, circle)
-    rows = tuple(dict.fromkeys(edge.row for edge in circle if edge.row))
-    faults.add(
-        f"no order of transactions explains that {explain(graph, circle)}", tuple(transactions), rows,
-        max(transaction.told for transaction in transactions))

@@ -78,6 +78,10 @@ class Timeline:
         history = self.values[row]
         return history[bisect_right(history, count, key=lambda entry: entry[0]) - 1][1]
 
+    def count_with(self, transaction: Transaction) -> int:
+        """How many transactions there are up to and including this one."""
+        return bisect_right(self.transactions, transaction.asked, key=lambda other: other.asked)
+
     def window(self, began: float, ended: float) -> range:
         """After how many transactions somebody may read who reads at one moment between the two."""
         first = bisect_left(self.transactions, began, key=lambda transaction: transaction.told)

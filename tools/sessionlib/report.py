@@ -15,10 +15,11 @@ OTHERS = 5
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """Something else that happened: a process was killed."""
+    """Something else that happened: a process was killed, a table was altered."""
 
     at: float
     text: str
+    is_kill: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +41,9 @@ def told(step: Step) -> str:
     if step.answer.values is None:
         return rows if isinstance(step.action, (Change, Append)) else "done"
     values = ", ".join(f"{row}: {_short(shown(value))}" for row, value in step.answer.values.items())
-    return values if isinstance(step.action, Look) else f"{rows}; {values}"
+    if not isinstance(step.action, Look):
+        return f"{rows}; {values}"
+    return f"({step.message}) {values}" if step.message else values
 
 
 def _short(text: str) -> str:
@@ -54,11 +57,13 @@ def lines(transaction: Transaction, rows: set[Row] | None = None) -> list[Line]:
     result = [
         Line(step.began, step.ended, who, sql(step.action), told(step)) for step in transaction.steps
         if rows is None or _touches(step, rows)]
-    if transaction.style is Style.QUERY:
-        result = [Line(line.began, line.ended, who, f"(one query) {line.text}", line.told) for line in result]
+    notes = ["one query"] if transaction.style is Style.QUERY else []
+    notes += [transaction.level.value] if transaction.is_repeatable else []
+    if notes and transaction.style is not Style.BLOCK:
+        result = [Line(line.began, line.ended, who, f"({', '.join(notes)}) {line.text}", line.told) for line in result]
     if transaction.style is Style.BLOCK:
         began = transaction.steps[0].began if transaction.steps else transaction.asked
-        isolation = " isolation level repeatable read" if transaction.is_repeatable else ""
+        isolation = f" isolation level {transaction.level.value}" if transaction.is_repeatable else ""
         result.insert(0, Line(began, began, who, f"begin{isolation}"))
         end = f"{transaction.outcome.value} {transaction.error or ''}".rstrip()
         result.append(Line(transaction.asked, transaction.told, who, "end of the transaction", end))

@@ -8,12 +8,13 @@ import time
 from collections import Counter
 from dataclasses import dataclass, field
 
-from . import guards
+from . import definitions, guards
 from .check import check
 from .disturbances import Disturbances
-from .history import Answer, Append, Change, Fault, History, Look, Outcome, Row, Step, Style, Transaction, Value
+from .history import Answer, Append, Change, Fault, History, Level, Look, Outcome, Row, Step, Style, Transaction, Value
 from .report import Event, describe, whole
-from .session import Client, Server, Session
+from .reporter import Reporter, Tally
+from .session import Client, ClientThread, Server, Session
 from .statements import tables
 from .wire import Lost, Result
 from .workload import DOMAINS, ROUND_KEYS, Layout, Workload
@@ -28,6 +29,8 @@ class Options:
     # Where the history of a round with a fault is written to.
     directory: str
     without: frozenset[str] = frozenset()
+    levels: tuple[Level, ...] = tuple(Level)
+    expects_serializable: bool = False
 
 
 class Unanswered(Exception):
@@ -40,6 +43,10 @@ class Runner:
     server: Server
     disturbances: Disturbances | None = None
     began: float = field(default_factory=time.monotonic)
+    catalog: definitions.Catalog = field(default_factory=definitions.Catalog)
+    reports: Tally = field(default_factory=Tally)
+    dumps: Tally = field(default_factory=Tally)
+    commits: Counter[Level] = field(default_factory=Counter)
 
     def clock(self) -> float:
         """Seconds since the run began."""
@@ -85,6 +92,7 @@ class Runner:
             return False
         finally:
             client.close()
+            self.summary()
         return True
 
     # A round
@@ -95,38 +103,53 @@ class Runner:
             self.insist(client, f"insert into {row.table} values ({row.key}, '{value}') on conflict do nothing")
         for statement in guards.fill(layout.number):
             self.insist(client, statement)
-        sessions = self.work(layout)
+        threads = self.threads(layout)
+        self.work(threads)
         final = self.look_at_all(client, layout)
-        faults = self.silences(sessions) + self.find_locks(client, layout, final) + self.find_unguarded(client)
-        history = self.history(layout, sessions, final)
-        faults += check(history)
+        faults = self.silences(threads) + self.find_locks(client, layout, final) + self.find_unguarded(client)
+        names = {str(row[0]) for row in self.insist(client, definitions.NAMES)[-1].rows}
+        faults += self.catalog.check(names, self.clock())
+        history = self.history(layout, threads, final)
+        faults += check(history, self.options.expects_serializable)
+        self.commits.update(one.level for one in history.transactions if one.outcome is Outcome.COMMITTED)
         self.progress(layout, history, began, len(faults))
         if faults:
             self.report(layout, history, faults)
         return not faults
 
-    def work(self, layout: Layout) -> list[Session]:
-        """Has the sessions work for a while; returns them when all have ended."""
-        until = min(self.clock() + self.options.round_seconds, self.options.seconds + 1)
-        sessions = []
+    def threads(self, layout: Layout) -> list[ClientThread]:
+        """The clients of a round."""
+        options, prefix = self.options, f"round {layout.number}"
+        until = min(self.clock() + options.round_seconds, options.seconds + 1)
+        threads: list[ClientThread] = []
         for number in range(1, layout.sessions + 1):
-            name = f"round {layout.number} session {number}"
-            workload = Workload(layout, number, random.Random(f"{self.options.seed} {name}"), self.options.without)
-            sessions.append(Session(self.client(f"{name} nodes", number % 2 == 0), workload, until))
-        workers = [] if "guards" in self.options.without else [
-            guards.Worker(self.client(f"round {layout.number} worker {number}"), until) for number in range(guards.WORKERS)]
-        for thread in [*sessions, *workers]:
+            name = f"{prefix} session {number}"
+            workload = Workload(layout, number, random.Random(f"{options.seed} {name}"), options.without, options.levels)
+            threads.append(Session(self.client(f"{name} nodes", number % 2 == 0), workload, until))
+        if "guards" not in options.without:
+            threads += [guards.Worker(self.client(f"{prefix} worker {number}"), until) for number in range(guards.WORKERS)]
+        if "definitions" not in options.without:
+            threads.append(definitions.Definer(self.client(f"{prefix} definitions"), until, self.catalog))
+        if "reports" not in options.without:
+            observer = self.client(f"{prefix} moves") if self.disturbances and self.disturbances.intervals.move else None
+            dumps = None if "dumps" in options.without else self.dumps
+            threads.append(Reporter(self.client(f"{prefix} reports"), until, layout, observer, self.reports, dumps))
+        return threads
+
+    def work(self, threads: list[ClientThread]) -> None:
+        """Disturbs the cluster while the clients work; returns when all have ended."""
+        until = threads[0].until
+        for thread in threads:
             thread.start()
-        while any(thread.is_alive() for thread in [*sessions, *workers]):
+        while any(thread.is_alive() for thread in threads):
             if self.disturbances and self.clock() < until:
                 self.disturbances.act(self.clock())
             elif self.disturbances:
                 self.disturbances.resume(self.clock())
             time.sleep(0.05)
-        for session in sessions:
-            if session.failure is not None:
-                raise session.failure
-        return sessions
+        for thread in threads:
+            if thread.failure is not None:
+                raise thread.failure
 
     def look_at_all(self, client: Client, layout: Layout) -> Transaction:
         """All rows of the round in one moment, once the sessions have ended."""
@@ -155,13 +178,13 @@ class Runner:
         counts = {meaning: self.insist(client, text)[-1].rows[0][0] for text, meaning in guards.CHECKS.items()}
         return [Fault(f"{count} {meaning}", (), (), self.clock()) for meaning, count in counts.items() if count != "0"]
 
-    def silences(self, sessions: list[Session]) -> list[Fault]:
+    def silences(self, threads: list[ClientThread]) -> list[Fault]:
         return [
-            Fault(silence, tuple(session.transactions[-1:]), (), self.clock())
-            for session in sessions for silence in session.client.silences]
+            Fault(silence, tuple(thread.transactions[-1:]), (), self.clock())
+            for thread in threads for silence in thread.client.silences]
 
-    def history(self, layout: Layout, sessions: list[Session], final: Transaction) -> History:
-        transactions = [transaction for session in sessions for transaction in session.transactions]
+    def history(self, layout: Layout, threads: list[ClientThread], final: Transaction) -> History:
+        transactions = [transaction for thread in threads for transaction in thread.transactions]
         answer = final.steps[0].answer
         values = answer.values if answer and answer.values else {}
         # What is not in the answer is not there.
@@ -189,12 +212,23 @@ class Runner:
             f"; errors: {', '.join(f'{error} {count}' for error, count in sorted(errors.items())) or 'none'}"
             f"; {', '.join(events) or 'undisturbed'}; {f'{faults} WRONG' if faults else 'right'}", flush=True)
 
+    def summary(self) -> None:
+        print(f"Committed: {', '.join(f'{self.commits[level]} {level.value}' for level in Level)}")
+        if "definitions" not in self.options.without:
+            print(f"Definitions: {self.catalog.summary()}")
+        kills = [event.at for event in self.events if event.is_kill]
+        if "reports" not in self.options.without:
+            print(f"Reports: {self.reports.summary(kills)}")
+            if "dumps" not in self.options.without:
+                print(f"Dumps: {self.dumps.summary(kills)}")
+
     def report(self, layout: Layout, history: History, faults: list[Fault]) -> None:
+        events = [*self.events, *self.catalog.events]
         path = os.path.join(self.options.directory, f"history-{layout.number}.txt")
         with open(path, "w", encoding="utf-8") as file:
-            file.write(whole(history, self.events))
+            file.write(whole(history, events))
         for fault in faults[:3]:
-            print("\n" + describe(fault, history, self.events))
+            print("\n" + describe(fault, history, events))
         if len(faults) > 3:
             print("\n" + "\n".join(f"WRONG: {fault.text}" for fault in faults[3:20]))
         print(f"\nAll statements of the round: {path}", flush=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import random
 import threading
 import time
@@ -9,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from .history import LOST, Action, Outcome, RollBackTo, Savepoint, Step, Style, Transaction
+from .history import LOST, Action, Level, Outcome, RollBackTo, Savepoint, Step, Style, Transaction
 from .statements import answer, sql
 from .wire import Connection, Lost, Result, Silent
 from .workload import End, Program, Workload
@@ -38,10 +39,12 @@ class Server:
 
 
 class Settings(NamedTuple):
-    timeout_milliseconds: int
+    timeout_milliseconds: int = 0
+    default_level: Level = Level.READ_COMMITTED
+    lock_timeout_milliseconds: int = 0
 
 
-NO_SETTINGS = Settings(0)
+NO_SETTINGS = Settings()
 
 
 class Client:
@@ -107,7 +110,9 @@ class Client:
         """Throws Lost where the session does not take them."""
         if settings == self.settings:
             return
-        commands = f"set statement_timeout = {settings.timeout_milliseconds}"
+        commands = (
+            f"set default_transaction_isolation = '{settings.default_level.value}';"
+            f" set lock_timeout = {settings.lock_timeout_milliseconds}; set statement_timeout = {settings.timeout_milliseconds}")
         if self.execute(commands)[-1].error:
             # The timeout of before may have ended it.
             self.close()
@@ -128,35 +133,54 @@ class Client:
             return "", LOST
 
 
-class Session(threading.Thread):
-    """Runs programs until it is told to end."""
+class ClientThread(threading.Thread):
+    """Repeats `work` until the end of the round."""
 
-    def __init__(self, client: Client, workload: Workload, until: float) -> None:
-        super().__init__(name=f"session {workload.session}", daemon=True)
-        self.client, self.workload, self.until = client, workload, until
+    def __init__(self, client: Client, until: float) -> None:
+        super().__init__(daemon=True)
+        self.client, self.until = client, until
+        # Those that belong to the history.
         self.transactions: list[Transaction] = []
+        # A bug of the check; the main thread raises it.
         self.failure: BaseException | None = None
 
     def run(self) -> None:
         try:
             while self.client.clock() < self.until and not self.client.silences:
-                self.perform(self.workload.next())
-        except Lost:
-            pass
+                with contextlib.suppress(Lost):
+                    self.work()
         except BaseException as failure:  # pylint: disable=broad-except
             self.failure = failure
         finally:
-            self.client.close()
+            self.close()
+
+    def work(self) -> None:
+        raise NotImplementedError
+
+    def close(self) -> None:
+        self.client.close()
+
+    def sleep(self, seconds: float) -> None:
+        """Not beyond the end of the round."""
+        time.sleep(max(0.0, min(seconds, self.until - self.client.clock())))
+
+
+class Session(ClientThread):
+    """Runs random programs."""
+
+    def __init__(self, client: Client, workload: Workload, until: float) -> None:
+        super().__init__(client, until)
+        self.workload = workload
+
+    def work(self) -> None:
+        self.perform(self.workload.next())
 
     def perform(self, program: Program) -> None:
         self.client.connect()
         transaction = Transaction(
             f"{self.workload.session}.{len(self.transactions) + 1}", self.workload.session, self.client.node,
-            program.style, program.is_repeatable)
-        try:
-            self.client.use(Settings(program.timeout_milliseconds))
-        except Lost:
-            return
+            program.style, program.level if program.style is Style.BLOCK else self.workload.default_level)
+        self.client.use(Settings(program.timeout_milliseconds, self.workload.default_level))
         self.transactions.append(transaction)
         if program.style is Style.BLOCK:
             self._block(program, transaction)
@@ -208,8 +232,7 @@ class Session(threading.Thread):
     def _block(self, program: Program, transaction: Transaction) -> None:
         transaction.outcome = Outcome.REFUSED
         transaction.asked = self.client.clock()
-        isolation = " isolation level repeatable read" if program.is_repeatable else ""
-        error = self.client.command(f"begin{isolation}")[1]
+        error = self.client.command(f"begin isolation level {program.level.value}")[1]
         can_commit = error is None and self._statements(program, transaction)
         transaction.asked = self.client.clock()
         if program.end is End.LEAVE:

@@ -40,6 +40,8 @@ def sql(action: Action) -> str:
                 f" on conflict (key) do update set value = {row.table}.value || excluded.value")
         case Append(row, element):
             return f"update {row.table} set value = value || ' {element}' where key = {row.key}"
+        case Look(rows, keys=range() as keys):
+            return f"select key, value from {rows[0].table} where key >= {keys.start} and key < {keys.stop}"
         case Look(rows, locks):
             # All keep others from changing the row.
             strength = ("update", "no key update", "share")[rows[0].key % 3]

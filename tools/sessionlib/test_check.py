@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 import unittest
+from random import Random
 from typing import Any
 
+from . import dumps
 from .check import check
+from .clocks import offsets
+from .definitions import Catalog, Kind
+from .graph import SEARCHES, Graph, shortest_circle
 from .history import (
     Action,
     Answer,
@@ -13,6 +18,7 @@ from .history import (
     Change,
     Form,
     History,
+    Level,
     Look,
     Outcome,
     RollBackTo,
@@ -23,6 +29,7 @@ from .history import (
     Transaction,
     Value,
 )
+from .reporter import Survivor, Tally
 
 # Registers of sessions 1 and 2, a register that all change with its list, and another list on the other shard.
 ONE, TWO, OTHER = Row("register_1", 1), Row("register_1", 2), Row("register_1", 3)
@@ -39,6 +46,7 @@ class Story:
 
     def __init__(self) -> None:
         self.time = 0.0
+        self.expects_serializable = False
         self.transactions: list[Transaction] = []
 
     def run(self, name: str, *steps: tuple[Action, Answer | str], at: tuple[float, float] | None = None, **options: Any) -> None:
@@ -61,7 +69,7 @@ class Story:
         end = Transaction("end", 0, asked=self.time + 1, told=self.time + 2)
         end.steps.append(Step(Look(tuple(answer.values or ())), end.asked, end.told, answer))
         history = History(self.transactions, end, {SHARED: "a", LIST: "", FAR: ""}, {SHARED: LIST})
-        return [fault.text for fault in check(history)]
+        return [fault.text for fault in check(history, self.expects_serializable)]
 
 
 def put(row: Row, value: str) -> tuple[Action, Answer]:
@@ -165,7 +173,7 @@ class ListTests(unittest.TestCase):
 
     def test_lists_that_hold_what_was_told_are_right(self) -> None:
         self.story.run("1.1", append(LIST, "x"), (Look((LIST,)), found(list=" x")))
-        self.story.run("2.1", (Look((LIST, FAR)), found(list=" x", far="")), append(LIST, "y"), is_repeatable=True)
+        self.story.run("2.1", (Look((LIST, FAR)), found(list=" x", far="")), append(LIST, "y"), level=Level.REPEATABLE_READ)
         self.story.run("1.2", append(FAR, "z"), outcome=Outcome.REFUSED)
         self.assertEqual(self.story.faults(list=" x y"), [])
 
@@ -226,7 +234,7 @@ class OrderTests(unittest.TestCase):
         steps = [(Look((LIST,)), found(list="")), append(LIST, "y")]
         self.story.run("2.1", *steps, at=(1, 9))
         self.assertEqual(self.story.faults(list=" x y"), [])
-        self.story.transactions[-1].is_repeatable = True
+        self.story.transactions[-1].level = Level.REPEATABLE_READ
         self.assertEqual(self.story.faults(list=" x y"), [
             "no order of transactions explains that 1.1 appended to list_1[9] before 2.1, which is REPEATABLE READ and so must have"
             " seen it; 2.1 did not see what 1.1 appended to list_1[9]"])
@@ -236,12 +244,12 @@ class OrderTests(unittest.TestCase):
         steps = [(Look((LIST,)), found(list="")), (Look((LIST,)), found(list=" x"))]
         self.story.run("2.1", *steps, at=(1, 9))
         self.assertEqual(self.story.faults(list=" x"), [])
-        self.story.transactions[-1].is_repeatable = True
+        self.story.transactions[-1].level = Level.REPEATABLE_READ
         self.assertEqual(self.story.faults(list=" x"), ["2.1 reads 0 elements of others in list_1[9], then 1"])
 
     def test_a_repeatable_read_sees_a_shard_as_it_was_at_its_first_statement(self) -> None:
         self.story.run("1.1", append(LIST, "x"), at=(3, 4))
-        self.story.run("2.1", (Look((OTHER,)), found()), (Look((LIST,)), found(list="")), at=(1, 9), is_repeatable=True)
+        self.story.run("2.1", (Look((OTHER,)), found()), (Look((LIST,)), found(list="")), at=(1, 9), level=Level.REPEATABLE_READ)
         self.story.transactions[-1].steps[1].began = 5
         self.assertEqual(self.story.faults(list=" x"), [])
         self.story.transactions[-1].steps[0].began = 5
@@ -266,6 +274,153 @@ class OrderTests(unittest.TestCase):
         self.assertEqual(self.story.faults(list=" x", far=" y"), [])
         self.story.run("4.1", (Look((LIST, FAR)), found(list="", far=" y")), at=(2, 8))
         self.assertEqual(len(self.story.faults(list=" x", far=" y")), 1)
+
+    def test_a_circle_is_found_behind_many_edges_that_belong_to_none(self) -> None:
+        graph = Graph()
+        points = [graph.point(None) for _ in range(2 * SEARCHES)]
+        for point in points[:-1]:
+            graph.connect(point, point + 1, "a reason")
+        self.assertEqual(shortest_circle(graph), [])
+        graph.connect(points[-1], points[-2], "a reason")
+        self.assertEqual([edge.source for edge in shortest_circle(graph)], points[-2:])
+
+
+class LevelTests(unittest.TestCase):
+    SKEW = (
+        "no serial order explains that 1.1 did not see what 2.1 appended to list_2[9];"
+        " 2.1 did not see what 1.1 appended to list_1[9]")
+
+    def skew(self, one: Level, other: Level, outcome: Outcome = Outcome.COMMITTED) -> Story:
+        story = Story()
+        story.run("1.1", (Look((FAR,)), found(far="")), append(LIST, "x"), at=(1, 9), level=one)
+        story.run("2.1", (Look((LIST,)), found(list="")), append(FAR, "y"), at=(1, 9), level=other, outcome=outcome)
+        return story
+
+    def test_write_skew_is_found_only_if_both_are_serializable(self) -> None:
+        for one in Level:
+            for other in Level:
+                expected = [self.SKEW] if one is other is Level.SERIALIZABLE else []
+                self.assertEqual(self.skew(one, other).faults(list=" x", far=" y"), expected)
+
+    def test_repeatable_read_can_be_judged_as_serializable(self) -> None:
+        story = self.skew(Level.REPEATABLE_READ, Level.REPEATABLE_READ)
+        story.expects_serializable = True
+        self.assertEqual(story.faults(list=" x", far=" y"), [self.SKEW])
+
+    def test_write_skew_with_a_commit_in_doubt_is_found_if_the_commit_happened(self) -> None:
+        story = self.skew(Level.SERIALIZABLE, Level.SERIALIZABLE, Outcome.UNKNOWN)
+        self.assertEqual(story.faults(list=" x"), [])
+        self.assertEqual(story.faults(list=" x", far=" y"), [self.SKEW])
+
+    def test_a_reader_that_closes_a_circle_is_found_if_it_commits(self) -> None:
+        story = Story()
+        story.run("1.1", (Look((FAR,)), found(far="")), append(LIST, "x"), at=(1, 9), level=Level.SERIALIZABLE)
+        story.run("2.1", append(FAR, "y"), at=(2, 3), level=Level.SERIALIZABLE)
+        story.run("3.1", (Look((LIST, FAR)), found(list="", far=" y")), at=(4, 5), level=Level.SERIALIZABLE)
+        self.assertEqual(story.faults(list=" x", far=" y"), [
+            "no serial order explains that 1.1 did not see what 2.1 appended to list_2[9];"
+            " 3.1 saw what 2.1 appended to list_2[9]; 3.1 did not see what 1.1 appended to list_1[9]"])
+        story.transactions[-1].outcome = Outcome.REFUSED
+        self.assertEqual(story.faults(list=" x", far=" y"), [])
+
+    def test_a_writer_of_another_level_in_between_hides_a_conflict(self) -> None:
+        story = self.skew(Level.SERIALIZABLE, Level.SERIALIZABLE)
+        story.run("3.1", append(FAR, "z"), at=(1, 9))
+        self.assertEqual(story.faults(list=" x", far=" z y"), [])
+        self.assertEqual(story.faults(list=" x", far=" y z"), [self.SKEW])
+
+    def test_a_snapshot_with_half_a_transaction_is_found_unless_each_statement_has_its_own(self) -> None:
+        for level, count in (Level.READ_COMMITTED, 0), (Level.REPEATABLE_READ, 1), (Level.SERIALIZABLE, 1):
+            story = Story()
+            story.run("1.1", append(LIST, "x"), append(FAR, "y"), at=(1, 9))
+            story.run("2.1", (Look((LIST,)), found(list="")), (Look((FAR,)), found(far=" y")), at=(1, 9), level=level)
+            self.assertEqual(len(story.faults(list=" x", far=" y")), count)
+
+
+class ReportTests(unittest.TestCase):
+    SCAN = Look((ONE,), keys=range(10))
+
+    def setUp(self) -> None:
+        self.story = Story()
+
+    def report(self, *steps: tuple[Action, Answer]) -> None:
+        self.story.run("9.1", *steps, at=(1, 9), level=Level.REPEATABLE_READ)
+
+    def test_a_row_that_appears_in_a_later_pass_is_found(self) -> None:
+        self.story.run("1.1", put(TWO, "a"), at=(1, 9))
+        self.report((self.SCAN, found(one=None)), (self.SCAN, found(one=None, two="a")))
+        self.assertEqual(self.story.faults(two="a"), ["9.1 reads no row in register_1[2], then 'a'"])
+
+    def test_a_row_that_is_returned_twice_is_found(self) -> None:
+        self.story.run("1.1", put(ONE, "a"), at=(1, 9))
+        self.report((self.SCAN, Answer(2, {ONE: "a"})))
+        self.assertEqual(self.story.faults(one="a"), ["9.1 reads 2 rows with 1 keys in register_1"])
+
+    def test_a_register_that_is_older_than_the_lists_is_found(self) -> None:
+        self.story.run("1.1", put(ONE, "a"), append(FAR, "y"), at=(1, 9))
+        self.report((self.SCAN, found(one=None)), (Look((FAR,)), found(far=" y")))
+        self.assertEqual(self.story.faults(one="a", far=" y"), ["9.1 reads no row in register_1[1], where it must find 'a'"])
+
+    def test_a_register_that_is_newer_than_the_lists_is_found(self) -> None:
+        self.story.run("1.1", put(ONE, "a"), append(FAR, "y"), at=(1, 9))
+        self.report((self.SCAN, found(one="a")), (Look((FAR,)), found(far="")))
+        self.assertEqual(self.story.faults(one="a", far=" y"), ["9.1 reads 'a' in register_1[1], where it must find no row"])
+
+    def test_a_dump_gives_the_rows_of_the_round_from_all_partitions(self) -> None:
+        text = (
+            "COPY public.list_1 (key, value) FROM stdin;\n\\.\n\n"
+            "COPY public.register_split (key, value, extra_1) FROM stdin;\n1\ta\t7\n10\ta\t7\n\\.\n\n"
+            "COPY public.register_split (key, value, extra_1) FROM stdin;\n2\tb\t7\n\\.\n")
+        self.assertEqual(dumps.rows(text, "register_split", range(10)), [["1", "a"], ["2", "b"]])
+        self.assertEqual(dumps.rows(text, "list_1", range(10)), [])
+
+    def test_the_summary_counts_only_kills_between_the_readings(self) -> None:
+        tally = Tally([Survivor(1, 4, True), Survivor(6, 9, False)])
+        tally.errors["40001"] += 1
+        self.assertEqual(tally.summary([2, 5]), "2 completed, 1 of them through a move, 1 through a kill; failed: 40001 1")
+
+
+class DefinitionTests(unittest.TestCase):
+    def setUp(self) -> None:
+        self.catalog = Catalog()
+
+    def define(self, outcome: Outcome) -> str:
+        definition = self.catalog.next("list_1", Kind.INDEX, Random(1))
+        self.catalog.record(definition, outcome)
+        return definition.sql
+
+    def faults(self, *names: str) -> list[str]:
+        return [fault.text for fault in self.catalog.check(set(names), 0)]
+
+    def test_a_created_object_that_is_missing_is_found(self) -> None:
+        self.define(Outcome.COMMITTED)
+        self.assertEqual(self.define(Outcome.REFUSED), "drop index extra_1")
+        self.assertEqual(self.faults("extra_1"), [])
+        self.assertEqual(self.faults(), ["extra_1 was created, and is missing"])
+
+    def test_a_dropped_or_rolled_back_object_that_exists_is_found(self) -> None:
+        for outcome in Outcome.COMMITTED, Outcome.COMMITTED, Outcome.REFUSED:
+            self.define(outcome)
+        self.assertEqual(self.faults(), [])
+        self.assertEqual(self.faults("extra_1", "extra_2"), [
+            "extra_1 was dropped or rolled back, and exists", "extra_2 was dropped or rolled back, and exists"])
+
+    def test_an_object_in_doubt_may_exist_or_not(self) -> None:
+        self.define(Outcome.UNKNOWN)
+        self.assertEqual(self.faults() + self.faults("extra_1"), [])
+        self.assertEqual(self.define(Outcome.COMMITTED), "drop index if exists extra_1")
+
+    def test_an_error_that_no_client_can_expect_is_found(self) -> None:
+        self.catalog.record_error("drop index extra_1", "55P03", "lock timeout", 0)
+        self.catalog.record_error("drop index extra_1", "42704", "no such index", 0)
+        self.assertEqual(self.faults(), ["'drop index extra_1' gets an error that no client can expect: 42704 no such index"])
+
+
+class ClockTests(unittest.TestCase):
+    def test_each_group_of_nodes_covers_the_whole_range(self) -> None:
+        seconds = offsets(500, Random(1))
+        for group in "meta", "storage-1", "storage-2", "compute":
+            self.assertEqual(sorted(seconds[f"{group}-{number}"] for number in (1, 2, 3)), [0, 0.25, 0.5])
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from random import Random
 
-from .history import Action, Append, Change, Form, Look, RollBackTo, Row, Savepoint, Style, Value
+from .history import Action, Append, Change, Form, Level, Look, RollBackTo, Row, Savepoint, Style, Value
 
 # By table: where it is created. The rows of `register_split` lie on both shards.
 DOMAINS: dict[str, str | None] = {
@@ -16,7 +16,9 @@ REGISTERS = ("register_1", "register_2", "register_split")
 LISTS = ("list_1", "list_2")
 
 # What can be left out of the transactions, to find the cause of a fault.
-KINDS = ("repeatable-read", "savepoints", "timeouts", "leaving", "queries", "same-values", "locking-reads", "guards")
+KINDS = (
+    "repeatable-read", "serializable", "savepoints", "timeouts", "leaving", "queries", "same-values", "locking-reads", "guards",
+    "definitions", "reports", "dumps")
 
 # Rows of each register table that one session has for itself.
 OWN_ROWS = 2
@@ -35,6 +37,10 @@ class Layout:
     @property
     def first_key(self) -> int:
         return self.number * ROUND_KEYS
+
+    @property
+    def keys(self) -> range:
+        return range(self.first_key, self.first_key + ROUND_KEYS)
 
     @property
     def pairs(self) -> dict[Row, Row]:
@@ -56,6 +62,18 @@ class Layout:
     def own_row(self, session: int, table: str, number: int) -> Row:
         return Row(table, self.first_key + session * SESSION_KEYS + number)
 
+    def first_own_rows(self, session: int, table: str) -> tuple[Row, ...]:
+        """A session's registers at the start of the round; it may have given some up since."""
+        first = REGISTERS.index(table) * OWN_ROWS + 1
+        return tuple(self.own_row(session, table, first + number) for number in range(OWN_ROWS))
+
+    def scan(self, table: str) -> Look:
+        """Reads all rows that the round has in a table."""
+        rows = [row for pair in self.pairs.items() for row in pair if row.table == table]
+        if table in REGISTERS:
+            rows += [row for session in range(1, self.sessions + 1) for row in self.first_own_rows(session, table)]
+        return Look(tuple(rows), keys=self.keys)
+
 
 class End(enum.Enum):
     COMMIT = "commit"
@@ -70,7 +88,8 @@ class Program:
 
     style: Style
     actions: tuple[Action, ...]
-    is_repeatable: bool = False
+    # Of a block. Other transactions have the session's default.
+    level: Level = Level.READ_COMMITTED
     end: End = End.COMMIT
     # 0: none.
     timeout_milliseconds: int = 0
@@ -82,12 +101,15 @@ class Workload:
     session: int
     random: Random
     without: frozenset[str] = frozenset()
+    levels: tuple[Level, ...] = tuple(Level)
+    default_level: Level = field(init=False)
     own: dict[str, list[Row]] = field(default_factory=dict)
     _rows: int = 0
     _elements: int = 0
 
     def __post_init__(self) -> None:
         self.own = {table: [self._new_row(table) for _ in range(OWN_ROWS)] for table in REGISTERS}
+        self.default_level = self.random.choice(self.levels)
 
     def _new_row(self, table: str) -> Row:
         self._rows += 1
@@ -104,6 +126,9 @@ class Workload:
     # Programs
 
     def next(self) -> Program:
+        # Seldom, because a change costs a statement.
+        if self.random.random() < 0.05:
+            self.default_level = self.random.choice(self.levels)
         program = self._program()
         if self._wants("timeouts", 0.03):
             program = replace(program, timeout_milliseconds=self.random.choice((1, 5, 20, 100)))
@@ -124,15 +149,32 @@ class Workload:
             return Program(Style.AUTOCOMMIT, (self._look(),))
         if kind < 0.55 and "queries" not in self.without:
             return Program(Style.QUERY, self._flat(self._units(self.random.randint(2, 3))))
+        if kind > 0.8:
+            return self._skew()
         return self._block()
+
+    def _skew(self) -> Program:
+        """Reads lists on both shards and appends to others: two such transactions at a time can make a write skew."""
+        lists = list(self.layout.pairs.values())
+        read = [self.random.choice([row for row in lists if row.table == table]) for table in LISTS]
+        others = self.random.sample([row for row in lists if row not in read], 3)
+        count = self.random.choice((1, 1, 2))
+        read += others[count:count + self.random.randint(0, 1)]
+        self.random.shuffle(read)
+        looks = [Look(tuple(read))] if self.random.random() < 0.5 else [Look((row,)) for row in read]
+        actions: list[Action] = [self._append(row) for row in sorted(others[:count], key=lambda row: row.key)]
+        for look in looks:
+            actions.insert(0 if self.random.random() < 0.8 else len(actions), look)
+        is_query = self._wants("queries", 0.15)
+        return Program(Style.QUERY if is_query else Style.BLOCK, tuple(actions), self.random.choice(self.levels))
 
     def _block(self) -> Program:
         units = self._units(self.random.randint(1, 5))
-        is_repeatable = self._wants("repeatable-read", 0.15)
+        level = self.random.choice(self.levels)
         if self._wants("savepoints", 0.3):
             self._add_savepoints(units)
         return Program(
-            Style.BLOCK, self._flat(units), is_repeatable, end=End.COMMIT if self.random.random() < 0.92 else End.ROLL_BACK)
+            Style.BLOCK, self._flat(units), level, end=End.COMMIT if self.random.random() < 0.92 else End.ROLL_BACK)
 
     def _add_savepoints(self, units: list[tuple[Action, ...]]) -> None:
         """Between whole units only: what belongs together is undone together."""
@@ -207,11 +249,7 @@ class Workload:
             rows = [row for table in REGISTERS for row in self.own[table]]
             return Look(tuple(self.random.sample(rows, self.random.choice((1, 1, 2, 4)))))
         if kind < 0.5:
-            # As it was at first: its session may have given a row up since.
-            other = self.random.randint(1, self.layout.sessions)
-            table = self.random.choice(REGISTERS)
-            first = REGISTERS.index(table) * OWN_ROWS + 1
-            return Look(tuple(self.layout.own_row(other, table, first + number) for number in range(OWN_ROWS)))
+            return Look(self.layout.first_own_rows(self.random.randint(1, self.layout.sessions), self.random.choice(REGISTERS)))
         if kind < 0.8:
             return Look(self.random.choice(pairs))
         return Look(tuple(row for _, row in self.random.sample(pairs, 3)))

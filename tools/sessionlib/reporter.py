@@ -1,0 +1,144 @@
+"""A client that runs reports: read-only REPEATABLE READ transactions that read every table several times, over seconds."""
+
+from __future__ import annotations
+
+import subprocess
+from collections import Counter
+from dataclasses import dataclass, field
+
+from . import dumps
+from .history import LOST, Level, Outcome, Step, Style, Transaction
+from .session import Client, ClientThread
+from .statements import answer
+from .wire import Lost
+from .workload import DOMAINS, Layout
+
+# How often a report reads each table.
+PASSES = 4
+# The moves whose tables are on the new shard.
+MOVES = "select migration from kunlog.migrations where state in ('finishing', 'completed')"
+
+
+@dataclass(frozen=True, slots=True)
+class Survivor:
+    """A report or a dump that got all its answers."""
+
+    # From the end of the first statement in its snapshot to the start of its last pass.
+    began: float
+    ended: float
+    # Whether a table changed its shard in that time.
+    saw_move: bool
+
+
+@dataclass(slots=True)
+class Tally:
+    """What became of the reports, or of the dumps, of all rounds."""
+
+    survivors: list[Survivor] = field(default_factory=list)
+    errors: Counter[str] = field(default_factory=Counter)
+
+    def add(self, result: Survivor | str) -> None:
+        if isinstance(result, Survivor):
+            self.survivors.append(result)
+        else:
+            self.errors[result] += 1
+
+    def summary(self, kills: list[float]) -> str:
+        moved = sum(one.saw_move for one in self.survivors)
+        killed = sum(any(one.began < kill < one.ended for kill in kills) for one in self.survivors)
+        errors = ", ".join(f"{error} {count}" for error, count in sorted(self.errors.items()))
+        return (
+            f"{len(self.survivors)} completed, {moved} of them through a move, {killed} through a kill; failed: {errors or 'none'}")
+
+
+class Reporter(ClientThread):
+    """Its transactions belong to the history, so their answers are checked like all others."""
+
+    def __init__(
+        self, client: Client, until: float, layout: Layout, observer: Client | None, reports: Tally, dumps: Tally | None
+    ) -> None:
+        """`observer` asks for moves from outside of the report's snapshot; None: no table moves. `dumps` None: it makes none."""
+        super().__init__(client, until)
+        self.layout, self.observer, self.reports, self.dumps = layout, observer, reports, dumps
+        if observer:
+            observer.silences = client.silences
+
+    def close(self) -> None:
+        super().close()
+        if self.observer:
+            self.observer.close()
+
+    def work(self) -> None:
+        client = self.client
+        client.connect()
+        report = Transaction(
+            f"report.{len(self.transactions) + 1}", self.layout.sessions + 1, client.node, Style.BLOCK, Level.REPEATABLE_READ)
+        self.transactions.append(report)
+        # Such a report begins with one table, so that others move before they are first read. It makes no dump: pg_dump fails
+        # if a column was dropped between its snapshot and its table lock.
+        is_gradual = client.chance.random() < 0.5
+        result = client.command("begin isolation level repeatable read read only")[1] or self._read(report, is_gradual)
+        self.reports.add(result)
+        if isinstance(result, Survivor) and self.dumps and not is_gradual and client.clock() < self.until:
+            self.dumps.add(self._dump(report) or result)
+        report.asked = client.clock()
+        tag, report.error = client.command("commit")
+        report.outcome = Outcome.COMMITTED if tag == "COMMIT" else Outcome.REFUSED
+        report.told = client.clock()
+        # ALTER TABLE gets its lock only between two reports.
+        self.sleep(client.chance.uniform(0.5, 2.5))
+
+    def _read(self, report: Transaction, is_gradual: bool) -> Survivor | str:
+        """Returns the error, if there is one."""
+        chance = self.client.chance
+        tables = chance.sample(list(DOMAINS), len(DOMAINS))
+        pause = chance.uniform(0.5, 1.5)
+        if error := self._scan(report, tables[:1] if is_gradual else tables):
+            return error
+        began, earlier = self.client.clock(), self._moves()
+        for _ in range(PASSES - 1):
+            self.sleep(pause)
+            later, ended = self._moves(), self.client.clock()
+            if error := self._scan(report, tables):
+                return error
+        return Survivor(began, ended, earlier is not None and later is not None and bool(later - earlier))
+
+    def _scan(self, report: Transaction, tables: list[str]) -> str | None:
+        for table in tables:
+            report.steps.append(self.client.step(self.layout.scan(table)))
+            if error := report.steps[-1].error:
+                return error
+        return None
+
+    def _dump(self, report: Transaction) -> str | None:
+        """Adds what pg_dump reads in the report's snapshot to the report, as one more pass. Returns the error, if there is one."""
+        client = self.client
+        began = client.clock()
+        try:
+            exported = client.execute("select pg_export_snapshot()")[-1]
+            if exported.error:
+                return exported.error
+            node = client.chance.choice(list(client.server.addresses))
+            text = dumps.dump(client.server.addresses[node], str(exported.rows[0][0]), client.server.seconds)
+        except Lost:
+            return LOST
+        except dumps.DumpFailed as failure:
+            return f"'{failure}'"
+        except subprocess.TimeoutExpired:
+            client.silences.append(f"pg_dump did not end within {client.server.seconds:.0f} s")
+            return LOST
+        for table in DOMAINS:
+            scan, rows = self.layout.scan(table), dumps.rows(text, table, self.layout.keys)
+            report.steps.append(Step(scan, began, client.clock(), answer(scan, len(rows), rows), message=f"pg_dump at {node}"))
+        return None
+
+    def _moves(self) -> set[str] | None:
+        """None: not known now."""
+        if self.observer is None:
+            return None
+        try:
+            self.observer.connect()
+            result = self.observer.execute(MOVES)[-1]
+        except Lost:
+            return None
+        return None if result.error else {str(row[0]) for row in result.rows}
