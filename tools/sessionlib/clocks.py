@@ -34,6 +34,8 @@ esac
 echo $$ >>{pids}
 rm -f {shared_memory}
 export LD_PRELOAD={library} FAKETIME=+$seconds FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1
+# Otherwise libfaketime adds this variable, which moves the environment, and Swift's runtime no longer finds the arguments.
+export FAKETIME_SHARED="/faketime_sem_$$ /faketime_shm_$$"
 exec {kunlog} "$@"
 """
 

@@ -126,7 +126,7 @@ class Definer(ClientThread):
         is_block = chance.random() < 0.5
         self.client.connect()
         # All sessions queue behind a block that waits for a report's table lock, so it gives up soon.
-        self.client.use(Settings(lock_timeout_milliseconds=chance.choice((50, 200) if is_block else (200, 200, 1000))))
+        self.client.use(Settings(lock_timeout_milliseconds=chance.choice((100, 400) if is_block else (400, 3000))))
         places = chance.sample([(table, kind) for table in DOMAINS for kind in Kind], chance.randint(1, 3) if is_block else 1)
         definitions = [self.catalog.next(table, kind, chance) for table, kind in places]
         outcome = self._block(definitions) if is_block else outcome_of(self._execute(definitions[0].sql))

@@ -93,7 +93,7 @@ class Disturbances:
             self.cluster.run("table", "move", table, "--to", str(target), "--no-wait", "--data", self.cluster.data)
         except Failure as failure:
             # Its last move may not have ended, or nobody leads at this moment.
-            self.events.append(Event(now, f"no move of {table}: {str(failure).splitlines()[0]}"))
+            self.events.append(Event(now, f"no move of {table}: {str(failure).splitlines()[0].rpartition('Error: ')[2]}"))
             return
         self._places[table] = target
         self.events.append(Event(now, f"move {table} to shard {target}"))

@@ -7,7 +7,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 
 from . import dumps
-from .history import LOST, Level, Outcome, Step, Style, Transaction
+from .history import Level, Outcome, Step, Style, Transaction
 from .session import Client, ClientThread
 from .statements import answer
 from .wire import Lost
@@ -15,6 +15,8 @@ from .workload import DOMAINS, Layout
 
 # How often a report reads each table.
 PASSES = 4
+# No dump begins this close to the end of a round, which would have to wait for it.
+DUMP_SECONDS = 3
 # The moves whose tables are on the new shard.
 MOVES = "select migration from kunlog.migrations where state in ('finishing', 'completed')"
 
@@ -23,7 +25,7 @@ MOVES = "select migration from kunlog.migrations where state in ('finishing', 'c
 class Survivor:
     """A report or a dump that got all its answers."""
 
-    # From the end of the first statement in its snapshot to the start of its last pass.
+    # From the end of the first pass to the start of the last.
     began: float
     ended: float
     # Whether a table changed its shard in that time.
@@ -74,30 +76,40 @@ class Reporter(ClientThread):
         report = Transaction(
             f"report.{len(self.transactions) + 1}", self.layout.sessions + 1, client.node, Style.BLOCK, Level.REPEATABLE_READ)
         self.transactions.append(report)
-        # Such a report begins with one table, so that others move before they are first read. It makes no dump: pg_dump fails
-        # if a column was dropped between its snapshot and its table lock.
-        is_gradual = client.chance.random() < 0.5
-        result = client.command("begin isolation level repeatable read read only")[1] or self._read(report, is_gradual)
-        self.reports.add(result)
-        if isinstance(result, Survivor) and self.dumps and not is_gradual and client.clock() < self.until:
-            self.dumps.add(self._dump(report) or result)
+        try:
+            self.reports.add(client.command("begin isolation level repeatable read read only")[1] or self._read(report))
+        except subprocess.TimeoutExpired:
+            client.silences.append(f"pg_dump did not go on within {client.server.seconds:.0f} s")
         report.asked = client.clock()
         tag, report.error = client.command("commit")
         report.outcome = Outcome.COMMITTED if tag == "COMMIT" else Outcome.REFUSED
         report.told = client.clock()
         # ALTER TABLE gets its lock only between two reports.
-        self.sleep(client.chance.uniform(0.5, 2.5))
+        self.sleep(client.chance.uniform(1, 3))
 
-    def _read(self, report: Transaction, is_gradual: bool) -> Survivor | str:
+    def _read(self, report: Transaction) -> Survivor | str:
         """Returns the error, if there is one."""
         chance = self.client.chance
         tables = chance.sample(list(DOMAINS), len(DOMAINS))
-        pause = chance.uniform(0.5, 1.5)
+        # Such a report begins with one table, so that others move before they are first read. It makes no dump: pg_dump fails
+        # if a column was dropped between its snapshot and its table lock.
+        is_gradual = chance.random() < 0.5
         if error := self._scan(report, tables[:1] if is_gradual else tables):
             return error
+        dump = None if is_gradual or self.client.clock() > self.until - DUMP_SECONDS else self._start_dump()
+        try:
+            result = self._repeat(report, tables, chance.uniform(0.5, 1.5))
+            if dump and self.dumps and isinstance(result, Survivor):
+                self.dumps.add(self._finish_dump(dump, report) or result)
+            return result
+        finally:
+            if dump:
+                dump.close()
+
+    def _repeat(self, report: Transaction, tables: list[str], pause_seconds: float) -> Survivor | str:
         began, earlier = self.client.clock(), self._moves()
         for _ in range(PASSES - 1):
-            self.sleep(pause)
+            self.sleep(pause_seconds)
             later, ended = self._moves(), self.client.clock()
             if error := self._scan(report, tables):
                 return error
@@ -105,31 +117,37 @@ class Reporter(ClientThread):
 
     def _scan(self, report: Transaction, tables: list[str]) -> str | None:
         for table in tables:
-            report.steps.append(self.client.step(self.layout.scan(table)))
-            if error := report.steps[-1].error:
-                return error
+            step = self.client.step(self.layout.scan(table))
+            report.steps.append(step)
+            if step.error:
+                return f"{step.error} ({step.message})" if step.message else step.error
         return None
 
-    def _dump(self, report: Transaction) -> str | None:
-        """Adds what pg_dump reads in the report's snapshot to the report, as one more pass. Returns the error, if there is one."""
+    def _start_dump(self) -> dumps.Dump | None:
+        """In the report's snapshot, on any compute node."""
+        if self.dumps is None:
+            return None
         client = self.client
-        began = client.clock()
         try:
             exported = client.execute("select pg_export_snapshot()")[-1]
-            if exported.error:
-                return exported.error
-            node = client.chance.choice(list(client.server.addresses))
-            text = dumps.dump(client.server.addresses[node], str(exported.rows[0][0]), client.server.seconds)
         except Lost:
-            return LOST
+            return None
+        if exported.error:
+            self.dumps.add(f"{exported.error} ({exported.message})")
+            return None
+        address = client.chance.choice(list(client.server.addresses.values()))
+        return dumps.Dump(address, str(exported.rows[0][0]), client.server.seconds)
+
+    def _finish_dump(self, dump: dumps.Dump, report: Transaction) -> str | None:
+        """Adds the dump's rows to the report, as one more pass. Returns the error, if there is one."""
+        began = self.client.clock()
+        try:
+            text = dump.finish()
         except dumps.DumpFailed as failure:
-            return f"'{failure}'"
-        except subprocess.TimeoutExpired:
-            client.silences.append(f"pg_dump did not end within {client.server.seconds:.0f} s")
-            return LOST
+            return f"({failure})"
         for table in DOMAINS:
             scan, rows = self.layout.scan(table), dumps.rows(text, table, self.layout.keys)
-            report.steps.append(Step(scan, began, client.clock(), answer(scan, len(rows), rows), message=f"pg_dump at {node}"))
+            report.steps.append(Step(scan, began, self.client.clock(), answer(scan, len(rows), rows), message="pg_dump"))
         return None
 
     def _moves(self) -> set[str] | None:
