@@ -1,12 +1,18 @@
 import Metadata
 
-/// The clock of a shard's leader. Each timestamp that it gives out is later than all that it has given out or seen. The wall
+/// The clock of a shard's replica. Each timestamp that it gives out as leader is later than all that it has given out or seen. The wall
 /// clock only makes the order of unrelated commits agree with real time; nothing depends on it.
 ///
 /// Values in, values out. `now` is the last record of the metadata log that the shard knows of, with the wall clock.
 package struct CommitClock: Sendable {
+  private static let maximumTerms = 64
+
   package private(set) var last = Timestamp.zero
-  private var leadingSince = Timestamp.never
+  /// The timestamps that leaders have given, as far as this replica has seen, by ascending term.
+  private var terms: [(term: UInt64, first: Timestamp, last: Timestamp)] = []
+  /// The first term in which it knows the timestamps of all commits after one; nil: none.
+  private var known: (term: UInt64, since: Timestamp)?
+  private var leading = (term: UInt64(0), since: Timestamp.never)
   /// The commits that are being logged, with their tablets.
   private var underWay: [Timestamp: [TabletID]] = [:]
   private let mutants: CoordinationMutants
@@ -24,16 +30,53 @@ package struct CommitClock: Sendable {
     return last
   }
 
-  package mutating func beginLeading(at now: Timestamp) { leadingSince = advance(to: now) }
+  /// The term in which it has led last.
+  package var term: UInt64 { leading.term }
 
-  /// Whether the snapshot can be read here. Timestamps are not logged, so a leader knows only those of its own time.
-  package func serves(_ snapshot: Timestamp) -> Bool {
-    snapshot >= leadingSince || mutants.contains(.servesOlderSnapshots)
+  /// What the leader writes into each entry: the timestamp of its last commit, or else when it began to lead.
+  package var lastGiven: Timestamp? { terms.last?.term == leading.term ? terms.last?.last : nil }
+
+  package mutating func beginLeading(in term: UInt64, at now: Timestamp) {
+    leading = (term, advance(to: now))
+    note(leading.since, in: term, decisionIndex: 0)
+  }
+
+  /// An entry of a leader was applied.
+  ///
+  /// - Parameters:
+  ///   - timestamp: that leader's `lastGiven`.
+  ///   - decisionIndex: of the last transaction over several shards that has committed here before.
+  package mutating func note(_ timestamp: Timestamp, in term: UInt64, decisionIndex: UInt64) {
+    observe(timestamp)
+    if known == nil { known = (term, max(timestamp, Timestamp(metadataIndex: decisionIndex))) }
+    guard terms.last?.term != term else { return terms[terms.count - 1].last = max(timestamp, terms.last!.last) }
+    terms.append((term, timestamp, timestamp))
+    guard terms.count > Self.maximumTerms, case let oldest = terms.removeFirst(), let since = known?.since else {
+      return
+    }
+    known = (terms[0].term, max(since, oldest.last))
+  }
+
+  /// Commits have come without timestamps: from an older version, or in a copy of the shard's state.
+  package mutating func forget() { (known, terms) = (nil, []) }
+
+  /// Whether the leader can serve a snapshot.
+  ///
+  /// Former leaders have not logged which snapshots they served. So a later one, whose clock is behind, may have put commits
+  /// into this snapshot; it is refused then.
+  ///
+  /// - Parameter asked: the term of the leader whose clock the snapshot covers; nil: unknown.
+  package func serves(_ snapshot: Timestamp, askedIn asked: UInt64?) -> Bool {
+    guard !mutants.contains(.servesOlderSnapshots) else { return true }
+    guard let asked, asked != leading.term else { return snapshot >= leading.since }
+    guard let known, asked >= known.term, snapshot >= known.since else { return false }
+    return terms.allSatisfy { $0.term == asked || ($0.term < asked ? $0.last <= snapshot : $0.first > snapshot) }
   }
 
   /// The timestamp of a commit on this shard alone, which is about to be logged.
   package mutating func beginCommit(_ tablets: [TabletID], at now: Timestamp) -> Timestamp {
     let timestamp = advance(to: now)
+    note(timestamp, in: leading.term, decisionIndex: 0)
     underWay[timestamp] = tablets
     return timestamp
   }

@@ -30,7 +30,7 @@ package struct CoordinationMutants: OptionSet, Sendable {
   package static let stampsWithinSnapshot = CoordinationMutants(rawValue: 1 << 11)
   /// A snapshot does not wait for commits that it covers and that are still being logged.
   package static let readsPastStamped = CoordinationMutants(rawValue: 1 << 12)
-  /// A new leader serves snapshots from before its time.
+  /// A new leader serves all snapshots from before its time, also those into which it has put commits.
   package static let servesOlderSnapshots = CoordinationMutants(rawValue: 1 << 13)
   /// Timestamps follow the wall clock when it goes back.
   package static let followsClockBack = CoordinationMutants(rawValue: 1 << 14)

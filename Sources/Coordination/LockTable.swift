@@ -94,7 +94,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     var rows: [RowKey: RowLock] = [:]
     /// The rows of owners that have many, by `Row.name`. They take a tenth of the memory and are released at once. A row
     /// moves to `rows` when somebody waits for it.
-    var many: [Owner: [Int: RowLockStrength]] = [:]
+    var many: [Owner: ManyRows] = [:]
 
     var isFree: Bool { exclusive == nil && shared.isEmpty && queue.isEmpty }
 
@@ -124,6 +124,16 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     }
   }
 
+  private struct Journal: Sendable {
+    /// How many entries came before those that are kept.
+    var dropped = 0
+    var entries: [(tablet: TabletID, row: Row, former: RowLockStrength?)] = []
+
+    var mark: Int { dropped + entries.count }
+  }
+
+  /// `restoreRows` takes back no more locks than these, which would hold up the loop.
+  private static var restoredRows: Int { 8192 }
   /// An owner's rows beyond this number go to `Lock.many`.
   private static var fewRows: Int { 64 }
 
@@ -131,7 +141,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
   /// The rows locked by each owner, in locking order.
   private var heldRows: [Owner: [TabletID: [RowKey]]] = [:]
   /// For owners that have asked for a `mark`: the row locks that they have taken or made stronger since.
-  private var journals: [Owner: [(tablet: TabletID, row: Row, former: RowLockStrength?)]] = [:]
+  private var journals: [Owner: Journal] = [:]
   private var waits: [Ticket: Wait] = [:]
   /// Each owner has at most one wait.
   private var tickets: [Owner: Ticket] = [:]
@@ -249,7 +259,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     for row in rows where isHeld(tablet, row, againstOwner: owner) { return .failure(HeldRow(row: row)) }
     var areNew = false
     let areMany = rows.count + (heldRows[owner]?[tablet]?.count ?? 0) > Self.fewRows
-    var many = locks[tablet]!.many.removeValue(forKey: owner) ?? [:]
+    var many = locks[tablet]!.many.removeValue(forKey: owner) ?? ManyRows()
     defer { if !many.isEmpty { locks[tablet]!.many[owner] = many } }
     for row in rows {
       let former: RowLockStrength?
@@ -280,7 +290,8 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     guard locks[tablet]?.many.isEmpty == false else { return }
     for id in locks[tablet]!.many.keys.compactMap(\.transaction).sorted() {
       let holder = Owner.transaction(id)
-      guard let strength = locks[tablet]!.many[holder]!.removeValue(forKey: row.name) else { continue }
+      guard let strength = locks[tablet]!.many[holder]![row.name] else { continue }
+      locks[tablet]!.many[holder]![row.name] = nil
       _ = locks[tablet]!.rows[row.key, default: RowLock()].hold(strength, holder)
       heldRows[holder, default: [:]][tablet, default: []].append(row.key)
     }
@@ -314,7 +325,7 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
     var held = Set(
       lock.rows.keys.map { Row($0, strength) }.filter { isHeld(tablet, $0, againstOwner: owner) }.map(\.name))
     for (holder, rows) in lock.many where holder != owner {
-      for (name, other) in rows where other.conflicts(with: strength) { held.insert(name) }
+      for (name, other) in rows.all where other.conflicts(with: strength) { held.insert(name) }
     }
     return held
   }
@@ -387,17 +398,21 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
 
   /// A point to which `restoreRows` can take the owner's row locks back, until `forgetMarks`.
   package mutating func mark(_ owner: Owner) -> Int {
-    if journals[owner] == nil { journals[owner] = [] }
-    return journals[owner]!.count
+    if journals[owner] == nil { journals[owner] = Journal() }
+    return journals[owner]!.mark
   }
 
   package mutating func forgetMarks(_ owner: Owner) { if !journals.isEmpty { journals[owner] = nil } }
 
-  /// Releases or weakens the row locks that the owner has taken since the mark; returns the waits that are granted.
+  /// Releases or weakens the row locks that the owner has taken since the mark, unless they are very many; returns the
+  /// waits that are granted.
   package mutating func restoreRows(to mark: Int, of owner: Owner) -> [Ticket] {
+    guard let last = journals[owner]?.mark, mark >= max(journals[owner]!.dropped, last - Self.restoredRows) else {
+      return []
+    }
     var next: [Ticket] = []
     var released: [TabletID: Set<RowKey>] = [:]
-    while journals[owner]?.count ?? 0 > mark, let (tablet, row, former) = journals[owner]?.popLast() {
+    while journals[owner]!.mark > mark, let (tablet, row, former) = journals[owner]!.entries.popLast() {
       guard var lock = locks.removeValue(forKey: tablet) else { continue }
       if lock.many[owner]?[row.name] != nil { lock.many[owner]![row.name] = former }
       if let place = lock.rows[row.key]?.holders.firstIndex(where: { $0.owner == owner }) {
@@ -419,7 +434,10 @@ package struct LockTable<Transaction: Hashable & Comparable & Sendable>: Sendabl
 
   private mutating func note(_ row: Row, of tablet: TabletID, _ owner: Owner, former: RowLockStrength?) {
     guard !journals.isEmpty, former.map({ $0 < row.strength }) ?? true else { return }
-    journals[owner]?.append((tablet, row, former))
+    journals[owner]?.entries.append((tablet, row, former))
+    guard journals[owner]?.entries.count == 2 * Self.restoredRows else { return }
+    journals[owner]!.entries.removeFirst(Self.restoredRows)
+    journals[owner]!.dropped += Self.restoredRows
   }
 
   // MARK: Waits

@@ -17,10 +17,10 @@ from benchlib.sharded import MariaDBServer, quick_start, require_mariadb
 
 ROOT = Path(__file__).parents[2]
 TABLES = ROOT / "Tests/SQLTests/Files/mysql/dump.sql"
-# Kunlog's defaults, which differ from MariaDB's in zero dates and isolation.
+# Kunlog's defaults, which differ from MariaDB's in zero dates.
 SQL_MODE = "STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
 SERVER_OPTIONS = [
-    "--character-set-server=utf8mb4", "--transaction-isolation=READ-COMMITTED", "--innodb-flush-log-at-trx-commit=0",
+    "--character-set-server=utf8mb4", "--innodb-flush-log-at-trx-commit=0",
     f"--sql-mode={SQL_MODE}"]
 
 

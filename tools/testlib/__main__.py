@@ -30,7 +30,8 @@ def scripts(program: str) -> dict[str, list[str]]:
     return {
         "sessions-checker": [sys.executable, "-B", "-m", "unittest", "-q", "sessionlib.test_check"],
         "check-sessions": [
-            "tools/check-sessions", "--kunlog", program, "--seconds", "20", "--sessions", "6", "--kill-every", "6"],
+            "tools/check-sessions", "--kunlog", program, "--seconds", "20", "--sessions", "6", "--kill-every", "6",
+            "--move-every", "4", "--pause-every", "9", "--clock-skew", "500"],
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
         "reference": ["tools/reference", program, "--check"],

@@ -34,8 +34,26 @@ extension DefinitionCommands {
       }
     }
     try await session.awaitSchemaChange(of: table.id, scope)
-    if !statement.actions.allSatisfy(\.onlyValidates) { try await session.lockForDefinition([table.id]) }
-    try await alter(table.id, statement.actions, text: text, scope)
+    func run() async throws(SQLError) {
+      if !statement.actions.allSatisfy(\.onlyValidates) { try await session.lockForDefinition([table.id]) }
+      try await alter(table.id, statement.actions, text: text, scope)
+    }
+    // Tablets do not refuse duplicates of a deferrable key, so nobody may write while the rows are checked.
+    guard statement.actions.contains(where: { needsCheckOfDeferrableKey($0, table) }) else { return try await run() }
+    try await session.transactions.checkDeferredKeys(of: table)
+    try await session.atomically(run)
+  }
+
+  private func needsCheckOfDeferrableKey(_ action: AlterTableAction, _ table: TableDefinition) -> Bool {
+    switch action {
+    case .addConstraint(let constraint): constraint.isDeferrable
+    case .addColumn(let column, _): column.constraints.contains(where: \.isDeferrable)
+    case .setType:
+      session.image.family(of: table.id).flatMap { session.image.indexes(of: $0.id) }.contains {
+        $0.options.deferral != nil
+      }
+    default: false
+    }
   }
 
   /// ONLY: what partitions must have too cannot change without them.

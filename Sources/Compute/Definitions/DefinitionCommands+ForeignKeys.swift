@@ -7,12 +7,20 @@ import SessionModel
 
 /// Foreign keys in definitions, and what TRUNCATE … CASCADE empties because of them.
 extension DefinitionCommands {
-  /// Tells that a key that may be deferred is checked for each row at once, like others.
-  func noteDeferrableKeys(_ constraints: [ConstraintDeclaration]) {
-    guard constraints.contains(where: \.isDeferrable) else { return }
-    session.report(
-      .notice(
-        "DEFERRABLE of unique constraints has no effect", detail: "They are checked when each row is written."))
+  /// When a key is checked. Tells if DEFERRABLE has no effect.
+  func deferral(of constraint: ConstraintDeclaration) -> Deferral? {
+    guard constraint.isDeferrable else { return nil }
+    let detail = "It is checked at the end of each statement."
+    guard case .unique = constraint.kind else {
+      session.report(.notice("DEFERRABLE of a primary key has no effect", detail: detail))
+      return nil
+    }
+    guard session.image.featureLevel >= FeatureLevel.deferrableKeys else {
+      session.report(
+        .notice("DEFERRABLE of a unique constraint has no effect before kunlog cluster upgrade", detail: detail))
+      return nil
+    }
+    return constraint.isInitiallyDeferred ? .initiallyDeferred : .initiallyImmediate
   }
 
   /// Resolves the referenced table of a new foreign key.

@@ -155,7 +155,10 @@ extension DefinitionCommands {
   private func copyIndexes(of source: TableDefinition, to draft: inout TableDraft, _ parts: inout TableParts) {
     for index in session.image.indexes(of: source.id) {
       if let kind = index.constraint {
-        draft.keys.append(KeyDraft(kind: kind, columns: index.parts.map { source.columns[$0.column - 1].name }))
+        draft.keys.append(
+          KeyDraft(
+            kind: kind, columns: index.parts.map { source.columns[$0.column - 1].name },
+            deferral: index.options.deferral))
       } else {
         parts.indexes.append((index, source))
       }

@@ -19,7 +19,6 @@ extension DefinitionCommands {
       session.report(.skipped(.duplicateTable, message + ", skipping"))
       return
     }
-    noteDeferrableKeys(statement.columns.flatMap(\.constraints) + statement.constraints)
     var draft = TableDraft(schemaID: schema.id, name: statement.name.name, ownerID: session.roleID, columns: [])
     var parent: TableDefinition?
     if let name = statement.partitionOf {
@@ -110,7 +109,7 @@ extension DefinitionCommands {
   private static func merged(_ keys: [KeyDraft]) -> [KeyDraft] {
     var kept = keys.filter { $0.kind == .primaryKey }
     for key in keys where key.kind != .primaryKey {
-      if let place = kept.firstIndex(where: { $0.columns == key.columns }) {
+      if let place = kept.firstIndex(where: { $0.columns == key.columns && $0.deferral == key.deferral }) {
         kept[place].name = kept[place].name ?? key.name
       } else {
         kept.append(key)
@@ -302,7 +301,8 @@ extension DefinitionCommands {
     case .primaryKey, .unique:
       let kind: IndexDefinition.Constraint
       if case .primaryKey = constraint.kind { kind = .primaryKey } else { kind = .unique }
-      draft.keys.append(KeyDraft(name: constraint.name, kind: kind, columns: [column.name]))
+      draft.keys.append(
+        KeyDraft(name: constraint.name, kind: kind, columns: [column.name], deferral: deferral(of: constraint)))
       if kind == .primaryKey { column.isNotNull = true }
     case .check: break
     case .null, .notNull: break
@@ -352,8 +352,11 @@ extension DefinitionCommands {
     }
     switch constraint.kind {
     case .primaryKey(let columns):
-      draft.keys.append(KeyDraft(name: constraint.name, kind: .primaryKey, columns: columns))
-    case .unique(let columns): draft.keys.append(KeyDraft(name: constraint.name, kind: .unique, columns: columns))
+      draft.keys.append(
+        KeyDraft(name: constraint.name, kind: .primaryKey, columns: columns, deferral: deferral(of: constraint)))
+    case .unique(let columns):
+      draft.keys.append(
+        KeyDraft(name: constraint.name, kind: .unique, columns: columns, deferral: deferral(of: constraint)))
     case .foreignKey(let key):
       draft.foreignKeys.append(try foreignKey(key, name: constraint.name, columns: key.columns, in: draft))
     case .exclusion: throw SQLError(.featureNotSupported, "exclusion constraints are not supported")

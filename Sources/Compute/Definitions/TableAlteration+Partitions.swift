@@ -28,6 +28,11 @@ extension TableAlteration {
       return
     }
     try await checkBound(of: partition)
+    for index in after.indexes(of: partition.id) where index.isUnique && before.indexes[index.id] == nil {
+      let trial = IndexTrial(table: partition, parts: index.parts, condition: index.options.condition?.expression)
+      guard let key = try await firstRow(trial.duplicate(in: before.sqlName(of: partition))) else { continue }
+      throw trial.error(key, index: index.name, after, session.conversionContext)
+    }
     if let standard { try await definitions.checkRows(of: standard, besides: partition.id, after, scope) }
     for (declaring, key) in after.foreignKeys(of: id) {
       try await checkForeignKey(key, of: declaring, named: partition.name, in: before.sqlName(of: partition))

@@ -13,7 +13,6 @@ extension TableAlteration {
 
   func addConstraint(_ constraint: ConstraintDeclaration) async throws(SQLError) {
     guard constraint.indexName == nil else { return try await addKey(usingIndexOf: constraint) }
-    session.definitions.noteDeferrableKeys([constraint])
     switch constraint.kind {
     case .check(let expression):
       guard !constraint.isNoInherit || table.partitioning == nil else {
@@ -30,8 +29,8 @@ extension TableAlteration {
       guard let added = table.checks.first(where: { !known.contains($0.name) }) else { return }
       for command in after.marking(check: added.name, of: id, isValid: !constraint.isNotValid) { try add(command) }
       if !constraint.isNotValid { require(.check(added.name)) }
-    case .primaryKey(let columns): try await addKey(.primaryKey, constraint.name, columns)
-    case .unique(let columns): try await addKey(.unique, constraint.name, columns)
+    case .primaryKey(let columns): try await addKey(.primaryKey, constraint.name, columns, constraint)
+    case .unique(let columns): try await addKey(.unique, constraint.name, columns, constraint)
     case .foreignKey(let key): try await addForeignKey(key, constraint)
     case .exclusion: throw SQLError(.featureNotSupported, "exclusion constraints are not supported")
     case .unsupported(let name): throw SQLError(.featureNotSupported, "\(name) is not supported")
@@ -74,11 +73,12 @@ extension TableAlteration {
     try add(.dropIndexes([index.id], isCascade: false))
     var kind = IndexDefinition.Constraint.unique
     if case .primaryKey = constraint.kind { kind = .primaryKey }
-    try await addKey(kind, constraint.name ?? name, columns, isKnownUnique: true)
+    try await addKey(kind, constraint.name ?? name, columns, constraint, isKnownUnique: true)
   }
 
   private func addKey(
-    _ kind: IndexDefinition.Constraint, _ name: String?, _ columns: [String], isKnownUnique: Bool = false
+    _ kind: IndexDefinition.Constraint, _ name: String?, _ columns: [String], _ declaration: ConstraintDeclaration,
+    isKnownUnique: Bool = false
   ) async throws(SQLError) {
     for column in columns {
       guard let number = table.columnNumber(column) else { continue }
@@ -96,7 +96,9 @@ extension TableAlteration {
     }
     guard !isInherited else { return }
     let known = Set(after.indexes(of: id).map(\.id))
-    try add(.addKey(KeyDraft(name: name, kind: kind, columns: columns)))
+    try add(
+      .addKey(
+        KeyDraft(name: name, kind: kind, columns: columns, deferral: session.definitions.deferral(of: declaration))))
     guard let index = after.indexes(of: id).first(where: { !known.contains($0.id) }) else { return }
     if kind == .primaryKey {
       isRewritten = true

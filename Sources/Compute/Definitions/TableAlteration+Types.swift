@@ -228,11 +228,6 @@ extension TableAlteration {
 }
 
 extension Image {
-  /// A table and all partitions below it, parents first.
-  func family(of id: ObjectID) -> [TableDefinition] {
-    (tables[id].map { [$0] } ?? []) + partitions(of: id).flatMap { family(of: $0.id) }
-  }
-
   /// The checks of a table, or those that a partition below it does not have from its parent.
   func ownChecks(of member: TableDefinition, below root: ObjectID) -> [CheckDefinition] {
     guard member.id != root, let parent = member.partition.flatMap({ tables[$0.parentID] }) else {

@@ -140,9 +140,7 @@ extension MySQLBackend {
       try await begin(
         (takesSnapshot ? [DefinitionOption(name: "transaction_isolation", value: .string("repeatable read"))] : [])
           + statement.options)
-      guard takesSnapshot else { return }
-      // The first query takes it.
-      try await execute(plan(.select(SelectStatement([.null], mode: []))))
+      if takesSnapshot { try await session.transactions.takeQuerySnapshot() }
     case .commit, .rollback:
       try await end(statement.kind)
       if statement.isChained { try await begin([]) }

@@ -9,6 +9,8 @@ struct MySQLDialect: Dialect {
   var chosenSchema: String? { backend?.variables.database }
   var generatedKeys: GeneratedKeys? { backend?.generatedKeys }
   var upsertsRowTwice: Bool { true }
+  var writesNewestRows: Bool { true }
+  var sendsWholeResults: Bool { true }
   var mergesEqualKeys: Bool { false }
   /// The empty name is the anonymous user, who does not exist here.
   var emptyRoleNameIsCurrentUser: Bool { false }

@@ -143,7 +143,7 @@ package struct MySQLVariables: Sendable {
     session_track_schema=ON session_track_state_change=OFF session_track_system_variables=* sql_auto_is_null=OFF sql_big_selects=ON
     sql_log_bin=ON sql_notes=ON sql_quote_show_create=ON sql_select_limit=9223372036854775807 sql_warnings=OFF time_zone=SYSTEM
     sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
-    tx_isolation=READ-COMMITTED tx_read_only=OFF unique_checks=ON wait_timeout=28800
+    tx_isolation=REPEATABLE-READ tx_read_only=OFF unique_checks=ON wait_timeout=28800
     """
   ).merging(fixed) { first, _ in first }
 

@@ -6,6 +6,8 @@ package struct PostgresDialect: Dialect {
   package var chosenSchema: String? { nil }
   package var generatedKeys: GeneratedKeys? { nil }
   package var upsertsRowTwice: Bool { false }
+  package var writesNewestRows: Bool { false }
+  package var sendsWholeResults: Bool { false }
   package var mergesEqualKeys: Bool { true }
   package var emptyRoleNameIsCurrentUser: Bool { true }
   package var dropsPrivilegesWithRole: Bool { false }

@@ -42,6 +42,7 @@ extension TableDraft {
           $0.name = key.name ?? ""
           $0.kind = IndexDefinition.Constraint.wire(key.kind)
           $0.columns = key.columns
+          $0.deferral = Deferral.wire(key.deferral)
         }
       }
       if let partitioning {
@@ -81,7 +82,9 @@ extension KeyDraft {
   /// Converts from protobuf.
   init(wire: Kunlog_Metadata_V1_KeyDraft) throws(WireError) {
     guard let kind = try IndexDefinition.Constraint.from(wire.kind) else { throw .malformed("key without a kind") }
-    self.init(name: nonEmpty(wire.name), kind: kind, columns: wire.columns)
+    self.init(
+      name: nonEmpty(wire.name), kind: kind, columns: wire.columns, deferral: Deferral(rawValue: wire.deferral.rawValue)
+    )
   }
 }
 

@@ -47,6 +47,7 @@ extension TreeBuilder {
     constraint.isNoInherit = body.flag("is_no_inherit")
     constraint.indexName = body.optionalString("indexname")
     constraint.isDeferrable = constraint.isKey && (body.flag("deferrable") || body.flag("initdeferred"))
+    constraint.isInitiallyDeferred = constraint.isKey && body.flag("initdeferred")
     return constraint
   }
 

@@ -34,6 +34,7 @@ extension TreeBuilder {
       if constraints.last?.isKey == true, body.string("contype").hasPrefix("CONSTR_ATTR_") {
         let words = ["CONSTR_ATTR_DEFERRABLE", "CONSTR_ATTR_DEFERRED"]
         if words.contains(body.string("contype")) { constraints[constraints.count - 1].isDeferrable = true }
+        if body.string("contype") == words[1] { constraints[constraints.count - 1].isInitiallyDeferred = true }
         continue
       }
       guard case .foreignKey(var key)? = constraints.last?.kind, body.string("contype").hasPrefix("CONSTR_ATTR_") else {

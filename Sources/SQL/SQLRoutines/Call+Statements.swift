@@ -6,11 +6,18 @@ import SQLTypes
 
 // The statements of SQL and the cursors within a routine.
 extension Call {
+  private var sight: NestedStatement.Sight {
+    guard let place = interpreter.calls.lastIndex(where: { $0.routine.function.volatility == .volatile }) else {
+      return .statement
+    }
+    return place + 1 < interpreter.calls.count ? .call(interpreter.calls[place + 1].number) : .own
+  }
+
   private func statement(_ text: String, _ tree: Statement, _ names: [Program.Name], _ values: [Value]) throws(SQLError)
     -> NestedStatement
   {
     var statement = NestedStatement(
-      text: text, tree: tree, tables: tables.mapValues(\.rows), mayCommit: routine.function.isProcedure)
+      text: text, tree: tree, tables: tables.mapValues(\.rows), mayCommit: routine.function.isProcedure, sight: sight)
     switch tree {
     case .select, .show, .explain, .call, .cursor: break
     default:

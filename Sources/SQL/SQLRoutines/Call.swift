@@ -8,6 +8,8 @@ final class Call {
   let routine: Routine
   let interpreter: Interpreter
   let result: SQLType
+  /// Differs from that of the interpreter's other calls.
+  let number: Int
   var variables: [Value]
   /// The variables that take the type of what they are given.
   var isOpen: [Bool]
@@ -30,6 +32,8 @@ final class Call {
 
   init(_ routine: Routine, _ values: [Value], result: SQLType, _ interpreter: Interpreter) {
     (self.routine, self.result, self.interpreter) = (routine, result, interpreter)
+    interpreter.callCount += 1
+    number = interpreter.callCount
     variables = values + repeatElement(.null, count: routine.program.variables.count - values.count)
     isOpen = Array(repeating: false, count: variables.count)
     plans = Array(repeating: nil, count: routine.plans.count)

@@ -22,6 +22,7 @@ package final class Interpreter {
   private(set) var environment: [String] = []
   private(set) var generation = 0
   var calls: [Call] = []
+  var callCount = 0
   var depth = 0
   private var routines: [ObjectID: Routine] = [:]
   private var casts: [[SQLType]: ExpressionPlan] = [:]

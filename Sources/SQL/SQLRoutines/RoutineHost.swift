@@ -40,6 +40,17 @@ package struct NestedStatement: Sendable {
   package var keptRows = Int.max
   /// Whether only procedures have led to it.
   package var mayCommit = false
+  package var sight = Sight.own
+
+  /// Which commits a query sees under READ COMMITTED.
+  package enum Sight: Sendable {
+    /// Those before its own start: it is in a VOLATILE routine.
+    case own
+    /// What the statement sees that has called the function.
+    case statement
+    /// The same as other queries within the call of this number, which a VOLATILE routine has made.
+    case call(Int)
+  }
 }
 
 package struct RoutineAnswer: Sendable {

@@ -68,6 +68,7 @@ package struct ConstraintDeclaration: Sendable, Hashable {
   package var indexName: String?
   /// DEFERRABLE of a primary key or unique constraint; foreign keys have their own.
   package var isDeferrable = false
+  package var isInitiallyDeferred = false
   package var location: SourceLocation
   package init(name: String? = nil, kind: Kind, location: SourceLocation = -1) {
     self.name = name

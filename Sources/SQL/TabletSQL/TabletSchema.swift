@@ -93,6 +93,9 @@ package enum TabletSchema {
   /// The same in files of versions without key tables.
   package static let formerEmptyCondition = "WHERE 0"
 
+  /// In the text of an index that is not unique for SQLite, but whose values are locked as if it were.
+  package static let deferrableMark = "/* deferrable */"
+
   /// The statement that creates SQLite's index.
   package static func indexStatement(_ id: TabletID, _ table: TableDefinition, _ index: IndexDefinition) -> String {
     let parts = index.parts.map { part in
@@ -103,7 +106,8 @@ package enum TabletSchema {
     // SQLite has no index for the operators of GIN and GiST. Such an index stays empty; see `KeyTable`.
     if !index.options.isOrdered { condition = " " + emptyCondition }
     return
-      "CREATE \(index.isUnique ? "UNIQUE " : "")INDEX IF NOT EXISTS \(quoted(indexName(index.id))) "
+      "CREATE \(index.isAlwaysUnique ? "UNIQUE " : "")INDEX IF NOT EXISTS \(quoted(indexName(index.id))) "
+      + (index.options.deferral == nil ? "" : deferrableMark + " ")
       + "ON \(quoted(tableName(id))) (\(parts.joined(separator: ", ")))" + condition
   }
 

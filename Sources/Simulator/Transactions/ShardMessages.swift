@@ -82,6 +82,10 @@ struct ShardStatement {
   var epochs: [Int: UInt64]
   var metadataIndex: UInt64
   var readAt: Timestamp?
+  /// The term of the leader that was asked for `readAt`.
+  var askedTerm: UInt64?
+  /// The transaction has only read its snapshot on the shard, so a new leader can go on with it.
+  var isResumable = false
   /// The tablets that are read as the shard had them before they moved.
   var former: Set<Int> = []
   /// From an older compute node: the moment of a snapshot over several shards, and the epochs of all tablets read from it.
@@ -108,6 +112,8 @@ struct ShardAnswer {
     case nothingWritten
     case finished
     case held(UInt64)
+    /// The answer to a question for the clock.
+    case term(UInt64)
     case report(ShardTransactions)
     case failed(Failure)
     case done

@@ -74,8 +74,15 @@ final class SimulatedShard {
   /// Snapshots of rows, by replica.
   var snapshots: [[MigrationID: Snapshot]] = [[:], [:], [:]]
   var end: Int { replicas[0].end }
+  /// Counts the elections.
+  var term: UInt64 = 0
+  /// What followers have learned from the entries. One stands for all.
+  var followerClock: CommitClock
+  /// For each cell, the commits to it, with the value before each.
+  var commits: [Int: [(timestamp: Timestamp, index: UInt64, before: Cell)]] = [:]
 
-  init(number: Int, end: Int) {
+  init(number: Int, end: Int, _ mutants: CoordinationMutants) {
+    followerClock = CommitClock(mutants: mutants)
     self.number = number
     id = ShardID(rawValue: UInt32(number + 1))
     replicas = (0..<Self.replicaCount).map { _ in SimulatedProcess(end: end) }
@@ -112,6 +119,7 @@ final class ShardLeader {
   let shard: SimulatedShard
   let replica: Int
   let life: UInt32
+  let term: UInt64
   /// Whether it is still the leader according to consensus.
   var isPresent = true
   /// Its last applied state, if it is no longer the leader.
@@ -119,17 +127,13 @@ final class ShardLeader {
   var state: SimulatedShard.State { lastState ?? shard.state }
   /// Whether it answers as leader.
   var isServing = false
-  var proposals: [(entry: SimulatedShard.Entry, done: (ProposalResult) -> Void)] = []
+  var proposals: [(entry: SimulatedShard.Entry, timestamp: Timestamp?, done: (ProposalResult) -> Void)] = []
   var open: [TransactionName: Open] = [:]
   var locks = SimulatedLocks()
   var participant: CommitParticipant
   var clock: CommitClock
   /// How far its wall clock is ahead.
   var skewMicroseconds: UInt64 = 0
-  /// Of the commits that are being logged.
-  var timestamps: [TransactionName: Timestamp] = [:]
-  /// For each cell, the commits that this leader has applied, with the value before each.
-  var commits: [Int: [(timestamp: Timestamp, index: UInt64, before: Cell)]] = [:]
   /// The state at the cut of each tablet that has begun to move away, by tablet and epoch.
   var departures: [Int: [UInt64: SimulatedShard.State]] = [:]
   var waiters: [CommitParticipant.Waiter: (CommitParticipant.Effect) -> Void] = [:]
@@ -156,7 +160,7 @@ final class ShardLeader {
     self.shard = shard
     self.replica = replica
     life = shard.replicas[replica].life
-    clock = CommitClock(mutants: mutants)
+    (clock, term) = (shard.followerClock, shard.term)
     participant = CommitParticipant(
       patienceMilliseconds: patience, decisionIndex: shard.state.decisionIndex, mutants: mutants)
   }

@@ -13,7 +13,7 @@ extension TransactionWorld {
     if shard.isBusy, chance.below(2) == 0 {
       return after(1_000, leader.process) { done(leader.isServing ? .refused : .lostLeadership) }
     }
-    leader.proposals.append((entry, done))
+    leader.proposals.append((entry, leader.clock.lastGiven, done))
     commit(leader, after: 400 + chance.below(1_500))
   }
 
@@ -25,13 +25,16 @@ extension TransactionWorld {
         return self.commit(leader, after: min(50_000, shard.stalledUntil - self.world.now + 1))
       }
       let proposal = leader.proposals.removeFirst()
-      self.apply(proposal.entry, shard, leader)
+      self.apply(proposal.entry, at: proposal.timestamp, shard, leader)
       proposal.done(.applied)
     }
   }
 
   /// Applies a committed entry, and updates the leader's memory.
-  private func apply(_ entry: SimulatedShard.Entry, _ shard: SimulatedShard, _ leader: ShardLeader?) {
+  private func apply(
+    _ entry: SimulatedShard.Entry, at timestamp: Timestamp?, _ shard: SimulatedShard, _ leader: ShardLeader?
+  ) {
+    if let timestamp { shard.followerClock.note(timestamp, in: shard.term, decisionIndex: shard.state.decisionIndex) }
     shard.state.index += 1
     defer { shard.note(entry, needed: moveSteps.neededIndex(shard)) }
     switch entry {
@@ -40,7 +43,7 @@ extension TransactionWorld {
       guard shard.state.recent[name] == nil else {
         return world.violated("10 once", "\(name) commits twice on shard \(shard.id)")
       }
-      leader?.note(writes, at: leader?.timestamps[name] ?? .zero)
+      shard.note(writes, at: timestamp ?? .zero)
       shard.state.write(writes)
       shard.state.recent[name] = shard.state.index
       judge(history.committedAlone(name, on: shard.number))
@@ -56,7 +59,7 @@ extension TransactionWorld {
       guard let prepared = shard.state.prepared.removeValue(forKey: id) else { return }
       if outcome == .commit {
         judgeWrites(prepared.writes, on: shard)
-        leader?.note(prepared.writes, at: Timestamp(metadataIndex: index))
+        shard.note(prepared.writes, at: Timestamp(metadataIndex: index))
         shard.state.write(prepared.writes)
         shard.state.decisionIndex = max(shard.state.decisionIndex, index)
       }
@@ -99,7 +102,9 @@ extension TransactionWorld {
     old.lastState = shard.state
     disturb()
     shard.deposed = shard.deposed.filter(\.isServing) + [old]
-    for proposal in old.proposals.prefix(chance.below(old.proposals.count + 1)) { apply(proposal.entry, shard, nil) }
+    for proposal in old.proposals.prefix(chance.below(old.proposals.count + 1)) {
+      apply(proposal.entry, at: proposal.timestamp, shard, nil)
+    }
     after(chance.below(2_000_000), old.process) { self.stepDown(old) }
     elect(shard, after: 200_000 + chance.below(1_200_000), butFor: old.replica)
   }
@@ -128,6 +133,7 @@ extension TransactionWorld {
       }
       let replica = able[self.chance.below(able.count)]
       if self.world.settings.shellMutants.contains(.losesPreparedAtFailover) { shard.state.prepared = [:] }
+      shard.term += 1
       let leader = ShardLeader(shard, replica: replica, patience: self.patience, self.mutants)
       leader.forgetsFences = self.world.settings.shellMutants.contains(.forgetsFencesAtFailover)
       shard.leader = leader
@@ -150,7 +156,7 @@ extension TransactionWorld {
       }
     }
     leader.isServing = true
-    leader.clock.beginLeading(at: now(leader))
+    leader.clock.beginLeading(in: leader.term, at: now(leader))
     for prepared in all { wasPrepared(prepared, leader) }
     readDecisions(leader)
     // According to the metadata it knew as a follower.

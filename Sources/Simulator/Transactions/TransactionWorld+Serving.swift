@@ -94,7 +94,7 @@ extension TransactionWorld {
   private func open(_ statement: ShardStatement, _ leader: ShardLeader, _ reply: @escaping ShardReply) {
     let open: ShardLeader.Open
     if let name = statement.name {
-      if statement.continues {
+      if statement.continues, leader.open[name] != nil || !statement.isResumable {
         guard let known = leader.open[name], !known.isCommitting else { return reply(.failed(.lost)) }
         open = known
         open.lastHeard = world.now
@@ -232,9 +232,7 @@ extension TransactionWorld {
     }
     open.isCommitting = true
     let timestamp = leader.clock.beginCommit(open.writes.map { Cells.tabletID(Cells.tablet($0.cell)) }, at: now(leader))
-    leader.timestamps[name] = timestamp
     propose(leader, .commit(name, open.writes)) { result in
-      leader.timestamps[name] = nil
       leader.clock.endCommit(timestamp)
       switch result {
       case .applied: answer(.committed(leader.state.recent[name] ?? 0))

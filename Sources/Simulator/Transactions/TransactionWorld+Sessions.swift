@@ -311,7 +311,8 @@ extension TransactionWorld {
       name: transaction.name, continues: continues, isRepeatableRead: transaction.isRepeatableRead, reads: reads,
       write: write, epochs: epochs, metadataIndex: compute.routesIndex,
       snapshot: snapshot.map { ($0.hold, $0.decisionIndex, $0.epochs) })
-    statement.readAt = transaction.snapshot?.timestamp
+    (statement.readAt, statement.askedTerm) = (transaction.snapshot?.timestamp, transaction.snapshot?.terms[shard])
+    statement.isResumable = statement.askedTerm != nil && write == nil && !transaction.written.contains(shard)
     if transaction.hasSnapshot, transaction.usesTimestamps, write == nil {
       statement.former = Set(epochs.keys.filter { routes[$0].epoch < compute.routes[$0].epoch })
     }
@@ -332,12 +333,15 @@ extension TransactionWorld {
             guard knows else { return self.fail(transaction) }
             replan()
           }
-        case .notLeader(let hint) where !continues && tries < 12:
+        case .notLeader(let hint) where (!continues || statement.isResumable) && tries < 12:
           compute.leaders[shard] = hint ?? self.chance.below(3)
           self.after(20_000 * UInt64(tries), compute.process) { attempt(tries + 1) }
         case .failed(let failure):
           self.history.failures[failure, default: 0] += 1
           self.fail(transaction)
+        case nil where statement.isResumable && tries < 3:
+          compute.leaders[shard] = self.chance.below(3)
+          attempt(tries + 1)
         default:
           compute.leaders[shard] = self.chance.below(3)
           self.checkPatience(transaction, shard, since: begun)

@@ -5,6 +5,8 @@ import Metadata
 extension TransactionWorld {
   struct TimedSnapshot {
     let timestamp: Timestamp
+    /// Of the leaders that were asked, by shard.
+    let terms: [Int: UInt64]
     /// As the compute node knew them, and as it knew them first at the timestamp or after it.
     let routes: [TabletDefinition]
     var laterRoutes: [TabletDefinition]?
@@ -23,11 +25,12 @@ extension TransactionWorld {
   /// Asks the shards for their clocks, all at once, and gives the transaction a snapshot at the highest.
   func takeSnapshot(_ transaction: SimulatedTransaction, of shards: [Int], _ done: @escaping () -> Void) {
     let compute = transaction.compute
+    var terms: [Int: UInt64] = [:]
     func take() {
       learnRoutes(compute)
       let timestamp = max(compute.process.clock, Timestamp(metadataIndex: compute.process.image.index))
       compute.process.clock = timestamp
-      transaction.snapshot = TimedSnapshot(timestamp: timestamp, routes: compute.routes)
+      transaction.snapshot = TimedSnapshot(timestamp: timestamp, terms: terms, routes: compute.routes)
       learnRoutes(compute, timestamp.metadataIndex, deadline: world.now + 3_000_000) { knows in
         if knows, transaction.snapshot?.timestamp == timestamp { transaction.snapshot?.laterRoutes = compute.routes }
       }
@@ -38,7 +41,8 @@ extension TransactionWorld {
     for shard in shards {
       askLeader(compute, shard, .clock(Array(0..<Cells.tabletCount)), patience: 3_000_000) { answer in
         guard !transaction.isOver else { return }
-        guard case .done? = answer else { return self.fail(transaction) }
+        guard case .term(let term)? = answer else { return self.fail(transaction) }
+        terms[shard] = term
         left -= 1
         if left == 0 { take() }
       }
@@ -65,7 +69,7 @@ extension TransactionWorld {
       self.wait(leader, { .settle(tablets.map { Cells.tabletID($0) }, $0) }) { _ in
         guard leader.isServing else { return answer(.notLeader(nil)) }
         _ = leader.clock.advance(to: self.now(leader))
-        answer(.done)
+        answer(.term(leader.term))
       }
     }
   }
@@ -76,7 +80,7 @@ extension TransactionWorld {
     _ reply: @escaping ShardReply
   ) {
     guard leader.isServing else { return reply(.notLeader(nil)) }
-    guard leader.clock.serves(timestamp) else { return reply(.failed(.serialization)) }
+    guard leader.clock.serves(timestamp, askedIn: statement.askedTerm) else { return reply(.failed(.serialization)) }
     let tablets = statement.epochs.keys.sorted().map { Cells.tabletID($0) }
     guard leader.clock.close(tablets, at: timestamp) == nil else {
       return after(1_000, leader.process) { self.run(statement, at: timestamp, open, leader, reply) }
@@ -90,7 +94,7 @@ extension TransactionWorld {
         let tablet = Cells.tablet(cell)
         let state =
           statement.former.contains(tablet) ? leader.departures[tablet]?[statement.epochs[tablet]!] : leader.state
-        return open.written(cell) ?? state.map { leader.value(of: cell, in: $0, at: timestamp) }
+        return open.written(cell) ?? state.map { leader.shard.value(of: cell, in: $0, at: timestamp) }
       }
       reply(cells.count == statement.reads.count ? .cells(cells) : .failed(.serialization))
     }
@@ -98,7 +102,9 @@ extension TransactionWorld {
 
   /// Whether a commit that a REPEATABLE READ transaction does not see has changed the cell.
   func hasChanged(_ cell: Int, since open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
-    if let timestamp = open.timestamp { return leader.commits[cell]?.last.map { $0.timestamp > timestamp } ?? false }
+    if let timestamp = open.timestamp {
+      return leader.shard.commits[cell]?.last.map { $0.timestamp > timestamp } ?? false
+    }
     guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
     return leader.state.versions[Cells.tablet(cell)] > snapshot.index
   }
@@ -108,14 +114,16 @@ extension ShardLeader {
   /// The last record of the metadata log that it knows of.
   var metadataIndex: UInt64 { max(process.image.index, state.decisionIndex) }
 
-  /// Call it before a commit is applied.
-  func note(_ writes: [(cell: Int, value: Cell)], at timestamp: Timestamp) {
-    for (cell, _) in writes { commits[cell, default: []].append((timestamp, state.index, state.cell(cell))) }
-  }
-
   func keepDeparting(_ tablet: Int) {
     guard let route = process.image.tablets[Cells.tabletID(tablet)], route.shardID == shard.id else { return }
     departures[tablet, default: [:]][route.epoch] = state
+  }
+}
+
+extension SimulatedShard {
+  /// Call it before a commit is applied.
+  func note(_ writes: [(cell: Int, value: Cell)], at timestamp: Timestamp) {
+    for (cell, _) in writes { commits[cell, default: []].append((timestamp, state.index, state.cell(cell))) }
   }
 
   /// Undoes the commits in a state that are later than the timestamp.

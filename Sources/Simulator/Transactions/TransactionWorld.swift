@@ -46,7 +46,9 @@ final class TransactionWorld {
     chance = Chance(seed: world.options.seed, purpose: 7)
     patience = [300, 600, 600, 1_000][chance.below(4)]
     hotAccounts = chance.below(2) == 0 ? 3 : Cells.accountCount
-    shards = Self.shardEnds.enumerated().map { SimulatedShard(number: $0.offset, end: $0.element) }
+    shards = Self.shardEnds.enumerated().map {
+      SimulatedShard(number: $0.offset, end: $0.element, world.settings.coordinationMutants)
+    }
     computes = Self.computeEnds.enumerated().map {
       SimulatedCompute(number: $0.offset, process: SimulatedProcess(end: $0.element))
     }

@@ -2,6 +2,7 @@ import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
+import StorageModel
 
 /// Settings of the engine.
 package struct SQLiteEngineConfiguration: Sendable {
@@ -11,8 +12,12 @@ package struct SQLiteEngineConfiguration: Sendable {
   package var workers: Int
   /// Most idle connections kept open, over all tablets.
   package var maximumIdleConnections: Int
-  /// Most bytes of changes per transaction. They are kept in memory until they are logged.
-  package var maximumTransactionBytes: Int
+  /// A transaction's changes beyond this size go to a file.
+  package var changeMemoryBytes = 8 << 20
+  /// Most bytes of rows that a write or a locking read returns. They are kept in memory until they are locked.
+  package var maximumRowBytes = 256 << 20
+  /// A transaction that has had a snapshot for longer is rolled back.
+  package var maximumSnapshotMilliseconds = SnapshotAge.maximumMilliseconds
   /// Most bytes of committed changes that are kept in memory for older snapshots.
   package var maximumHistoryBytes = 256 << 20
   /// Pages of forks beyond this size go to a file.
@@ -25,13 +30,10 @@ package struct SQLiteEngineConfiguration: Sendable {
     try WriteBack.check(path)
   }
   /// Settings for a storage process of the usual size.
-  package init(
-    directory: String, workers: Int = 3, maximumIdleConnections: Int = 48, maximumTransactionBytes: Int = 256 << 20
-  ) {
+  package init(directory: String, workers: Int = 3, maximumIdleConnections: Int = 48) {
     self.directory = directory
     self.workers = workers
     self.maximumIdleConnections = maximumIdleConnections
-    self.maximumTransactionBytes = maximumTransactionBytes
   }
 }
 
@@ -49,7 +51,10 @@ package final class SQLiteEngine: StorageEngine {
   let remover = FileRemover()
   let maker: TabletMaker
   let tabletLocks = TabletLocks()
-  let maximumTransactionBytes: Int
+  package let spill: SpillStore
+  let maximumRowBytes: Int
+  private let maximumSnapshotMilliseconds: Int
+  var gapLocks = GapLocks()
   var transactions: [TransactionID: EngineTransaction] = [:]
   /// Why the engine ended transactions that their owners have not rolled back yet.
   var endReasons: [TransactionID: SQLError] = [:]
@@ -90,14 +95,17 @@ package final class SQLiteEngine: StorageEngine {
   package init(_ configuration: SQLiteEngineConfiguration) {
     reserveBytes = configuration.reserveBytes
     directory = EngineDirectory(path: configuration.directory, checkWriteBack: configuration.checkWriteBack)
-    maximumTransactionBytes = configuration.maximumTransactionBytes
+    maximumRowBytes = configuration.maximumRowBytes
+    maximumSnapshotMilliseconds = configuration.maximumSnapshotMilliseconds
+    let closer = WorkerThread(name: "closer")
+    spill = SpillStore(directory: directory.path, thresholdBytes: configuration.changeMemoryBytes, closer: closer)
     workers = WorkerPool(count: configuration.workers)
     maker = TabletMaker(directory)
     let directory = directory
     pool = ConnectionPool(
       workers: workers, maximumIdle: configuration.maximumIdleConnections,
-      maximumChangeBytes: configuration.maximumTransactionBytes, path: { directory.tabletPath($0) })
-    history = ShardHistory(configuration, directory, workers)
+      spill: spill, path: { directory.tabletPath($0) })
+    history = ShardHistory(configuration, directory, workers, closer: closer)
     history.oldestSnapshot = { [weak self] in
       self?.transactions.values.reduce(Moment.never) { $0.common($1.isSealed ? .never : $1.snapshot ?? .never) }
         ?? .never
@@ -111,14 +119,28 @@ package final class SQLiteEngine: StorageEngine {
     tablets = found
     notingChanges = Set(found.lazy.filter(\.value.notesChanges).map(\.key))
     highestIndex = found.values.map(\.appliedIndex).max() ?? 0
-    sweeper = LoopTimer(afterMilliseconds: Self.idleMilliseconds, repeatMilliseconds: Self.idleMilliseconds / 3) {
-      [weak self] in
+    let interval = min(Self.idleMilliseconds / 3, maximumSnapshotMilliseconds)
+    sweeper = LoopTimer(afterMilliseconds: interval, repeatMilliseconds: interval) { [weak self] in
+      self?.endOldSnapshots()
       self?.pool.closeIdle(forMilliseconds: Self.idleMilliseconds)
-      self?.history.close(unusedSince: Loop.now - min(Loop.now, UInt64(Self.idleMilliseconds) * 1_000_000))
+      self?.history.close(unusedSince: Self.time(agoMilliseconds: Self.idleMilliseconds))
       Task { await self?.renewReserve() }
     }
     await renewReserve()
     return state
+  }
+
+  /// On the loop's clock, which begins with the process.
+  private static func time(agoMilliseconds milliseconds: Int) -> UInt64 {
+    let now = Loop.now
+    return now - min(now, UInt64(milliseconds) * 1_000_000)
+  }
+
+  private func endOldSnapshots() {
+    let time = Self.time(agoMilliseconds: maximumSnapshotMilliseconds)
+    for transaction in transactions.values where transaction.lastSnapshot.map({ $0.since < time }) == true {
+      end(transaction.id, SnapshotAge.exceeded)
+    }
   }
 
   package func checkpoint(at index: UInt64, nodeState: [UInt8]) async throws(SQLError) {

@@ -46,32 +46,6 @@ package enum ChangeFormat {
     ]
   }
 
-  /// Cuts a changeset into changesets of about `pieceBytes`, to be applied one after another.
-  package static func split(_ changes: [UInt8], pieceBytes: Int) throws(SQLError) -> [[UInt8]] {
-    guard changes.count > pieceBytes else { return [changes] }
-    do {
-      return try changes.withUnsafeBytes { bytes throws(ChangeReader.Failure) in
-        let header = Array(bytes.prefix(headerBytes))
-        var reader = try ChangeReader(bytes)
-        var pieces: [[UInt8]] = []
-        var start = reader.offset
-        var row: [Range<Int>] = []
-        while let kind = try reader.nextKind() {
-          guard kind != .definition else { throw .damaged(offset: reader.offset) }
-          try reader.nextRow(into: &row)
-          if kind == .update { try reader.nextRow(into: &row) }
-          guard reader.offset - start >= pieceBytes else { continue }
-          pieces.append(header + bytes[start..<reader.offset])
-          start = reader.offset
-        }
-        if start < reader.offset { pieces.append(header + bytes[start..<reader.offset]) }
-        return pieces
-      }
-    } catch {
-      throw SQLError(.dataCorrupted, "the logged changes are damaged: \(error)")
-    }
-  }
-
   /// The changeset that undoes one without definitions.
   package static func inverse(_ bytes: UnsafeRawBufferPointer) throws(ChangeReader.Failure) -> [UInt8] {
     var reader = try ChangeReader(bytes)

@@ -20,6 +20,8 @@ package protocol StorageEngine: AnyObject {
   var tablets: [TabletID: TabletSummary] { get }
   /// The highest log index that any tablet contains. A log that ends before it does not belong to these tablets.
   var highestIndex: UInt64 { get }
+  /// Where the changes of large transactions wait.
+  var spill: SpillStore { get }
 
   // Transactions at the leader.
 
@@ -45,6 +47,10 @@ package protocol StorageEngine: AnyObject {
   func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionID)
   /// Keeps what is needed to read as of this timestamp, or of a later one, for some time.
   func keepHistory(from timestamp: Timestamp, forMilliseconds milliseconds: Int)
+  /// The earliest timestamp that `keepHistory` has asked for and that has not expired.
+  var oldestSnapshot: Timestamp? { get }
+  /// At a follower: the leader's `oldestSnapshot`. What it needs is kept until this changes.
+  var oldestSnapshotOfLeader: Timestamp? { get set }
   /// The fast path for single writes: begins a transaction and runs statements of one tablet in it. A failed statement
   /// is undone alone. Each may return up to `EngineStatement.maximumRowBytes` of rows. If no statement could run, ends
   /// the transaction and throws; with 54000 if they take too long for the lock on the whole tablet.
@@ -67,8 +73,7 @@ package protocol StorageEngine: AnyObject {
   /// Undoes the transaction's changes since the savepoint was set, and releases the rows that it has locked since.
   func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) throws(EngineFailure)
   /// Takes the transaction's changes for the log, by ascending tablet; empty if it wrote nothing. Can be called once.
-  /// Throws 54000 if there are too many, and 40001 if a SERIALIZABLE transaction would not be; then it can only be rolled
-  /// back.
+  /// Throws 40001 if a SERIALIZABLE transaction would not be; then it can only be rolled back.
   ///
   /// - Parameter isAlone: whether the transaction has used no other shard.
   func changes(of id: TransactionID, isAlone: Bool) async throws(SQLError) -> [TabletChangeset]
@@ -222,10 +227,6 @@ extension SQLState {
 }
 
 extension SQLError {
-  package static func snapshotTooOld(_ reason: String) -> SQLError {
-    SQLError(SQLState(rawValue: "72000"), "snapshot too old", detail: reason, hint: "Retry the transaction.")
-  }
-
   package static func fenced(_ tablet: TabletID) -> SQLError {
     SQLError(.tabletFenced, "tablet \(tablet) is about to move to another shard")
   }

@@ -42,6 +42,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var heldRows: [TabletID: Set<Int>] = [:]
   /// The rows that it deletes go to another partition.
   package var movesRows = false
+  /// Until the transaction ends, inserts wait if they would change what it finds.
+  package var locksGaps = false
   /// Locks the first tablet like a write and runs nothing.
   package var isLockOnly = false
   /// Takes or releases an advisory lock and runs nothing. Then it names no tablets.

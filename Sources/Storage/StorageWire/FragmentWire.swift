@@ -14,6 +14,7 @@ extension ShardFragment {
       locking: WriteLocking(wire: wire.locking), resultColumns: Int(wire.resultColumns))
     isLockOnly = wire.lockOnly
     movesRows = wire.movesRows
+    locksGaps = wire.locksGaps
     if wire.hasCounting {
       counting = RowCounting(
         changed: UInt8(clamping: wire.counting.changed), unchanged: UInt8(clamping: wire.counting.unchanged))
@@ -37,6 +38,7 @@ extension ShardFragment {
       $0.parameterRows = UInt32(clamping: parameterRows)
       $0.isWrite = isWrite
       $0.movesRows = movesRows
+      $0.locksGaps = locksGaps
       $0.locking = locking.wire
       $0.resultColumns = UInt32(clamping: resultColumns)
       if let counting {

@@ -46,6 +46,9 @@ extension SecondLane {
       #expect(try cluster.query("SELECT count(*) FROM kunlog.transactions") == "0")
     }
 
+    @Test("Snapshots go on with a shard's next leader, also amid their rows")
+    func failover() throws { try Cluster().run(script: "failover_snapshots") }
+
     @Test(
       "The bank: random processes die, the total stays, what was acknowledged is there, nothing is in doubt afterwards")
     func bank() throws {

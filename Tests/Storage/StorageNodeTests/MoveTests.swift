@@ -40,7 +40,7 @@ import Testing
   func filter() throws {
     var filter = TabletLogFilter(Self.tablet, after: 10)
     var read: [UInt64: [TabletLogFilter.Item]] = [:]
-    let parts = try ShardEntry.encoded(body(Self.tablet, 4))
+    let parts = try ShardEntry.encoded(body(Self.tablet, 4)).read()
     let half = parts.count / 2
     let entries: [CommittedEntry] = [
       try entry(11, transactions(body(Self.tablet, 1))), try entry(12, transactions(body(Self.other, 2))),
@@ -165,7 +165,7 @@ import Testing
       var sender = TailSender(after: after)
       var all: [ArrivedChanges] = []
       for (index, lengths) in [(11, [10]), (12, [20]), (13, [200_000, 100_000, 50]), (14, [])] as [(UInt64, [Int])] {
-        if !lengths.isEmpty { all += try sender.add(.rows(changes(lengths)), of: index) }
+        if !lengths.isEmpty { all += try sender.add(.rows(LargeBytes(changes(lengths))), of: index) }
         sender.passed(index)
       }
       return all + sender.flush()

@@ -112,12 +112,12 @@ final class ShardFixture {
   private(set) var client: StorageClient!
   private var ports: [Int] = []
   private var counter = 0
-  private let maximumTransactionBytes: Int
+  private let changeMemoryBytes: Int
 
   private let snapshotLogBytes: Int
 
-  init(maximumTransactionBytes: Int = 256 << 20, snapshotLogBytes: Int = 64 << 10) {
-    self.maximumTransactionBytes = maximumTransactionBytes
+  init(changeMemoryBytes: Int = 8 << 20, snapshotLogBytes: Int = 64 << 10) {
+    self.changeMemoryBytes = changeMemoryBytes
     self.snapshotLogBytes = snapshotLogBytes
   }
 
@@ -156,9 +156,9 @@ final class ShardFixture {
       replica.snapshotLogBytes = snapshotLogBytes
       replica.keptEntries = 10
     }
-    let engine = SQLiteEngine(
-      SQLiteEngineConfiguration(
-        directory: configuration.engineDirectory, workers: 2, maximumTransactionBytes: maximumTransactionBytes))
+    var settings = SQLiteEngineConfiguration(directory: configuration.engineDirectory, workers: 2)
+    settings.changeMemoryBytes = changeMemoryBytes
+    let engine = SQLiteEngine(settings)
     let node = StorageNode(configuration, engine: engine, feed: metadata)
     try await node.start()
     nodes[place] = node

@@ -242,31 +242,25 @@ struct ShardTests {
     await shard.finish()
   }
 
-  @Test("A transaction that writes more than a shard may keep is refused and undone; others go on")
-  func tooLargeTransaction() async throws {
-    let shard = ShardFixture(maximumTransactionBytes: 1 << 20)
+  @Test("A transaction with more changes than fit into memory commits whole, also on the next leader")
+  func spilledTransaction() async throws {
+    let shard = ShardFixture(changeMemoryBytes: 100_000)
     try await shard.start()
     shard.metadata.createTable(1)
     let text = String(repeating: "x", count: 1000)
     func rows(_ range: Range<Int>) -> [[StoredValue]] { range.map { [.integer(Int64($0)), .text("\($0) \(text)")] } }
-    let expected = ShardFailure.statement(
-      SQLError(
-        .programLimitExceeded, "the transaction writes more than 1 MiB in one shard", hint: "Commit in smaller parts."),
-      nil)
     let sql = "INSERT INTO t1 (id, name) VALUES (?1, ?2)"
-    let atOnce = await #expect(throws: ShardFailure.self) {
-      try await shard.answers(shard.request(sql, in: shard.newID(), rows: rows(0..<1200), commits: true))
-    }
-    #expect(atOnce == expected)
+    _ = try await shard.answers(shard.request(sql, in: shard.newID(), rows: rows(0..<1200), commits: true))
     let id = shard.newID()
-    _ = try await shard.answers(shard.request(sql, in: id, rows: rows(0..<700)))
-    let later = await #expect(throws: ShardFailure.self) {
-      try await shard.answers(shard.request(sql, in: id, rows: rows(700..<1400), continues: true))
+    for start in stride(from: 1200, to: 3000, by: 60) {
+      let request = shard.request(sql, in: id, rows: rows(start..<start + 60), continues: start > 1200, locking: .rows)
+      _ = try await shard.answers(request)
     }
-    #expect(later == expected)
-    shard.client.rollback(id, on: ShardFixture.shard)
-    _ = try await shard.answers(shard.request(sql, in: shard.newID(), rows: rows(0..<700), commits: true))
-    #expect(try await shard.ids().count == 700)
+    _ = try await shard.answers(
+      shard.request("DELETE FROM t1 WHERE id % 2 = 1", in: id, continues: true, locking: .rows))
+    try await shard.client.commit(id, on: ShardFixture.shard)
+    await shard.stopNode(try await shard.leader())
+    #expect(try await shard.ids() == Array(stride(from: 0, to: 3000, by: 2)))
     await shard.finish()
   }
 

@@ -84,7 +84,8 @@ struct TransactionPartsTests {
     let body = try ShardEntry.encoded(
       ShardEntry.Body(
         members: [ShardEntry.Member(id: TransactionID(bytes: [7]), affected: [3])],
-        changesets: [TabletChangeset(tabletID: tablet, bytes: changes)]))
+        changesets: [TabletChangeset(tabletID: tablet, bytes: LargeBytes(changes))])
+    ).read()
     return [Array(body[..<10]), Array(body[10..<20]), Array(body[20...])]
   }
 

@@ -13,11 +13,21 @@ extension QueryExecution {
   private static let patienceMilliseconds = 200
 
   /// A query that calls routines runs to its end at once: they must not run while the session does something else.
-  func open(_ plan: QueryPlan, of analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope)
-    async throws(AttemptFailure) -> any BatchSource
-  {
+  ///
+  /// - Parameter isReadAtOnce: the session runs nothing else until the source has ended.
+  func open(
+    _ plan: QueryPlan, of analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope,
+    isReadAtOnce: Bool = false
+  ) async throws(AttemptFailure) -> any BatchSource {
     for locks in analyzed.subqueryLocks { try await session.writes.lock(locks, parameters, scope) }
-    let source = try await openLocking(plan, parameters, scope)
+    var query = self
+    query.isReadAtOnce = isReadAtOnce
+    if plan.locks == nil, analyzed.subqueryLocks.isEmpty {
+      query.shared = try await failingAsync { () throws(SQLError) in
+        try await session.transactions.sharedSnapshot(for: analyzed, scope)
+      }
+    }
+    let source = try await query.openLocking(plan, parameters, scope)
     guard analyzed.dependencies.runsRoutines else { return source }
     defer { source.close() }
     return try await failingAsync { () throws(SQLError) in
@@ -60,14 +70,18 @@ extension QueryExecution {
   ) async throws(AttemptFailure) -> RowBatch {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
     let query = plan.bind(parameters, reading: copyChoice)
-    if plan.rowLocks != nil, !query.isLocal {
-      let watched = session.transaction.map { session.services.deadlocks.begin($0.id, scope) }
-      defer { if let watched { session.services.deadlocks.end(watched) } }
-      return try await allRows(of: query, plan, scope)
-    }
+    var reading = QueryExecution(session: session)
+    if session.transaction?.locksGaps == true, locks.wait != .skipLocked { reading.gaps = .all }
+    let isOnShards = plan.rowLocks != nil && !query.isLocal
+    let watched =
+      isOnShards || reading.gaps != nil
+      ? session.transaction.map { session.services.deadlocks.begin($0.id, scope) } : nil
+    defer { if let watched { session.services.deadlocks.end(watched) } }
+    if isOnShards { return try await reading.allRows(of: query, plan, scope) }
     try await session.transactions.takeSnapshot(scope, joins: true)
     for _ in 0..<Self.maximumTries {
-      if let rows = try await readAndLock(query, plan, locks, scope) { return rows }
+      if let rows = try await reading.readAndLock(query, plan, locks, scope) { return rows }
+      scope.forgetSnapshot()
     }
     try await lockTablets()
     return try await allRows(of: query, plan, scope)
@@ -81,7 +95,7 @@ extension QueryExecution {
     let (effects, depth) = (session.routines.effects, transaction.savepoints.count)
     let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
     defer { transaction.savepoints.removeLast(max(0, transaction.savepoints.count - depth)) }
-    let reading = QueryExecution(session: session, note: SnapshotNote())
+    let reading = QueryExecution(session: session, note: SharedSnapshot(), gaps: gaps)
     let rows = try await reading.allRows(of: query, plan, scope)
     if session.routines.effects == effects { transaction.savepoints.removeLast() }
     do throws(AttemptFailure) {
@@ -110,9 +124,17 @@ extension QueryExecution {
     _ rows: RowBatch, readAt snapshot: ClusterSnapshot?, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
     guard let transaction = session.transaction else { return true }
-    let former = (transaction.snapshot, transaction.readsNewest)
-    defer { (transaction.snapshot, transaction.readsNewest) = former }
-    if let snapshot { (transaction.snapshot, transaction.readsNewest) = (snapshot, true) }
+    guard let snapshot else { return try await lock(rows, plan, locks, scope) }
+    let former = exchange(&transaction.snapshot, with: snapshot)
+    defer { transaction.snapshot = former }
+    return try await transaction.reading(newest: true) { () throws(AttemptFailure) in
+      try await lock(rows, plan, locks, scope)
+    }
+  }
+
+  private func lock(
+    _ rows: RowBatch, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> Bool {
     for target in locks.targets {
       let fragments = await lookups(of: rows, target, plan)
       var outcome = WriteOutcome(columnCount: 0)
@@ -141,12 +163,6 @@ extension QueryExecution {
       }
     }
   }
-}
-
-/// Learns which snapshot a query reads.
-@LoopActor
-final class SnapshotNote {
-  var snapshot: ClusterSnapshot?
 }
 
 extension BoundQuery {

@@ -11,14 +11,26 @@ import SystemCatalog
 @LoopActor
 package struct QueryExecution {
   let session: ComputeSession
-  /// Set if the query must read a snapshot, even of one shard.
-  var note: SnapshotNote?
+  /// Set if the query must read a snapshot, even of one shard. It is left there.
+  var note: SharedSnapshot?
+  /// Which fragments keep out inserts; nil: none.
+  var gaps: Gaps?
+  /// The snapshot that it shares with other queries, if the transaction has none.
+  var shared: ClusterSnapshot?
+  /// The session runs nothing else until the rows have been read.
+  var isReadAtOnce = false
+
+  enum Gaps {
+    case all
+    /// A join that the compute node finishes reads whole tables, but does not keep inserts out of them.
+    case ofConditions
+  }
 
   /// Which copies of mirror tables the next query reads.
   var copyChoice: CopyChoice {
     guard let transaction = session.transaction else { return .nearest(0) }
     // Another copy may be younger than the transaction's snapshot.
-    if transaction.isRepeatableRead, transaction.isBlock { return .first }
+    if transaction.isRepeatableRead && transaction.isBlock || shared != nil { return .first }
     return .nearest(Int(truncatingIfNeeded: transaction.number >> 10))
   }
 
@@ -29,7 +41,7 @@ package struct QueryExecution {
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope, copies: CopyChoice? = nil
   ) async throws(AttemptFailure) -> any BatchSource {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
-    let route = plan.locks == nil && plan.rowLocks == nil ? session.transaction?.formerRoutes : nil
+    let route = plan.locks == nil && plan.rowLocks == nil ? shared?.routes ?? session.transaction?.formerRoutes : nil
     return try await open(plan.bind(parameters, reading: copies ?? copyChoice, route: route), plan, scope)
   }
 
@@ -41,7 +53,9 @@ package struct QueryExecution {
       return try await read([fragment], columnCount: plan.columnCount, scope)
     case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
     case .local(let inputs, let sql, let values):
-      return try await runLocally(inputs, sql, values, columnCount: plan.columnCount, scope)
+      var query = self
+      if gaps != nil, inputs.count > 1 { query.gaps = .ofConditions }
+      return try await query.runLocally(inputs, sql, values, columnCount: plan.columnCount, scope)
     }
   }
 
@@ -61,7 +75,8 @@ package struct QueryExecution {
     _ fragments: [Fragment], columnCount: Int, _ scope: StatementScope
   ) async throws(AttemptFailure) -> any BatchSource {
     let readers = try await readers(grouped(fragments), scope)
-    if readers.contains(where: { !$0.request.transactionID.isEmpty }) {
+    // A transaction sends one request at a time to each shard.
+    if !isReadAtOnce, readers.contains(where: { !$0.request.transactionID.isEmpty }) {
       return try await failingAsync { () throws(SQLError) in
         StaticSource(try await self.drain(FragmentSource(readers, columnCount: columnCount), columnCount, scope))
       }
@@ -83,9 +98,7 @@ package struct QueryExecution {
       return offset > 0 || limit < .max ? LimitSource(source, offset: offset, remaining: limit) : source
     }
     // A transaction sends one request at a time to each shard. So its fragments cannot be read in parallel.
-    let isJoined = fragments.contains {
-      session.transaction?.mustJoin($0.shardID) == true || !$0.rowLocks.isEmpty
-    }
+    let isJoined = fragments.contains { mustJoin($0.shardID) || !$0.rowLocks.isEmpty }
     guard isJoined else {
       let readers = try await readers(fragments.map { [$0] }, scope)
       return MergeSource(
@@ -104,6 +117,13 @@ package struct QueryExecution {
     }
   }
 
+  private func mustJoin(_ shard: ShardID) -> Bool {
+    guard let transaction = session.transaction else { return false }
+    // The shard then keeps its view of the snapshot for the next query.
+    return transaction.mustJoin(shard) || gaps != nil
+      || shared != nil && transaction.writesNewest && transaction.isBlock
+  }
+
   /// Groups fragments by shard, in the order of shards.
   func grouped(_ fragments: [Fragment]) -> [[Fragment]] {
     let byShard = Dictionary(grouping: fragments, by: \.shardID)
@@ -114,7 +134,8 @@ package struct QueryExecution {
   private func readers(
     _ groups: [[Fragment]], _ scope: StatementScope
   ) async throws(AttemptFailure) -> [ShardReader] {
-    let snapshot = try await session.transactions.snapshot(for: groups, isNeeded: note != nil, scope)
+    var snapshot = shared
+    if snapshot == nil { snapshot = try await session.transactions.snapshot(for: groups, isNeeded: note != nil, scope) }
     note?.snapshot = snapshot
     var readers: [ShardReader] = []
     do throws(AttemptFailure) {
@@ -127,9 +148,9 @@ package struct QueryExecution {
         try checkNotMoved(fragments)
         var request = request(group[0].shardID, fragments)
         if let transaction = session.transaction {
-          try transaction.setSnapshot(of: &request, snapshot)
+          try transaction.setSnapshot(of: &request, snapshot, isShared: shared != nil)
         } else {
-          request.readAt = snapshot?.timestamp
+          (request.readAt, request.askedTerm) = (snapshot?.timestamp, snapshot?.terms[request.shardID])
         }
         readers.append(
           ShardReader(
@@ -164,7 +185,7 @@ package struct QueryExecution {
         }
         throw .replan(atLeast: index)
       case .statement(let error, _)
-      where reader.request.readAt != nil && session.transaction?.snapshot == nil && error.losesSnapshot:
+      where reader.request.readAt != nil && session.transaction?.snapshot == nil && shared == nil && error.losesSnapshot:
         throw .snapshotLost
       default: throw .failed(reader.sqlError(error))
       }
@@ -176,8 +197,8 @@ package struct QueryExecution {
     var request = ShardRequest(
       shardID: shard, metadataIndex: session.services.metadata.schemaIndex, fragments: fragments, isReadOnly: true,
       session: session.shardSession, lockTimeoutMilliseconds: session.statementSettings.lockTimeoutMilliseconds)
-    let locks = fragments.contains { !$0.rowLocks.isEmpty }
-    if let transaction = session.transaction, locks || transaction.mustJoin(shard) {
+    let locks = fragments.contains { !$0.rowLocks.isEmpty || $0.locksGaps }
+    if let transaction = session.transaction, locks || mustJoin(shard) {
       request.transactionID = transaction.id
       request.isContinuation = transaction.knows(shard)
       request.isRepeatableRead = transaction.isRepeatableRead
@@ -187,7 +208,7 @@ package struct QueryExecution {
       // A shard alters tablets for the transaction, which a rollback undoes like a write.
       if transaction.redefines(fragments) {
         transaction.wrote(shard)
-      } else if locks || transaction.isSerializable {
+      } else if locks || transaction.isSerializable && !transaction.cannotWrite {
         // At the end, the shard is asked whether what was read is still true.
         transaction.wrote(shard, onlyLocks: true)
       } else {
@@ -205,6 +226,7 @@ package struct QueryExecution {
       isWrite: fragment.isWrite, resultColumns: fragment.columnCount)
     encoded.rowLocks = fragment.rowLocks
     encoded.lockWait = fragment.lockWait
+    encoded.locksGaps = gaps == .all || gaps == .ofConditions && !values.isEmpty
     return encoded
   }
 

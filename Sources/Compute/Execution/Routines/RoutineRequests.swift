@@ -37,7 +37,11 @@ struct RoutineRequests {
     }
     try scope.check()
     switch request {
-    case .run(let statement): return try await run(statement, within: scope)
+    case .run(let statement):
+      // A trigger of a foreign key's action sees the transaction's snapshot.
+      return try await transaction.reading(newest: false) { () throws(SQLError) in
+        try await run(statement, within: scope)
+      }
     case .notice(let level, let fields):
       session.report(SQLNotice(severity: Severity(rawValue: level.uppercased()) ?? .notice, fields: fields))
       if await session.client?.flushAndDrain() == false { scope.cancel() }
@@ -78,7 +82,7 @@ struct RoutineRequests {
     try Self.checkIsAllowed(statement.tree)
     // It may wait for a session that needs the slot.
     try? session.services.local.pause(parent)
-    let (outer, scope) = (session.routines, StatementScope(within: parent))
+    let (outer, scope) = (session.routines, StatementScope(within: parent, sees: statement.sight))
     let around = (
       session.definitionName, session.definitionStatement.take(), session.filledView.take(),
       session.sequences.firstOfStatement, session.hidesRows
@@ -87,11 +91,7 @@ struct RoutineRequests {
     session.routines.mayCommit = outer.mayCommit && statement.mayCommit && statement.tree.runsProcedure
     session.transaction?.hasNestedStatements = true
     session.transaction?.canRestart = false
-    // A trigger of a foreign key's action sees the transaction's snapshot.
-    let (transaction, readsNewest) = (session.transaction, session.transaction?.readsNewest ?? false)
-    transaction?.readsNewest = false
     defer {
-      transaction?.readsNewest = readsNewest
       scope.finish()
       if !parent.isOver { session.scope = parent }
       (session.routines.statement, session.routines.depth, session.routines.mayCommit) = (

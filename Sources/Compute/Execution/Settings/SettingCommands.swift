@@ -52,7 +52,7 @@ package struct SettingCommands {
       try change(name, to: Self.timeZone(ofInterval: text), isLocal: isLocal)
       return .done(.command("SET"))
     case "default_transaction_isolation" where !values.isEmpty:
-      _ = try TransactionControl.isRepeatableRead(text(values, name))
+      try TransactionControl.checkIsolation(text(values, name))
     default: break
     }
     try change(name, to: values.isEmpty ? nil : text(values, name), isLocal: isLocal)
@@ -157,7 +157,7 @@ package struct SettingCommands {
       for option in options {
         switch (option.name, option.value) {
         case ("transaction_isolation", .string(let level)):
-          _ = try TransactionControl.isRepeatableRead(level)
+          try TransactionControl.checkIsolation(level)
           try change("default_transaction_isolation", to: level, isLocal: false)
         case ("transaction_read_only", .integer(let flag)):
           try change("default_transaction_read_only", to: flag != 0 ? "on" : "off", isLocal: false)
@@ -212,12 +212,7 @@ package struct SettingCommands {
   func shownValue(_ name: String) -> String? {
     switch name.lowercased() {
     case "transaction_isolation":
-      guard let transaction = session.transaction else {
-        return session.settings.known("default_transaction_isolation")
-      }
-      if transaction.isSerializable { return "serializable" }
-      if transaction.isReadUncommitted { return "read uncommitted" }
-      return transaction.isRepeatableRead ? "repeatable read" : "read committed"
+      return session.transaction?.isolation ?? session.settings.known("default_transaction_isolation")
     case "transaction_read_only":
       guard let transaction = session.transaction else {
         return session.settings.known("default_transaction_read_only")

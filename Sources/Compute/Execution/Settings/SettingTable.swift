@@ -16,7 +16,7 @@ enum SettingTable {
 
   private static let all: [SettingDefinition] = reported + effective + accepted + shown
 
-  private static let isolationLevels = ["serializable", "repeatable read", "read committed", "read uncommitted"]
+  static let isolationLevels = ["serializable", "repeatable read", "read committed", "read uncommitted"]
   private static let messageLevels = [
     "debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning", "error",
   ]

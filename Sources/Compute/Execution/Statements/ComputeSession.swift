@@ -263,17 +263,17 @@ package final class ComputeSession: SessionBackend {
   ) async throws(SQLError) -> StatementResult {
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
-      transactions.beginStatement(canRestart: true)
+      transactions.beginStatement(canRestart: true, isLast: endsTransaction)
       if tree.writesInWith { return try await WritesInWith(session: self).run(command, tree, parameters, scope) }
       return try await runPlanned(command, tree, parameters, scope, endsTransaction: endsTransaction)
     case .block(let text):
-      transactions.beginStatement(canRestart: false)
+      transactions.beginStatement(canRestart: false, isLast: endsTransaction)
       try await interpreting { try $0.run(block: text) }
       return .done(.command("DO"))
     case .listen, .unlisten, .notify: return .done(.command(try notifications.run(tree)))
     case .transaction(let statement): return .done(.command(try await transactions.run(statement)))
     case .copy(let statement):
-      transactions.beginStatement(canRestart: false)
+      transactions.beginStatement(canRestart: false, isLast: endsTransaction)
       return try await CopyCommands(session: self).run(statement, command, scope, endsTransaction: endsTransaction)
     case .explain(let inner, let options):
       return try await ExplainCommand(session: self).run(inner, options, command, parameters, scope)
@@ -318,7 +318,8 @@ package final class ComputeSession: SessionBackend {
       let columns = analyzed.columns.map(\.resultColumn)
       switch analyzed.plan {
       case .query(let plan):
-        let source = try await queries.open(plan, of: analyzed, parameters, scope)
+        let source = try await queries.open(
+          plan, of: analyzed, parameters, scope, isReadAtOnce: dialect.sendsWholeResults)
         guard analyzed.command == .call else { return .rows(rows(columns, source, scope) { .selected(rows: $0) }) }
         return columns.isEmpty ? .done(.command("CALL")) : .rows(rows(columns, source, scope) { _ in .command("CALL") })
       case .write(let plan):

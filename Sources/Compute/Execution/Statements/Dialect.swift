@@ -11,6 +11,10 @@ package protocol Dialect {
   var generatedKeys: GeneratedKeys? { get }
   /// Whether an upsert may change the same row twice.
   var upsertsRowTwice: Bool { get }
+  /// Whether REPEATABLE READ is InnoDB's: see `SessionTransaction.writesNewest`.
+  var writesNewestRows: Bool { get }
+  /// Whether a result is sent to its end before the next statement begins.
+  var sendsWholeResults: Bool { get }
 
   /// Whether CREATE TABLE makes one key of several equal ones.
   var mergesEqualKeys: Bool { get }

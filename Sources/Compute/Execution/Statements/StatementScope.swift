@@ -1,5 +1,6 @@
 import Metadata
 import EventLoop
+import SQLRoutines
 import SQLTypes
 
 /// Something that a statement holds and must release, such as a request to a shard or a connection.
@@ -38,6 +39,9 @@ package final class StatementScope {
     set { if let parent { parent.scope.localShare = newValue } else { ownShare = newValue } }
   }
   private var ownShare = LocalShare()
+  private var snapshot: SharedSnapshot?
+  /// That of the last STABLE function which a VOLATILE one has called by itself.
+  private var snapshotOfCall: (number: Int, snapshot: SharedSnapshot)?
 
   /// What a statement holds of the local engine.
   struct LocalShare {
@@ -54,10 +58,26 @@ package final class StatementScope {
     startTimer()
   }
 
-  convenience init(within scope: StatementScope) {
+  convenience init(within scope: StatementScope, sees sight: NestedStatement.Sight) {
     self.init(counter: scope.counter)
+    switch sight {
+    case .own: break
+    case .statement: snapshot = scope.sharedSnapshot(isNeeded: true)
+    case .call(let number):
+      if scope.snapshotOfCall?.number != number { scope.snapshotOfCall = (number, SharedSnapshot()) }
+      snapshot = scope.snapshotOfCall?.snapshot
+    }
     parent = (scope, scope.onStop { [weak self] in if let reason = scope.failure { self?.stop(reason) } })
   }
+
+  /// What its queries see; nil: each takes what it needs.
+  func sharedSnapshot(isNeeded: Bool) -> SharedSnapshot? {
+    if isNeeded, snapshot == nil { snapshot = SharedSnapshot() }
+    return snapshot
+  }
+
+  /// Before the statement runs again.
+  func forgetSnapshot() { if parent == nil { snapshot = nil } }
 
   private func startTimer() {
     guard timeoutMilliseconds > 0 else { return }
@@ -183,7 +203,7 @@ package final class StatementScope {
     isOver = true
     if let parent { parent.scope.forget(parent.handler) }
     stopTimer()
-    handlers = [:]
+    (handlers, snapshot, snapshotOfCall) = ([:], nil, nil)
     while let (kind, resource) = held.popLast() {
       if let kind { counter.gaveBack(kind) }
       resource.release()

@@ -48,6 +48,9 @@ package protocol ShardAccess: AnyObject {
   /// Not before any commit that an answer of a shard has shown or confirmed. Later commits come after it.
   var clock: Timestamp { get }
 
+  /// The term of the last leader that has answered a `ClockQuestion` of the shard.
+  func askedTerm(of shardID: ShardID) -> UInt64?
+
   /// Makes `clock` at least this.
   func observe(_ timestamp: Timestamp)
 
@@ -107,6 +110,10 @@ package struct ShardRequest: Sendable, Equatable {
   package var readAt: Timestamp?
   /// The shard's clock was not asked for `readAt`.
   package var isUnasked = false
+  /// The term of the leader that was asked, if known.
+  package var askedTerm: UInt64?
+  /// The transaction has nothing on the shard but its snapshot, so a new leader can go on with it.
+  var isResumable = false
   /// The fragments see all commits. `readAt` still applies to writes and locks.
   package var readsNewest = false
   /// Set in a request that only asks for the shard's clock.

@@ -16,8 +16,8 @@ final class StorageCall: ShardCall {
   }
 
   private let client: StorageClient
-  private let request: ShardRequest
-  private let search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds)
+  private var request: ShardRequest
+  private var search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds)
   private var state = State.created
   /// Received answers that have not been taken.
   private var pending: [ShardAnswer] = []
@@ -25,8 +25,9 @@ final class StorageCall: ShardCall {
   /// The result of the call, reported after `pending` is empty.
   private var outcome: Result<Void, ShardFailure>?
   private var isCancelled = false
-  /// Whether answers have been passed on; the request cannot be repeated then.
-  private var hasAnswered = false
+  private var passed = PassedAnswers()
+  /// Set while a second try gives again the answers that were passed on.
+  private var repeated: PassedAnswers?
   private let startedAt = Loop.now
   private var isCounted = false
 
@@ -57,18 +58,34 @@ final class StorageCall: ShardCall {
     while true {
       if isCancelled { throw .cancelled }
       if first < pending.count {
-        defer { first += 1 }
-        hasAnswered = true
-        return pending[first]
+        let answer = pending[first]
+        first += 1
+        guard repeated != nil else {
+          passed.add(answer, isCompared: readsSnapshot)
+          return answer
+        }
+        repeated!.add(answer, isCompared: true)
+        guard repeated!.count == passed.count else { continue }
+        guard repeated.take()!.digest.finalize() == passed.digest.finalize() else { throw differs() }
+        continue
       }
       pending.removeAll(keepingCapacity: true)
       first = 0
       if let outcome {
         try outcome.get()
+        guard repeated == nil else { throw differs() }
         return nil
       }
       try await advance()
     }
+  }
+
+  private func differs() -> ShardFailure {
+    cancel()
+    return .statement(
+      SQLError(
+        .serializationFailure, "shard \(request.shardID) changed its leader amid the answer",
+        detail: "The new leader returns other rows first.", hint: "Retry the transaction."), nil)
   }
 
   func cancel() {
@@ -131,8 +148,12 @@ final class StorageCall: ShardCall {
     if request.clockQuestion != nil, !response.hasClock {
       return finish(.failure(.statement(.olderStorageNode(node), nil)))
     }
+    if response.term > 0 { client.askedTerms[request.shardID] = response.term }
+    let refusal = StorageMessages.refusal(response)
+    // The node may lead again, after a time in which it did not.
+    if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }
     pending += StorageMessages.answers(response)
-    if let refusal = StorageMessages.refusal(response) { return finish(.failure(refusal)) }
+    if let refusal { return finish(.failure(refusal)) }
     if response.hasCommitted { pending.append(.committed) }
     if response.isLast { finish(.success(())) }
   }
@@ -151,8 +172,9 @@ final class StorageCall: ShardCall {
     _ redirect: Kunlog_Storage_V1_NotLeader, _ node: NodeID
   ) async throws(ShardFailure) {
     client.lost(node, request.shardID)
-    if request.isContinuation { throw .transactionLost }
-    if hasAnswered { throw .interrupted("the shard changed its leader amid the answer") }
+    guard prepareSecondTry() else {
+      throw request.isContinuation ? .transactionLost : .interrupted("the shard changed its leader amid the answer")
+    }
     try await client.follow(redirect, from: node, request.shardID, search)
     if isCancelled { throw .cancelled }
     state = .created
@@ -165,7 +187,7 @@ final class StorageCall: ShardCall {
     search.reason = "node \(node): \(error)"
     switch error.code {
     case .unavailable, .cancelled, .deadlineExceeded, .aborted, .unknown, .unimplemented:
-      guard !hasAnswered, isRepeatable else {
+      guard prepareSecondTry() else {
         if request.isContinuation { throw .transactionLost }
         throw .interrupted(search.reason)
       }
@@ -179,9 +201,40 @@ final class StorageCall: ShardCall {
     }
   }
 
-  /// Whether the request can be repeated safely. This holds for the first request of a transaction (the shard drops
-  /// transactions that it hears nothing of), for single reads, and for requests that commit, which the shard remembers.
-  private var isRepeatable: Bool { !request.isContinuation }
+  /// Whether any leader gives the same rows for it.
+  private var readsSnapshot: Bool {
+    request.readAt != nil && !request.readsNewest && (request.transactionID.isEmpty || request.isResumable)
+  }
+
+  /// False if the request cannot be repeated safely. The first request of a transaction can (the shard drops transactions
+  /// that it hears nothing of), and so can single reads and requests that commit, which the shard remembers. A read of a
+  /// snapshot can even after some of its rows.
+  private func prepareSecondTry() -> Bool {
+    guard readsSnapshot else { return !request.isContinuation && passed.count == 0 }
+    request.isContinuation = false
+    guard passed.count > 0, repeated?.count != 0 else { return true }
+    repeated = PassedAnswers()
+    search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds)
+    return true
+  }
+}
+
+/// The answers of a call so far.
+private struct PassedAnswers {
+  private(set) var count = 0
+  private(set) var digest = Hasher()
+
+  mutating func add(_ answer: ShardAnswer, isCompared: Bool) {
+    count += 1
+    guard isCompared else { return }
+    switch answer {
+    case .rows(let fragment, _, let values):
+      digest.combine(fragment)
+      values.withUnsafeBytes { digest.combine(bytes: $0) }
+    case .done(let fragment, _): digest.combine(-1 - fragment)
+    case .committed: break
+    }
+  }
 }
 
 extension SQLError {

@@ -12,7 +12,8 @@ import StorageWire
 /// redirects, and waits for elections.
 ///
 /// It repeats requests that no leader has begun, and requests that commit at once, because the shard remembers those.
-/// It does not repeat a request within a transaction whose leader has failed, because that transaction is lost.
+/// It does not repeat a request within a transaction whose leader has failed, because that transaction is lost, unless it
+/// has only read a snapshot there.
 @LoopActor
 package final class StorageClient: ShardAccess {
   /// How long a request waits for a shard without a leader.
@@ -40,6 +41,7 @@ package final class StorageClient: ShardAccess {
   private var meeting: Set<ShardID> = []
   package let statistics = StorageCallStatistics()
   package private(set) var clock = Timestamp.zero
+  var askedTerms: [ShardID: UInt64] = [:]
 
   /// - Parameters:
   ///   - image: returns the newest known metadata.
@@ -154,6 +156,8 @@ package final class StorageClient: ShardAccess {
   }
 
   package func observe(_ timestamp: Timestamp) { clock = max(clock, timestamp) }
+
+  package func askedTerm(of shardID: ShardID) -> UInt64? { askedTerms[shardID] }
 
   /// The result of a request that only a leader answers; nil if the response is malformed.
   private enum LeaderAnswer<Value> {

@@ -25,6 +25,7 @@ enum StorageMessages {
       $0.rollbackToSavepoint = request.rollbackToSavepoint
       if let readAt = request.readAt { $0.readAt = readAt.wire }
       $0.isUnasked = request.isUnasked
+      $0.askedTerm = request.askedTerm ?? 0
       $0.readsNewest = request.readsNewest
       if let question = request.clockQuestion {
         $0.clockQuestion.tabletIds = question.tablets.map(\.rawValue)

@@ -90,10 +90,10 @@ extension ComputeSession {
   // MARK: Tables that others use
 
   /// Keeps others from writing tables whose rows the running block is going to look at, until it ends. It locks the
-  /// tablets too, because shards alter them within the transaction.
+  /// tablets too, because shards alter them within the transaction; so it must first wait for others who build an index.
   package func lockForDefinition(_ ids: [ObjectID]) async throws(SQLError) {
     guard definesInBlock, let transaction else { return }
-    try await lockCommands.take(ids.filter(services.metadata.image.isShared).map { TableLock($0, .share) })
+    try await lockCommands.take(ids.filter(services.metadata.image.isShared).map { TableLock($0, .shareRowExclusive) })
     try await inScope { (scope) throws(SQLError) in
       try await withReplanning(scope) { () throws(AttemptFailure) in
         let (known, image) = (services.metadata.image, self.image)

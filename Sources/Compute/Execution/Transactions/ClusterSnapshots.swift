@@ -11,19 +11,26 @@ final class ClusterSnapshot {
   let timestamp: Timestamp
   /// The shards whose acknowledged commits it is known to cover.
   let asked: Set<ShardID>
+  /// The terms of their leaders, as far as they are known.
+  let terms: [ShardID: UInt64]
+  private let takenAt = Loop.now
   /// The metadata as this node knew them, which may be some records before the timestamp.
   private let image: Image
   /// The first that it has known of at the timestamp or after it. Routes that both have are those of the timestamp.
   fileprivate var laterImage: Image?
 
-  fileprivate init(_ timestamp: Timestamp, asked: Set<ShardID>, _ image: Image) {
-    (self.timestamp, self.asked, self.image) = (timestamp, asked, image)
+  fileprivate init(_ timestamp: Timestamp, asked: Set<ShardID>, terms: [ShardID: UInt64], _ image: Image) {
+    (self.timestamp, self.asked, self.terms, self.image) = (timestamp, asked, terms, image)
   }
 
-  /// What pg_export_snapshot() returns: the timestamp, a digest of the routes, and whether all shards were asked.
+  var isTooOld: Bool { Loop.now - takenAt > UInt64(SnapshotAge.maximumMilliseconds) * 1_000_000 }
+
+  /// What pg_export_snapshot() returns: the timestamp, a digest of the routes, whether all shards were asked,
+  /// and pairs of a shard and its term.
   var name: String {
     let isComplete = image.shards.values.allSatisfy { $0.replicas.isEmpty || asked.contains($0.id) }
-    return [timestamp.metadataIndex, timestamp.microseconds, image.routesDigest, isComplete ? 1 : 0]
+    let pairs = terms.sorted { $0.key < $1.key }.flatMap { [UInt64($0.key.rawValue), $0.value] }
+    return ([timestamp.metadataIndex, timestamp.microseconds, image.routesDigest, isComplete ? 1 : 0] + pairs)
       .map { String($0, radix: 16, uppercase: true) }.joined(separator: "-")
   }
 
@@ -45,6 +52,12 @@ final class ClusterSnapshot {
       $0.tablets.contains { tablet in image.tablets[tablet.id].map { $0.epoch < tablet.epoch } ?? false }
     }
   }
+}
+
+/// Holds the snapshot that some queries share. The first of them takes it.
+@LoopActor
+final class SharedSnapshot {
+  var snapshot: ClusterSnapshot?
 }
 
 /// Takes snapshots: asks the shards for their clocks, all at once, and takes the highest. That covers every commit that was
@@ -109,7 +122,8 @@ final class ClusterSnapshots {
   /// - Parameter present: a new one. A later timestamp would move the shards' clocks beyond the metadata log.
   func find(_ name: String, before present: ClusterSnapshot) async throws(SQLError) -> ClusterSnapshot {
     let numbers = name.split(separator: "-", omittingEmptySubsequences: false).map { UInt64($0, radix: 16) }
-    guard numbers.count == 4, let index = numbers[0], let microseconds = numbers[1], let digest = numbers[2],
+    guard numbers.count >= 4, numbers.count.isMultiple(of: 2), !numbers.contains(nil), let index = numbers[0],
+      let microseconds = numbers[1], let digest = numbers[2],
       case let timestamp = Timestamp(metadataIndex: index, microseconds: microseconds), timestamp <= present.timestamp
     else { throw SQLError(.invalidParameterValue, "invalid snapshot identifier: \"\(name)\"") }
     if let own = lasting.lazy.compactMap(\.snapshot).first(where: { $0.timestamp == timestamp && $0.name == name }) {
@@ -118,7 +132,11 @@ final class ClusterSnapshots {
     try await metadata.wait(for: index)
     let image = metadata.image
     guard image.routesDigest == digest else { throw .movedSinceSnapshot }
-    let snapshot = ClusterSnapshot(timestamp, asked: numbers[3] == 1 ? Set(all) : [], image)
+    var terms: [ShardID: UInt64] = [:]
+    for place in stride(from: 4, to: numbers.count, by: 2) {
+      terms[ShardID(rawValue: UInt32(clamping: numbers[place] ?? 0))] = numbers[place + 1]
+    }
+    let snapshot = ClusterSnapshot(timestamp, asked: numbers[3] == 1 ? Set(all) : [], terms: terms, image)
     snapshot.laterImage = image
     keep(snapshot)
     return snapshot
@@ -129,7 +147,8 @@ final class ClusterSnapshots {
   private func snapshot(asked: Set<ShardID>) -> ClusterSnapshot {
     let image = metadata.image
     shards.observe(Timestamp(metadataIndex: image.index))
-    let snapshot = ClusterSnapshot(shards.clock, asked: asked, image)
+    let terms = asked.reduce(into: [ShardID: UInt64]()) { $0[$1] = shards.askedTerm(of: $1) }
+    let snapshot = ClusterSnapshot(shards.clock, asked: asked, terms: terms, image)
     keep(snapshot)
     return snapshot
   }
@@ -144,7 +163,7 @@ final class ClusterSnapshots {
 
   /// Tells the shards which is the oldest snapshot.
   private func renew() {
-    lasting.removeAll { $0.snapshot == nil }
+    lasting.removeAll { $0.snapshot?.isTooOld != false }
     guard let oldest = lasting.compactMap({ $0.snapshot?.timestamp }).min() else {
       renewal?.cancel()
       renewal = nil

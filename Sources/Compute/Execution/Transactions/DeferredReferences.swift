@@ -1,19 +1,19 @@
 import Metadata
 import SQLTypes
 
-/// The foreign keys that a transaction still has to check, and what SET CONSTRAINTS has said.
+/// The foreign keys and unique constraints that a transaction still has to check, and what SET CONSTRAINTS has said.
 struct DeferredReferences {
   /// SET CONSTRAINTS ALL: whether checks wait for the end of the transaction.
   private var isAllDeferred: Bool?
   private var isDeferred: [ObjectID: Bool] = [:]
-  /// Keys that must exist, by foreign key.
+  /// Keys that must exist, by foreign key; keys that only one row may have, by index.
   private(set) var needed: [ObjectID: Set<[StoredValue]>] = [:]
   /// Keys that were deleted or changed, to which no row may refer any more.
   private(set) var gone: [ObjectID: Set<[StoredValue]>] = [:]
 
   var isEmpty: Bool { needed.isEmpty && gone.isEmpty }
 
-  /// The foreign keys with pending checks.
+  /// The constraints with pending checks.
   var pending: [ObjectID] { Set(needed.keys).union(gone.keys).sorted() }
 
   /// Whether the checks of a foreign key wait for the end of the transaction.
@@ -23,8 +23,8 @@ struct DeferredReferences {
 
   func defers(_ constraint: ObjectID, initially: Bool) -> Bool { isDeferred[constraint] ?? isAllDeferred ?? initially }
 
-  mutating func addNeeded(_ keys: [[StoredValue]], by key: ForeignKeyDefinition) {
-    if !keys.isEmpty { needed[key.id, default: []].formUnion(keys) }
+  mutating func addNeeded(_ keys: [[StoredValue]], by constraint: ObjectID) {
+    if !keys.isEmpty { needed[constraint, default: []].formUnion(keys) }
   }
 
   mutating func addGone(_ keys: [[StoredValue]], for key: ForeignKeyDefinition) {

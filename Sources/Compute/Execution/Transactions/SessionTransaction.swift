@@ -18,14 +18,19 @@ package final class SessionTransaction {
   package var isBlock: Bool
   /// Whether a statement of the block has failed. Then only the end of the block or ROLLBACK TO is accepted.
   var hasFailed = false
-  var isRepeatableRead: Bool
+  /// PostgreSQL's REPEATABLE READ: all statements see one snapshot.
+  private(set) var isRepeatableRead = false
+  /// InnoDB's REPEATABLE READ: only plain queries see one. Writes and locking reads see the newest rows, and lock gaps.
+  private(set) var writesNewest = false
   /// SERIALIZABLE is REPEATABLE READ, and the shards check at the end what was read.
-  var isSerializable = false
+  private(set) var isSerializable = false
   /// Whether the running statement writes.
   var isWriting = false
   var isReadOnly: Bool
+  /// It is read-only, and has been or will be nothing else.
+  var cannotWrite: Bool { isReadOnly && written.isEmpty && savepoints.allSatisfy(\.isReadOnly) }
   /// READ UNCOMMITTED: the same as READ COMMITTED, but shown.
-  var isReadUncommitted = false
+  private(set) var isReadUncommitted = false
   /// DEFERRABLE has no effect but can be shown.
   var isDeferrable = false
   /// The result of now(): microseconds since 2000-01-01 UTC.
@@ -43,15 +48,22 @@ package final class SessionTransaction {
   var pending = PendingWork()
   /// Whether routines have run statements in it.
   var hasNestedStatements = false
+  /// Whether a statement has run that others were to follow, outside of a block: in one query, or before one Sync.
+  var hasSeveralStatements = false
   /// Whether several statements read one snapshot.
-  var keepsSnapshot: Bool { isRepeatableRead && (isBlock || hasNestedStatements || snapshot != nil) }
+  var keepsSnapshot: Bool {
+    isRepeatableRead && (isBlock || hasSeveralStatements || hasNestedStatements || snapshot != nil)
+  }
   /// Under REPEATABLE READ, what all its statements see. Under READ COMMITTED, set while a statement locks the rows
   /// that it has read.
   var snapshot: ClusterSnapshot?
+  /// With `writesNewest`: what its plain queries see.
+  private(set) lazy var querySnapshot = SharedSnapshot()
+  var locksGaps: Bool { writesNewest && isBlock && !readsNewest }
   /// Those of pg_export_snapshot(), which shards keep until it ends.
   var exportedSnapshots: [ClusterSnapshot] = []
   /// Set while foreign keys are checked, which must see all commits.
-  var readsNewest = false
+  private(set) var readsNewest = false
   /// Tables that it has named in LOCK TABLE, as pg_dump does. Their shards keep them as of its snapshot, however much is
   /// written meanwhile.
   var announcedTables: Set<ObjectID> = []
@@ -82,15 +94,33 @@ package final class SessionTransaction {
   var savepoints: [Savepoint] = []
   private var lastSavepoint: UInt32 = 0
 
-  package init(
-    id: [UInt8], isBlock: Bool, isRepeatableRead: Bool, isReadOnly: Bool, startMicroseconds: Int64, number: Int64
-  ) {
+  package init(id: [UInt8], isBlock: Bool, isReadOnly: Bool, startMicroseconds: Int64, number: Int64) {
     self.number = number
     self.id = id
     self.isBlock = isBlock
-    self.isRepeatableRead = isRepeatableRead
     self.isReadOnly = isReadOnly
     self.startMicroseconds = startMicroseconds
+  }
+
+  /// As SHOW prints it.
+  var isolation: String {
+    if isSerializable { return "serializable" }
+    if isReadUncommitted { return "read uncommitted" }
+    return isRepeatableRead || writesNewest ? "repeatable read" : "read committed"
+  }
+
+  /// - Parameter level: as SHOW prints it.
+  func setIsolation(_ level: String, _ dialect: any Dialect) {
+    (isSerializable, isReadUncommitted) = (level == "serializable", level == "read uncommitted")
+    writesNewest = level == "repeatable read" && dialect.writesNewestRows
+    isRepeatableRead = isSerializable || level == "repeatable read" && !writesNewest
+  }
+
+  /// Runs the body with this value of `readsNewest`.
+  func reading<Value, Failure>(newest: Bool, _ body: () async throws(Failure) -> Value) async throws(Failure) -> Value {
+    let former = exchange(&readsNewest, with: newest)
+    defer { readsNewest = former }
+    return try await body()
   }
 
   /// Whether a read of the shard must be part of the transaction.
@@ -102,19 +132,30 @@ package final class SessionTransaction {
   /// Where tablets were at its snapshot; nil: they must be read where they are. Under SERIALIZABLE, only a transaction that
   /// cannot write does without the check of their present rows.
   var formerRoutes: ((TabletTarget) -> TabletTarget)? {
-    guard isRepeatableRead, !readsNewest, !isSerializable || isReadOnly else { return nil }
+    guard isRepeatableRead, !readsNewest, !isSerializable || cannotWrite else { return nil }
     return snapshot?.routes
   }
 
   /// Says in a request what it is to see. Throws if it names a tablet's new shard, which cannot go back to the snapshot.
-  func setSnapshot(of request: inout ShardRequest, _ snapshot: ClusterSnapshot? = nil) throws(AttemptFailure) {
-    request.readsNewest = readsNewest
+  ///
+  /// - Parameters:
+  ///   - snapshot: that of a query, unless the transaction has one.
+  ///   - isShared: another try of the query would get the same.
+  func setSnapshot(
+    of request: inout ShardRequest, _ snapshot: ClusterSnapshot? = nil, isShared: Bool = false
+  ) throws(AttemptFailure) {
+    request.readsNewest = readsNewest || request.fragments.contains(where: \.locksGaps)
     guard let snapshot = self.snapshot ?? snapshot else { return }
+    guard !snapshot.isTooOld else { throw .failed(SnapshotAge.exceeded) }
     guard !snapshot.predatesRoute(of: request.fragments) else {
-      guard isRepeatableRead, snapshot === self.snapshot else { throw .snapshotLost }
+      guard isShared || isRepeatableRead && snapshot === self.snapshot else { throw .snapshotLost }
       throw .failed(.movedSinceSnapshot)
     }
     (request.readAt, request.isUnasked) = (snapshot.timestamp, !snapshot.asked.contains(request.shardID))
+    request.askedTerm = snapshot.terms[request.shardID]
+    request.isResumable =
+      !written.contains(request.shardID) && request.askedTerm != nil
+      && request.fragments.allSatisfy { !$0.isWrite }
   }
 
   /// AND CHAIN.
@@ -122,7 +163,7 @@ package final class SessionTransaction {
     (isRepeatableRead, isSerializable, isReadUncommitted) = (
       other.isRepeatableRead, other.isSerializable, other.isReadUncommitted
     )
-    (isReadOnly, isDeferrable) = (other.isReadOnly, other.isDeferrable)
+    (isReadOnly, isDeferrable, writesNewest) = (other.isReadOnly, other.isDeferrable, other.writesNewest)
   }
 
   func knows(_ shard: ShardID) -> Bool { joined.contains(shard) }

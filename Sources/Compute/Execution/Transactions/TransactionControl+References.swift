@@ -47,6 +47,20 @@ extension TransactionControl {
     }
   }
 
+  /// Runs the pending checks of a table's unique constraints, before its values get another type.
+  package func checkDeferredKeys(of table: TableDefinition) async throws(SQLError) {
+    let image = session.image
+    do {
+      try await session.foreignKeyChecks.checkDeferred(
+        image.family(of: table.id).flatMap { image.indexes(of: $0.id) }.map(\.id))
+    } catch {
+      guard error.sqlState == .uniqueViolation else { throw error }
+      throw SQLError(
+        .objectInUse, "cannot ALTER TABLE \"\(table.name)\" because it has pending trigger events",
+        detail: error.message)
+    }
+  }
+
   func setConstraints(_ names: [RelationName], isDeferred: Bool) async throws(SQLError) -> String {
     var keys: [ObjectID] = []
     for name in names {
@@ -69,7 +83,7 @@ extension TransactionControl {
     return "SET CONSTRAINTS"
   }
 
-  /// The foreign keys and constraint triggers of this name in the first schema of the search path that has one.
+  /// The foreign keys, keys and constraint triggers of this name in the first schema of the search path that has one.
   private func constraints(_ name: RelationName) throws(SQLError) -> [(id: ObjectID, isDeferrable: Bool)] {
     let image = session.image
     var path = session.searchPath.map { $0 == "$user" ? session.user : $0 }
@@ -81,8 +95,14 @@ extension TransactionControl {
       let triggers = image.allAttachments.filter {
         $0.name == name.name && $0.trigger?.isConstraint == true && image.tables[$0.parentID]?.schemaID == schema.id
       }
-      if found.count + triggers.count > 0 {
-        return found.map { ($0.id, $0.options.isDeferrable) }
+      var keys: [(id: ObjectID, isDeferrable: Bool)] = []
+      if case .index(let index)? = image.relation(named: name.name, in: schema.id), index.constraint != nil {
+        let all = image.family(of: index.tableID).flatMap { image.indexes(of: $0.id) }
+        keys = all.filter { sequence(first: $0) { $0.parentID.flatMap { image.indexes[$0] } }.contains(index) }
+          .map { ($0.id, index.options.deferral != nil) }
+      }
+      if found.count + triggers.count + keys.count > 0 {
+        return keys + found.map { ($0.id, $0.options.isDeferrable) }
           + triggers.map { ($0.id, $0.trigger?.isDeferrable == true) }
       }
     }

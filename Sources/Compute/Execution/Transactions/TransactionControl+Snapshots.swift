@@ -19,6 +19,25 @@ extension TransactionControl {
     }
   }
 
+  /// The snapshot that a plain query shares with others although the transaction has none for all statements: under InnoDB's
+  /// REPEATABLE READ, or with STABLE functions.
+  func sharedSnapshot(
+    for analyzed: AnalyzedStatement, _ scope: StatementScope
+  ) async throws(SQLError) -> ClusterSnapshot? {
+    guard let transaction = session.transaction, !transaction.isRepeatableRead, !analyzed.dependencies.tables.isEmpty
+    else { return nil }
+    let shared =
+      transaction.writesNewest && transaction.isBlock
+      ? transaction.querySnapshot : session.scope?.sharedSnapshot(isNeeded: analyzed.dependencies.runsStableRoutines)
+    if let shared, shared.snapshot == nil { shared.snapshot = try await session.services.snapshots.take(scope) }
+    return shared?.snapshot
+  }
+
+  /// MySQL's START TRANSACTION WITH CONSISTENT SNAPSHOT.
+  package func takeQuerySnapshot() async throws(SQLError) {
+    session.transaction?.querySnapshot.snapshot = try await newSnapshot()
+  }
+
   /// The snapshot for requests that a statement sends together, unless the transaction has one. nil: they need none.
   ///
   /// - Parameter isNeeded: the caller wants to know what even a single request has seen.
@@ -38,6 +57,13 @@ extension TransactionControl {
       $0.flatMap(\.tablets).map(\.tabletID)
     }
     return try await session.services.snapshots.take(of: tablets, scope)
+  }
+
+  /// Runs statements that must also see rows which are later than the transaction's snapshot. Changing such a row fails with
+  /// 40001.
+  func onNewestRows<Value>(_ body: () async throws(SQLError) -> Value) async throws(SQLError) -> Value {
+    guard let transaction = session.transaction else { return try await body() }
+    return try await transaction.reading(newest: true, body)
   }
 
   /// pg_export_snapshot().
@@ -80,7 +106,9 @@ extension TransactionControl {
       return
     }
     let image = session.image
-    let kept = Set(transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves })
+    let kept = Set(
+      transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves }.map(
+        transaction.formerRoutes ?? { $0 }))
     for (shard, tablets) in Dictionary(grouping: kept, by: \.shardID).sorted(by: { $0.key < $1.key }) {
       var request = session.queries.request(
         shard, tablets.map { ShardFragment(tablets: [$0.reference], sql: "SELECT 1 WHERE 0", resultColumns: 1) })

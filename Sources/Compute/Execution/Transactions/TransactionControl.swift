@@ -17,25 +17,25 @@ package struct TransactionControl {
 
   /// Called before each statement that reads or writes rows.
   ///
-  /// - Parameter canRestart: whether the statement returns nothing before its end, so that it can be repeated.
-  func beginStatement(canRestart: Bool) {
+  /// - Parameters:
+  ///   - canRestart: whether the statement returns nothing before its end, so that it can be repeated.
+  ///   - isLast: outside of a block, the transaction ends with it.
+  func beginStatement(canRestart: Bool, isLast: Bool) {
     beginImplicitly()
     guard let transaction = session.transaction else { return }
     transaction.hasRun = true
     transaction.statements += 1
+    if !isLast { transaction.hasSeveralStatements = true }
     transaction.canRestart =
       canRestart && !transaction.isBlock && transaction.statements == 1 && !transaction.hasNestedStatements
   }
 
   private func makeTransaction(isBlock: Bool) -> SessionTransaction {
-    let isolation = session.statementSettings.isolation
     let transaction = SessionTransaction(
-      id: session.transactionName(), isBlock: isBlock,
-      isRepeatableRead: isolation == "repeatable read" || isolation == "serializable",
-      isReadOnly: session.statementSettings.isReadOnly, startMicroseconds: session.services.now,
+      id: session.transactionName(), isBlock: isBlock, isReadOnly: session.statementSettings.isReadOnly,
+      startMicroseconds: session.services.now,
       number: session.services.names.nextNumber(atMicroseconds: session.services.now))
-    transaction.isSerializable = isolation == "serializable"
-    transaction.isReadUncommitted = isolation == "read uncommitted"
+    transaction.setIsolation(session.statementSettings.isolation, session.dialect)
     transaction.isDeferrable = session.settings.flag("default_transaction_deferrable")
     return transaction
   }
@@ -80,14 +80,12 @@ package struct TransactionControl {
     for option in options {
       switch (option.name, option.value) {
       case ("transaction_isolation", .string(let level)):
-        let isRepeatableRead = try Self.isRepeatableRead(level)
-        let isSerializable = level.lowercased() == "serializable"
-        if isRepeatableRead != transaction.isRepeatableRead || isSerializable != transaction.isSerializable {
+        try Self.checkIsolation(level)
+        let levels = [level.lowercased(), transaction.isolation]
+        if levels[0] != levels[1], !levels.allSatisfy({ $0.hasPrefix("read ") }) {
           try checkUnused(transaction, "SET TRANSACTION ISOLATION LEVEL", "must not be called in a subtransaction")
         }
-        transaction.isRepeatableRead = isRepeatableRead
-        transaction.isSerializable = isSerializable
-        transaction.isReadUncommitted = level.lowercased() == "read uncommitted"
+        transaction.setIsolation(levels[0], session.dialect)
       case ("transaction_read_only", .integer(let flag)):
         if transaction.isReadOnly, flag == 0 {
           guard transaction.savepoints.isEmpty else {
@@ -114,12 +112,8 @@ package struct TransactionControl {
     if !transaction.savepoints.isEmpty { throw SQLError(.activeSQLTransaction, "\(command) \(subtransaction)") }
   }
 
-  /// READ UNCOMMITTED means READ COMMITTED, as in PostgreSQL. SERIALIZABLE is REPEATABLE READ with checks at the end.
-  static func isRepeatableRead(_ level: String) throws(SQLError) -> Bool {
-    switch level.lowercased() {
-    case "read committed", "read uncommitted": return false
-    case "repeatable read", "serializable": return true
-    default:
+  static func checkIsolation(_ level: String) throws(SQLError) {
+    guard SettingTable.isolationLevels.contains(level.lowercased()) else {
       throw SQLError(.invalidParameterValue, "invalid value for parameter \"transaction_isolation\": \"\(level)\"")
     }
   }

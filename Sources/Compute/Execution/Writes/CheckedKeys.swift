@@ -9,7 +9,7 @@ struct KeySet {
   mutating func insert(_ key: [StoredValue]) { if seen.insert(key).inserted { keys.append(key) } }
 }
 
-/// What a statement's rows mean for foreign keys, without repetitions.
+/// What a statement's rows mean for foreign keys and deferrable unique constraints, without repetitions.
 struct CheckedKeys {
   /// A key that was deleted, or changed to `new`.
   struct Change: Hashable {
@@ -20,6 +20,8 @@ struct CheckedKeys {
   let checks: ReferenceChecks
   /// Keys that must exist, by the place of their check in `checks.referencing`.
   private(set) var needed: [KeySet]
+  /// Keys that only one row may have, by the place of their check in `checks.distinct`.
+  private(set) var distinct: [KeySet]
   /// By the place of their check in `checks.referenced`.
   private(set) var changes: [[Change]]
   /// The place of a check with MATCH FULL that found a row with some nulls.
@@ -28,6 +30,7 @@ struct CheckedKeys {
   init(_ checks: ReferenceChecks) {
     self.checks = checks
     needed = checks.referencing.map { _ in KeySet() }
+    distinct = checks.distinct.map { _ in KeySet() }
     changes = checks.referenced.map { _ in [] }
   }
 
@@ -42,6 +45,9 @@ struct CheckedKeys {
       }
       if check.reference.key.options.isMatchFull, key.contains(where: { !$0.isNull }) { halfNull = place }
     }
+    for (place, check) in checks.distinct.enumerated() {
+      if case let key = check.values.map({ values[first + $0] }), !key.contains(.null) { distinct[place].insert(key) }
+    }
     for (place, check) in checks.referenced.enumerated() {
       let change = Change(
         old: check.old.map { values[first + $0] }, new: check.new.map { $0.map { values[first + $0] } })
@@ -52,7 +58,7 @@ struct CheckedKeys {
   /// Whether there are so many keys that they should be checked before the end of the statement. Not possible if rows
   /// refer to rows of their own table, which may come later.
   var isLarge: Bool {
-    needed.contains { $0.keys.count >= 10_000 }
+    (needed + distinct).contains { $0.keys.count >= 10_000 }
       && checks.referencing.allSatisfy { $0.reference.tableID != $0.reference.key.referencedTableID }
   }
 }

@@ -80,7 +80,7 @@ struct CopyCommands {
     switch analyzed.plan {
     case .query(let plan):
       source = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        try await session.queries.open(plan, of: analyzed, [], scope)
+        try await session.queries.open(plan, of: analyzed, [], scope, isReadAtOnce: true)
       }
     case .write(let plan):
       guard !columns.isEmpty else {

@@ -18,6 +18,7 @@ struct ForeignKeyChecks {
 
   /// Checks what a statement has done, or notes it for the end of the transaction.
   func check(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) {
+    try await DeferrableKeyChecks(session: session).check(keys, scope)
     guard let transaction = session.transaction, session.checksForeignKeys, !session.isReplica else { return }
     // The statement's changes are there: it cannot begin again if a tablet moves.
     transaction.canRestart = false
@@ -40,7 +41,7 @@ struct ForeignKeyChecks {
     for (check, needed) in zip(keys.checks.referencing, keys.needed) where !needed.keys.isEmpty {
       guard let reference = current(check.reference.key.id) else { continue }
       if transaction.references.defers(reference.key) {
-        transaction.references.addNeeded(needed.keys, by: reference.key)
+        transaction.references.addNeeded(needed.keys, by: reference.key.id)
       } else {
         try await checkNeeded(needed.keys, reference, scope)
       }
@@ -62,6 +63,9 @@ struct ForeignKeyChecks {
     try await session.inScope { (scope) throws(SQLError) in
       for id in transaction.references.pending where keys?.contains(id) != false {
         let (needed, gone) = transaction.references.take(id)
+        if let index = session.image.indexes[id] {
+          try await DeferrableKeyChecks(session: session).check(needed, index, scope)
+        }
         guard let reference = current(id) else { continue }
         try await checkGone(gone, reference, scope)
         try await checkNeeded(needed, reference, scope)
@@ -130,7 +134,7 @@ struct ForeignKeyChecks {
       let select = part.count == 1 ? "SELECT" : "SELECT DISTINCT"
       let limit = part.count == 1 ? " LIMIT 1" : ""
       let sql = "\(select) \(names.joined(separator: ", ")) FROM \(text(of: table)) WHERE \(condition.sql)\(limit)"
-      let rows = try await onNewestRows { () throws(SQLError) in
+      let rows = try await session.transactions.onNewestRows { () throws(SQLError) in
         try await session.queries.rows(ofOwn: sql, condition.values, scope)
       }
       found += (0..<rows.rowCount).map { Array(rows[$0]) }
@@ -139,15 +143,6 @@ struct ForeignKeyChecks {
     // Errors name the first key, as in PostgreSQL.
     let places = Dictionary(zip(keys, keys.indices), uniquingKeysWith: { first, _ in first })
     return found.sorted { (places[$0] ?? .max) < (places[$1] ?? .max) }
-  }
-
-  /// Referring rows count even if they are later than the transaction's snapshot. Changing such a row fails with 40001.
-  private func onNewestRows<Value>(_ body: () async throws(SQLError) -> Value) async throws(SQLError) -> Value {
-    let transaction = session.transaction
-    let former = transaction?.readsNewest ?? false
-    transaction?.readsNewest = true
-    defer { transaction?.readsNewest = former }
-    return try await body()
   }
 
   // MARK: Actions
@@ -210,7 +205,7 @@ struct ForeignKeyChecks {
   private func change(
     _ sql: String, _ values: [StoredValue], types: [UInt32] = [], _ scope: StatementScope
   ) async throws(SQLError) {
-    try await onNewestRows { () throws(SQLError) in
+    try await session.transactions.onNewestRows { () throws(SQLError) in
       try await session.withReplanning(scope) { () throws(AttemptFailure) in
         let analyzed = try await failingAsync { () throws(SQLError) in
           try await session.plans.own(sql, declaredTypes: types)
@@ -295,35 +290,6 @@ extension ForeignKeyDefinition {
       )
       guard table.columns[own - 1].type.isFolded != isFolded else { return name }
       return "(\(name) COLLATE \(TabletSchema.quoted((isFolded ? TextCollation.folded : .binary).name)))"
-    }
-  }
-}
-
-/// `a = $1`, or the same for several keys.
-private struct KeyCondition {
-  /// One key, or as many as this: few texts mean few plans.
-  private static let size = 100
-
-  let sql: String
-  let values: [StoredValue]
-
-  init(_ names: [String], keys: [[StoredValue]]) {
-    let alternatives = keys.indices.map { place in
-      names.enumerated().map { "\($1) = $\(place * names.count + $0 + 1)" }.joined(separator: " AND ")
-    }
-    values = keys.flatMap { $0 }
-    guard names.count == 1, keys.count > 1 else {
-      sql = keys.count == 1 ? alternatives[0] : alternatives.map { "(\($0))" }.joined(separator: " OR ")
-      return
-    }
-    sql = "\(names[0]) IN (\((1...keys.count).map { "$\($0)" }.joined(separator: ", ")))"
-  }
-
-  /// The keys in parts for one statement each; the last key is repeated to fill a part.
-  static func parts(_ keys: [[StoredValue]]) -> [[[StoredValue]]] {
-    stride(from: 0, to: keys.count, by: size).map { start in
-      let part = Array(keys[start..<min(start + size, keys.count)])
-      return part.count == 1 ? part : part + Array(repeating: part[part.count - 1], count: size - part.count)
     }
   }
 }

@@ -67,6 +67,8 @@ struct WriteFragment {
   var isLockOnly = false
   /// The rows that it deletes go to another partition.
   var movesRows = false
+  /// See `ShardFragment.locksGaps`.
+  var locksGaps = false
   /// Locks rows and changes nothing.
   var isLookup = false
   /// The lock of a lookup. Rows that others refer to must only keep their keys.
@@ -122,6 +124,7 @@ struct WriteChunks {
         resultColumns: source.fragment.columnCount)
       fragment.isLockOnly = source.isLockOnly
       fragment.movesRows = source.movesRows
+      fragment.locksGaps = source.locksGaps
       fragment.counting = source.fragment.counting
       if source.isLookup { fragment.unchangedStrength = source.strength }
       chunk.fragments.append(fragment)

@@ -58,15 +58,9 @@ extension WriteExecution {
     guard let table = session.image.tables[id], let schema = session.image.schemas[table.schemaID] else { return 0 }
     let names = [table.columns[column].name, schema.name, table.name].map(TextFunctions.quoteIdentifier)
     let sql = "SELECT pg_catalog.max(\(names[0])) FROM \(names[1]).\(names[2])"
-    // Rows that are later than the transaction's snapshot count too.
-    let (transaction, readsNewest) = (session.transaction, session.transaction?.readsNewest ?? false)
-    transaction?.readsNewest = true
-    defer { transaction?.readsNewest = readsNewest }
-    return try await session.inScope { scope throws(SQLError) in
-      try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        let analyzed = try await failingAsync { () throws(SQLError) in try await session.plans.own(sql) }
-        guard case .query(let query) = analyzed.plan else { return 0 }
-        return try await rowsToChange(query, nil, of: nil, [], scope).values.first?.integerValue ?? 0
+    return try await session.transactions.onNewestRows { () throws(SQLError) in
+      try await session.inScope { scope throws(SQLError) in
+        try await session.queries.rows(ofOwn: sql, [], scope).values.first?.integerValue ?? 0
       }
     }
   }

@@ -35,7 +35,7 @@ extension WriteExecution {
   private func lookups(
     _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan
   ) -> [WriteFragment]? {
-    guard let checks = plan.checks, plan.isPlain, rows.count <= Self.maximumRows,
+    guard let checks = plan.checks, checks.distinct.isEmpty, plan.isPlain, rows.count <= Self.maximumRows,
       rows.joined().reduce(0, { $0 + $1.memoryBytes }) <= Self.maximumBytes,
       let shard = fragments.first?.fragment.shardID, fragments.allSatisfy({ $0.fragment.shardID == shard })
     else { return nil }

@@ -61,7 +61,9 @@ package struct WriteExecution {
         var list: [WriteFragment] = []
         for fragment in modify.bind(parameters) {
           list.append(
-            WriteFragment(fragment: fragment, rows: [try await session.expressions.evaluate(fragment.parameters)]))
+            WriteFragment(
+              fragment: fragment, rows: [try await session.expressions.evaluate(fragment.parameters)],
+              locksGaps: session.transaction?.locksGaps == true))
         }
         return list
       }

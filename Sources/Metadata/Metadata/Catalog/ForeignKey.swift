@@ -71,7 +71,7 @@ extension IndexDefinition {
   /// Columns that identify a row, so that foreign keys can refer to them; nil if the index is none over columns, or not
   /// over all rows.
   package var keyColumns: [Int]? {
-    guard isUnique, options.condition == nil, parts.allSatisfy({ $0.column > 0 }) else { return nil }
+    guard isAlwaysUnique, options.condition == nil, parts.allSatisfy({ $0.column > 0 }) else { return nil }
     return parts.map(\.column)
   }
 }

@@ -14,6 +14,13 @@ package struct IndexExpression: Sendable, Hashable {
   }
 }
 
+/// When a DEFERRABLE unique constraint is checked, unless SET CONSTRAINTS says otherwise: at the end of each statement, or
+/// of the transaction.
+package enum Deferral: Int, Sendable {
+  case initiallyImmediate = 1
+  case initiallyDeferred = 2
+}
+
 /// What defines an index besides its key.
 package struct IndexOptions: Sendable, Hashable {
   /// `btree`, `hash`, `brin`, `gin`, `gist` or `spgist`, as declared.
@@ -22,7 +29,12 @@ package struct IndexOptions: Sendable, Hashable {
   package var includedColumns: [Int]
   /// Only rows for which it is true are in the index.
   package var condition: IndexExpression?
-  package init(method: String = "btree", includedColumns: [Int] = [], condition: IndexExpression? = nil) {
+  /// Of a unique constraint; nil: it is not deferrable.
+  package var deferral: Deferral?
+  package init(
+    method: String = "btree", includedColumns: [Int] = [], condition: IndexExpression? = nil, deferral: Deferral? = nil
+  ) {
+    self.deferral = deferral
     self.method = method
     self.includedColumns = includedColumns
     self.condition = condition
@@ -35,6 +47,9 @@ package struct IndexOptions: Sendable, Hashable {
 extension IndexDefinition {
   /// Whether it is what programs below feature level 3 know: a B-tree over columns.
   package var isPlain: Bool { options == IndexOptions() && parts.allSatisfy(\.isPlain) }
+
+  /// Whether no two rows ever share a value, not even within a transaction.
+  package var isAlwaysUnique: Bool { isUnique && options.deferral == nil }
 
   /// Numbers of the columns in its key and in INCLUDE, not those that its expressions read.
   package var columns: [Int] { parts.filter { $0.expression == nil }.map(\.column) + options.includedColumns }

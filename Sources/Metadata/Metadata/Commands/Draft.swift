@@ -121,7 +121,10 @@ package struct KeyDraft: Sendable, Hashable {
   package var name: String?
   package var kind: IndexDefinition.Constraint
   package var columns: [String]
-  package init(name: String? = nil, kind: IndexDefinition.Constraint, columns: [String]) {
+  /// Only a unique constraint can have one.
+  package var deferral: Deferral?
+  package init(name: String? = nil, kind: IndexDefinition.Constraint, columns: [String], deferral: Deferral? = nil) {
+    self.deferral = deferral
     self.name = name
     self.kind = kind
     self.columns = columns

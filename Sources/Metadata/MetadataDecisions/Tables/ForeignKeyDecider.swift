@@ -12,7 +12,7 @@ struct ForeignKeyDecider {
     of draft: TableDraft, _ table: TableDefinition, firstID: ObjectID
   ) throws(Rejection) -> [ForeignKeyDefinition] {
     var created = table
-    let keys = draft.keys.map { key in
+    let keys = draft.keys.filter { $0.deferral == nil }.map { key in
       UniqueColumns(columns: key.columns.compactMap { table.columnNumber($0) }, isPrimary: key.kind == .primaryKey)
     }
     let taken = Set(texts: draft.keys.compactMap(\.name))
@@ -125,6 +125,15 @@ struct ForeignKeyDecider {
     let columns = try numbers(draft.referencedColumns, of: table)
     guard Set(columns).count == columns.count else {
       throw Rejection(.invalidForeignKey, "foreign key referenced-columns list must not contain duplicates")
+    }
+    if !unique.contains(where: { Set($0.columns) == Set(columns) }),
+      decision.image.indexes(of: table.id).contains(where: {
+        $0.options.deferral != nil && Set($0.columns) == Set(columns)
+      })
+    {
+      throw Rejection(
+        .objectNotInPrerequisiteState,
+        "cannot use a deferrable unique constraint for referenced table \"\(table.name)\"")
     }
     guard unique.contains(where: { $0.columns.count == columns.count && Set($0.columns) == Set(columns) }) else {
       throw Rejection(

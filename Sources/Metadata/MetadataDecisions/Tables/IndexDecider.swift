@@ -16,6 +16,9 @@ struct IndexDecider {
     for column in columns where !table.columns.indices.contains(column - 1) {
       throw Rejection(.undefinedColumn, "column number \(column) of table \"\(table.name)\" does not exist")
     }
+    guard draft.options.deferral == nil else {
+      throw Rejection(.featureNotSupported, "only a constraint can be deferred")
+    }
     if let name = draft.name { try decision.checkNewRelation(name, in: table.schemaID) }
     let name =
       draft.name

@@ -203,8 +203,15 @@ struct TableDecider {
       }
       try decision.checkNewRelation(named, in: table.schemaID)
     }
+    guard key.deferral == nil || key.kind == .unique && decision.image.featureLevel >= FeatureLevel.deferrableKeys
+    else {
+      throw Rejection(
+        .featureNotSupported,
+        "only unique constraints can be deferred, from feature level \(FeatureLevel.deferrableKeys)")
+    }
     try IndexDecider(decision).createIndexTree(
-      on: table, name: name, parts: parts, isUnique: true, constraint: key.kind, parentID: nil)
+      on: table, name: name, parts: parts, isUnique: true, constraint: key.kind, parentID: nil,
+      options: IndexOptions(deferral: key.deferral))
   }
 
   // Checks.

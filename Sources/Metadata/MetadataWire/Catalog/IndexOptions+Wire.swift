@@ -26,6 +26,7 @@ extension IndexOptions {
       $0.method = method == IndexOptions().method ? "" : method
       $0.includedColumns = includedColumns.map(UInt32.init)
       if let condition { $0.condition = condition.wire }
+      $0.deferral = Deferral.wire(deferral)
     }
   }
 
@@ -33,6 +34,18 @@ extension IndexOptions {
   init(wire: Kunlog_Metadata_V1_IndexOptions) {
     self.init(
       method: nonEmpty(wire.method) ?? IndexOptions().method, includedColumns: wire.includedColumns.map(Int.init),
-      condition: wire.hasCondition ? IndexExpression(wire: wire.condition) : nil)
+      condition: wire.hasCondition ? IndexExpression(wire: wire.condition) : nil,
+      deferral: Deferral(rawValue: wire.deferral.rawValue))
+  }
+}
+
+extension Deferral {
+  /// Converts to protobuf.
+  static func wire(_ deferral: Deferral?) -> Kunlog_Metadata_V1_Deferral {
+    switch deferral {
+    case nil: .none
+    case .initiallyImmediate: .initiallyImmediate
+    case .initiallyDeferred: .initiallyDeferred
+    }
   }
 }

@@ -61,6 +61,7 @@ extension TableAction {
           $0.name = key.name ?? ""
           $0.kind = IndexDefinition.Constraint.wire(key.kind)
           $0.columns = key.columns
+          $0.deferral = Deferral.wire(key.deferral)
         })
     case .dropConstraint(let name): .dropConstraint(name)
     case .renameConstraint(let name, let newName): .renameConstraint(Self.rename(name, newName))

@@ -190,6 +190,45 @@ package nonisolated enum Kunlog_Metadata_V1_KeyKind: SwiftProtobuf.Enum, Swift.C
 
 }
 
+/// When a unique constraint is checked.
+package nonisolated enum Kunlog_Metadata_V1_Deferral: SwiftProtobuf.Enum, Swift.CaseIterable {
+  package typealias RawValue = Int
+  case none // = 0
+  case initiallyImmediate // = 1
+  case initiallyDeferred // = 2
+  case UNRECOGNIZED(Int)
+
+  package init() {
+    self = .none
+  }
+
+  package init?(rawValue: Int) {
+    switch rawValue {
+    case 0: self = .none
+    case 1: self = .initiallyImmediate
+    case 2: self = .initiallyDeferred
+    default: self = .UNRECOGNIZED(rawValue)
+    }
+  }
+
+  package var rawValue: Int {
+    switch self {
+    case .none: return 0
+    case .initiallyImmediate: return 1
+    case .initiallyDeferred: return 2
+    case .UNRECOGNIZED(let i): return i
+    }
+  }
+
+  // The compiler won't synthesize support with the UNRECOGNIZED case.
+  package static let allCases: [Kunlog_Metadata_V1_Deferral] = [
+    .none,
+    .initiallyImmediate,
+    .initiallyDeferred,
+  ]
+
+}
+
 package nonisolated struct Kunlog_Metadata_V1_Database: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -887,6 +926,8 @@ package nonisolated struct Kunlog_Metadata_V1_IndexOptions: Sendable {
   /// Clears the value of `condition`. Subsequent reads from it will return its default value.
   package mutating func clearCondition() {self._condition = nil}
 
+  package var deferral: Kunlog_Metadata_V1_Deferral = .none
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1137,6 +1178,10 @@ nonisolated extension Kunlog_Metadata_V1_ReferentialAction: SwiftProtobuf._Proto
 
 nonisolated extension Kunlog_Metadata_V1_KeyKind: SwiftProtobuf._ProtoNameProviding {
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0KEY_KIND_NONE\0\u{1}KEY_KIND_PRIMARY\0\u{1}KEY_KIND_UNIQUE\0")
+}
+
+nonisolated extension Kunlog_Metadata_V1_Deferral: SwiftProtobuf._ProtoNameProviding {
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0DEFERRAL_NONE\0\u{1}DEFERRAL_INITIALLY_IMMEDIATE\0\u{1}DEFERRAL_INITIALLY_DEFERRED\0")
 }
 
 nonisolated extension Kunlog_Metadata_V1_Database: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
@@ -2310,7 +2355,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".IndexOptions"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2321,6 +2366,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
       case 1: try { try decoder.decodeSingularStringField(value: &self.method) }()
       case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.includedColumns) }()
       case 3: try { try decoder.decodeSingularMessageField(value: &self._condition) }()
+      case 4: try { try decoder.decodeSingularEnumField(value: &self.deferral) }()
       default: break
       }
     }
@@ -2340,6 +2386,9 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     try { if let v = self._condition {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
     } }()
+    if self.deferral != .none {
+      try visitor.visitSingularEnumField(value: self.deferral, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2347,6 +2396,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if lhs.method != rhs.method {return false}
     if lhs.includedColumns != rhs.includedColumns {return false}
     if lhs._condition != rhs._condition {return false}
+    if lhs.deferral != rhs.deferral {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -1272,6 +1272,8 @@ package nonisolated struct Kunlog_Metadata_V1_KeyDraft: Sendable {
 
   package var columns: [String] = []
 
+  package var deferral: Kunlog_Metadata_V1_Deferral = .none
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -4526,7 +4528,7 @@ nonisolated extension Kunlog_Metadata_V1_CheckDraft: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".KeyDraft"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}columns\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}columns\0\u{1}deferral\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4537,6 +4539,7 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 2: try { try decoder.decodeSingularEnumField(value: &self.kind) }()
       case 3: try { try decoder.decodeRepeatedStringField(value: &self.columns) }()
+      case 4: try { try decoder.decodeSingularEnumField(value: &self.deferral) }()
       default: break
       }
     }
@@ -4552,6 +4555,9 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
     if !self.columns.isEmpty {
       try visitor.visitRepeatedStringField(value: self.columns, fieldNumber: 3)
     }
+    if self.deferral != .none {
+      try visitor.visitSingularEnumField(value: self.deferral, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -4559,6 +4565,7 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
     if lhs.name != rhs.name {return false}
     if lhs.kind != rhs.kind {return false}
     if lhs.columns != rhs.columns {return false}
+    if lhs.deferral != rhs.deferral {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

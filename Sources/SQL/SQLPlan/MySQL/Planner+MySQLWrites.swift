@@ -8,7 +8,7 @@ extension InsertStatement {
   ///
   /// - Returns: whether `id = LAST_INSERT_ID(id)` asks for the key of a row that is there.
   mutating func resolveDuplicates(in table: TableDefinition, _ image: Image) -> Bool {
-    let unique = image.indexes(of: table.id).filter(\.isUnique)
+    let unique = image.indexes(of: table.id).filter(\.isAlwaysUnique)
     // A row that others refer to is updated, so that they keep it.
     if replaces,
       unique.count <= 1 || !image.references(to: table.id).isEmpty

@@ -491,7 +491,9 @@ struct InsertPlanner {
     let indexes = analyzer.planner.image.indexes(of: table.id).filter(\.isUnique)
     let found: IndexDefinition?
     switch conflict.target {
-    case .none: return nil
+    case .none:
+      for index in indexes { try checkIsImmediate(index) }
+      return nil
     case .constraint(let name):
       found = indexes.first { $0.name == name && $0.constraint != nil }
       guard found != nil else {
@@ -527,8 +529,16 @@ struct InsertPlanner {
       }
     }
     guard let found else { return nil }
+    try checkIsImmediate(found)
     analyzer.dependencies.indexes[found.id] = found
     return found
+  }
+
+  private func checkIsImmediate(_ index: IndexDefinition) throws(SQLError) {
+    guard !index.isAlwaysUnique else { return }
+    throw analyzer.failure(
+      .objectNotInPrerequisiteState,
+      "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
   }
 
   /// An earlier version may have stored another translation than this one makes.

@@ -123,7 +123,7 @@ struct ModifyPlanner {
       !value.relations.isEmpty && value.unwrapped != self.column(column)
     }.map { $0.column }
     guard !shifted.isEmpty, !givesKey else { return false }
-    return analyzer.planner.image.indexes(of: table.id).filter(\.isUnique).flatMap(\.parts).contains { part in
+    return analyzer.planner.image.indexes(of: table.id).filter(\.isAlwaysUnique).flatMap(\.parts).contains { part in
       guard let expression = part.expression else { return shifted.contains(part.column - 1) }
       return shifted.contains { expression.storageExpression.contains(TabletSchema.quoted(table.columns[$0].name)) }
     }

@@ -32,6 +32,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var called: Set<ObjectID> = []
   /// Whether one of them is not inlined.
   package var runsRoutines = false
+  /// Whether one of those is STABLE.
+  package var runsStableRoutines = false
   /// The schemas of those that the statement names itself.
   package var routineSchemas: Set<ObjectID> = []
   package var grants: [ObjectID: [PrivilegeGrant]] = [:]

@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 import TabletSQL
 
-/// What a write must check because of foreign keys. Its SQL returns the values that are needed for it, behind the
+/// What a write must check because of foreign keys and deferrable unique constraints. Its SQL returns the values that are needed for it, behind the
 /// columns of RETURNING: first columns of the written row (the deleted one for DELETE), then columns as they were
 /// before an UPDATE.
 package struct ReferenceChecks: Sendable {
@@ -28,6 +28,13 @@ package struct ReferenceChecks: Sendable {
     package var new: [Int]?
   }
 
+  /// Written rows must not share their values of an index with others.
+  package struct Distinct: Sendable, Hashable {
+    package var indexID: ObjectID
+    package var values: [Int]
+  }
+
+  package private(set) var distinct: [Distinct] = []
   package private(set) var referencing: [Referencing] = []
   package private(set) var referenced: [Referenced] = []
   /// Indexes of the returned columns, from 0.
@@ -41,8 +48,15 @@ package struct ReferenceChecks: Sendable {
     let isAssigned = { (columns: [Int]) in assigned.map { !$0.isDisjoint(with: columns.map { $0 - 1 }) } ?? true }
     let own = image.foreignKeys(of: table.id).filter { isAssigned($0.key.columns) }
     let others = assigned == nil ? [] : image.references(to: table.id).filter { isAssigned($0.key.referencedColumns) }
-    guard !own.isEmpty || !others.isEmpty else { return nil }
-    written = Self.columns(own.flatMap(\.key.columns) + others.flatMap(\.key.referencedColumns))
+    // A partition's index that belongs to one of the table is checked with that one.
+    let deferrable = image.family(of: table.id).flatMap { image.indexes(of: $0.id) }.filter {
+      $0.options.deferral != nil
+    }
+    let keys = deferrable.filter { ($0.tableID == table.id || $0.parentID == nil) && isAssigned($0.columns) }
+    guard !own.isEmpty || !others.isEmpty || !keys.isEmpty else { return nil }
+    let referring = own.flatMap(\.key.columns) + others.flatMap(\.key.referencedColumns)
+    written = Self.columns(referring + keys.flatMap(\.columns))
+    distinct = keys.map { Distinct(indexID: $0.id, values: places($0.columns)) }
     former = Self.columns(others.flatMap(\.key.referencedColumns))
     referencing = own.map { table, key in
       Referencing(reference: Reference(tableID: table.id, key: key), values: places(key.columns))
@@ -82,6 +96,13 @@ extension WritePlan {
     case .rowwise: nil
     case .modifyByKey(let plan): plan.checks
     }
+  }
+}
+
+extension Image {
+  /// A table and all partitions below it.
+  package func family(of id: ObjectID) -> [TableDefinition] {
+    (tables[id].map { [$0] } ?? []) + partitions(of: id).flatMap { family(of: $0.id) }
   }
 }
 

@@ -254,6 +254,7 @@ extension Analyzer {
         hint: "Shards can only run functions in SQL that consist of one expression.")
     }
     dependencies.runsRoutines = true
+    if call.function.volatility == .stable { dependencies.runsStableRoutines = true }
     return call.expression(asSet: false)
   }
 
@@ -298,6 +299,7 @@ extension Analyzer {
   {
     var call = call
     dependencies.runsRoutines = true
+    if call.function.volatility == .stable { dependencies.runsStableRoutines = true }
     guard (call.result.oid == SQLType.record.oid && call.result.composite == nil) != columns.isEmpty else {
       throw failure(
         .syntaxError,

@@ -52,7 +52,7 @@ struct TableIndexes {
       return
     }
     rowColumn = rowColumns[0]
-    uniqueColumns = indexes.filter { $0.isUnique && $0.servesAllRows }.map { Set($0.parts.map { $0.column - 1 }) }
+    uniqueColumns = indexes.filter { $0.isAlwaysUnique && $0.servesAllRows }.map { Set($0.parts.map { $0.column - 1 }) }
   }
 
   /// The index on each partition; nil if one lacks it.

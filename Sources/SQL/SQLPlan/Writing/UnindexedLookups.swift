@@ -108,7 +108,7 @@ struct UnindexedLookups {
   private func isSingle(_ relation: Int, _ keys: [Key]) -> Bool {
     let fixed = fixedColumns(relation, keys)
     return indexes(of: relation).contains { index in
-      index.isUnique && index.parts.allSatisfy { fixed.contains($0.column - 1) }
+      index.isAlwaysUnique && index.parts.allSatisfy { fixed.contains($0.column - 1) }
     }
   }
 

@@ -8,7 +8,10 @@ extension DefinitionText {
   func constraintDefinition(_ oid: UInt32, isPretty: Bool = false) -> String? {
     if let index = keyIndex(ofConstraint: oid), let table = image.tables[index.tableID] {
       let word = index.constraint == .primaryKey ? "PRIMARY KEY " : "UNIQUE "
-      return word + Quoting.columnList(index.parts.map(\.column), of: table)
+      let deferral = index.options.deferral.map {
+        $0 == .initiallyDeferred ? " DEFERRABLE INITIALLY DEFERRED" : " DEFERRABLE"
+      }
+      return word + Quoting.columnList(index.parts.map(\.column), of: table) + (deferral ?? "")
     }
     guard let (table, check) = check(ofConstraint: oid) else {
       return domainCheck(oid, isPretty: isPretty) ?? foreignKeyDefinition(oid)

@@ -171,7 +171,10 @@ struct InformationSchema: CatalogPart {
     }
     var rows: [CatalogRow] = objects.indexes.compactMap { index in
       guard let constraint = index.constraint, let table = image.tables[index.tableID] else { return nil }
-      return row(index.schemaID, index.name, table, constraint == .primaryKey ? "PRIMARY KEY" : "UNIQUE")
+      var row = row(index.schemaID, index.name, table, constraint == .primaryKey ? "PRIMARY KEY" : "UNIQUE")
+      if index.options.deferral != nil { row["is_deferrable"] = .text("YES") }
+      if index.options.deferral == .initiallyDeferred { row["initially_deferred"] = .text("YES") }
+      return row
     }
     for table in objects.tables { rows += table.checks.map { row(table.schemaID, $0.name, table, "CHECK") } }
     return rows + foreignKeys()

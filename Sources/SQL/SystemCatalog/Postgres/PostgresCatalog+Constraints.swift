@@ -13,6 +13,8 @@ extension PostgresCatalog {
         columns: index.parts.map { image.tables[index.tableID]?.attributeNumber(ofColumn: $0.column) ?? $0.column })
       row["conindid"] = .oid(index.id.rawValue)
       row["connoinherit"] = .boolean(true)
+      row["condeferrable"] = .boolean(index.options.deferral != nil)
+      row["condeferred"] = .boolean(index.options.deferral == .initiallyDeferred)
       if let parent = index.parentID {
         row["conparentid"] = .oid(parent.rawValue + CatalogOID.constraintOffset)
         row["conislocal"] = .boolean(false)

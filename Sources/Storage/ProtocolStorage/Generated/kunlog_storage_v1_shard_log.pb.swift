@@ -106,6 +106,27 @@ package nonisolated struct Kunlog_Storage_V1_ShardEntry: @unchecked Sendable {
     set {_uniqueStorage()._metadataIndex = newValue}
   }
 
+  /// The last timestamp that the leader has given to a commit, which is this entry's if it commits. Before its first
+  /// commit: its clock when it began to lead. Older versions do not set it.
+  package var timestamp: Kunlog_Storage_V1_Timestamp {
+    get {_storage._timestamp ?? Kunlog_Storage_V1_Timestamp()}
+    set {_uniqueStorage()._timestamp = newValue}
+  }
+  /// Returns true if `timestamp` has been explicitly set.
+  package var hasTimestamp: Bool {_storage._timestamp != nil}
+  /// Clears the value of `timestamp`. Subsequent reads from it will return its default value.
+  package mutating func clearTimestamp() {_uniqueStorage()._timestamp = nil}
+
+  /// Replicas keep the commits after it, so that the next leader can serve snapshots. Not set: there are none.
+  package var oldestSnapshot: Kunlog_Storage_V1_Timestamp {
+    get {_storage._oldestSnapshot ?? Kunlog_Storage_V1_Timestamp()}
+    set {_uniqueStorage()._oldestSnapshot = newValue}
+  }
+  /// Returns true if `oldestSnapshot` has been explicitly set.
+  package var hasOldestSnapshot: Bool {_storage._oldestSnapshot != nil}
+  /// Clears the value of `oldestSnapshot`. Subsequent reads from it will return its default value.
+  package mutating func clearOldestSnapshot() {_uniqueStorage()._oldestSnapshot = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -871,6 +892,9 @@ package nonisolated struct Kunlog_Storage_V1_LoggedIndex: Sendable {
   /// The index method; empty: btree.
   package var method: String = String()
 
+  /// Rows may share a value of this unique index for a while. Compute nodes check it; the shard locks the values.
+  package var isDeferrable: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1054,12 +1078,14 @@ fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
 
 nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ShardEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}transaction\0\u{1}schema\0\u{1}part\0\u{1}abandoned\0\u{1}finish\0\u{1}fence\0\u{1}arrival\0\u{3}time_microseconds\0\u{3}metadata_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}transaction\0\u{1}schema\0\u{1}part\0\u{1}abandoned\0\u{1}finish\0\u{1}fence\0\u{1}arrival\0\u{3}time_microseconds\0\u{3}metadata_index\0\u{1}timestamp\0\u{3}oldest_snapshot\0")
 
   fileprivate class _StorageClass {
     var _kind: Kunlog_Storage_V1_ShardEntry.OneOf_Kind?
     var _timeMicroseconds: Int64 = 0
     var _metadataIndex: UInt64 = 0
+    var _timestamp: Kunlog_Storage_V1_Timestamp? = nil
+    var _oldestSnapshot: Kunlog_Storage_V1_Timestamp? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1073,6 +1099,8 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
       _kind = source._kind
       _timeMicroseconds = source._timeMicroseconds
       _metadataIndex = source._metadataIndex
+      _timestamp = source._timestamp
+      _oldestSnapshot = source._oldestSnapshot
     }
   }
 
@@ -1179,6 +1207,8 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
         }()
         case 8: try { try decoder.decodeSingularInt64Field(value: &_storage._timeMicroseconds) }()
         case 9: try { try decoder.decodeSingularUInt64Field(value: &_storage._metadataIndex) }()
+        case 10: try { try decoder.decodeSingularMessageField(value: &_storage._timestamp) }()
+        case 11: try { try decoder.decodeSingularMessageField(value: &_storage._oldestSnapshot) }()
         default: break
         }
       }
@@ -1228,6 +1258,12 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
       if _storage._metadataIndex != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._metadataIndex, fieldNumber: 9)
       }
+      try { if let v = _storage._timestamp {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+      } }()
+      try { if let v = _storage._oldestSnapshot {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1240,6 +1276,8 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
         if _storage._kind != rhs_storage._kind {return false}
         if _storage._timeMicroseconds != rhs_storage._timeMicroseconds {return false}
         if _storage._metadataIndex != rhs_storage._metadataIndex {return false}
+        if _storage._timestamp != rhs_storage._timestamp {return false}
+        if _storage._oldestSnapshot != rhs_storage._oldestSnapshot {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -2528,7 +2566,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedCheck: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedIndex"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}index_id\0\u{1}name\0\u{1}parts\0\u{3}is_unique\0\u{1}constraint\0\u{1}condition\0\u{1}method\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}index_id\0\u{1}name\0\u{1}parts\0\u{3}is_unique\0\u{1}constraint\0\u{1}condition\0\u{1}method\0\u{3}is_deferrable\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2543,6 +2581,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
       case 5: try { try decoder.decodeSingularUInt32Field(value: &self.constraint) }()
       case 6: try { try decoder.decodeSingularStringField(value: &self.condition) }()
       case 7: try { try decoder.decodeSingularStringField(value: &self.method) }()
+      case 8: try { try decoder.decodeSingularBoolField(value: &self.isDeferrable) }()
       default: break
       }
     }
@@ -2570,6 +2609,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
     if !self.method.isEmpty {
       try visitor.visitSingularStringField(value: self.method, fieldNumber: 7)
     }
+    if self.isDeferrable != false {
+      try visitor.visitSingularBoolField(value: self.isDeferrable, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2581,6 +2623,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
     if lhs.constraint != rhs.constraint {return false}
     if lhs.condition != rhs.condition {return false}
     if lhs.method != rhs.method {return false}
+    if lhs.isDeferrable != rhs.isDeferrable {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

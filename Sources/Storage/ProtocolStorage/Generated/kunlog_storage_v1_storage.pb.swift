@@ -286,6 +286,13 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._movesRows = newValue}
   }
 
+  /// Until the transaction ends, an insert waits if it would change what this fragment finds. The fragment itself waits
+  /// for open transactions that have made such inserts.
+  package var locksGaps: Bool {
+    get {_storage._locksGaps}
+    set {_uniqueStorage()._locksGaps = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -541,6 +548,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
   /// Clears the value of `clock`. Subsequent reads from it will return its default value.
   package mutating func clearClock() {_uniqueStorage()._clock = nil}
 
+  /// The term of the leader whose clock `read_at` covers. With it, a later leader can serve the snapshot. 0: unknown.
+  package var askedTerm: UInt64 {
+    get {_storage._askedTerm}
+    set {_uniqueStorage()._askedTerm = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -736,6 +749,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
   package var hasClock: Bool {_storage._clock != nil}
   /// Clears the value of `clock`. Subsequent reads from it will return its default value.
   package mutating func clearClock() {_uniqueStorage()._clock = nil}
+
+  /// In the answer to a `clock_question`: the leader's term.
+  package var term: UInt64 {
+    get {_storage._term}
+    set {_uniqueStorage()._term = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1548,7 +1567,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -1566,6 +1585,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _advisoryLock: Kunlog_Storage_V1_AdvisoryLock? = nil
     var _counting: Kunlog_Storage_V1_RowCounting? = nil
     var _movesRows: Bool = false
+    var _locksGaps: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1591,6 +1611,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _advisoryLock = source._advisoryLock
       _counting = source._counting
       _movesRows = source._movesRows
+      _locksGaps = source._locksGaps
     }
   }
 
@@ -1624,6 +1645,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 13: try { try decoder.decodeSingularMessageField(value: &_storage._advisoryLock) }()
         case 14: try { try decoder.decodeSingularMessageField(value: &_storage._counting) }()
         case 15: try { try decoder.decodeSingularBoolField(value: &_storage._movesRows) }()
+        case 16: try { try decoder.decodeSingularBoolField(value: &_storage._locksGaps) }()
         default: break
         }
       }
@@ -1681,6 +1703,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._movesRows != false {
         try visitor.visitSingularBoolField(value: _storage._movesRows, fieldNumber: 15)
       }
+      if _storage._locksGaps != false {
+        try visitor.visitSingularBoolField(value: _storage._locksGaps, fieldNumber: 16)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1705,6 +1730,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._advisoryLock != rhs_storage._advisoryLock {return false}
         if _storage._counting != rhs_storage._counting {return false}
         if _storage._movesRows != rhs_storage._movesRows {return false}
+        if _storage._locksGaps != rhs_storage._locksGaps {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -1910,7 +1936,7 @@ nonisolated extension Kunlog_Storage_V1_AdvisoryLock: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0")
 
   fileprivate class _StorageClass {
     var _clusterID: Data = Data()
@@ -1933,6 +1959,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
     var _readsNewest: Bool = false
     var _clockQuestion: Kunlog_Storage_V1_ClockQuestion? = nil
     var _clock: Kunlog_Storage_V1_Timestamp? = nil
+    var _askedTerm: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1963,6 +1990,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       _readsNewest = source._readsNewest
       _clockQuestion = source._clockQuestion
       _clock = source._clock
+      _askedTerm = source._askedTerm
     }
   }
 
@@ -2001,6 +2029,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._readsNewest) }()
         case 19: try { try decoder.decodeSingularMessageField(value: &_storage._clockQuestion) }()
         case 20: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
+        case 21: try { try decoder.decodeSingularUInt64Field(value: &_storage._askedTerm) }()
         default: break
         }
       }
@@ -2073,6 +2102,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       try { if let v = _storage._clock {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 20)
       } }()
+      if _storage._askedTerm != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._askedTerm, fieldNumber: 21)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2102,6 +2134,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         if _storage._readsNewest != rhs_storage._readsNewest {return false}
         if _storage._clockQuestion != rhs_storage._clockQuestion {return false}
         if _storage._clock != rhs_storage._clock {return false}
+        if _storage._askedTerm != rhs_storage._askedTerm {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -2307,7 +2340,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -2320,6 +2353,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _allRowCount: UInt32? = nil
     var _allValues: Data = Data()
     var _clock: Kunlog_Storage_V1_Timestamp? = nil
+    var _term: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2340,6 +2374,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _allRowCount = source._allRowCount
       _allValues = source._allValues
       _clock = source._clock
+      _term = source._term
     }
   }
 
@@ -2368,6 +2403,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 8: try { try decoder.decodeSingularUInt32Field(value: &_storage._allRowCount) }()
         case 9: try { try decoder.decodeSingularBytesField(value: &_storage._allValues) }()
         case 10: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
+        case 11: try { try decoder.decodeSingularUInt64Field(value: &_storage._term) }()
         default: break
         }
       }
@@ -2410,6 +2446,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       try { if let v = _storage._clock {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
       } }()
+      if _storage._term != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._term, fieldNumber: 11)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2429,6 +2468,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._allRowCount != rhs_storage._allRowCount {return false}
         if _storage._allValues != rhs_storage._allValues {return false}
         if _storage._clock != rhs_storage._clock {return false}
+        if _storage._term != rhs_storage._term {return false}
         return true
       }
       if !storagesAreEqual {return false}

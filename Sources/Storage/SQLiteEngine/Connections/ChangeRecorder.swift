@@ -11,19 +11,53 @@ import TabletSQL
 ///
 /// Confined like its connection: one worker's job at a time.
 final class ChangeRecorder {
-  private let columnCount: Int
+  /// Changes in `ChangeFormat`.
+  private struct Buffer {
+    var spilled = LargeBytes()
+    var tail: [UInt8]
+
+    var count: Int { spilled.count + tail.count }
+
+    mutating func reset(_ header: [UInt8]) {
+      spilled = LargeBytes()
+      tail.removeAll(keepingCapacity: tail.capacity <= 1 << 16)
+      tail += header
+    }
+
+    /// Empty if there are no changes.
+    mutating func take(_ header: [UInt8]) -> LargeBytes {
+      guard count > header.count else { return LargeBytes() }
+      defer { self = Buffer(tail: header) }
+      spilled.append(LargeBytes(tail))
+      return spilled
+    }
+
+    mutating func truncate(to length: Int) {
+      guard length < spilled.count else { return tail.removeLast(count - length) }
+      spilled.truncate(to: length)
+      tail = []
+    }
+
+    mutating func spillIfLarge(to store: SpillStore) throws(SQLError) {
+      guard tail.count > store.thresholdBytes else { return }
+      spilled.append(try LargeBytes(tail).spilled(to: store))
+      tail.removeAll(keepingCapacity: true)
+    }
+  }
+
+  let columnCount: Int
   private let isKey: [Bool]
   /// If one column of a group changes, the old values of all are recorded.
   private let columnGroups: [[Int]]
-  /// The changes so far, in `ChangeFormat`.
-  private(set) var bytes: [UInt8]
-  /// Rows that updates left unchanged, in `ChangeFormat`. They are locked like changed rows but not logged.
-  private var unchangedRows: [UInt8]
+  private var changes: Buffer
+  /// Rows that updates left unchanged. They are locked like changed rows but not logged.
+  private var unchangedRows: Buffer
   private let header: [UInt8]
-  /// Most bytes of changes. A statement that exceeds it is interrupted.
-  let maximumBytes: Int
-  /// Whether a statement was interrupted because of `maximumBytes`.
-  private(set) var isFull = false
+  private let spill: SpillStore?
+  /// Why changes could not be kept. The statement is interrupted then.
+  private(set) var failure: SQLError?
+  /// Whether a row was inserted since `reset`.
+  private(set) var hasInserted = false
   var isEnabled = true
   /// Set while a statement runs that locks rows.
   var notesUnchangedRows = false
@@ -36,23 +70,19 @@ final class ChangeRecorder {
   private var values: [UInt8] = []
   private var places: [Range<Int>] = []
 
-  init(columnCount: Int, keyColumns: [Int], columnGroups: [[Int]], maximumBytes: Int) {
+  init(columnCount: Int, keyColumns: [Int], columnGroups: [[Int]], spill: SpillStore?) {
     header = ChangeFormat.header(columnCount: columnCount)
-    bytes = header
-    unchangedRows = header
-    self.maximumBytes = maximumBytes
+    (changes, unchangedRows) = (Buffer(tail: header), Buffer(tail: header))
+    self.spill = spill
     self.columnCount = columnCount
     self.columnGroups = columnGroups
     isKey = (0..<columnCount).map { keyColumns.contains($0) }
   }
 
   /// The present length of the changes, for `truncate` when a statement is undone.
-  var mark: Int { bytes.count }
+  var mark: Int { changes.count }
 
-  /// Whether something was changed.
-  var hasChanges: Bool { bytes.count > header.count }
-
-  func truncate(to mark: Int) { bytes.removeLast(bytes.count - mark) }
+  func truncate(to mark: Int) { changes.truncate(to: mark) }
 
   func noteProposedRows() { proposedRows = header }
 
@@ -64,26 +94,16 @@ final class ChangeRecorder {
   }
 
   func reset() {
-    isFull = false
-    proposedRows = nil
-    unchangedRows = header
-    bytes.removeAll(keepingCapacity: bytes.capacity <= 1 << 16)
-    bytes += header
+    (failure, hasInserted, proposedRows) = (nil, false, nil)
+    unchangedRows.reset(header)
+    changes.reset(header)
   }
 
   /// Takes the changes; empty if there are none.
-  func takeChangeset() -> [UInt8] {
-    guard hasChanges else { return [] }
-    defer { bytes = header }
-    return bytes
-  }
+  func takeChangeset() -> LargeBytes { changes.take(header) }
 
   /// Takes the rows that updates left unchanged; empty if there are none.
-  func takeUnchangedRows() -> [UInt8] {
-    guard unchangedRows.count > header.count else { return [] }
-    defer { unchangedRows = header }
-    return unchangedRows
-  }
+  func takeUnchangedRows() -> LargeBytes { unchangedRows.take(header) }
 
   // MARK: Triggers
 
@@ -126,11 +146,7 @@ final class ChangeRecorder {
     guard isEnabled else { return }
     guard arguments.count > 1 else { return sqlite3_result_int(context, proposedRows == nil ? 0 : 1) }
     let kind = ChangeFormat.Kind(rawValue: UInt8(sqlite3_value_int(arguments[0])))
-    guard bytes.count <= maximumBytes else {
-      isFull = true
-      sqlite3_interrupt(sqlite3_context_db_handle(context))
-      return
-    }
+    guard failure == nil else { return }
     if sqlite3_value_int(arguments[1]) == 0 {
       values.removeAll(keepingCapacity: values.capacity <= 1 << 16)
       places.removeAll(keepingCapacity: true)
@@ -147,16 +163,28 @@ final class ChangeRecorder {
       return
     }
     counts.all += 1
-    guard kind != .update else { return recordUpdate() }
-    bytes.append(kind.rawValue)
-    bytes += values
+    if kind == .update {
+      recordUpdate()
+    } else {
+      changes.tail.append(kind.rawValue)
+      changes.tail += values
+      if kind == .insert { hasInserted = true }
+    }
+    guard let spill else { return }
+    do throws(SQLError) {
+      try changes.spillIfLarge(to: spill)
+      try unchangedRows.spillIfLarge(to: spill)
+    } catch {
+      failure = error
+      sqlite3_interrupt(sqlite3_context_db_handle(context))
+    }
   }
 
   private func recordUpdate() {
     let isChanged = (0..<columnCount).map { !values[places[$0]].elementsEqual(values[places[columnCount + $0]]) }
     guard isChanged.contains(true) else {
       counts.unchanged += 1
-      if notesUnchangedRows { appendUpdate(old: isKey, new: isChanged, to: &unchangedRows) }
+      if notesUnchangedRows { appendUpdate(old: isKey, new: isChanged, to: &unchangedRows.tail) }
       return
     }
     counts.changed += 1
@@ -164,7 +192,7 @@ final class ChangeRecorder {
     for group in columnGroups where group.contains(where: { isChanged[$0] }) {
       for column in group { isNeeded[column] = true }
     }
-    appendUpdate(old: isNeeded, new: isChanged, to: &bytes)
+    appendUpdate(old: isNeeded, new: isChanged, to: &changes.tail)
   }
 
   /// Appends the update in `values`, with the given columns of the old and of the new row.

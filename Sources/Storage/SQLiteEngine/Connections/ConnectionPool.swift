@@ -16,16 +16,16 @@ final class ConnectionPool {
   private let workers: WorkerPool
   private let path: @Sendable (TabletID) -> String
   private let maximumIdle: Int
-  private let maximumChangeBytes: Int
+  private let spill: SpillStore
   private var idle: [Key: [TabletConnection]] = [:]
   private var idleCount = 0
   /// Incremented when a tablet is dropped, replaced or altered: older connections are not reused.
   private var lives: [TabletID: UInt64] = [:]
 
   init(
-    workers: WorkerPool, maximumIdle: Int, maximumChangeBytes: Int, path: @escaping @Sendable (TabletID) -> String
+    workers: WorkerPool, maximumIdle: Int, spill: SpillStore, path: @escaping @Sendable (TabletID) -> String
   ) {
-    self.maximumChangeBytes = maximumChangeBytes
+    self.spill = spill
     self.workers = workers
     self.maximumIdle = maximumIdle
     self.path = path
@@ -35,10 +35,10 @@ final class ConnectionPool {
   func take(_ purpose: TabletConnection.Purpose, _ tablet: TabletID) async throws(EngineFailure) -> TabletConnection {
     if let connection = takeIdle(Key(purpose: purpose, tablet: tablet, schemas: [])) { return connection }
     let life = lives[tablet] ?? 0
-    let connection = try await workers.run { [path, maximumChangeBytes] in
+    let connection = try await workers.run { [path, spill] in
       Result { () throws(EngineFailure) in
         try TabletConnection(
-          path: path(tablet), tablet: tablet, purpose: purpose, maximumChangeBytes: maximumChangeBytes)
+          path: path(tablet), tablet: tablet, purpose: purpose, spill: spill)
       }
     }.get()
     connection.life = life
@@ -48,9 +48,9 @@ final class ConnectionPool {
   /// An idle or new connection to the first fork, with the others attached.
   func take(_ purpose: TabletConnection.Purpose, _ forks: [Fork]) async throws(EngineFailure) -> TabletConnection {
     if let connection = takeIdle(purpose, forks) { return connection }
-    return try await workers.run { [maximumChangeBytes] in
+    return try await workers.run { [spill] in
       Result { () throws(EngineFailure) in
-        try TabletConnection(forks, purpose: purpose, maximumChangeBytes: maximumChangeBytes)
+        try TabletConnection(forks, purpose: purpose, spill: spill)
       }
     }.get()
   }

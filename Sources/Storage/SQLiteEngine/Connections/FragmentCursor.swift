@@ -97,10 +97,10 @@ final class FragmentCursor: @unchecked Sendable {
     connection.recorder?.truncate(to: mark)
   }
 
-  /// SQLite checks for interrupts only now and then. So a short statement may end normally although the recorder was
-  /// full and its changes are incomplete.
+  /// SQLite checks for interrupts only now and then. So a short statement may end normally although the recorder has
+  /// failed and its changes are incomplete.
   private func checkSpace() throws(EngineFailure) {
-    guard let failure = connection.fullRecorderFailure else { return }
+    guard let failure = connection.recorderFailure else { return }
     try? connection.run("ROLLBACK")
     throw failure
   }

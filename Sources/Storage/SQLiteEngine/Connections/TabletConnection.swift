@@ -68,10 +68,10 @@ package final class TabletConnection: @unchecked Sendable {
   ///   - hasFunctions: whether statements may call PostgreSQL's functions. Registering these hundreds of functions is
   ///     most of the cost of opening.
   ///   - isAlone: nobody else opens the file before this connection is closed.
-  ///   - maximumChangeBytes: most bytes that a writer's transaction may change.
+  ///   - spill: takes a writer's changes if they are many; nil: they stay in memory.
   package convenience init(
     path: String?, tablet: TabletID, purpose: Purpose, hasFunctions: Bool = true, isAlone: Bool = false,
-    maximumChangeBytes: Int = .max
+    spill: SpillStore? = nil
   ) throws(EngineFailure) {
     // If the tablet was dropped meanwhile, SQLite would create an empty file.
     guard path.map(FileSystem.exists) ?? true else {
@@ -84,11 +84,11 @@ package final class TabletConnection: @unchecked Sendable {
     {
       throw EngineFailure(error, tablet: tablet)
     }
-    try self.init(database, tablet, purpose, hasFunctions: hasFunctions, maximumChangeBytes, handles: [], schemas: [])
+    try self.init(database, tablet, purpose, hasFunctions: hasFunctions, spill, handles: [], schemas: [])
   }
 
   /// Opens the first fork and attaches the others. Blocks.
-  convenience init(_ forks: [Fork], purpose: Purpose, maximumChangeBytes: Int) throws(EngineFailure) {
+  convenience init(_ forks: [Fork], purpose: Purpose, spill: SpillStore) throws(EngineFailure) {
     guard forks.count <= Self.maximumAttached + 1 else {
       throw EngineFailure(
         error: SQLError(
@@ -110,7 +110,7 @@ package final class TabletConnection: @unchecked Sendable {
     try self.init(
       opened.mapError { EngineFailure($0, tablet: forks[0].tablet) }.get(), forks[0].tablet, purpose,
       hasFunctions: true,
-      maximumChangeBytes, handles: handles, schemas: forks.map(\.schema))
+      spill, handles: handles, schemas: forks.map(\.schema))
   }
 
   private static func options(_ purpose: Purpose) -> SQLiteDatabase.Options {
@@ -122,7 +122,7 @@ package final class TabletConnection: @unchecked Sendable {
   }
 
   private init(
-    _ database: SQLiteDatabase, _ tablet: TabletID, _ purpose: Purpose, hasFunctions: Bool, _ maximumChangeBytes: Int,
+    _ database: SQLiteDatabase, _ tablet: TabletID, _ purpose: Purpose, hasFunctions: Bool, _ spill: SpillStore?,
     handles: [ForkHandle], schemas: [UInt64]
   ) throws(EngineFailure) {
     (self.handles, self.schemas) = (handles, schemas)
@@ -144,7 +144,7 @@ package final class TabletConnection: @unchecked Sendable {
     let locking = try Self.locking(database, tablet, columns)
     let recorder = ChangeRecorder(
       columnCount: columns.names.count, keyColumns: columns.key, columnGroups: locking.columnGroups,
-      maximumBytes: maximumChangeBytes)
+      spill: spill)
     self.recorder = recorder
     self.columns = columns
     self.locking = locking
@@ -361,15 +361,11 @@ package final class TabletConnection: @unchecked Sendable {
 
   /// Converts an error of this connection.
   private func failure(_ error: SQLiteError) -> EngineFailure {
-    if let full = fullRecorderFailure { return full }
-    return EngineFailure(error, tablet: tablet)
+    recorderFailure ?? EngineFailure(error, tablet: tablet)
   }
 
-  /// Set if the transaction has changed more than it may.
-  var fullRecorderFailure: EngineFailure? {
-    guard let recorder, recorder.isFull else { return nil }
-    return EngineFailure(error: .transactionTooLarge(maximumBytes: recorder.maximumBytes), tabletID: tablet)
-  }
+  /// Set if changes could not be recorded.
+  var recorderFailure: EngineFailure? { recorder?.failure.map { EngineFailure(error: $0, tabletID: tablet) } }
 
   /// The last entry of the shard's log that the tablet contains.
   func appliedIndex() throws(EngineFailure) -> UInt64 {
@@ -426,14 +422,5 @@ struct TabletColumns {
     let places = (1...names.count).map { "?\($0)" }.joined(separator: ", ")
     let table = TabletSchema.quoted(TabletSchema.tableName(tablet))
     insertText = "INSERT INTO \(table) (\(list)) VALUES (\(places))"
-  }
-}
-
-extension SQLError {
-  /// 54000. The limit exists because changes are kept in memory until they are logged.
-  static func transactionTooLarge(maximumBytes: Int) -> SQLError {
-    SQLError(
-      .programLimitExceeded, "the transaction writes more than \(maximumBytes >> 20) MiB in one shard",
-      hint: "Commit in smaller parts.")
   }
 }

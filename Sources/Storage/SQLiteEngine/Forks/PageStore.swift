@@ -1,5 +1,5 @@
 import EventLoop
-import Glibc
+import StorageEngine
 import Synchronization
 
 /// Holds the pages of forks and versions: in memory up to a limit, and in a file without a name beyond it.
@@ -26,7 +26,7 @@ final class PageStore: Sendable {
       case .memory(let page):
         bytes.copyMemory(from: page + offset, byteCount: count)
         return true
-      case .file(let descriptor, let slot): return pread(descriptor, bytes, count, slot * pageBytes + offset) == count
+      case .file(let slot): return slot.read(into: bytes, offset: offset, count: count)
       }
     }
 
@@ -36,36 +36,27 @@ final class PageStore: Sendable {
       case .memory(let page):
         (page + offset).copyMemory(from: bytes, byteCount: count)
         return true
-      case .file(let descriptor, let slot): return pwrite(descriptor, bytes, count, slot * pageBytes + offset) == count
+      case .file(let slot): return slot.write(bytes, offset: offset, count: count)
       }
     }
   }
 
   fileprivate enum Place {
     case memory(UnsafeMutableRawPointer)
-    case file(descriptor: Int32, slot: Int)
+    case file(SlotFile.Slot)
   }
 
-  private struct Spill {
-    var descriptor: Int32 = -1
-    var slots = 0
-    var free: [Int] = []
-  }
-
-  private let directory: String
-  private let closer: WorkerThread
+  private let file: SlotFile
   private let maximumPages: Int
   private let pagesInMemory = Atomic(0)
-  private let spill = Mutex(Spill())
 
   init(directory: String, memoryBytes: Int, closer: WorkerThread) {
-    self.closer = closer
-    self.directory = directory
+    file = SlotFile(path: "\(directory)/PAGES", slotBytes: Self.pageBytes, closer: closer)
     maximumPages = memoryBytes / Self.pageBytes
   }
 
   /// Whether reading a page may wait for the disk.
-  var hasSpilled: Bool { spill.withLock { $0.descriptor >= 0 } }
+  var hasSpilled: Bool { file.isInUse }
 
   /// A new page; nil if the file cannot be created.
   func page() -> Page? {
@@ -73,21 +64,7 @@ final class PageStore: Sendable {
       return Page(.memory(.allocate(byteCount: Self.pageBytes, alignment: 8)), in: self)
     }
     pagesInMemory.subtract(1, ordering: .relaxed)
-    let slot: (descriptor: Int32, number: Int)? = spill.withLock { spill in
-      if let free = spill.free.popLast() { return (spill.descriptor, free) }
-      if spill.descriptor < 0 { spill.descriptor = createFile() }
-      guard spill.descriptor >= 0 else { return nil }
-      spill.slots += 1
-      return (spill.descriptor, spill.slots - 1)
-    }
-    return slot.map { Page(.file(descriptor: $0.descriptor, slot: $0.number), in: self) }
-  }
-
-  private func createFile() -> Int32 {
-    let path = "\(directory)/PAGES"
-    let descriptor = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    unlink(path)
-    return descriptor
+    return file.take().map { Page(.file($0), in: self) }
   }
 
   private func free(_ place: Place) {
@@ -95,16 +72,7 @@ final class PageStore: Sendable {
     case .memory(let page):
       page.deallocate()
       pagesInMemory.subtract(1, ordering: .relaxed)
-    case .file(let descriptor, let slot):
-      let isLast = spill.withLock { spill in
-        spill.free.append(slot)
-        guard spill.free.count == spill.slots else { return false }
-        spill = Spill()
-        return true
-      }
-      guard isLast else { return }
-      // Freeing a large file takes long, and this may be the loop.
-      closer.post { close(descriptor) }
+    case .file(let slot): file.free(slot)
     }
   }
 }

@@ -39,7 +39,7 @@ struct ChangeApplier {
   }
 
   /// Applies a changeset. Throws at the first change that the tablet cannot take.
-  func apply(_ changeset: [UInt8]) throws(EngineFailure) {
+  func apply(_ changeset: LargeBytes) throws(EngineFailure) {
     try apply(changeset) { (failure, _) throws(EngineFailure) in throw failure }
   }
 
@@ -47,7 +47,7 @@ struct ChangeApplier {
   /// machine or the file fails.
   ///
   /// - Returns: how many it has stored.
-  func apply(_ changeset: [UInt8], at index: UInt64) throws(EngineFailure) -> Int {
+  func apply(_ changeset: LargeBytes, at index: UInt64) throws(EngineFailure) -> Int {
     var count = 0
     try apply(changeset) { (failure, change) throws(EngineFailure) in
       guard failure.isRefusal, connection.isInTransaction else { throw failure }
@@ -60,16 +60,13 @@ struct ChangeApplier {
   /// Is told why a change has failed. The change is nil if the rest of the changeset cannot be read.
   private typealias FailureHandler = (EngineFailure, ConflictTable.Change?) throws(EngineFailure) -> Void
 
-  private func apply(_ changeset: [UInt8], onFailure: FailureHandler) throws(EngineFailure) {
-    var failure: EngineFailure?
-    changeset.withUnsafeBytes { bytes in
-      do throws(EngineFailure) {
-        if let unread = try apply(bytes, onFailure) { try onFailure(unread, nil) }
-      } catch {
-        failure = error
-      }
+  private func apply(_ changeset: LargeBytes, onFailure: FailureHandler) throws(EngineFailure) {
+    for piece in try changeset.pieces() {
+      let unread = try piece.loaded().withUnsafeBytes { bytes in
+        Result { () throws(EngineFailure) in try apply(bytes, onFailure) }
+      }.get()
+      if let unread { return try onFailure(unread, nil) }
     }
-    if let failure { throw failure }
   }
 
   /// - Returns: why it has ended early.

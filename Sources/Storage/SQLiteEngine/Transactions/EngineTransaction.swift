@@ -24,6 +24,8 @@ final class EngineTransaction {
   var lockMarks = SavepointMarks()
   /// The commits that its statements see; nil: all.
   var snapshot: Moment?
+  /// The last snapshot of which it has had a fork, and since when, on the loop's clock.
+  var lastSnapshot: (moment: Moment, since: UInt64)?
   /// See `EngineSnapshot.unchangedSince`.
   var refusesLaterCommits = false
   /// See `StorageEngine.setSnapshot`.

@@ -15,9 +15,13 @@ struct ForkWrite: Sendable {
   let affected: UInt64
   let rows: [EncodedRows]
   /// Empty if it changed nothing.
-  private(set) var changes: [UInt8] = []
+  private(set) var changes = LargeBytes()
+  private(set) var columnCount = 0
+  private(set) var hasInserted = false
   /// What it must lock: the rows that it has written, including those that an update left unchanged, and unique values.
   private(set) var locks: [TabletLocks.Row] = []
+  /// The same for a large statement, whose locks are found a piece at a time. A strength replaces that of the piece's rows.
+  private(set) var pieces: [(changes: LargeBytes, strength: RowLockStrength?)] = []
   /// The keys and unique values of rows that ON CONFLICT has kept out, and of other rows of that statement.
   private(set) var obstacles: [TabletLocks.Row] = []
   /// The hidden keys of new rows, in a table without a primary key.
@@ -25,6 +29,8 @@ struct ForkWrite: Sendable {
   /// The locks that do not follow from the bytes of the changes.
   private var otherLocks: [TabletLocks.Row] = []
   private var locking: RowLocking?
+
+  var hasLocks: Bool { !locks.isEmpty || !pieces.isEmpty }
 
   private init(_ outcome: EngineOutcome) { (affected, rows) = (outcome.affected, outcome.rows) }
 
@@ -41,6 +47,8 @@ struct ForkWrite: Sendable {
           let statement = EngineStatement(fragment: fragment, session: session)
           var written = ForkWrite(try statement.run(on: connection, maximumRowBytes: maximumRowBytes))
           written.changes = connection.recorder?.takeChangeset() ?? []
+          written.hasInserted = connection.recorder?.hasInserted == true
+          written.columnCount = connection.recorder?.columnCount ?? 0
           if locksRows { try written.findLocks(fragment, on: connection) }
           return written
         })
@@ -53,32 +61,64 @@ struct ForkWrite: Sendable {
   private mutating func findLocks(_ fragment: ShardFragment, on connection: TabletConnection) throws(EngineFailure) {
     let locking = try connection.rowLocking()
     self.locking = locking
-    otherLocks = try locking.computedValues(of: changes, on: connection)
     if let proposed = connection.recorder?.proposedRows, affected < max(1, fragment.parameterRows) {
-      obstacles = try connection.locks(of: proposed).rows
+      obstacles = try connection.locks(of: LargeBytes(proposed)).rows
       for place in obstacles.indices { obstacles[place].strength = .keyShare }
     }
+    let unchanged = connection.recorder?.takeUnchangedRows() ?? []
+    guard changes.count + unchanged.count <= ChangeFormat.pieceBytes else {
+      return try cut(unchanged, fragment.unchangedStrength, locking, connection.tablet)
+    }
+    let (changed, unchangedRows) = (try changes.loaded(), try unchanged.loaded())
+    otherLocks = try locking.computedValues(of: changed, on: connection)
     do throws(ChangeReader.Failure) {
-      for var row in try locking.rows(of: connection.recorder?.takeUnchangedRows() ?? []) {
+      for var row in try locking.rows(of: unchangedRows) {
         row.strength = fragment.unchangedStrength
         otherLocks.append(row)
       }
-      locks = try locking.rows(of: changes) + otherLocks
-      newHiddenKeys = try locking.newHiddenKeys(in: changes)
+      locks = try locking.rows(of: changed) + otherLocks
+      newHiddenKeys = try locking.newHiddenKeys(in: changed)
     } catch {
       throw .damagedChanges(error, connection.tablet)
     }
   }
 
-  /// With a number added to the new hidden keys.
-  func renumbered(by distance: Int64, _ tablet: TabletID) throws(EngineFailure) -> ForkWrite {
+  private mutating func cut(
+    _ unchanged: LargeBytes, _ strength: RowLockStrength, _ locking: RowLocking, _ tablet: TabletID
+  ) throws(EngineFailure) {
+    if !changes.isEmpty { pieces = try changes.pieces().map { ($0, nil) } }
+    for (piece, _) in pieces where locking.hasHiddenKey && hasInserted {
+      let bytes = try piece.loaded()
+      do throws(ChangeReader.Failure) {
+        guard let keys = try locking.newHiddenKeys(in: bytes) else { continue }
+        let known = newHiddenKeys ?? keys
+        newHiddenKeys = min(known.lowerBound, keys.lowerBound)...max(known.upperBound, keys.upperBound)
+      } catch {
+        throw .damagedChanges(error, tablet)
+      }
+    }
+    if !unchanged.isEmpty { pieces += try unchanged.pieces().map { ($0, strength) } }
+  }
+
+  /// With a number added to the new hidden keys. Blocks, unless the changes are small.
+  func renumbered(by distance: Int64, _ tablet: TabletID, _ spill: SpillStore) throws(EngineFailure) -> ForkWrite {
     guard let newHiddenKeys, let locking else { return self }
     var written = self
-    do throws(ChangeReader.Failure) {
-      written.changes = try RowLocking.renumbered(changes, newHiddenKeys, by: distance)
-      written.locks = try locking.rows(of: written.changes) + otherLocks
-    } catch {
-      throw .damagedChanges(error, tablet)
+    written.changes = []
+    for (place, piece) in (pieces.isEmpty ? [(changes, nil)] : pieces).enumerated() where piece.strength == nil {
+      var bytes = try piece.changes.loaded()
+      do throws(ChangeReader.Failure) {
+        bytes = try RowLocking.renumbered(bytes, newHiddenKeys, by: distance)
+        if pieces.isEmpty { written.locks = try locking.rows(of: bytes) + otherLocks }
+      } catch {
+        throw .damagedChanges(error, tablet)
+      }
+      var numbered = LargeBytes(bytes)
+      if changes.inMemory == nil {
+        do throws(SQLError) { numbered = try numbered.spilled(to: spill) } catch { throw EngineFailure(error: error) }
+      }
+      if !pieces.isEmpty { written.pieces[place].changes = numbered }
+      written.changes.append(place == 0 ? numbered : numbered[ChangeFormat.headerBytes..<numbered.count])
     }
     return written
   }

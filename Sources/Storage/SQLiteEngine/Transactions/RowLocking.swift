@@ -29,7 +29,7 @@ struct RowLocking: Sendable {
     var indexes: [UniqueIndex] = []
     for index in try database.prepare(
       "SELECT name, origin, sql FROM pragma_index_list('\(table)') LEFT JOIN main.sqlite_schema USING (name) "
-        + "WHERE \"unique\" = 1 ORDER BY name"
+        + "WHERE \"unique\" = 1 OR instr(sql, '\" \(TabletSchema.deferrableMark) ON \"') ORDER BY name"
     ).all() {
       let found = try UniqueIndex(
         index[0].textValue ?? "", sql: index[2].textValue ?? "", of: table, columns.names, database)

@@ -119,8 +119,12 @@ extension SQLiteEngine {
       let found = try await withLocking(of: history.tablet, changeBytes: changes.reduce(0) { $0 + $1.0.count }) {
         (connection) throws(EngineFailure) in
         try changes.map { (change) throws(EngineFailure) in
-          let (rows, hiddenKey) = try connection.locks(of: change.0)
-          return ChangedRows(rows, moved: change.1, highestHiddenKey: hiddenKey)
+          var changed = ChangedRows(moved: change.1)
+          for piece in try change.0.pieces() {
+            let (rows, hiddenKey) = try connection.locks(of: piece)
+            changed.add(rows, highestHiddenKey: hiddenKey)
+          }
+          return changed
         }
       }
       for (commit, rows) in zip(unread, found) { commit.rows = rows }
@@ -129,7 +133,7 @@ extension SQLiteEngine {
   }
 
   /// Runs work that reads changes with the help of the tablet's schema.
-  private func withLocking<Value: Sendable>(
+  func withLocking<Value: Sendable>(
     of tablet: TabletID, changeBytes: Int, _ work: @escaping @Sendable (TabletConnection) throws(EngineFailure) -> Value
   ) async throws(EngineFailure) -> Value {
     let connection = try await pool.take(.reader, opened([tablet]).compactMap(\.readOnlyFork))
@@ -157,28 +161,42 @@ extension SQLiteEngine {
     let tablet = changeset.tabletID
     // The only possible holders are schema changes of an earlier leadership, and those end by themselves.
     try? await tabletLocks.acquire(tablet, .shared, for: owner, timeoutMilliseconds: 0)
-    if changeset.definitions.isEmpty,
-      let (rows, hiddenKey) = try? await withLocking(
-        of: tablet, changeBytes: changeset.bytes.count,
-        { (connection) throws(EngineFailure) in try connection.locks(of: changeset.bytes) })
-    {
-      hiddenKeys[tablet] = max(hiddenKey, hiddenKeys[tablet] ?? 0)
-      var areFree = !rows.isEmpty
-      for start in stride(from: 0, to: rows.count, by: Self.rowsPerTurn) where areFree {
-        if start > 0 { try? await loopSleep(milliseconds: 0) }
-        areFree = tabletLocks.takeRows(tablet, Array(rows[start...].prefix(Self.rowsPerTurn)), for: owner)
-      }
-      if areFree { return }
-    }
+    if changeset.definitions.isEmpty, (try? await takeRows(of: changeset, owner)) == true { return }
     // A transaction that has locked the whole tablet is the only one that is prepared there.
     try? await tabletLocks.acquire(tablet, .exclusive, for: owner, timeoutMilliseconds: 0)
+  }
+
+  /// False if a row is not free.
+  private func takeRows(of changeset: TabletChangeset, _ owner: TabletLocks.Owner) async throws(EngineFailure) -> Bool {
+    let tablet = changeset.tabletID
+    for piece in try await workers.run({ Result { () throws(EngineFailure) in try changeset.bytes.pieces() } }).get() {
+      let (rows, hiddenKey) = try await locks(of: piece, in: tablet)
+      hiddenKeys[tablet] = max(hiddenKey, hiddenKeys[tablet] ?? 0)
+      guard !rows.isEmpty else { return false }
+      for start in stride(from: 0, to: rows.count, by: Self.rowsPerTurn) {
+        if start > 0 { try? await loopSleep(milliseconds: 0) }
+        guard tabletLocks.takeRows(tablet, Array(rows[start...].prefix(Self.rowsPerTurn)), for: owner) else {
+          return false
+        }
+      }
+    }
+    return true
+  }
+
+  /// See `TabletConnection.locks`.
+  func locks(
+    of piece: LargeBytes, in tablet: TabletID
+  ) async throws(EngineFailure) -> (rows: [TabletLocks.Row], hiddenKey: Int64) {
+    try await withLocking(of: tablet, changeBytes: piece.count) { (connection) throws(EngineFailure) in
+      try connection.locks(of: piece)
+    }
   }
 }
 
 extension TabletConnection {
-  /// What a changeset locks, and the highest hidden key of a new row.
-  func locks(of changes: [UInt8]) throws(EngineFailure) -> (rows: [TabletLocks.Row], hiddenKey: Int64) {
-    let locking = try rowLocking()
+  /// What a piece of a changeset locks, and the highest hidden key of a new row.
+  func locks(of piece: LargeBytes) throws(EngineFailure) -> (rows: [TabletLocks.Row], hiddenKey: Int64) {
+    let (changes, locking) = (try piece.loaded(), try rowLocking())
     let computed = try locking.computedValues(of: changes, on: self)
     do throws(ChangeReader.Failure) {
       return (try locking.rows(of: changes) + computed, try locking.newHiddenKeys(in: changes)?.upperBound ?? 0)

@@ -63,6 +63,7 @@ extension SQLiteEngine {
           fragment.heldRows[tablet] = tabletLocks.table.heldRows(of: tablet, lock.strength, againstOwner: owner)
         }
       }
+      let inserts = endedInserts(fragment)
       let (found, seen) = try await gather(fragment, transaction, session)
       let wanted = try await locks(for: found, fragment)
       var areStable = true
@@ -80,6 +81,7 @@ extension SQLiteEngine {
         areStable = try await claim(rows, history, seen: seen[tablet] ?? .zero, transaction, waitsForAll: isRepeated)
       }
       guard areStable else { continue }
+      if fragment.locksGaps, try await !lockGaps(fragment, transaction, session, readAfter: inserts) { continue }
       for (tablet, rows) in wanted {
         transaction.view(of: tablet).holdsLocks = true
         if isRepeated { for row in rows { former[tablet]?.remove(row.key) } }
@@ -98,12 +100,12 @@ extension SQLiteEngine {
       let seen = try await read(fragment, transaction, session) { batch in
         batches.append(batch)
         size += batch.bytes.count
-        return size <= maximumTransactionBytes
+        return size <= maximumRowBytes
       }
       return (batches, seen)
     } catch {
-      guard size > maximumTransactionBytes else { throw error }
-      throw EngineFailure(error: .tooManyRows(maximumBytes: maximumTransactionBytes))
+      guard size > maximumRowBytes else { throw error }
+      throw EngineFailure(error: .tooManyRows(maximumBytes: maximumRowBytes))
     }
   }
 

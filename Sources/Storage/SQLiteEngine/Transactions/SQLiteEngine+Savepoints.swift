@@ -35,10 +35,7 @@ extension SQLiteEngine {
       if transaction.options.isSerializable, view.own.mark < mark { transaction.reads.add(nil, of: [tablet]) }
     }
     let owner = TabletLocks.Owner.transaction(id)
-    // More locks would hold up the loop. They stay until the transaction ends.
-    guard let mark = transaction.lockMarks.returnTo(savepoint), tabletLocks.mark(owner) - mark <= Self.rowsPerTurn
-    else { return }
-    tabletLocks.restoreRows(to: mark, of: owner)
+    if let mark = transaction.lockMarks.returnTo(savepoint) { tabletLocks.restoreRows(to: mark, of: owner) }
   }
 }
 

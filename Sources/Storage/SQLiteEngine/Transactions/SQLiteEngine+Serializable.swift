@@ -15,6 +15,11 @@ struct TransactionReads {
     var digest = Hasher()
 
     mutating func add(_ bytes: [UInt8]) { bytes.withUnsafeBytes { digest.combine(bytes: $0) } }
+
+    /// Changes on disk count only by their size.
+    mutating func add(_ changes: LargeBytes) {
+      if let bytes = changes.inMemory { add(bytes) } else { digest.combine(changes.count) }
+    }
   }
 
   /// The statements are kept up to this size.
@@ -70,7 +75,8 @@ extension SQLiteEngine {
     }
   }
 
-  private func digest(
+  /// Runs a statement without locking or keeping anything.
+  func digest(
     of statement: TransactionReads.Statement, in transaction: EngineTransaction
   ) async throws(EngineFailure) -> Int {
     var found = TransactionReads.Statement(fragment: statement.fragment, session: statement.session, marks: [:])
@@ -112,9 +118,11 @@ extension SQLiteEngine {
     // A write that finds and changes each row that it names has their locks instead.
     let hasLockedAll = fragment.locking == .keyedRows && affected == max(1, fragment.parameterRows)
     guard !fragment.isLockOnly, !hasLockedAll || fragment.tablets.count > 1 else { return affected }
-    for changes in transaction.view(of: tablet).own.changesets.dropFirst(marks[tablet] ?? 0) { statement.add(changes) }
+    let own = transaction.view(of: tablet).own
+    let changes = own[(marks[tablet] ?? 0)..<own.mark]
+    statement.add(changes)
     statement.digest.combine(affected)
-    transaction.reads.add(statement, of: marks.keys)
+    transaction.reads.add(changes.inMemory == nil ? nil : statement, of: marks.keys)
     return affected
   }
 

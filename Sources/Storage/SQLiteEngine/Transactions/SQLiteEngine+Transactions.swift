@@ -30,6 +30,7 @@ extension SQLiteEngine {
   ) async throws(EngineFailure) -> UInt64 {
     if fragment.isWrite { return try await write(fragment, transaction, session, rows) }
     if fragment.rowLocks.isEmpty {
+      if fragment.locksGaps { try await lockGapsBeforeReading(fragment, transaction, session) }
       try await read(fragment, transaction, session, rows)
     } else {
       try await readLocking(fragment, transaction, session, rows)
@@ -43,14 +44,9 @@ extension SQLiteEngine {
     defer { transaction.leave() }
     var changed: [TabletChangeset] = []
     for (tablet, view) in transaction.views where view.own.mark > 0 {
-      let parts = view.own.changesets
-      let bytes =
-        view.own.sizeBytes <= Self.batchBytes
-        ? ChangeFormat.join(parts) : await workers.run { ChangeFormat.join(parts) }
       changed.append(
         TabletChangeset(
-          tabletID: tablet, bytes: bytes, definitions: view.own.definition == nil ? [] : view.own.definitions))
-      view.dropForks()
+          tabletID: tablet, bytes: view.own.all, definitions: view.own.definition == nil ? [] : view.own.definitions))
     }
     if let writer = transaction.writer, let bytes = writer.recorder?.takeChangeset(), !bytes.isEmpty {
       changed.append(TabletChangeset(tabletID: writer.tablet, bytes: bytes))
@@ -218,6 +214,8 @@ extension SQLiteEngine {
   func free(_ transaction: EngineTransaction) {
     if let writer = transaction.writer { pool.give(writer) }
     tabletLocks.forgetMarks(.transaction(transaction.id))
+    gapLocks.removeAll(of: transaction.id)
+    for (tablet, view) in transaction.views where view.hasInserted { history[tablet]?.endedInserts += 1 }
     for tablet in transaction.locked.sorted() {
       tabletLocks.release(tablet, by: .transaction(transaction.id))
     }

@@ -26,6 +26,7 @@ extension SQLiteEngine {
     // No schema change comes while the lock is held.
     try checkDefinitions(fragment, transaction)
     guard !fragment.isLockOnly else { return 0 }
+    try await spillChanges(of: transaction)
     let (view, history) = (transaction.view(of: tablet), try history(of: tablet))
     view.setSavepoints(transaction.savepoints)
     history.watchers += 1
@@ -47,6 +48,7 @@ extension SQLiteEngine {
     var isRepeated = false
     while true {
       defer { isRepeated = true }
+      let inserts = endedInserts(fragment)
       let (outcome, seen) = try await run(fragment, transaction, session)
       var written: ForkWrite
       switch outcome {
@@ -55,29 +57,55 @@ extension SQLiteEngine {
         try await waitForCause(of: failure, in: fragment, history, transaction, session)
         continue
       }
-      try checkSize(adding: written.changes.count, transaction)
       var areAsRun = true
       if !hasLockedWhole(history.tablet, transaction) {
         // The row that was in the way may be about to go.
         if try await waitForHolder(of: written.obstacles, history.tablet, transaction) { continue }
         if try await hasChanged(written.obstacles, history, seen: seen, transaction, mindsMoves: false) { continue }
         areAsRun = try await number(&written, history, transaction)
+        // Who holds a gap may want to insert the same key, so new rows wait before they are locked.
+        var lastGap = 0
+        if try await waitForGap(of: written, history.tablet, transaction, after: &lastGap) { continue }
         do throws(EngineFailure) {
-          guard
-            try await claim(
-              written.locks, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.isInsert)
-          else {
+          guard try await claim(written, by: fragment, history, seen: seen, transaction, isRepeated: isRepeated) else {
             continue
           }
         } catch {
           throw await violation(by: fragment, written, transaction, session, insteadOf: error)
         }
+        // A row that was found by its key leaves no gap.
+        if fragment.locksGaps, fragment.locking != .keyedRows || !written.hasLocks,
+          try await !lockGaps(fragment, transaction, session, readAfter: inserts)
+        {
+          continue
+        }
+        if try await waitForGap(of: written, history.tablet, transaction, after: &lastGap) { continue }
       }
-      view.keep(written.changes, areAsRun: areAsRun)
-      if !written.locks.isEmpty { view.holdsLocks = true }
-      if fragment.movesRows { view.movedRows.formUnion(written.locks.map(\.name)) }
+      view.keep(written, areAsRun: areAsRun, seen: history.last)
+      if written.hasLocks { view.holdsLocks = true }
       return written
     }
+  }
+
+  /// Locks the rows that a statement has written. False: it must run again.
+  private func claim(
+    _ written: ForkWrite, by fragment: ShardFragment, _ history: TabletHistory, seen: Moment,
+    _ transaction: EngineTransaction, isRepeated: Bool
+  ) async throws(EngineFailure) -> Bool {
+    func claimRows(_ rows: [TabletLocks.Row]) async throws(EngineFailure) -> Bool {
+      let stands = try await claim(
+        rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.isInsert)
+      if stands, fragment.movesRows { transaction.view(of: history.tablet).movedRows.formUnion(rows.map(\.name)) }
+      return stands
+    }
+    var stands = try await claimRows(written.locks)
+    for (piece, strength) in written.pieces {
+      var rows = try await locks(of: piece, in: history.tablet).rows
+      if let strength { for place in rows.indices { rows[place].strength = strength } }
+      // The next run finds the other pieces locked too.
+      if try await !claimRows(rows) { stands = false }
+    }
+    return stands
   }
 
   /// Runs a write once, on the transaction's views, and locks nothing.
@@ -92,8 +120,8 @@ extension SQLiteEngine {
     let connection = try await pool.take(.writer, forks)
     defer { pool.give(connection) }
     let locksRows = !hasLockedWhole(tablet, transaction)
-    let work: @Sendable () -> Result<ForkWrite, ForkWrite.Failure> = { [maximumTransactionBytes] in
-      ForkWrite.run(fragment, on: connection, session, locksRows: locksRows, maximumRowBytes: maximumTransactionBytes)
+    let work: @Sendable () -> Result<ForkWrite, ForkWrite.Failure> = { [maximumRowBytes] in
+      ForkWrite.run(fragment, on: connection, session, locksRows: locksRows, maximumRowBytes: maximumRowBytes)
     }
     let outcome: Result<ForkWrite, ForkWrite.Failure>
     if let written = briefly(fragment, on: connection, { try? work().get() }) {
@@ -106,9 +134,15 @@ extension SQLiteEngine {
     return (outcome, seen[0])
   }
 
-  private func checkSize(adding bytes: Int, _ transaction: EngineTransaction) throws(EngineFailure) {
-    guard transaction.views.values.reduce(bytes, { $0 + $1.own.sizeBytes }) > maximumTransactionBytes else { return }
-    throw EngineFailure(error: .transactionTooLarge(maximumBytes: maximumTransactionBytes))
+  /// Moves the transaction's changes to the disk, if it has many in memory.
+  private func spillChanges(of transaction: EngineTransaction) async throws(EngineFailure) {
+    guard transaction.views.values.reduce(0, { $0 + $1.own.memoryBytes }) > spill.thresholdBytes else { return }
+    for view in transaction.views.values where view.own.memoryBytes > 0 {
+      let result = await workers.run { [changes = view.own.all, spill] in
+        Result { () throws(SQLError) in try changes.spilled(to: spill) }
+      }
+      view.spilled(try result.mapError { EngineFailure(error: $0) }.get())
+    }
   }
 
   /// Gives new rows without a primary key numbers that no other transaction has given to its own. False if that has
@@ -124,8 +158,8 @@ extension SQLiteEngine {
     let distance = max(0, last + 1 - keys.lowerBound)
     hiddenKeys[tablet] = max(last, keys.upperBound + distance)
     guard distance > 0 else { return true }
-    let renumber: @Sendable () -> Result<ForkWrite, EngineFailure> = { [written] in
-      Result { () throws(EngineFailure) in try written.renumbered(by: distance, tablet) }
+    let renumber: @Sendable () -> Result<ForkWrite, EngineFailure> = { [written, spill] in
+      Result { () throws(EngineFailure) in try written.renumbered(by: distance, tablet, spill) }
     }
     written = try (written.changes.count <= Self.briefChangeBytes ? renumber() : await workers.run(renumber)).get()
     return false
@@ -172,7 +206,7 @@ extension SQLiteEngine {
     insteadOf conflict: EngineFailure
   ) async -> EngineFailure {
     guard conflict.error.sqlState == .serializationFailure, transaction.snapshot != nil, !transaction.readsNewest,
-      written?.locks.contains(where: { $0.strength == .update }) != false,
+      written?.locks.contains(where: { $0.strength == .update }) != false || written?.pieces.isEmpty == false,
       !transaction.reads.tablets.contains(fragment.tablets[0].id)
     else { return conflict }
     transaction.readsNewest = true

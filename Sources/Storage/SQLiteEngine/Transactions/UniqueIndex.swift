@@ -10,6 +10,9 @@ struct UniqueIndex: Sendable {
   /// Begins the names of index values. Names of rows begin with the tag of a value, which is smaller.
   private static let tag: UInt8 = 0xF0
 
+  /// Begins names that are neither of rows nor of index values.
+  static let noValue: RowKey = [tag + 1]
+
   private let prefix: RowKey
   private let collations: [String]
   /// Indexes of all columns that decide about a row's value in it, also those of its expressions and its condition.

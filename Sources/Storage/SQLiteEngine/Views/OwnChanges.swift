@@ -2,35 +2,51 @@ import StorageEngine
 
 /// A transaction's uncommitted changes in a tablet. A mark is a number of changesets that it has had.
 struct OwnChanges {
-  /// In `ChangeFormat`, one for each statement. They are joined only at the commit, since large ones take long to copy.
-  private(set) var changesets: [[UInt8]] = []
-  /// The size of the changesets before each mark.
-  private var sizes = [0]
+  /// One changeset, in `ChangeFormat`.
+  private(set) var all = LargeBytes()
+  private var header: [UInt8] = []
+  /// The length of `all` at each mark after 0.
+  private var ends: [Int] = []
   private var savepoints = SavepointMarks()
   /// The definitions that the transaction has given to the tablet, also undone ones. The changes name them by place.
   private(set) var definitions: [TabletRedefinition] = []
   /// Where the changes give the table another definition.
-  private var redefinitions: [(mark: Int, place: Int)] = []
+  private var redefinitions: [(mark: Int, place: Int, columnCount: Int)] = []
+  /// At least what `all` has in memory.
+  private(set) var memoryBytes = 0
 
-  var mark: Int { changesets.count }
-  var sizeBytes: Int { sizes[mark] }
+  var mark: Int { ends.count }
 
-  func sizeBytes(before mark: Int) -> Int { sizes[mark] }
+  func sizeBytes(before mark: Int) -> Int { mark == 0 ? 0 : ends[mark - 1] }
+
+  /// The changes between two marks, as one changeset.
+  subscript(marks: Range<Int>) -> LargeBytes {
+    let range = sizeBytes(before: marks.lowerBound)..<sizeBytes(before: marks.upperBound)
+    guard marks.lowerBound > 0, !marks.isEmpty else { return all[range] }
+    let columnCount = redefinitions.last { $0.mark < marks.lowerBound }?.columnCount
+    return ChangeFormat.changeset(columnCount.map(ChangeFormat.header) ?? header, all[range])
+  }
 
   /// The table's definition; nil: the transaction has not changed it.
   var definition: TabletRedefinition? { redefinitions.last.map { definitions[$0.place] } }
 
-  mutating func append(_ changeset: [UInt8]) {
-    sizes.append(sizeBytes + changeset.count)
-    changesets.append(changeset)
+  mutating func append(_ changeset: LargeBytes, columnCount: Int) {
+    if mark == 0 { header = ChangeFormat.header(columnCount: columnCount) }
+    all.append(mark == 0 ? changeset : changeset[ChangeFormat.headerBytes..<changeset.count])
+    ends.append(all.count)
+    memoryBytes += changeset.memoryBytes
   }
 
   mutating func append(_ definition: TabletRedefinition, columnCount: Int) {
     let place = definitions.count
-    redefinitions.append((mark, place))
+    redefinitions.append((mark, place, columnCount))
     definitions.append(definition)
-    append(ChangeFormat.header(columnCount: columnCount) + ChangeFormat.definition(at: place, columnCount: columnCount))
+    let change = ChangeFormat.definition(at: place, columnCount: columnCount)
+    append(LargeBytes(ChangeFormat.header(columnCount: columnCount) + change), columnCount: columnCount)
   }
+
+  /// - Parameter changes: `all`, on disk.
+  mutating func spilled(_ changes: LargeBytes) { (all, memoryBytes) = (changes, 0) }
 
   /// Whether the table gets another definition after the mark.
   func redefines(after mark: Int) -> Bool { redefinitions.last.map { $0.mark >= mark } ?? false }
@@ -41,8 +57,8 @@ struct OwnChanges {
   mutating func returnTo(savepoint number: UInt32) -> Int { savepoints.returnTo(number) ?? mark }
 
   mutating func truncate(to mark: Int) {
-    changesets.removeSubrange(mark...)
-    sizes.removeSubrange((mark + 1)...)
+    all.truncate(to: sizeBytes(before: mark))
+    ends.removeSubrange(mark...)
     redefinitions.removeAll { $0.mark >= mark }
   }
 }

@@ -23,6 +23,13 @@ extension SQLiteEngine {
     history.keep(from: timestamp, forMilliseconds: milliseconds)
   }
 
+  package var oldestSnapshot: Timestamp? { history.oldestLease }
+
+  package var oldestSnapshotOfLeader: Timestamp? {
+    get { history.oldestOfLeader }
+    set { history.oldestOfLeader = newValue }
+  }
+
   func history(of tablet: TabletID) throws(EngineFailure) -> TabletHistory {
     guard let summary = tablets[tablet] else { throw missing(tablet) }
     return history.history(of: tablet, index: summary.appliedIndex)
@@ -68,6 +75,9 @@ extension SQLiteEngine {
   func forks(
     of names: [TabletID], _ transaction: EngineTransaction, isWrite: Bool = false
   ) async throws(EngineFailure) -> (forks: [Fork], seen: [Moment]) {
+    if transaction.snapshot != nil, !transaction.options.isRepeatableRead, !transaction.readsNewest {
+      for name in names { try await findOvertakenRows(of: name, transaction) }
+    }
     attempt: while true {
       let histories = try await opened(names, former: transaction.formerTablets)
       var forks: [Fork?] = []
@@ -80,7 +90,7 @@ extension SQLiteEngine {
       }
       let seen = histories.map(\.applied)
       for (place, view, update) in updates {
-        do throws(EngineFailure) { try await apply(update, view.own.definitions, transaction) } catch {
+        do throws(EngineFailure) { try await apply(update, of: view, transaction) } catch {
           guard transaction.stop == nil, error.constraint != nil || error.error.sqlState == .internalError else {
             throw error
           }
@@ -92,6 +102,26 @@ extension SQLiteEngine {
       }
       return (forks.map { $0! }, seen)
     }
+  }
+
+  /// Outside of PostgreSQL's REPEATABLE READ, a transaction writes the newest rows, and may read an older snapshot
+  /// afterwards. Finds the rows on which the two disagree. They are locked, so later commits add none.
+  private func findOvertakenRows(of tablet: TabletID, _ transaction: EngineTransaction) async throws(EngineFailure) {
+    guard let snapshot = transaction.snapshot, let view = transaction.views[tablet],
+      !snapshot.covers(view.writtenAfter),
+      view.own.definitions.isEmpty, transaction.formerTablets[tablet] == nil,
+      case let start = view.overtaken?.snapshot == snapshot ? view.overtaken!.mark : 0, start < view.own.mark,
+      let later = try await changedAfterSnapshot(history(of: tablet), transaction)
+    else { return }
+    let changes = view.own[start..<view.own.mark]
+    let rows = try await withLocking(of: tablet, changeBytes: changes.count) { (connection) throws(EngineFailure) in
+      var names: Set<Int> = []
+      for piece in try changes.pieces() {
+        names.formUnion(try connection.locks(of: piece).rows.lazy.filter(later.conflicts).map(\.name))
+      }
+      return names
+    }
+    view.overtake(rows, of: snapshot)
   }
 
   /// nil: the transaction reads the tablet's newest version as it is.
@@ -112,6 +142,7 @@ extension SQLiteEngine {
     }
     guard snapshot != nil || isWritten || transaction.hasWritten(tablet) else { return nil }
     let view = transaction.view(of: tablet)
+    if let snapshot, transaction.lastSnapshot?.moment != snapshot { transaction.lastSnapshot = (snapshot, Loop.now) }
     guard
       let update = view.update(
         to: snapshot, history,
@@ -131,30 +162,49 @@ extension SQLiteEngine {
   }
 
   private func apply(
-    _ update: TabletView.Update, _ definitions: [TabletRedefinition], _ transaction: EngineTransaction
+    _ update: TabletView.Update, of view: TabletView, _ transaction: EngineTransaction
   ) async throws(EngineFailure) {
-    let steps = update.steps
+    let (steps, definitions) = (update.steps, view.own.definitions)
     guard !steps.isEmpty else { return }
+    let overtaken = view.overtaken?.snapshot == transaction.snapshot ? view.overtaken?.rows ?? [] : []
     let connection = try await pool.take(.applier, [update.cache.fork])
     defer { pool.give(connection) }
     let work: @Sendable () throws(EngineFailure) -> Void = { () throws(EngineFailure) in
       try connection.inTransaction { () throws(EngineFailure) in
         connection.definitions = definitions
         let applier = try ChangeApplier(connection)
+        var kept = overtaken
         for step in steps {
-          try applier.apply(step.isUndone ? Self.inverse(step.changes, connection.tablet) : step.changes)
+          if !step.isUndone {
+            try applier.apply(step.changes)
+          } else if step.isForeign, !kept.isEmpty {
+            try Self.undo(step.changes, keeping: &kept, applier, connection)
+          } else {
+            for piece in try step.changes.pieces().reversed() {
+              try applier.apply(piece.inverse(in: connection.tablet))
+            }
+          }
         }
       }
     }
-    let isSmall = definitions.isEmpty && steps.reduce(0) { $0 + $1.changes.count } <= Self.briefChangeBytes
+    let isSmall =
+      definitions.isEmpty && steps.reduce(0) { $0 + $1.changes.count } <= Self.briefChangeBytes
+      && steps.allSatisfy { $0.changes.inMemory != nil }
     if isSmall, briefly(on: connection, { try? work() }) != nil { return }
     try await job(transaction, connection, work)
   }
 
-  private nonisolated static func inverse(_ changes: [UInt8], _ tablet: TabletID) throws(EngineFailure) -> [UInt8] {
-    try changes.withUnsafeBytes { bytes in Result { () throws(ChangeReader.Failure) in try ChangeFormat.inverse(bytes) }
+  /// Undoes a commit, except for changes of the kept rows and unique values. What those changes touch is kept too, so that
+  /// earlier ones still fit.
+  private nonisolated static func undo(
+    _ commit: LargeBytes, keeping kept: inout Set<Int>, _ applier: ChangeApplier, _ connection: TabletConnection
+  ) throws(EngineFailure) {
+    for piece in try commit.pieces().reversed() {
+      for change in try piece.inverse(in: connection.tablet).pieces(ofBytes: 1) {
+        let names = try connection.locks(of: change).rows.map(\.name)
+        if kept.isDisjoint(with: names) { try applier.apply(change) } else { kept.formUnion(names) }
+      }
     }
-    .mapError { EngineFailure.damagedChanges($0, tablet) }.get()
   }
 }
 

@@ -28,9 +28,11 @@ final class ShardHistory {
   let maximumBytes: Int
   /// Covers nothing that an open transaction's snapshot does not.
   var oldestSnapshot: @LoopActor () -> Moment = { .never }
+  /// See `StorageEngine.oldestSnapshotOfLeader`.
+  var oldestOfLeader: Timestamp?
   private let workers: WorkerPool
   private let directory: EngineDirectory
-  private let closer = WorkerThread(name: "closer")
+  private let closer: WorkerThread
   private var histories: [TabletID: TabletHistory] = [:]
   private var open: Set<TabletID> = []
   /// Files that are being opened.
@@ -43,7 +45,11 @@ final class ShardHistory {
   private var leases: [(timestamp: Timestamp, until: UInt64)] = []
   private var timer: LoopTimer?
 
-  init(_ configuration: SQLiteEngineConfiguration, _ directory: EngineDirectory, _ workers: WorkerPool) {
+  init(
+    _ configuration: SQLiteEngineConfiguration, _ directory: EngineDirectory, _ workers: WorkerPool,
+    closer: WorkerThread
+  ) {
+    self.closer = closer
     store = PageStore(directory: directory.path, memoryBytes: configuration.forkMemoryBytes, closer: closer)
     maximumBytes = configuration.maximumHistoryBytes
     self.directory = directory
@@ -67,21 +73,21 @@ final class ShardHistory {
 
   /// Notes what an entry has changed in a tablet. It becomes visible with `publish`, which must follow in the same turn.
   ///
-  /// - Parameter movedRows: see `TabletHistory.Commit`; nil: the transaction has not run here, so its changes are not kept.
+  /// - Parameter movedRows: see `TabletHistory.Commit`; nil: the transaction has not run here.
   func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: Set<Int>?) {
     let tablet = changeset.tabletID
-    // A follower needs no history.
-    guard histories[tablet] != nil || movedRows != nil || oldestSnapshot() != .never,
-      case let history = history(of: tablet, index: entry - 1), history.index < entry
-    else { return }
+    let history = history(of: tablet, index: entry - 1)
     sequence += 1
     let moment = Moment(timestamp: changeset.timestamp, sequence: sequence)
-    guard let movedRows, changeset.definitions.isEmpty else {
+    // Old values that older versions have logged may be wrong. Those entries have no timestamps.
+    let isKept = movedRows != nil || oldestOfLeader != nil && changeset.timestamp != .zero
+    // In a replay, the file may have the entry already.
+    guard isKept, changeset.definitions.isEmpty, history.index < entry else {
       history.addUnknown(at: moment)
-      if !changeset.definitions.isEmpty { history.changeSchema(at: entry, keepsRows: false) }
+      if !changeset.definitions.isEmpty, history.index < entry { history.changeSchema(at: entry, keepsRows: false) }
       return
     }
-    history.add(changeset.bytes, at: moment, movedRows: movedRows)
+    history.add(changeset.bytes, at: moment, movedRows: movedRows ?? [])
     withCommits.insert(tablet)
     // A move was given up.
     departures.removeAll { $0.history.tablet == tablet && $0.until == nil }
@@ -217,6 +223,11 @@ final class ShardHistory {
     leases.append((timestamp, now + duration + duration / 4))
   }
 
+  /// See `StorageEngine.oldestSnapshot`.
+  var oldestLease: Timestamp? {
+    leases.isEmpty ? nil : leases.lazy.filter { [now = Loop.now] in $0.until >= now }.map(\.timestamp).min()
+  }
+
   private func tidyLater() {
     guard timer == nil else { return }
     timer = LoopTimer(afterMilliseconds: Self.tidyMilliseconds, repeatMilliseconds: Self.tidyMilliseconds) {
@@ -227,9 +238,8 @@ final class ShardHistory {
   private func tidy() {
     let now = Loop.now
     let all = withCommits.compactMap { histories[$0] }
-    let needed = leases.filter { $0.until >= now }.reduce(oldestSnapshot()) {
-      $0.common(Moment(timestamp: $1.timestamp, sequence: .max))
-    }
+    let oldest = min(oldestLease ?? .never, oldestOfLeader ?? .never)
+    let needed = oldestSnapshot().common(Moment(timestamp: oldest, sequence: .max))
     var bytes: Int { all.reduce(0) { $0 + $1.sizeBytes } }
     let time = bytes > Self.recentBytes ? .max : now - min(now, Self.recentNanoseconds)
     for history in all { history.forget(coveredBy: needed, appliedBefore: time) }

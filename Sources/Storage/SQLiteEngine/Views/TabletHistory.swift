@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
+import StorageEngine
 
 /// When a commit happened, or which commits a snapshot sees: those that it covers.
 struct Moment: Sendable, Equatable {
@@ -25,7 +26,7 @@ struct Moment: Sendable, Equatable {
   }
 }
 
-/// The newest version of a tablet at the leader, and the commits that have led to it. Views catch up with them, go back to
+/// The newest version of a tablet, and the commits that have led to it. Views catch up with them, go back to
 /// a snapshot by undoing them, and look in them for conflicts.
 @LoopActor
 final class TabletHistory {
@@ -35,17 +36,19 @@ final class TabletHistory {
     let moment: Moment
     /// Covers this commit and all that were applied before it.
     fileprivate let highest: Moment
-    let changes: [UInt8]
+    let changes: LargeBytes
     /// The rows that it has deleted because they went to another partition, by `Row.name`.
     let movedRows: Set<Int>
     fileprivate let appliedAt = Loop.now
     /// Read from the changes when they are first needed.
     var rows: ChangedRows?
 
-    fileprivate var sizeBytes: Int { changes.count + 256 }
+    /// In memory.
+    fileprivate let sizeBytes: Int
 
-    fileprivate init(_ moment: Moment, highest: Moment, _ changes: [UInt8], movedRows: Set<Int>) {
+    fileprivate init(_ moment: Moment, highest: Moment, _ changes: LargeBytes, movedRows: Set<Int>) {
       (self.moment, self.highest, self.changes, self.movedRows) = (moment, highest, changes, movedRows)
+      sizeBytes = changes.memoryBytes + 256
     }
   }
 
@@ -64,6 +67,8 @@ final class TabletHistory {
   private var commits: [Commit?] = []
   /// The place of the oldest commit that is kept.
   private var first = 0
+  /// Counts the transactions that have inserted rows and have ended.
+  var endedInserts = 0
   /// Statements that will ask what was committed while they ran.
   var watchers = 0
 
@@ -98,7 +103,7 @@ final class TabletHistory {
 
   // MARK: Entries
 
-  func add(_ changes: [UInt8], at moment: Moment, movedRows: Set<Int>) {
+  func add(_ changes: LargeBytes, at moment: Moment, movedRows: Set<Int>) {
     last = last.joined(moment)
     let commit = Commit(moment, highest: last, changes, movedRows: movedRows)
     commits.append(commit)
@@ -172,10 +177,11 @@ struct ChangedRows: Sendable {
 
   init() {}
 
-  init(_ rows: [TabletLocks.Row], moved: Set<Int>, highestHiddenKey: Int64) {
-    merged = Dictionary(rows.lazy.map { ($0.name, $0.strength) }, uniquingKeysWith: max)
-    if !moved.isEmpty { self.moved = [moved] }
-    self.highestHiddenKey = highestHiddenKey
+  init(moved: Set<Int>) { if !moved.isEmpty { self.moved = [moved] } }
+
+  mutating func add(_ rows: [TabletLocks.Row], highestHiddenKey: Int64) {
+    merged.merge(rows.lazy.map { ($0.name, $0.strength) }, uniquingKeysWith: max)
+    self.highestHiddenKey = max(self.highestHiddenKey, highestHiddenKey)
   }
 
   mutating func add(_ other: ChangedRows) {

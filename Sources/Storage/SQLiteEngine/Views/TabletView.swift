@@ -19,14 +19,16 @@ final class TabletView {
     /// How much of the own changes it contains.
     fileprivate var mark = 0
     /// Changesets that it contains after those, and that are to be undone.
-    fileprivate var surplus: [[UInt8]] = []
+    fileprivate var surplus: [LargeBytes] = []
   }
 
   /// What is to be applied to a fork.
   struct Update {
     struct Step: Sendable {
-      let changes: [UInt8]
+      let changes: LargeBytes
       var isUndone = false
+      /// It undoes another transaction's commit.
+      var isForeign = false
     }
 
     /// As it is afterwards.
@@ -42,6 +44,13 @@ final class TabletView {
   var limit: Int?
   /// Whether it has locked rows or the whole tablet, even without changing them.
   var holdsLocks = false
+  /// Whether it has inserted rows, even if they are undone.
+  private(set) var hasInserted = false
+  /// Covers the commits that its writes have seen.
+  private(set) var writtenAfter = Moment.zero
+  /// The rows that it has written although they had changed since a snapshot, by `Row.name`, among its changes up to the
+  /// mark. That snapshot shows them as it has written them.
+  private(set) var overtaken: (snapshot: Moment, mark: Int, rows: Set<Int>)?
   /// See `TabletHistory.Commit`.
   var movedRows: Set<Int> = []
   /// What was changed after a snapshot, by the commits up to a sequence number.
@@ -84,12 +93,12 @@ final class TabletView {
       let fork = Fork(tablet: history.tablet, schema: history.schema, file: PageFile(version))
       found = Update(
         cache: Cache(fork: fork, moment: snapshot ?? history.applied, origin: (history.schema, definitionIndex)),
-        steps: later.reversed().map { Update.Step(changes: $0.changes, isUndone: true) }, isNew: true,
+        steps: later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
         isPast: isPastInUse)
     }
     guard var update = found else { return nil }
     let lacking = update.cache.mark..<(limit ?? own.mark)
-    update.steps += own.changesets[lacking].map { Update.Step(changes: $0) }
+    if !lacking.isEmpty { update.steps.append(Update.Step(changes: own[lacking])) }
     update.redefines = !lacking.isEmpty && own.redefines(after: lacking.lowerBound)
     update.cache.mark = lacking.upperBound
     return update
@@ -121,17 +130,31 @@ final class TabletView {
   // MARK: Changes
 
   /// A statement has made these changes in the fork of the last update. Unless they are kept, the next one undoes them.
-  func ran(_ changes: [UInt8]) { if !changes.isEmpty { current?.surplus.append(changes) } }
+  func ran(_ changes: LargeBytes) { if !changes.isEmpty { current?.surplus.append(changes) } }
 
   /// Makes a statement's changes the transaction's.
   ///
-  /// - Parameter areAsRun: whether they are those passed to `ran`.
-  func keep(_ changes: [UInt8], areAsRun: Bool) {
-    guard !changes.isEmpty else { return }
-    own.append(changes)
+  /// - Parameters:
+  ///   - areAsRun: whether they are those passed to `ran`.
+  ///   - seen: covers the commits that the statement has seen.
+  func keep(_ written: ForkWrite, areAsRun: Bool, seen: Moment) {
+    guard !written.changes.isEmpty else { return }
+    own.append(written.changes, columnCount: written.columnCount)
+    writtenAfter = seen
+    if written.hasInserted { hasInserted = true }
     guard areAsRun else { return }
     current?.surplus = []
     current?.mark = own.mark
+  }
+
+  /// - Parameter changes: all own changes, on disk.
+  func spilled(_ changes: LargeBytes) { own.spilled(changes) }
+
+  /// Adds to `overtaken`, for all own changes.
+  func overtake(_ rows: Set<Int>, of snapshot: Moment) {
+    let known = overtaken?.snapshot == snapshot ? overtaken!.rows : []
+    if !rows.isSubset(of: known) { past = nil }
+    overtaken = (snapshot, own.mark, known.union(rows))
   }
 
   /// The table is altered when a statement needs it.
@@ -146,9 +169,13 @@ final class TabletView {
     func undone(_ cache: Cache?) -> Cache? {
       guard var cache, cache.mark > mark else { return cache }
       guard !own.redefines(after: mark) else { return nil }
-      cache.surplus.insert(contentsOf: own.changesets[mark..<cache.mark], at: 0)
+      cache.surplus.insert(own[mark..<cache.mark], at: 0)
       cache.mark = mark
       return cache
+    }
+    if let known = overtaken, known.mark > mark {
+      if !known.rows.isEmpty { past = nil }
+      overtaken = nil
     }
     (newest, past) = (undone(newest), undone(past))
     own.truncate(to: mark)
@@ -156,9 +183,6 @@ final class TabletView {
 
   /// Frees the changes, once the log has a copy. Their definitions are no longer needed either.
   func dropChanges() { (own, newest, past) = (OwnChanges(), nil, nil) }
-
-  /// Frees the pages.
-  func dropForks() { (newest, past) = (nil, nil) }
 }
 
 extension TabletHistory {

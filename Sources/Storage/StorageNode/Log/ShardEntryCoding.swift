@@ -1,3 +1,4 @@
+import Coordination
 import FoundationEssentials
 import Metadata
 import ProtocolStorage
@@ -68,6 +69,10 @@ package struct ShardEntry: Equatable {
   /// The leader's clock, and the last record of the metadata log that it knew of; 0 in entries of older versions.
   var timeMicroseconds: Int64 = 0
   var metadataIndex: UInt64 = 0
+  /// The leader's `CommitClock.lastGiven`; nil in entries of older versions.
+  package var timestamp: Timestamp?
+  /// The leader's `StorageEngine.oldestSnapshot`.
+  package var oldestSnapshot: Timestamp?
 
   package init(origin: Origin, kind: Kind, timeMicroseconds: Int64 = 0, metadataIndex: UInt64 = 0) {
     self.origin = origin
@@ -90,11 +95,13 @@ extension ShardEntry {
     for number in [origin.nodeID, origin.life, origin.sequence] {
       withUnsafeBytes(of: number.littleEndian) { bytes.append(contentsOf: $0) }
     }
-    let message = Kunlog_Storage_V1_ShardEntry.with {
+    let message = try Kunlog_Storage_V1_ShardEntry.with {
       ($0.timeMicroseconds, $0.metadataIndex) = (timeMicroseconds, metadataIndex)
+      if let timestamp { $0.timestamp = timestamp.wire }
+      if let oldestSnapshot { $0.oldestSnapshot = oldestSnapshot.wire }
       switch kind {
       case .transactions(let members, let changesets, let preparation):
-        $0.transaction = Self.message(members, changesets, preparation)
+        $0.transaction = try Self.message(members, changesets, preparation)
       case .finish(let id, let outcome, let decisionIndex):
         $0.finish.globalTransaction = id.storageWire
         $0.finish.commit = outcome == .commit
@@ -133,6 +140,8 @@ extension ShardEntry {
     origin = try Self.origin(of: bytes)
     let message = try Kunlog_Storage_V1_ShardEntry(serializedBytes: Array(bytes[Origin.lengthBytes...]))
     (timeMicroseconds, metadataIndex) = (message.timeMicroseconds, message.metadataIndex)
+    if message.hasTimestamp { timestamp = Timestamp(wire: message.timestamp) }
+    if message.hasOldestSnapshot { oldestSnapshot = Timestamp(wire: message.oldestSnapshot) }
     switch message.kind {
     case .transaction(let entry):
       let body = try Self.body(of: entry)
@@ -159,7 +168,6 @@ extension ShardEntry {
   }
 }
 
-// The encoding of transactions that are cut into parts.
 extension ShardEntry {
   /// The content of `Kind.transactions`.
   package struct Body: Equatable, Sendable {
@@ -172,37 +180,30 @@ extension ShardEntry {
       self.changesets = changesets
       self.preparation = preparation
     }
+
+    func committed(at timestamp: Timestamp) -> Body {
+      var body = self
+      for place in changesets.indices { body.changesets[place].timestamp = timestamp }
+      return body
+    }
   }
 
-  /// Encodes transactions, to be cut into pieces.
-  package static func encoded(_ body: Body) throws -> [UInt8] {
-    try message(body.members, body.changesets, body.preparation).serializedBytes()
-  }
-
-  /// Decodes transactions from their pieces.
-  static func body(_ pieces: [[UInt8]]) throws -> Body {
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(pieces.reduce(0) { $0 + $1.count })
-    for piece in pieces { bytes.append(contentsOf: piece) }
-    return try body(of: Kunlog_Storage_V1_TransactionEntry(serializedBytes: bytes))
-  }
-
-  private static func message(
+  static func message(
     _ members: [Member], _ changesets: [TabletChangeset], _ preparation: Preparation?
-  ) -> Kunlog_Storage_V1_TransactionEntry {
-    .with {
+  ) throws -> Kunlog_Storage_V1_TransactionEntry {
+    try .with {
       $0.transactions = members.map { member in
         .with {
           $0.transactionID = Data(member.id.bytes)
           $0.affected = member.affected
         }
       }
-      $0.changesets = changesets.map(message)
+      $0.changesets = try changesets.map(message)
       if let preparation { $0.preparation = message(preparation) }
     }
   }
 
-  private static func body(of entry: Kunlog_Storage_V1_TransactionEntry) throws -> Body {
+  static func body(of entry: Kunlog_Storage_V1_TransactionEntry) throws -> Body {
     Body(
       members: entry.transactions.map {
         Member(id: TransactionID(bytes: Array($0.transactionID)), affected: $0.affected)
@@ -211,10 +212,10 @@ extension ShardEntry {
       preparation: entry.hasPreparation ? preparation(entry.preparation) : nil)
   }
 
-  fileprivate static func message(_ changeset: TabletChangeset) -> Kunlog_Storage_V1_LoggedChangeset {
-    .with {
+  static func message(_ changeset: TabletChangeset) throws -> Kunlog_Storage_V1_LoggedChangeset {
+    try .with {
       $0.tabletID = changeset.tabletID.rawValue
-      $0.changes = Data(changeset.bytes)
+      $0.changes = Data(try changeset.bytes.read())
       $0.definitions = changeset.definitions.map { definition in
         TabletChangeCoding.message(
           .alter(changeset.tabletID, definition.table, indexes: definition.indexes)
@@ -223,9 +224,9 @@ extension ShardEntry {
     }
   }
 
-  fileprivate static func changeset(_ message: Kunlog_Storage_V1_LoggedChangeset) throws -> TabletChangeset {
+  static func changeset(_ message: Kunlog_Storage_V1_LoggedChangeset) throws -> TabletChangeset {
     TabletChangeset(
-      tabletID: TabletID(rawValue: message.tabletID), bytes: Array(message.changes),
+      tabletID: TabletID(rawValue: message.tabletID), bytes: LargeBytes(Array(message.changes)),
       definitions: try message.definitions.map(TabletChangeCoding.redefinition))
   }
 
@@ -284,6 +285,12 @@ package struct PreparedTransaction: Equatable, Sendable {
 }
 
 extension ShardState {
+  /// Whether it has changes on disk. They may be too large for `encoded`.
+  var hasSpilled: Bool {
+    parts.pending.values.contains { $0.bytes.inMemory == nil }
+      || prepared.values.contains { $0.changesets.contains { $0.bytes.inMemory == nil } }
+  }
+
   package func encoded() throws -> [UInt8] {
     try Kunlog_Storage_V1_ShardState.with {
       $0.metadataIndex = metadataIndex
@@ -295,20 +302,21 @@ extension ShardState {
           $0.affected = transaction.affected
         }
       }
-      $0.pending = parts.all.map { key, parts in
-        .with {
+      $0.pending = try parts.all.map { key, parts in
+        try .with {
           $0.nodeID = key.nodeID
           $0.life = key.life
           $0.transaction = key.transaction
           $0.term = parts.term
-          $0.pieces = parts.pieces.map { Data($0) }
+          // Only their number and their sum matter.
+          $0.pieces = [Data(try parts.bytes.read())] + repeatElement(Data(), count: parts.count - 1)
         }
       }
-      $0.prepared = prepared.values.sorted { $0.index < $1.index }.map { prepared in
-        .with {
+      $0.prepared = try prepared.values.sorted { $0.index < $1.index }.map { prepared in
+        try .with {
           $0.transactionID = Data(prepared.transaction.bytes)
           $0.preparation = ShardEntry.message(prepared.preparation)
-          $0.changesets = prepared.changesets.map(ShardEntry.message)
+          $0.changesets = try prepared.changesets.map(ShardEntry.message)
           $0.index = prepared.index
         }
       }
@@ -328,10 +336,11 @@ extension ShardState {
           id: TransactionID(bytes: Array(transaction.transactionID)), index: transaction.index,
           affected: transaction.affected))
     }
-    for pending in message.pending {
+    for pending in message.pending where !pending.pieces.isEmpty {
       parts.restore(
         TransactionParts.Key(nodeID: pending.nodeID, life: pending.life, transaction: pending.transaction),
-        TransactionParts.Pending(term: pending.term, pieces: pending.pieces.map { Array($0) }))
+        TransactionParts.Pending(
+          term: pending.term, count: pending.pieces.count, bytes: LargeBytes(Array(pending.pieces.joined()))))
     }
     for entry in message.prepared {
       let preparation = ShardEntry.preparation(entry.preparation)

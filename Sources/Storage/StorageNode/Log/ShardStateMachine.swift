@@ -27,7 +27,7 @@ package final class ShardStateMachine: StateMachine {
   package typealias Output = UInt64
 
   /// A proposal of this replica whose transaction is still open in the engine.
-  private struct Held {
+  struct Held {
     var transaction: TransactionID
     var body: ShardEntry.Body
     /// Set if the proposal is the last part of its transaction.
@@ -37,11 +37,14 @@ package final class ShardStateMachine: StateMachine {
   /// Most entries between two checkpoints.
   private static let entriesPerCheckpoint: UInt64 = 4096
   private static let checkpointMilliseconds = 5000
+  /// Compute nodes have this long to tell a new leader which snapshots they still read.
+  private static let handoverMilliseconds = 10_000
 
   let engine: any StorageEngine
-  private let nodeID: UInt64
+  let clock = ShardClock()
+  let nodeID: UInt64
   /// A random number that distinguishes this process's entries from those of an earlier process of the node.
-  private let life: UInt64
+  let life: UInt64
   private let logger: Logger
   package private(set) var appliedIndex: UInt64
   package private(set) var state: ShardState
@@ -75,8 +78,11 @@ package final class ShardStateMachine: StateMachine {
 
   /// Entries that the engine still applies in the background, with their waiters.
   private var underWay: [UInt64: [@LoopActor (ReplicaError?) -> Void]] = [:]
-  private var held: [UInt64: Held] = [:]
-  private var sequence: UInt64 = 0
+  var held: [UInt64: Held] = [:]
+  var sequence: UInt64 = 0
+  /// Whether the last entry has asked followers to keep commits.
+  var followersKeepHistory = false
+  private var isClosed = false
   /// Held while entries are applied, and while a snapshot of the tablets begins.
   let gate = SerialGate()
   /// Rolls back the open transactions after the leadership was lost.
@@ -85,7 +91,7 @@ package final class ShardStateMachine: StateMachine {
   private var adoption: Task<Void, Never>?
   private var checkpointedIndex: UInt64
   private var isCheckpointing = false
-  private let encoder = WorkerThread(name: "state")
+  let encoder = WorkerThread(name: "state")
   private var checkpointTimer: LoopTimer?
 
   /// Creates the state machine of an engine that was just opened.
@@ -108,92 +114,13 @@ package final class ShardStateMachine: StateMachine {
 
   /// Writes a last checkpoint. Nothing may be applied afterwards.
   package func close() async {
+    isClosed = true
     checkpointTimer?.cancel()
     await adoption?.value
     await demotion?.value
     await checkpoint()
     encoder.shutdown()
   }
-
-  // MARK: Proposals
-
-  /// Makes the entry that commits or prepares the engine's transaction `transaction`. The sequence number is for
-  /// `forget`.
-  func hold(
-    _ transaction: TransactionID, _ body: ShardEntry.Body
-  ) throws -> (payload: [UInt8], sequence: UInt64) {
-    let payload = try entry(.transactions(body.members, body.changesets, body.preparation))
-    held[sequence] = Held(transaction: transaction, body: body)
-    return (payload, sequence)
-  }
-
-  /// Makes an entry that carries out the decision on a prepared transaction.
-  func finish(
-    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, decisionIndex: UInt64
-  ) throws -> [UInt8] {
-    try entry(.finish(id, outcome, decisionIndex: decisionIndex), after: decisionIndex)
-  }
-
-  /// Cuts a large transaction into pieces of about 256 KiB, on a worker thread.
-  func pieces(_ body: ShardEntry.Body) async throws -> [[UInt8]] {
-    try await encoder.run {
-      let body = try ShardEntry.encoded(body)
-      return stride(from: 0, to: body.count, by: TransactionParts.pieceBytes).map { start in
-        Array(body[start..<min(start + TransactionParts.pieceBytes, body.count)])
-      }
-    }
-  }
-
-  /// A new number for the parts of a transaction.
-  func newPartsNumber() -> UInt64 {
-    sequence += 1
-    return sequence
-  }
-
-  /// Makes the entry for a part that is not the last.
-  func part(_ piece: [UInt8], number: Int, of transaction: UInt64) throws -> [UInt8] {
-    try entry(.part(transaction: transaction, number: UInt32(number), piece: piece, isLast: false))
-  }
-
-  /// Makes the entry for the last part, which commits the engine's transaction `id`.
-  func holdLast(
-    _ piece: [UInt8], number: Int, of transaction: UInt64, _ id: TransactionID, _ body: ShardEntry.Body
-  ) throws -> (payload: [UInt8], sequence: UInt64) {
-    let payload = try entry(.part(transaction: transaction, number: UInt32(number), piece: piece, isLast: true))
-    let key = TransactionParts.Key(nodeID: nodeID, life: life, transaction: transaction)
-    held[sequence] = Held(transaction: id, body: body, lastPart: (key, UInt32(number)))
-    return (payload, sequence)
-  }
-
-  /// Makes an entry that drops the parts of an abandoned transaction.
-  func abandon(_ transaction: UInt64) throws -> [UInt8] { try entry(.abandoned(transaction: transaction)) }
-
-  private func entry(_ kind: ShardEntry.Kind, after record: UInt64 = 0) throws -> [UInt8] {
-    sequence += 1
-    return try ShardEntry(
-      origin: ShardEntry.Origin(nodeID: nodeID, life: life, sequence: sequence), kind: kind,
-      timeMicroseconds: Loop.wallClockMicroseconds(), metadataIndex: max(record, knownMetadataIndex())
-    ).encoded()
-  }
-
-  /// Forgets a proposal that is certainly not in the log.
-  func forget(_ sequence: UInt64) { held[sequence] = nil }
-
-  /// Makes an entry about a tablet that is moving away.
-  func fenceEntry(_ tablet: TabletID, _ fence: FenceEntry) throws -> [UInt8] { try entry(.fence(tablet, fence)) }
-
-  /// Makes an entry about a tablet that arrives from another shard.
-  func arrivalEntry(_ tablet: TabletID, _ arrival: ArrivalEntry) throws -> [UInt8] {
-    try entry(.arrival(tablet, arrival))
-  }
-
-  /// Makes an entry that changes the schema.
-  func schemaEntry(metadataIndex: UInt64, _ changes: [TabletChange]) throws -> [UInt8] {
-    try entry(.schema(metadataIndex: metadataIndex, changes))
-  }
-
-  /// Makes an entry at which replicas take checksums.
-  func markEntry(_ mark: UInt64) throws -> [UInt8] { try entry(.mark(mark)) }
 
   // MARK: StateMachine
 
@@ -308,9 +235,12 @@ package final class ShardStateMachine: StateMachine {
       remember(held.body.members, entry.index)
       return .engine(.commit(held.transaction, held.body.changesets, index: entry.index))
     }
-    switch try ShardEntry(encoded: entry.payload).kind {
+    let decoded = try ShardEntry(encoded: entry.payload)
+    if !isLeader { follow(decoded, of: entry.term) }
+    switch decoded.kind {
     case .transactions(let members, let changesets, let preparation):
-      return try effect(of: ShardEntry.Body(members: members, changesets: changesets, preparation: preparation), entry)
+      let body = ShardEntry.Body(members: members, changesets: changesets, preparation: preparation)
+      return try effect(of: body, entry, at: decoded.timestamp)
     case .finish(let id, let outcome, let decision): return await finish(id, outcome, decision, entry.index)
     case .schema(let metadataIndex, let changes):
       state.metadataIndex = max(state.metadataIndex, metadataIndex)
@@ -323,7 +253,7 @@ package final class ShardStateMachine: StateMachine {
       switch state.apply(arrival, of: tablet) {
       case ArrivalEffect.none?: return .kept
       case .rows(let bytes)?:
-        return .engine(.changes([TabletChangeset(tabletID: tablet, bytes: bytes)], index: entry.index))
+        return .engine(.changes([TabletChangeset(tabletID: tablet, bytes: LargeBytes(bytes))], index: entry.index))
       case .schema(let change)?: return .engine(.schema([change], index: entry.index))
       case nil: return .void
       }
@@ -331,10 +261,17 @@ package final class ShardStateMachine: StateMachine {
       let key = TransactionParts.Key(nodeID: origin.nodeID, life: origin.life, transaction: transaction)
       guard isLast else {
         state.parts.add(piece, number: number, to: key, term: entry.term)
+        if case let spill = engine.spill, state.parts.needsSpill(spill) {
+          state.parts = try await encoder.run { [parts = state.parts] in
+            var parts = parts
+            parts.spill(to: spill)
+            return parts
+          }
+        }
         return .kept
       }
       guard let pieces = state.parts.complete(piece, number: number, of: key) else { return .void }
-      return try effect(of: await encoder.run { try ShardEntry.body(pieces) }, entry)
+      return try effect(of: await encoder.run { try ShardEntry.body(pieces) }, entry, at: decoded.timestamp)
     case .abandoned(let transaction):
       state.parts.abandon(
         TransactionParts.Key(nodeID: origin.nodeID, life: origin.life, transaction: transaction))
@@ -342,11 +279,18 @@ package final class ShardStateMachine: StateMachine {
     }
   }
 
+  /// Learns from a leader's entry what this replica needs to serve the same snapshots.
+  private func follow(_ entry: ShardEntry, of term: UInt64) {
+    engine.oldestSnapshotOfLeader = entry.oldestSnapshot
+    guard let timestamp = entry.timestamp else { return clock.forget() }
+    clock.note(timestamp, in: term, decisionIndex: state.decisionIndex)
+  }
+
   /// The effect of transactions that ran on another replica or are replayed.
-  private func effect(of body: ShardEntry.Body, _ entry: CommittedEntry) throws -> Effect {
+  private func effect(of body: ShardEntry.Body, _ entry: CommittedEntry, at timestamp: Timestamp?) throws -> Effect {
     guard let preparation = body.preparation else {
       remember(body.members, entry.index)
-      return .engine(.changes(body.changesets, index: entry.index))
+      return .engine(.changes(body.committed(at: timestamp ?? .zero).changesets, index: entry.index))
     }
     guard let member = body.members.first else { throw DamagedEntry(reason: "it prepares no transaction") }
     return prepare(member.id, preparation, body.changesets, entry.index)
@@ -391,23 +335,31 @@ package final class ShardStateMachine: StateMachine {
   }
 
   /// Lets the engine take a snapshot: no entry is applied until it calls `onFixed`. Returns the snapshot's index.
+  ///
+  /// Waits while a large transaction is being logged or is prepared, because the node's state must fit into memory.
   @discardableResult
   func snapshot(
     _ take:
       @LoopActor (_ index: UInt64, _ nodeState: [UInt8], _ onFixed: @escaping @LoopActor () -> Void)
       async throws(SQLError) -> Void
   ) async throws -> UInt64 {
-    try await pausing { resume in
-      let index = appliedIndex
-      let nodeState = try await encoded(state)
-      do throws(SQLError) {
-        try await take(index, nodeState, resume)
-      } catch {
-        if error.sqlState == .dataCorrupted { fail("\(error)") }
-        throw error
+    while !isClosed {
+      let index: UInt64? = try await pausing { resume in
+        guard !state.hasSpilled else { return nil }
+        let index = appliedIndex
+        let nodeState = try await encoded(state)
+        do throws(SQLError) {
+          try await take(index, nodeState, resume)
+        } catch {
+          if error.sqlState == .dataCorrupted { fail("\(error)") }
+          throw error
+        }
+        return index
       }
-      return index
+      if let index { return index }
+      try await loopSleep(milliseconds: 50)
     }
+    throw ReplicaError.stopped
   }
 
   /// Applies no entry until the body calls `resume` or returns.
@@ -436,6 +388,7 @@ package final class ShardStateMachine: StateMachine {
     partsSince = state.parts.isEmpty ? nil : 0
     appliedIndex = index
     checkpointedIndex = index
+    clock.forget()
     onFences?()
   }
 
@@ -445,26 +398,31 @@ package final class ShardStateMachine: StateMachine {
     guard isLeader else { return stepDown() }
     leadership += 1
     engine.setFences(Set(state.fences.keys))
-    guard demotion != nil || !state.prepared.isEmpty || !engine.isSettled else { return lead() }
+    guard demotion != nil || !state.prepared.isEmpty || !engine.isSettled else { return lead(in: term) }
     let (number, earlier) = (leadership, demotion)
     adoption = Task {
       await earlier?.value
       // Everything that earlier leaders have acknowledged must be visible here.
       do throws(SQLError) { try await engine.settle(nil) } catch { return }
-      await self.adoptPrepared(number)
+      await self.adoptPrepared(number, in: term)
     }
   }
 
   /// Takes the locks of transactions that were prepared under another leader, before anybody else can take them.
-  private func adoptPrepared(_ number: UInt64) async {
+  private func adoptPrepared(_ number: UInt64, in term: UInt64) async {
     for prepared in state.prepared.values.sorted(by: { $0.index < $1.index }) {
       guard isElected, leadership == number else { return }
       await engine.adopt(prepared.transaction, prepared.changesets)
     }
-    if isElected, leadership == number { lead() }
+    if isElected, leadership == number { lead(in: term) }
   }
 
-  private func lead() {
+  private func lead(in term: UInt64) {
+    clock.beginLeading(in: term)
+    if let oldest = engine.oldestSnapshotOfLeader.take() {
+      engine.keepHistory(from: oldest, forMilliseconds: Self.handoverMilliseconds)
+      followersKeepHistory = true
+    }
     demotion = nil
     isLeader = true
     onLeadership?(true)
@@ -506,7 +464,7 @@ package final class ShardStateMachine: StateMachine {
     let index = appliedIndex
     let state = state
     gate.leave()
-    guard state.parts.isEmpty else { return }
+    guard state.parts.isEmpty, !state.hasSpilled else { return }
     do {
       try await engine.settle(nil)
       try await engine.checkpoint(at: index, nodeState: encoded(state))

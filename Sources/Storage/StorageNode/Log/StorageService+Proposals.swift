@@ -9,6 +9,14 @@ extension StorageService {
   /// How long a part is proposed again while the replica is overloaded.
   private static let partPatienceMilliseconds = 30_000
 
+  static let tidyMilliseconds = 5000
+
+  /// Replicas learn only from the next entry that they can drop commits or parts. An idle shard logs an empty one.
+  func tidyFollowers() {
+    guard machine.isLeader, machine.keepsTooMuch else { return }
+    abandon(machine.newPartsNumber(), machine.leadership)
+  }
+
   /// Proposes the changes of an open transaction. Returns the entry's index once it is applied here.
   func propose(_ id: TransactionID, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
     guard body.changesets.reduce(0, { $0 + $1.bytes.count }) <= TransactionParts.pieceBytes else {
@@ -57,13 +65,15 @@ extension StorageService {
       let parts = PartsUnderWay()
       for (place, piece) in pieces.dropLast().enumerated() {
         try await parts.makeRoom()
-        try await beginProposing(machine.part(piece, number: place, of: number), parts, in: leadership)
+        try await beginProposing(
+          machine.part(await machine.read(piece), number: place, of: number), parts, in: leadership)
       }
+      let piece = try await machine.read(pieces[pieces.count - 1])
       try await parts.settle()
       guard isLeading(leadership) else { throw ReplicaError.lostLeadership }
       let stamped = clock.begin(body)
       timestamp = stamped.timestamp
-      last = try machine.holdLast(pieces[pieces.count - 1], number: pieces.count - 1, of: number, id, stamped.body)
+      last = try machine.holdLast(piece, number: pieces.count - 1, of: number, id, stamped.body)
     } catch {
       await engine.rollback(id)
       abandon(number, leadership)

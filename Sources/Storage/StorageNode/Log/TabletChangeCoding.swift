@@ -145,6 +145,7 @@ enum TabletChangeCoding {
         }
       }
       $0.isUnique = index.isUnique
+      $0.isDeferrable = index.options.deferral != nil
       $0.constraint =
         switch index.constraint {
         case nil: 0
@@ -179,7 +180,7 @@ enum TabletChangeCoding {
       isUnique: message.isUnique, constraint: constraint,
       options: IndexOptions(
         method: message.method.isEmpty ? IndexOptions().method : message.method,
-        condition: expression(message.condition)))
+        condition: expression(message.condition), deferral: message.isDeferrable ? .initiallyImmediate : nil))
   }
 
   /// nil if the text is empty. Tablets do not need PostgreSQL's text.

@@ -1,3 +1,5 @@
+import StorageEngine
+
 /// Collects the pieces of transactions that do not fit into one log entry. Part of the replicated state: what is kept
 /// and dropped depends on the entries alone.
 ///
@@ -12,7 +14,9 @@ package struct TransactionParts: Equatable, Sendable {
   }
   struct Pending: Equatable, Sendable {
     var term: UInt64
-    var pieces: [[UInt8]]
+    var count: Int
+    /// The pieces, joined.
+    var bytes: LargeBytes
   }
 
   /// The length of every piece but the last.
@@ -31,18 +35,32 @@ package struct TransactionParts: Equatable, Sendable {
   /// Adds a piece. If it does not follow the previous one, drops the transaction.
   mutating func add(_ piece: [UInt8], number: UInt32, to key: Key, term: UInt64) {
     if number == 0 {
-      pending[key] = Pending(term: term, pieces: [piece])
-    } else if pending[key]?.pieces.count == Int(number) {
-      pending[key]!.pieces.append(piece)
+      pending[key] = Pending(term: term, count: 1, bytes: LargeBytes(piece))
+    } else if pending[key]?.count == Int(number) {
+      pending[key]!.count += 1
+      pending[key]!.bytes.append(LargeBytes(piece))
     } else {
       pending[key] = nil
     }
   }
 
   /// Adds the last piece and removes and returns all pieces; nil if one is missing.
-  mutating func complete(_ piece: [UInt8], number: UInt32, of key: Key) -> [[UInt8]]? {
-    guard let before = pending.removeValue(forKey: key), before.pieces.count == Int(number) else { return nil }
-    return before.pieces + [piece]
+  mutating func complete(_ piece: [UInt8], number: UInt32, of key: Key) -> LargeBytes? {
+    guard var before = pending.removeValue(forKey: key), before.count == Int(number) else { return nil }
+    before.bytes.append(LargeBytes(piece))
+    return before.bytes
+  }
+
+  /// Whether `spill` has something to do.
+  func needsSpill(_ store: SpillStore) -> Bool {
+    pending.values.contains { $0.bytes.memoryBytes > store.thresholdBytes }
+  }
+
+  /// Moves the pieces of large transactions to the disk. They stay in memory if it is full. Blocks.
+  mutating func spill(to store: SpillStore) {
+    for (key, parts) in pending where parts.bytes.memoryBytes > store.thresholdBytes {
+      pending[key]!.bytes = (try? parts.bytes.spilled(to: store)) ?? parts.bytes
+    }
   }
 
   mutating func abandon(_ key: Key) { pending[key] = nil }

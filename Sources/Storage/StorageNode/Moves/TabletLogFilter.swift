@@ -15,9 +15,9 @@ extension TabletChange {
 /// Finds the changes of one tablet in a shard's log. Changes that were logged in parts or prepared are returned at the
 /// entry with which they take effect. So reading must begin before the first entry of every transaction that was open
 /// at the point of interest.
-package struct TabletLogFilter {
-  package enum Item: Equatable {
-    case rows([UInt8])
+package struct TabletLogFilter: Sendable {
+  package enum Item: Equatable, Sendable {
+    case rows(LargeBytes)
     case schema(TabletChange)
   }
 
@@ -34,14 +34,21 @@ package struct TabletLogFilter {
     self.index = index
   }
 
+  /// Whether the next entry may complete a large transaction.
+  var isAmidTransaction: Bool {
+    !parts.isEmpty || prepared.values.contains { $0.changes.bytes.count > TransactionParts.pieceBytes }
+  }
+
   /// To continue from here, reading must begin after this entry.
   var safeStart: UInt64 {
     let underWay = [partsSince, prepared.values.lazy.map(\.index).min()].compactMap(\.self).min()
     return underWay.map { $0 - 1 } ?? index
   }
 
-  /// Call it for each entry, in order.
-  package mutating func read(_ entry: CommittedEntry) throws -> [Item] {
+  /// Call it for each entry, in order. Blocks.
+  ///
+  /// - Parameter spill: takes the parts of large transactions; nil: they stay in memory.
+  package mutating func read(_ entry: CommittedEntry, spill: SpillStore? = nil) throws -> [Item] {
     index = entry.index
     defer { partsSince = parts.isEmpty ? nil : partsSince ?? entry.index }
     parts.enter(term: entry.term)
@@ -65,6 +72,7 @@ package struct TabletLogFilter {
         nodeID: shardEntry.origin.nodeID, life: shardEntry.origin.life, transaction: transaction)
       guard isLast else {
         parts.add(piece, number: number, to: key, term: entry.term)
+        if let spill { parts.spill(to: spill) }
         return []
       }
       guard let pieces = parts.complete(piece, number: number, of: key) else { return [] }

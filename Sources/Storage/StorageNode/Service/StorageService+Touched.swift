@@ -40,7 +40,8 @@ extension StorageService {
         room.log -= entry.payload.count
         for (place, watch) in request.watches.enumerated() {
           for item in try readers[place].filter.read(entry) where entry.index > request.after.index {
-            guard case .rows(let changes) = item, try readers[place].found.add(changes, watch, room: &room.values)
+            guard case .rows(let changes) = item,
+              try readers[place].found.add(changes.read(), watch, room: &room.values)
             else { return [] }
           }
         }

@@ -38,6 +38,7 @@ final class StorageService {
   var holds = Holding.nothing
   var heldRequests = 0
   let statistics = ExecuteStatistics()
+  private var tidier: LoopTimer?
   private var readCounter: UInt64 = 0
   /// When this replica began to lead, on the loop's clock.
   private var leadingSince: UInt64 = 0
@@ -58,7 +59,8 @@ final class StorageService {
     moves = MoveDesk(
       configuration: configuration, feed: feed, machine: machine, replica: replica, reconciler: reconciler,
       logger: logger)
-    clock = ShardClock { max(feed.image.index, machine.state.decisionIndex) }
+    clock = machine.clock
+    clock.metadataIndex = { [unowned machine] in max(feed.image.index, machine.state.decisionIndex) }
     transactions = OpenTransactions(engine: machine.engine)
     prepared = PreparedTransactions(machine: machine, feed: feed) { (payload) async throws(ReplicaError) in
       try await replica.propose(payload)
@@ -73,6 +75,9 @@ final class StorageService {
     feed.observe { [weak self] in
       guard let self else { return }
       engine.noteDepartures(before: clock.last) { feed.image.tablets[$0]?.epoch != $1 }
+    }
+    tidier = LoopTimer(afterMilliseconds: Self.tidyMilliseconds, repeatMilliseconds: Self.tidyMilliseconds) {
+      [weak self] in self?.tidyFollowers()
     }
   }
 
@@ -165,7 +170,6 @@ final class StorageService {
   func leadershipChanged(_ isLeader: Bool) {
     if isLeader {
       leadingSince = Loop.now
-      clock.beginLeading()
     } else {
       transactions.forgetAll()
     }
@@ -182,6 +186,7 @@ final class StorageService {
   }
 
   func stop() async {
+    tidier?.cancel()
     transactions.stop()
     prepared.stop()
     moves.stop()

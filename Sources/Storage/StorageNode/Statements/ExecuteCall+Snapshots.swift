@@ -46,10 +46,11 @@ extension ExecuteCall {
   }
 
   private func settle(at snapshot: Timestamp) async throws(Stop) {
-    guard service.clock.serves(snapshot) else {
+    guard service.clock.serves(snapshot, askedIn: request.askedTerm == 0 ? nil : request.askedTerm) else {
       let error = SQLError(
         .serializationFailure,
         "could not serialize access: shard \(service.configuration.shardID) has changed its leader since the snapshot",
+        detail: "The new leader has started since then, or its clock is behind.",
         hint: "Retry the transaction.")
       throw .failure(Failures.message(error))
     }

@@ -90,6 +90,7 @@ final class ExecuteCall {
       try await catchUp()
       if request.hasClockQuestion {
         try await answerClockQuestion()
+        pending.term = service.clock.term
       } else if id.bytes.isEmpty {
         try await runReadsAlone()
       } else if isSingleWrite {
@@ -101,7 +102,7 @@ final class ExecuteCall {
       switch error {
       // Once the leadership is lost, any failure is treated as its consequence: the client asks the next leader.
       case .notLeader,
-        .failure where !service.isLeading(leadership) && !request.continues && !hasSentRows:
+        .failure where !service.isLeading(leadership) && (!request.continues && !hasSentRows || readsSnapshot):
         result = .notLeader
         pending.notLeader = service.notLeader
       case .failure(let failure):
@@ -127,6 +128,8 @@ final class ExecuteCall {
   }
 
   // MARK: Before
+
+  private var readsSnapshot: Bool { readAt != nil && !fragments.contains(where: \.isWrite) }
 
   private var isAdvisory: Bool { fragments.first?.advisoryLock != nil }
 

@@ -2,15 +2,13 @@ import Coordination
 import EventLoop
 import Metadata
 
-/// Runs the leader's `CommitClock`, and lets snapshots wait for the commits that they cover.
+/// Runs the replica's `CommitClock`, and lets snapshots wait for the commits that they cover.
 @LoopActor
 final class ShardClock {
   private var clock = CommitClock()
-  private let metadataIndex: @LoopActor () -> UInt64
+  /// The last record of the metadata log that the shard knows of.
+  var metadataIndex: @LoopActor () -> UInt64 = { 0 }
   private var waiters: [Timestamp: [UnsafeContinuation<Void, Never>]] = [:]
-
-  /// - Parameter metadataIndex: the last record of the metadata log that the shard knows of.
-  init(metadataIndex: @escaping @LoopActor () -> UInt64) { self.metadataIndex = metadataIndex }
 
   private var now: Timestamp {
     Timestamp(metadataIndex: metadataIndex(), microseconds: UInt64(clamping: Loop.wallClockMicroseconds()))
@@ -23,16 +21,25 @@ final class ShardClock {
 
   func advance() -> Timestamp { clock.advance(to: now) }
 
-  func beginLeading() { clock.beginLeading(at: now) }
+  var term: UInt64 { clock.term }
 
-  func serves(_ snapshot: Timestamp) -> Bool { clock.serves(snapshot) }
+  var lastGiven: Timestamp? { clock.lastGiven }
+
+  func beginLeading(in term: UInt64) { clock.beginLeading(in: term, at: now) }
+
+  func note(_ timestamp: Timestamp, in term: UInt64, decisionIndex: UInt64) {
+    clock.note(timestamp, in: term, decisionIndex: decisionIndex)
+  }
+
+  func forget() { clock.forget() }
+
+  func serves(_ snapshot: Timestamp, askedIn term: UInt64?) -> Bool { clock.serves(snapshot, askedIn: term) }
 
   /// Gives a commit its timestamp; a prepared transaction gets none. Call `end` when it is applied or has failed.
   func begin(_ body: ShardEntry.Body) -> (body: ShardEntry.Body, timestamp: Timestamp?) {
     guard body.preparation == nil else { return (body, nil) }
-    var (body, timestamp) = (body, clock.beginCommit(body.changesets.map(\.tabletID), at: now))
-    for place in body.changesets.indices { body.changesets[place].timestamp = timestamp }
-    return (body, timestamp)
+    let timestamp = clock.beginCommit(body.changesets.map(\.tabletID), at: now)
+    return (body.committed(at: timestamp), timestamp)
   }
 
   func end(_ timestamp: Timestamp?) {

@@ -86,6 +86,8 @@ final class ObservedShards: ShardAccess {
 
   var clock: Timestamp { real.clock }
 
+  func askedTerm(of shardID: ShardID) -> UInt64? { real.askedTerm(of: shardID) }
+
   func observe(_ timestamp: Timestamp) { real.observe(timestamp) }
 
   func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {

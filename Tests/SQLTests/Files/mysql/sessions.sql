@@ -66,7 +66,7 @@ SELECT DATABASE(), CURRENT_USER(), CONNECTION_ID() > 0, VERSION() LIKE '10.11%';
 --> compat | abc@% | 1 | 1
 SELECT @@autocommit, @@session.sql_mode, @@global.lower_case_table_names, @@tx_isolation, @@default_storage_engine, @@auto_increment_increment;
 --> [@@autocommit int | @@session.sql_mode text | @@global.lower_case_table_names int | @@tx_isolation text | @@default_storage_engine text | @@auto_increment_increment int]
---> 1 | STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION | 0 | READ-COMMITTED | InnoDB | 1
+--> 1 | STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION | 0 | REPEATABLE-READ | InnoDB | 1
 SET NAMES 'utf8mb4' COLLATE 'utf8mb4_unicode_ci';
 --> OK
 SHOW VARIABLES LIKE 'collation_conn%';

@@ -1,0 +1,55 @@
+import Metadata
+import StorageEngine
+import StorageModel
+
+/// The statements whose results must not be changed by others' inserts, until their transactions end.
+struct GapLocks {
+  struct Lock {
+    /// Ascends.
+    let number: Int
+    let owner: TransactionID
+    /// nil: it keeps out all inserts.
+    let statement: TransactionReads.Statement?
+  }
+
+  /// Each insert of another transaction runs them all twice. Beyond this number, one lock on all gaps takes their place.
+  static let maximumPerTablet = 256
+
+  private var locks: [TabletID: [Lock]] = [:]
+  private var lastNumber = 0
+
+  /// Whether the owner's locks cover the fragment.
+  func covers(_ fragment: ShardFragment, _ owner: TransactionID) -> Bool {
+    fragment.tabletIDs.allSatisfy { tablet in
+      locks[tablet]?.contains { $0.owner == owner && ($0.statement == nil || $0.statement?.fragment == fragment) }
+        == true
+    }
+  }
+
+  /// Locks the gaps in all tablets of the fragment.
+  mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for owner: TransactionID) -> Lock {
+    lastNumber += 1
+    let isFull = fragment.tabletIDs.contains { locks[$0]?.count { $0.owner == owner } ?? 0 >= Self.maximumPerTablet }
+    let lock = Lock(
+      number: lastNumber, owner: owner,
+      statement: isFull ? nil : TransactionReads.Statement(fragment: fragment, session: session, marks: [:]))
+    for tablet in Set(fragment.tabletIDs) { locks[tablet, default: []].append(lock) }
+    return lock
+  }
+
+  mutating func remove(_ lock: Lock) { remove { $0.number == lock.number } }
+
+  mutating func removeAll(of owner: TransactionID) { if !locks.isEmpty { remove { $0.owner == owner } } }
+
+  private mutating func remove(where isGone: (Lock) -> Bool) {
+    for tablet in Array(locks.keys) {
+      locks[tablet]!.removeAll(where: isGone)
+      if locks[tablet]!.isEmpty { locks[tablet] = nil }
+    }
+  }
+
+  /// The locks of other transactions on a tablet that are younger than the one with this number.
+  func locks(on tablet: TabletID, after number: Int, against owner: TransactionID) -> [Lock] {
+    locks[tablet]?.filter { $0.number > number && $0.owner != owner } ?? []
+  }
+}

@@ -1,0 +1,64 @@
+import EventLoop
+import Glibc
+import Synchronization
+
+/// A file without a name, divided into slots of one size. It exists only while a slot is in use.
+package final class SlotFile: Sendable {
+  /// A place in the file. Its owner must `free` it once.
+  package struct Slot: Sendable {
+    fileprivate let descriptor: Int32
+    fileprivate let offset: Int
+
+    package func read(into bytes: UnsafeMutableRawPointer, offset start: Int, count: Int) -> Bool {
+      pread(descriptor, bytes, count, offset + start) == count
+    }
+
+    /// False: the disk is full.
+    package func write(_ bytes: UnsafeRawPointer, offset start: Int, count: Int) -> Bool {
+      pwrite(descriptor, bytes, count, offset + start) == count
+    }
+  }
+
+  private struct State {
+    var descriptor: Int32 = -1
+    var slots = 0
+    var free: [Int] = []
+  }
+
+  package let path: String
+  private let slotBytes: Int
+  private let closer: WorkerThread
+  private let state = Mutex(State())
+
+  /// - Parameter path: the name that the file has for a moment.
+  package init(path: String, slotBytes: Int, closer: WorkerThread) {
+    (self.path, self.slotBytes, self.closer) = (path, slotBytes, closer)
+  }
+
+  package var isInUse: Bool { state.withLock { $0.descriptor >= 0 } }
+
+  /// nil if the file cannot be created.
+  package func take() -> Slot? {
+    state.withLock { state in
+      if let offset = state.free.popLast() { return Slot(descriptor: state.descriptor, offset: offset) }
+      if state.descriptor < 0 {
+        state.descriptor = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+        unlink(path)
+      }
+      guard state.descriptor >= 0 else { return nil }
+      state.slots += 1
+      return Slot(descriptor: state.descriptor, offset: (state.slots - 1) * slotBytes)
+    }
+  }
+
+  package func free(_ slot: Slot) {
+    let isLast = state.withLock { state in
+      state.free.append(slot.offset)
+      guard state.free.count == state.slots else { return false }
+      state = State()
+      return true
+    }
+    // Freeing a large file takes long, and this may be the loop.
+    if isLast { closer.post { close(slot.descriptor) } }
+  }
+}

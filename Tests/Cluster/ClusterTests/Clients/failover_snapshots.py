@@ -1,0 +1,62 @@
+"""Snapshots outlive the leaders of their shards: failover_snapshots.py KUNLOG DATA PORT."""
+
+import json
+import sys
+
+import psycopg
+from operating import connect, kill, run, wait_for_status, wait_until_all_run
+
+kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
+ROWS = 20_000
+main = connect(port)
+main.execute("create table wide (id int primary key, amount int, filler text) with (shard = 1)")
+main.execute("create table narrow (id int primary key, amount int) with (shard = 2)")
+main.execute(f"insert into wide select n, 0, repeat('x', 2000) from generate_series(1, {ROWS}) n")
+main.execute("insert into narrow values (1, 0)")
+BOTH = "select (select sum(amount) from wide), (select sum(amount) from narrow)"
+
+
+def change():
+    main.execute("update wide set amount = amount + 1 where id = %s", (ROWS,))
+    main.execute("update wide set amount = amount + 1 where id = 1; update narrow set amount = amount + 2")
+
+
+def kill_leader():
+    shards = json.loads(run(kunlog, "cluster", "status", "--data", data, "--json"))["shards"]
+    kill(kunlog, data, next(shard["leader"] for shard in shards if shard["id"] == 1))
+
+
+change()
+wait_for_status(kunlog, data, 0)
+report, copier, writer, importer = connect(port), connect(port + 1), connect(port), connect(port + 2)
+for db in report, copier, writer, importer:
+    db.execute("begin isolation level repeatable read")
+for db in report, copier, writer:
+    assert db.execute(BOTH).fetchone() == (2, 2)
+name = report.execute("select pg_export_snapshot()").fetchone()[0]
+writer.execute("update wide set amount = 100 where id = 2")
+change()
+
+# The rows are more than the connections hold, so the leader dies amid them.
+with copier.cursor().copy("copy wide to stdout") as copy:
+    rows = copy.rows()
+    seen = [next(rows)[:2]]
+    kill_leader()
+    seen += [row[:2] for row in rows]
+assert sorted(int(key) for key, _ in seen) == list(range(1, ROWS + 1))
+assert sum(int(amount) for _, amount in seen) == 2
+
+change()
+importer.execute(f"set transaction snapshot '{name}'")
+for db in report, copier, importer:
+    assert db.execute(BOTH).fetchone() == (2, 2)
+    db.execute("commit")
+try:
+    writer.execute(BOTH)
+    raise AssertionError("a transaction goes on without its changes")
+except psycopg.errors.SerializationFailure:
+    writer.execute("rollback")
+assert main.execute(BOTH).fetchone() == (6, 6)
+main.execute("drop table wide, narrow")
+wait_until_all_run(kunlog, data)
+wait_for_status(kunlog, data, 0)
