@@ -5,6 +5,7 @@ import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
+import TableLocking
 import TabletSQL
 
 /// ALTER TABLE.
@@ -29,6 +30,14 @@ extension DefinitionCommands {
       for action in statement.actions where !action.isOfDumps { try refuse(onlyFor: table, action) }
     }
     if statement.actions.contains(where: \.concernsPartitions) {
+      for case .detachPartition(let name) in statement.actions where !session.isInBlock {
+        // As other changes outside of a block, it makes nobody wait behind it.
+        try await session.lockCommands.take(.polite) { () throws(SQLError) in
+          [try session.catalog.table(name, text: text).id].filter(session.image.isShared).map {
+            TableLock($0, .accessExclusive)
+          }
+        }
+      }
       return try await session.atomically { () throws(SQLError) in
         try await self.alter(table.id, statement.actions, text: text, scope)
       }

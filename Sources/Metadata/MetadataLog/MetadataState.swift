@@ -17,6 +17,9 @@ package struct MetadataState: Sendable {
   package let mutants: MetadataMutants
   /// The feature level that this program supports.
   package let understands: UInt32
+  /// The last record that holds more than outcomes of transactions. Shards hear of those from their coordinators, so
+  /// subscribers need them less urgently.
+  package private(set) var urgentIndex: UInt64 = 0
   /// Only for the mutant `keepsSpeculation`.
   private var stale: Image?
 
@@ -71,6 +74,7 @@ package struct MetadataState: Sendable {
     image.apply(isSkipping ? withoutUnknownEvents(record) : record)
     if mutants.contains(.forgetsRequests) { image.requests = RequestTable() }
     recent.append(element)
+    if !record.events.allSatisfy(\.isOutcome) { urgentIndex = record.index }
     guard image.featureLevel <= understands || isSkipping else { throw .featureLevel(image.featureLevel) }
   }
 
@@ -122,6 +126,15 @@ package enum ApplyError: Error, Sendable, Equatable, CustomStringConvertible {
       "entry \(index) of the metadata log was committed in this leader's term, but not proposed by it"
     case .featureLevel(let level):
       FeatureLevel.outdatedText(level)
+    }
+  }
+}
+
+extension Event {
+  fileprivate var isOutcome: Bool {
+    switch self {
+    case .transaction(.decided), .transaction(.resolved), .transaction(.settled): true
+    default: false
     }
   }
 }

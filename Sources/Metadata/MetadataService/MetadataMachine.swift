@@ -14,8 +14,8 @@ final class MetadataMachine: StateMachine {
   }
 
   private(set) var state: MetadataState
-  /// Called when the image or the leadership has changed.
-  var onChange: (@LoopActor () -> Void)?
+  /// Called when the image or the leadership has changed. See `MetadataState.urgentIndex`.
+  var onChange: (@LoopActor (_ isUrgent: Bool) -> Void)?
   /// Receives each applied record; nil: the tree's nodes are not kept.
   var tree: TreeKeeper?
   /// Called after each applied batch; nil: no images are kept along the archive.
@@ -37,6 +37,7 @@ final class MetadataMachine: StateMachine {
 
   func apply(_ entries: [CommittedEntry]) async throws -> [Applied] {
     var position = 0
+    let urgent = state.urgentIndex
     if entries.count >= Self.sharedBatch, !state.isLeading {
       // After a restart, or far behind: another thread decodes the later entries meanwhile.
       let split = entries.count / 3
@@ -50,7 +51,7 @@ final class MetadataMachine: StateMachine {
     }
     try fold(entries[position...])
     images?.applied(state.image, sizeBytes: entries.reduce(0) { $0 + $1.payload.count })
-    changed()
+    onChange?(state.urgentIndex != urgent)
     return entries.map { Applied(index: $0.index) }
   }
 
@@ -101,7 +102,7 @@ final class MetadataMachine: StateMachine {
     decoder.shutdown()
   }
 
-  private func changed() { onChange?() }
+  private func changed() { onChange?(true) }
 }
 
 /// Entries being decoded on a worker's thread.

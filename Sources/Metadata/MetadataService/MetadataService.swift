@@ -24,9 +24,9 @@ final class MetadataService {
     self.clusterID = clusterID
     self.replica = replica
     desk = AppendDesk(clusterID: clusterID, replica: replica)
-    replica.machine.onChange = { [weak desk, hub] in
+    replica.machine.onChange = { [weak desk, hub] isUrgent in
       desk?.settle()
-      hub.changed()
+      if isUrgent { hub.changed() } else { hub.changedQuietly() }
     }
   }
 

@@ -23,6 +23,8 @@ final class SubscriptionHub: TurnParticipant {
 
   /// The longest pause between two passes.
   private static let maximumPauseNanoseconds: UInt64 = 10_000_000
+  /// Under load, records that can wait are passed on this often. Each pass wakes every process of the cluster.
+  private static let quietMilliseconds = 25
   /// The number of subscriptions served before the loop checks its sockets again.
   private static let sliceSubscriptions = 128
   /// Checks for due bookmarks and stalls, for a tenth of the connections at a time, so that they are not all served in
@@ -44,6 +46,7 @@ final class SubscriptionHub: TurnParticipant {
   private var isChanged = false
   private var isScheduled = false
   private var timer: LoopTimer?
+  private var quietTimer: LoopTimer?
   private var sweeper: LoopTimer?
   private var nextSwept = 0
 
@@ -138,6 +141,17 @@ final class SubscriptionHub: TurnParticipant {
     timer = LoopTimer(afterMilliseconds: Int((restUntil - now + 999_999) / 1_000_000)) { [self] in
       timer = nil
       begin()
+    }
+  }
+
+  /// There are new records that can wait.
+  func changedQuietly() {
+    guard quietTimer == nil else { return }
+    let waited = Int((Loop.now - passStart) / 1_000_000)
+    guard waited < Self.quietMilliseconds else { return changed() }
+    quietTimer = LoopTimer(afterMilliseconds: Self.quietMilliseconds - waited) { [self] in
+      quietTimer = nil
+      changed()
     }
   }
 

@@ -74,6 +74,8 @@ final class SimulatedTransaction {
     /// Cells on any shards, read one shard after another or as one snapshot.
     case read([Int])
     case write(Int, CellChange)
+    /// The client does nothing for so long, perhaps while a shard changes its leader.
+    case pause(microseconds: UInt64)
   }
 
   let name: TransactionName

@@ -65,6 +65,10 @@ extension TransactionWorld {
       let all = Array(0..<Cells.accountCount) + (0..<8).map { firstList + $0 }
       if isRepeatableRead {
         for shard in 0..<Cells.shardCount { steps.append(.read(all.filter { Cells.home(Cells.tablet($0)) == shard })) }
+        if usesTimestamps, chance.below(2) == 0 {
+          steps.insert(.pause(microseconds: chance.below(4_000_000)), at: 1 + chance.below(Cells.shardCount))
+          steps.append(.read(all))
+        }
       } else {
         steps.append(.read(all))
       }
@@ -195,6 +199,7 @@ extension TransactionWorld {
       }
       write(transaction, cell, change)
     case .read(let cells): read(transaction, cells)
+    case .pause(let microseconds): after(microseconds, transaction.compute.process) { self.next(transaction) }
     }
   }
 

@@ -444,3 +444,20 @@ LOCK x IN ACCESS SHARE MODE;
 --> ERROR 42501: permission denied for table x
 ROLLBACK;
 --> ROLLBACK
+
+-- DETACH CONCURRENTLY waits for open transactions, and makes nobody wait.
+-- session: main
+CREATE TABLE season (year int) PARTITION BY LIST (year);
+CREATE TABLE season_1 PARTITION OF season FOR VALUES IN (1);
+CREATE TABLE season_2 PARTITION OF season FOR VALUES IN (2);
+BEGIN;
+INSERT INTO season VALUES (2);
+-- session: b
+ALTER TABLE season DETACH PARTITION season_2 CONCURRENTLY;
+-- session: c
+INSERT INTO season VALUES (1);
+-- session: main
+COMMIT;
+-- session: b
+\answer
+SELECT year FROM season;
