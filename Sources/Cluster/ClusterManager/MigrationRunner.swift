@@ -15,6 +15,8 @@ final class MigrationRunner {
   private static let maximumCopying = 2
   private static let tickMilliseconds = 20
   private static let callMilliseconds = 5000
+  /// A first cut does not wait longer for a transaction.
+  private static let longMilliseconds: UInt64 = 250
   /// How long to search for a shard's leader.
   private static let searchMilliseconds: UInt64 = 2000
 
@@ -157,11 +159,31 @@ final class MigrationRunner {
   private func run(_ step: MigrationDriver.Step, _ number: Int, _ id: MigrationID) {
     guard let epoch, let migration = client.image.migrations.open[id] else { return }
     LoopActor.start {
-      let input = await self.carryOut(step, number, migration)
+      var input = await self.carryOut(step, number, migration)
+      // A cut has failed, perhaps at a long transaction. The next one waits for that while all writers go on.
+      if step == .catchUp(through: 0), migration.attempt > 0, [.loaded, .caughtUp].contains(migration.phase) {
+        var writers = await self.longWriters(migration)
+        while !writers.isEmpty, case .done? = input {
+          try? await loopSleep(milliseconds: Int(Self.longMilliseconds))
+          writers.formIntersection(await self.longWriters(migration))
+          input = await self.carryOut(step, number, migration)
+        }
+      }
       guard self.epoch == epoch, let input else { return }
       if case .failed(_, _, let reason) = input { self.logger.warning("migration \(id): \(step): \(reason)") }
       self.input(input, to: id)
     }
+  }
+
+  /// The transactions that have been open for some time and hold rows of the moving tablet.
+  private func longWriters(_ migration: Migration) async -> Set<TransactionName> {
+    let (image, shard) = (client.image, migration.plan.source)
+    guard let clusterID = image.clusterID else { return [] }
+    let report = await ShardTransactions.ask(
+      shard, of: clusterID, replicas: image.shards[shard]?.replicas ?? [], timeoutMilliseconds: Self.callMilliseconds
+    ) { image.nodes[$0].map(channel) }
+    let long = (report?.transactions ?? []).filter { $0.ageMilliseconds > Self.longMilliseconds }
+    return Set(long.filter { $0.lockedTablets.contains(migration.plan.tabletID) }.map(\.name))
   }
 
   /// Repeats a step until it has ended; nil if its result is no longer needed.

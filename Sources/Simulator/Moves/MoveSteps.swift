@@ -7,6 +7,7 @@ struct MoveSteps {
 
   /// How long transactions that hold a tablet may delay its cut.
   private static let grace: UInt64 = 250_000
+  private static let backOff: UInt64 = 500_000
 
   func step(_ call: MoveCall, _ shard: SimulatedShard, _ replica: Int, _ answer: @escaping ShardReply) {
     let process = shard.replicas[replica]
@@ -197,10 +198,11 @@ struct MoveSteps {
       if let holder = leader.locks.holder(of: tablet),
         !transactions.world.settings.shellMutants.contains(.fencesUnderWriters)
       {
-        if transactions.world.now >= graceEnds, let open = leader.open[holder], !open.isCommitting {
-          transactions.ended(holder, leader)
+        guard transactions.world.now >= graceEnds else { return transactions.after(5_000, leader.process, wait) }
+        leader.fencing.remove(tablet)
+        return transactions.after(Self.backOff, leader.process) {
+          done(.moveFailed(.transient, "\(holder) holds rows of the tablet"))
         }
-        return transactions.after(5_000, leader.process, wait)
       }
       transactions.follow(leader.process)
       // The migration may have been rolled back while transactions were awaited.

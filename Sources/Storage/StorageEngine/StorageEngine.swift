@@ -112,9 +112,8 @@ package protocol StorageEngine: AnyObject {
   // Moves of tablets between shards.
 
   /// Waits until no transaction holds a lock on the tablet, then refuses all writes with `SQLError.fenced`, also to
-  /// waiting transactions. If some remain after `graceMilliseconds`, it rolls them back if it `insists`; else it lets all
-  /// go on and returns false.
-  func fence(_ tablet: TabletID, graceMilliseconds: Int, insists: Bool) async -> Bool
+  /// waiting transactions. If some remain after `graceMilliseconds`, it lets all go on and returns false.
+  func fence(_ tablet: TabletID, graceMilliseconds: Int) async -> Bool
   /// Keeps a fenced tablet readable as it is, under the epoch of its route (`ShardFragment.Tablet.isFormer`).
   func keepDeparting(_ tablet: TabletID, epoch: UInt64) async
   /// Says which of those have left the shard by now. They are kept only for snapshots before the timestamp.

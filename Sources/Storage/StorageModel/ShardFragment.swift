@@ -32,7 +32,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var parameterRows: Int
   package var isWrite: Bool
   package var locking: WriteLocking
-  /// The lock on rows that a write updates to what they are already.
+  /// The lock on rows that a write updates to what they are already. For a query with SKIP LOCKED and no `rowLocks`: the
+  /// lock that rows must admit.
   package var unchangedStrength = RowLockStrength.noKeyUpdate
   /// For a query: the rows to lock among those that it returns.
   package var rowLocks: [RowLock] = []

@@ -7,9 +7,9 @@ import SessionModel
 // Queries that lock the rows they return. A query that runs on the shards locks them there. One that the compute node
 // finishes reads a snapshot and locks them afterwards. It is repeated if one of them has changed since.
 extension QueryExecution {
-  /// After so many tries, whole tablets are locked.
+  /// After so many tries, whole tablets are locked. SKIP LOCKED goes on, with pauses.
   private static let maximumTries = 20
-  /// How long NOWAIT and SKIP LOCKED wait for a row whose holder may be a single statement.
+  /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
 
   /// A query that calls routines runs to its end at once: they must not run while the session does something else.
@@ -79,7 +79,12 @@ extension QueryExecution {
     defer { if let watched { session.services.deadlocks.end(watched) } }
     if isOnShards { return try await reading.allRows(of: query, plan, scope) }
     try await session.transactions.takeSnapshot(scope, joins: true)
-    for _ in 0..<Self.maximumTries {
+    let skips = locks.wait == .skipLocked
+    if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
+    for tries in 1... {
+      guard tries <= Self.maximumTries || skips else { break }
+      if tries > Self.maximumTries { try? await loopSleep(milliseconds: Int.random(in: 1...10)) }
+      try failing { () throws(SQLError) in try scope.check() }
       if let rows = try await reading.readAndLock(query, plan, locks, scope) { return rows }
       scope.forgetSnapshot()
     }
@@ -95,7 +100,8 @@ extension QueryExecution {
     let (effects, depth) = (session.routines.effects, transaction.savepoints.count)
     let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
     defer { transaction.savepoints.removeLast(max(0, transaction.savepoints.count - depth)) }
-    let reading = QueryExecution(session: session, note: SharedSnapshot(), gaps: gaps)
+    var reading = self
+    reading.note = SharedSnapshot()
     let rows = try await reading.allRows(of: query, plan, scope)
     if session.routines.effects == effects { transaction.savepoints.removeLast() }
     do throws(AttemptFailure) {
@@ -136,7 +142,7 @@ extension QueryExecution {
     _ rows: RowBatch, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
     for target in locks.targets {
-      let fragments = await lookups(of: rows, target, plan)
+      let fragments = await lookups(of: rows, target, plan, locks.wait == .block ? .block : .noWait)
       var outcome = WriteOutcome(columnCount: 0)
       try await session.writes.send(
         fragments, &outcome, scope, mayCommit: false,
@@ -147,7 +153,9 @@ extension QueryExecution {
   }
 
   /// In the order of the rows, so that statements which find the same ones do not deadlock.
-  private func lookups(of rows: RowBatch, _ target: RowLocks.Target, _ plan: QueryPlan) async -> [WriteFragment] {
+  private func lookups(of rows: RowBatch, _ target: RowLocks.Target, _ plan: QueryPlan, _ wait: LockWait) async
+    -> [WriteFragment]
+  {
     var keys: [Int64: [[StoredValue]]] = [:]
     for place in 0..<rows.rowCount {
       if place % WriteExecution.sliceRows == WriteExecution.sliceRows - 1 { await session.writes.nextTurn() }
@@ -159,7 +167,8 @@ extension QueryExecution {
     }
     return plan.relations[target.relation].tablets.compactMap { tablet in
       keys[Int64(bitPattern: tablet.tabletID.rawValue)].map {
-        WriteFragment(fragment: target.lookup(in: tablet), rows: $0, isLookup: true, strength: target.strength)
+        WriteFragment(
+          fragment: target.lookup(in: tablet), rows: $0, isLookup: true, strength: target.strength, lockWait: wait)
       }
     }
   }

@@ -15,6 +15,8 @@ package struct QueryExecution {
   var note: SharedSnapshot?
   /// Which fragments keep out inserts; nil: none.
   var gaps: Gaps?
+  /// For SKIP LOCKED in a query that the compute node finishes: the lock that rows must admit.
+  var skipsUnless: RowLockStrength?
   /// The snapshot that it shares with other queries, if the transaction has none.
   var shared: ClusterSnapshot?
   /// The session runs nothing else until the rows have been read.
@@ -200,7 +202,7 @@ package struct QueryExecution {
     let locks = fragments.contains { !$0.rowLocks.isEmpty || $0.locksGaps }
     if let transaction = session.transaction, locks || mustJoin(shard) {
       request.transactionID = transaction.id
-      request.isContinuation = transaction.knows(shard)
+      (request.isContinuation, request.isResumable) = (transaction.knows(shard), !transaction.written.contains(shard))
       request.isRepeatableRead = transaction.isRepeatableRead
       request.isSerializable = transaction.isSerializable
       request.isReadOnly = transaction.isReadOnly
@@ -226,6 +228,7 @@ package struct QueryExecution {
       isWrite: fragment.isWrite, resultColumns: fragment.columnCount)
     encoded.rowLocks = fragment.rowLocks
     encoded.lockWait = fragment.lockWait
+    if let skipsUnless { (encoded.lockWait, encoded.unchangedStrength) = (.skipLocked, skipsUnless) }
     encoded.locksGaps = gaps == .all || gaps == .ofConditions && !values.isEmpty
     return encoded
   }

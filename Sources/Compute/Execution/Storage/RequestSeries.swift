@@ -35,6 +35,7 @@ final class RequestSeries {
     swap(&use.statementTimeMicroseconds, &plan.session.statementTimeMicroseconds)
     (use.transactionID, plan.transactionID) = (.init(plan.transactionID), [])
     (use.parameters, plan.fragments[0].parameters) = (.init(plan.fragments[0].parameters), [])
+    plan.isResumable = false
     if let readAt = plan.readAt.take() { use.readAt = readAt.wire }
     if let clock = plan.clock.take() { use.clock = clock.wire }
     let sql = plan.fragments[0].sql

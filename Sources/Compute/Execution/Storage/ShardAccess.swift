@@ -112,7 +112,7 @@ package struct ShardRequest: Sendable, Equatable {
   package var isUnasked = false
   /// The term of the leader that was asked, if known.
   package var askedTerm: UInt64?
-  /// The transaction has nothing on the shard but its snapshot, so a new leader can go on with it.
+  /// So far the transaction has only read a snapshot on the shard, so a new leader can go on with it.
   var isResumable = false
   /// The fragments see all commits. `readAt` still applies to writes and locks.
   package var readsNewest = false

@@ -204,13 +204,14 @@ final class StorageCall: ShardCall {
   /// Whether any leader gives the same rows for it.
   private var readsSnapshot: Bool {
     request.readAt != nil && !request.readsNewest && (request.transactionID.isEmpty || request.isResumable)
+      && request.fragments.allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
   }
 
   /// False if the request cannot be repeated safely. The first request of a transaction can (the shard drops transactions
   /// that it hears nothing of), and so can single reads and requests that commit, which the shard remembers. A read of a
   /// snapshot can even after some of its rows.
   private func prepareSecondTry() -> Bool {
-    guard readsSnapshot else { return !request.isContinuation && passed.count == 0 }
+    guard !request.isContinuation || request.isResumable, passed.count == 0 || readsSnapshot else { return false }
     request.isContinuation = false
     guard passed.count > 0, repeated?.count != 0 else { return true }
     repeated = PassedAnswers()

@@ -153,9 +153,6 @@ package final class SessionTransaction {
     }
     (request.readAt, request.isUnasked) = (snapshot.timestamp, !snapshot.asked.contains(request.shardID))
     request.askedTerm = snapshot.terms[request.shardID]
-    request.isResumable =
-      !written.contains(request.shardID) && request.askedTerm != nil
-      && request.fragments.allSatisfy { !$0.isWrite }
   }
 
   /// AND CHAIN.

@@ -73,6 +73,7 @@ struct WriteFragment {
   var isLookup = false
   /// The lock of a lookup. Rows that others refer to must only keep their keys.
   var strength = RowLockStrength.keyShare
+  var lockWait = LockWait.block
 
   var locking: WriteLocking { isLockOnly ? .tablet : fragment.isKeyed ? .keyedRows : .rows }
 }
@@ -126,7 +127,7 @@ struct WriteChunks {
       fragment.movesRows = source.movesRows
       fragment.locksGaps = source.locksGaps
       fragment.counting = source.fragment.counting
-      if source.isLookup { fragment.unchangedStrength = source.strength }
+      if source.isLookup { (fragment.unchangedStrength, fragment.lockWait) = (source.strength, source.lockWait) }
       chunk.fragments.append(fragment)
       chunk.sources.append((source, first))
     }

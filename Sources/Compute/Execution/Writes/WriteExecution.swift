@@ -318,6 +318,7 @@ package struct WriteExecution {
         isContinuation: transaction.knows(shard), fragments: chunk.fragments, commits: commits,
         session: session.shardSession,
         lockTimeoutMilliseconds: lockTimeoutMilliseconds)
+      request.isResumable = !transaction.written.contains(shard)
       request.isRepeatableRead = transaction.isRepeatableRead
       request.isSerializable = transaction.isSerializable
       request.savepoints = transaction.savepoints.map(\.number)

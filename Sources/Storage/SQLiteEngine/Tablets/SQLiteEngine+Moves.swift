@@ -9,13 +9,10 @@ import TabletSQL
 
 // Tablets that move from shard to shard.
 extension SQLiteEngine {
-  package func fence(_ tablet: TabletID, graceMilliseconds: Int, insists: Bool) async -> Bool {
+  package func fence(_ tablet: TabletID, graceMilliseconds: Int) async -> Bool {
     let owner = TabletLocks.Owner.fence(tablet)
-    let timer = LoopTimer(afterMilliseconds: graceMilliseconds, repeatMilliseconds: max(1, graceMilliseconds)) {
-      [weak self] in
-      guard let self else { return }
-      guard insists else { return tabletLocks.cancel(owner, error: .canceled) }
-      for case .transaction(let id) in tabletLocks.table.holders(of: tablet) { end(id, .heldMovingTable) }
+    let timer = LoopTimer(afterMilliseconds: graceMilliseconds) { [tabletLocks] in
+      tabletLocks.cancel(owner, error: .canceled)
     }
     defer { timer.cancel() }
     do throws(SQLError) { try await tabletLocks.acquire(tablet, for: owner, timeoutMilliseconds: 0) } catch {

@@ -50,21 +50,14 @@ extension SQLiteEngine {
     _ fragment: ShardFragment, _ histories: [TabletHistory], _ transaction: EngineTransaction, _ session: ShardSession
   ) async throws(EngineFailure) -> [EncodedRows] {
     let owner = TabletLocks.Owner.transaction(transaction.id)
-    var fragment = fragment
     /// Rows that earlier runs have locked. They are released if the last one does not return them.
     var former: [TabletID: Set<TabletLocks.RowKey>] = [:]
     var isRepeated = false
     while true {
       defer { isRepeated = true }
       if let stop = transaction.stop { throw EngineFailure(error: stop) }
-      if fragment.lockWait == .skipLocked {
-        for lock in fragment.rowLocks {
-          let tablet = fragment.tablets[lock.tablet].id
-          fragment.heldRows[tablet] = tabletLocks.table.heldRows(of: tablet, lock.strength, againstOwner: owner)
-        }
-      }
       let inserts = endedInserts(fragment)
-      let (found, seen) = try await gather(fragment, transaction, session)
+      let (found, seen) = try await gather(withHeldRows(fragment, transaction), transaction, session)
       let wanted = try await locks(for: found, fragment)
       var areStable = true
       for history in histories where areStable {
@@ -89,6 +82,19 @@ extension SQLiteEngine {
       for (tablet, keys) in former where isRepeated { tabletLocks.release(keys, of: tablet, by: owner) }
       return found
     }
+  }
+
+  /// Tells SKIP LOCKED which rows to leave out.
+  func withHeldRows(_ fragment: ShardFragment, _ transaction: EngineTransaction) -> ShardFragment {
+    guard fragment.lockWait == .skipLocked else { return fragment }
+    var (fragment, wanted) = (fragment, fragment.rowLocks.map { (fragment.tablets[$0.tablet].id, $0.strength) })
+    // The compute node will lock some of the rows.
+    if wanted.isEmpty { wanted = fragment.tabletIDs.map { ($0, fragment.unchangedStrength) } }
+    for (tablet, strength) in wanted {
+      fragment.heldRows[tablet] = tabletLocks.table.heldRows(
+        of: tablet, strength, againstOwner: .transaction(transaction.id))
+    }
+    return fragment
   }
 
   /// All rows of a query, and the commits that each tablet had by then.

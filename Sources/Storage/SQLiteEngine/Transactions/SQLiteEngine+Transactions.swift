@@ -31,7 +31,7 @@ extension SQLiteEngine {
     if fragment.isWrite { return try await write(fragment, transaction, session, rows) }
     if fragment.rowLocks.isEmpty {
       if fragment.locksGaps { try await lockGapsBeforeReading(fragment, transaction, session) }
-      try await read(fragment, transaction, session, rows)
+      try await read(withHeldRows(fragment, transaction), transaction, session, rows)
     } else {
       try await readLocking(fragment, transaction, session, rows)
     }

@@ -93,6 +93,13 @@ extension SQLiteEngine {
     _ transaction: EngineTransaction, isRepeated: Bool
   ) async throws(EngineFailure) -> Bool {
     func claimRows(_ rows: [TabletLocks.Row]) async throws(EngineFailure) -> Bool {
+      if fragment.lockWait != .block,
+        rows.contains(where: {
+          tabletLocks.table.isHeld(history.tablet, $0, againstOwner: .transaction(transaction.id))
+        })
+      {
+        throw EngineFailure(error: .rowNotFree, tabletID: history.tablet)
+      }
       let stands = try await claim(
         rows, history, seen: seen, transaction, waitsForAll: isRepeated, mindsMoves: !fragment.isInsert)
       if stands, fragment.movesRows { transaction.view(of: history.tablet).movedRows.formUnion(rows.map(\.name)) }

@@ -217,13 +217,12 @@ final class MoveDesk {
   // MARK: Fences
 
   /// Closes the tablet to writers once those that are open have ended. Each attempt at a cut waits longer for them, then lets
-  /// those that have queued meanwhile go on. Only the last one rolls them back.
+  /// those that have queued meanwhile go on.
   private func awaitWriters(_ migration: Migration) async throws {
     let earlier = migration.phase == .reversing ? migration.wayBack?.requestedAttempt ?? 0 : 0
     let attempt = migration.attempt - min(migration.attempt, earlier)
-    let insists = attempt >= migration.plan.maximumRetries
-    let grace = MoveLimits.graceMilliseconds << (insists ? 0 : Int(min(attempt, 2)))
-    if await machine.engine.fence(migration.plan.tabletID, graceMilliseconds: grace, insists: insists) { return }
+    let grace = MoveLimits.graceMilliseconds << Int(min(attempt, 3))
+    if await machine.engine.fence(migration.plan.tabletID, graceMilliseconds: grace) { return }
     try await loopSleep(milliseconds: MoveLimits.backOffMilliseconds)
     throw MoveFailure("open transactions hold rows of the table")
   }

@@ -35,8 +35,8 @@ extension StorageService {
     await wait(until: .max) { Task.isCancelled || holds == .nothing || holds == .transactions && !opensTransaction }
   }
 
-  /// The transactions that a change of leader would lose. Advisory locks are taken again at the next one.
-  private var endangered: [OpenTransactions.Entry] { transactions.all.filter { !$0.isAdvisory } }
+  /// The transactions that a change of leader would lose.
+  private var endangered: [OpenTransactions.Entry] { transactions.all.filter { !$0.outlivesLeader } }
 
   @discardableResult
   private func wait(until end: UInt64, for condition: () -> Bool) async -> Bool {

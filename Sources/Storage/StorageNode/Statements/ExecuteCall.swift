@@ -102,7 +102,7 @@ final class ExecuteCall {
       switch error {
       // Once the leadership is lost, any failure is treated as its consequence: the client asks the next leader.
       case .notLeader,
-        .failure where !service.isLeading(leadership) && (!request.continues && !hasSentRows || readsSnapshot):
+        .failure where !service.isLeading(leadership) && (!request.continues && !hasSentRows || onlyReadsSnapshot):
         result = .notLeader
         pending.notLeader = service.notLeader
       case .failure(let failure):
@@ -129,7 +129,11 @@ final class ExecuteCall {
 
   // MARK: Before
 
-  private var readsSnapshot: Bool { readAt != nil && !fragments.contains(where: \.isWrite) }
+  /// Whether it leaves nothing behind, and any leader gives the same answer.
+  private var onlyReadsSnapshot: Bool {
+    request.askedTerm > 0 && !request.readsNewest && (request.readOnly || !request.serializable)
+      && fragments.allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
+  }
 
   private var isAdvisory: Bool { fragments.first?.advisoryLock != nil }
 
@@ -296,7 +300,7 @@ final class ExecuteCall {
     if answerFromMemory() { return }
     let entry = try await openTransaction()
     entry.isBusy = true
-    if isAdvisory { entry.isAdvisory = true }
+    entry.outlivesLeader = isAdvisory || onlyReadsSnapshot && (entry.outlivesLeader || !request.continues)
     if request.commit, !request.continues { service.briefTransactions.insert(id) }
     defer { service.briefTransactions.remove(id) }
     let transactions = service.transactions

@@ -23,8 +23,8 @@ final class OpenTransactions {
     fileprivate(set) var isStopped = false
     /// Its changes are being logged, so only the log can end it.
     var isCommitting = false
-    /// It only holds a session's advisory locks.
-    var isAdvisory = false
+    /// The next leader can go on with it: it only holds a session's advisory locks, or has only read a snapshot.
+    var outlivesLeader = false
     /// Tablets to which all commits up to its snapshot have been applied.
     var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])
     fileprivate var waiters: [UnsafeContinuation<Void, Never>] = []

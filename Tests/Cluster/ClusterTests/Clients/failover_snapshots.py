@@ -21,9 +21,9 @@ def change():
     main.execute("update wide set amount = amount + 1 where id = 1; update narrow set amount = amount + 2")
 
 
-def kill_leader():
+def shard():
     shards = json.loads(run(kunlog, "cluster", "status", "--data", data, "--json"))["shards"]
-    kill(kunlog, data, next(shard["leader"] for shard in shards if shard["id"] == 1))
+    return next(found for found in shards if found["id"] == 1)
 
 
 change()
@@ -41,7 +41,7 @@ change()
 with copier.cursor().copy("copy wide to stdout") as copy:
     rows = copy.rows()
     seen = [next(rows)[:2]]
-    kill_leader()
+    kill(kunlog, data, shard()["leader"])
     seen += [row[:2] for row in rows]
 assert sorted(int(key) for key, _ in seen) == list(range(1, ROWS + 1))
 assert sum(int(amount) for _, amount in seen) == 2
@@ -50,13 +50,19 @@ change()
 importer.execute(f"set transaction snapshot '{name}'")
 for db in report, copier, importer:
     assert db.execute(BOTH).fetchone() == (2, 2)
-    db.execute("commit")
 try:
     writer.execute(BOTH)
     raise AssertionError("a transaction goes on without its changes")
 except psycopg.errors.SerializationFailure:
     writer.execute("rollback")
-assert main.execute(BOTH).fetchone() == (6, 6)
-main.execute("drop table wide, narrow")
+
+# Readers do not hold up a transfer of the leadership, and can write afterwards.
 wait_until_all_run(kunlog, data)
 wait_for_status(kunlog, data, 0)
+run(kunlog, "shard", "transfer", "1", "--to", next(name for name in shard()["replicas"] if name != shard()["leader"]), "--data", data)
+report.execute("update wide set amount = 10 where id = 2")
+assert report.execute(BOTH).fetchone() == (12, 2)
+for db in report, copier, importer:
+    db.execute("commit")
+assert main.execute(BOTH).fetchone() == (16, 6)
+main.execute("drop table wide, narrow")

@@ -179,3 +179,47 @@ UPDATE t SET n = 1 WHERE id = 6;
 --> UPDATE 1
 COMMIT;
 --> COMMIT
+
+-- SKIP LOCKED and NOWAIT in a join, which the compute node finishes if the tables are on two shards.
+-- session: main
+CREATE TABLE task (id int PRIMARY KEY, line int);
+--> CREATE TABLE
+CREATE TABLE line (id int PRIMARY KEY, is_open bool);
+--> CREATE TABLE
+INSERT INTO task VALUES (1, 1), (2, 2), (3, 1), (4, 1);
+--> INSERT 0 4
+INSERT INTO line VALUES (1, true), (2, false);
+--> INSERT 0 2
+BEGIN;
+--> BEGIN
+SELECT task.id FROM task JOIN line ON line.id = line WHERE is_open ORDER BY 1 LIMIT 1 FOR UPDATE OF task SKIP LOCKED;
+--> [id int4]
+--> 1
+SELECT id FROM task WHERE id = 3 FOR KEY SHARE;
+--> [id int4]
+--> 3
+-- session: b
+BEGIN;
+--> BEGIN
+SELECT task.id FROM task JOIN line ON line.id = line WHERE is_open ORDER BY 1 LIMIT 1 FOR UPDATE OF task SKIP LOCKED;
+--> [id int4]
+--> 4
+SELECT task.id FROM task JOIN line ON line.id = line WHERE is_open FOR SHARE OF task SKIP LOCKED;
+--> [id int4]
+--> 3
+--> 4
+SELECT task.id FROM line LEFT JOIN task AS other ON other.id = line.id, task WHERE is_open FOR UPDATE OF task SKIP LOCKED;
+--> [id int4]
+--> 2
+--> 4
+SELECT id FROM task WHERE pg_try_advisory_xact_lock(id) ORDER BY id LIMIT 2 FOR UPDATE SKIP LOCKED;
+--> [id int4]
+--> 2
+--> 4
+SELECT task.id FROM task JOIN line ON line.id = line FOR UPDATE OF task NOWAIT;
+--> ERROR 55P03: could not obtain lock on row in relation "task"
+ROLLBACK;
+--> ROLLBACK
+-- session: main
+COMMIT;
+--> COMMIT

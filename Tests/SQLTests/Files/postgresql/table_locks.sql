@@ -139,8 +139,8 @@ COMMIT;
 SELECT (SELECT count(*) FROM t WHERE id <> 5), (SELECT count(*) FROM former WHERE id = 1);
 --> [count int8 | count int8]
 --> 0 | 1
-DELETE FROM t;
---> DELETE 0
+TRUNCATE t;
+--> TRUNCATE TABLE
 -- A dropped table is gone for those who have waited.
 -- session: main
 BEGIN;
@@ -444,20 +444,32 @@ LOCK x IN ACCESS SHARE MODE;
 --> ERROR 42501: permission denied for table x
 ROLLBACK;
 --> ROLLBACK
-
 -- DETACH CONCURRENTLY waits for open transactions, and makes nobody wait.
 -- session: main
+COMMIT;
+--> COMMIT
 CREATE TABLE season (year int) PARTITION BY LIST (year);
+--> CREATE TABLE
 CREATE TABLE season_1 PARTITION OF season FOR VALUES IN (1);
+--> CREATE TABLE
 CREATE TABLE season_2 PARTITION OF season FOR VALUES IN (2);
+--> CREATE TABLE
 BEGIN;
+--> BEGIN
 INSERT INTO season VALUES (2);
+--> INSERT 0 1
 -- session: b
 ALTER TABLE season DETACH PARTITION season_2 CONCURRENTLY;
+--> waits
 -- session: c
 INSERT INTO season VALUES (1);
+--> INSERT 0 1
 -- session: main
 COMMIT;
+--> COMMIT
 -- session: b
 \answer
+--> ALTER TABLE
 SELECT year FROM season;
+--> [year int4]
+--> 1
