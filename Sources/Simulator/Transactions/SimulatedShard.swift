@@ -132,6 +132,8 @@ final class ShardLeader {
   var locks = SimulatedLocks()
   var participant: CommitParticipant
   var clock: CommitClock
+  /// It has got the entries up to this one as a copy of the state, without their commits' history.
+  var copiedIndex: UInt64 = 0
   /// How far its wall clock is ahead.
   var skewMicroseconds: UInt64 = 0
   /// The state at the cut of each tablet that has begun to move away, by tablet and epoch.

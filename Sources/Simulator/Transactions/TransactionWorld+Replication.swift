@@ -136,6 +136,10 @@ extension TransactionWorld {
       shard.term += 1
       let leader = ShardLeader(shard, replica: replica, patience: self.patience, self.mutants)
       leader.forgetsFences = self.world.settings.shellMutants.contains(.forgetsFencesAtFailover)
+      if self.chance.below(4) == 0 {
+        leader.copiedIndex = shard.state.index
+        leader.clock.forget()
+      }
       shard.leader = leader
       self.world.tell("replica \(replica) leads shard \(shard.id)")
       self.after(1_000 + self.chance.below(20_000), leader.process) { self.lead(leader) }

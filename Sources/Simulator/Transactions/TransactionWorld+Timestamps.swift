@@ -94,7 +94,7 @@ extension TransactionWorld {
         let tablet = Cells.tablet(cell)
         let state =
           statement.former.contains(tablet) ? leader.departures[tablet]?[statement.epochs[tablet]!] : leader.state
-        return open.written(cell) ?? state.map { leader.shard.value(of: cell, in: $0, at: timestamp) }
+        return open.written(cell) ?? state.map { leader.value(of: cell, in: $0, at: timestamp) }
       }
       reply(cells.count == statement.reads.count ? .cells(cells) : .failed(.serialization))
     }
@@ -103,7 +103,7 @@ extension TransactionWorld {
   /// Whether a commit that a REPEATABLE READ transaction does not see has changed the cell.
   func hasChanged(_ cell: Int, since open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
     if let timestamp = open.timestamp {
-      return leader.shard.commits[cell]?.last.map { $0.timestamp > timestamp } ?? false
+      return leader.shard.commits[cell]?.last.map { $0.timestamp > timestamp && $0.index > leader.copiedIndex } ?? false
     }
     guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
     return leader.state.versions[Cells.tablet(cell)] > snapshot.index
@@ -118,16 +118,17 @@ extension ShardLeader {
     guard let route = process.image.tablets[Cells.tabletID(tablet)], route.shardID == shard.id else { return }
     departures[tablet, default: [:]][route.epoch] = state
   }
+
+  /// Undoes the commits in a state that are later than the timestamp, as far as it knows them.
+  func value(of cell: Int, in state: SimulatedShard.State, at timestamp: Timestamp) -> Cell {
+    shard.commits[cell]?.first { $0.timestamp > timestamp && $0.index > copiedIndex && $0.index <= state.index }?.before
+      ?? state.cell(cell)
+  }
 }
 
 extension SimulatedShard {
   /// Call it before a commit is applied.
   func note(_ writes: [(cell: Int, value: Cell)], at timestamp: Timestamp) {
     for (cell, _) in writes { commits[cell, default: []].append((timestamp, state.index, state.cell(cell))) }
-  }
-
-  /// Undoes the commits in a state that are later than the timestamp.
-  func value(of cell: Int, in state: SimulatedShard.State, at timestamp: Timestamp) -> Cell {
-    commits[cell]?.first { $0.timestamp > timestamp && $0.index <= state.index }?.before ?? state.cell(cell)
   }
 }

@@ -50,13 +50,14 @@ extension SQLiteEngine {
     _ fragment: ShardFragment, _ histories: [TabletHistory], _ transaction: EngineTransaction, _ session: ShardSession
   ) async throws(EngineFailure) -> [EncodedRows] {
     let owner = TabletLocks.Owner.transaction(transaction.id)
+    let gaps = GapLocking(engine: self, transaction: transaction)
     /// Rows that earlier runs have locked. They are released if the last one does not return them.
     var former: [TabletID: Set<TabletLocks.RowKey>] = [:]
     var isRepeated = false
     while true {
       defer { isRepeated = true }
       if let stop = transaction.stop { throw EngineFailure(error: stop) }
-      let inserts = endedInserts(fragment)
+      let inserts = gaps.endedInserts(fragment)
       let (found, seen) = try await gather(withHeldRows(fragment, transaction), transaction, session)
       let wanted = try await locks(for: found, fragment)
       var areStable = true
@@ -74,7 +75,7 @@ extension SQLiteEngine {
         areStable = try await claim(rows, history, seen: seen[tablet] ?? .zero, transaction, waitsForAll: isRepeated)
       }
       guard areStable else { continue }
-      if fragment.locksGaps, try await !lockGaps(fragment, transaction, session, readAfter: inserts) { continue }
+      if fragment.locksGaps, try await !gaps.lock(fragment, session, readAfter: inserts) { continue }
       for (tablet, rows) in wanted {
         transaction.view(of: tablet).holdsLocks = true
         if isRepeated { for row in rows { former[tablet]?.remove(row.key) } }

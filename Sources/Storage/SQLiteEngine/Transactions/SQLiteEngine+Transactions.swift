@@ -30,7 +30,9 @@ extension SQLiteEngine {
   ) async throws(EngineFailure) -> UInt64 {
     if fragment.isWrite { return try await write(fragment, transaction, session, rows) }
     if fragment.rowLocks.isEmpty {
-      if fragment.locksGaps { try await lockGapsBeforeReading(fragment, transaction, session) }
+      if fragment.locksGaps {
+        try await GapLocking(engine: self, transaction: transaction).lockBeforeReading(fragment, session)
+      }
       try await read(withHeldRows(fragment, transaction), transaction, session, rows)
     } else {
       try await readLocking(fragment, transaction, session, rows)

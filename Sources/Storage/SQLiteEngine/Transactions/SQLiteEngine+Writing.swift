@@ -45,10 +45,11 @@ extension SQLiteEngine {
     _ fragment: ShardFragment, _ view: TabletView, _ history: TabletHistory, _ transaction: EngineTransaction,
     _ session: ShardSession
   ) async throws(EngineFailure) -> ForkWrite {
+    let gaps = GapLocking(engine: self, transaction: transaction)
     var isRepeated = false
     while true {
       defer { isRepeated = true }
-      let inserts = endedInserts(fragment)
+      let inserts = gaps.endedInserts(fragment)
       let (outcome, seen) = try await run(fragment, transaction, session)
       var written: ForkWrite
       switch outcome {
@@ -65,7 +66,7 @@ extension SQLiteEngine {
         areAsRun = try await number(&written, history, transaction)
         // Who holds a gap may want to insert the same key, so new rows wait before they are locked.
         var lastGap = 0
-        if try await waitForGap(of: written, history.tablet, transaction, after: &lastGap) { continue }
+        if try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
         do throws(EngineFailure) {
           guard try await claim(written, by: fragment, history, seen: seen, transaction, isRepeated: isRepeated) else {
             continue
@@ -75,11 +76,11 @@ extension SQLiteEngine {
         }
         // A row that was found by its key leaves no gap.
         if fragment.locksGaps, fragment.locking != .keyedRows || !written.hasLocks,
-          try await !lockGaps(fragment, transaction, session, readAfter: inserts)
+          try await !gaps.lock(fragment, session, readAfter: inserts)
         {
           continue
         }
-        if try await waitForGap(of: written, history.tablet, transaction, after: &lastGap) { continue }
+        if try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
       }
       view.keep(written, areAsRun: areAsRun, seen: history.last)
       if written.hasLocks { view.holdsLocks = true }
