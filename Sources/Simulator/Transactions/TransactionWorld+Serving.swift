@@ -228,7 +228,7 @@ extension TransactionWorld {
     }
     guard !open.writes.isEmpty else {
       ended(name, leader)
-      return answer(.committed(0))
+      return confirm(leader) { answer($0 ? .committed(0) : .notLeader(nil)) }
     }
     open.isCommitting = true
     let timestamp = leader.clock.beginCommit(open.writes.map { Cells.tabletID(Cells.tablet($0.cell)) }, at: now(leader))
@@ -261,7 +261,7 @@ extension TransactionWorld {
     }
     guard !open.writes.isEmpty else {
       ended(name, leader)
-      return answer(.nothingWritten)
+      return confirm(leader) { answer($0 ? .nothingWritten : .notLeader(nil)) }
     }
     open.isCommitting = true
     let prepared = SimulatedShard.Prepared(

@@ -48,6 +48,47 @@ struct ShardTests {
     await shard.finish()
   }
 
+  @Test(
+    "A leader without a majority does not answer for writes that log nothing: another one may have changed the rows")
+  func unloggedWrites() async throws {
+    let shard = ShardFixture()
+    try await shard.start()
+    shard.metadata.createTable(1)
+    try await shard.insert(1, "one")
+    let (alone, part) = (shard.newID(), shard.newID())
+    for id in [alone, part] {
+      _ = try await shard.answers(shard.request("DELETE FROM t1 WHERE id = 2", in: id, locking: .rows))
+    }
+    let leader = try await shard.leader()
+    let followers = (0..<3).filter { $0 != leader }
+    for place in followers { await shard.stopNode(place) }
+    // A lease would have ended by then.
+    try await loopSleep(milliseconds: 60)
+    let name = GlobalTransactionID(coordinator: NodeID(rawValue: 7), incarnation: 1, sequence: 1)
+    let requests: [@LoopActor () async throws -> Void] = [
+      { try await shard.client.commit(alone, on: ShardFixture.shard) },
+      {
+        _ = try await shard.client.prepare(part, as: name, participants: [ShardFixture.shard], on: ShardFixture.shard)
+      },
+      {
+        let insert = "INSERT INTO t1 (id, name) VALUES (1, 'again')"
+        _ = try await shard.answers(shard.request(insert, in: shard.newID(), commits: true, locking: .rows))
+      },
+    ]
+    var answered: [Int] = []
+    let tasks = requests.enumerated().map { place, request in
+      LoopActor.start {
+        try? await request()
+        answered.append(place)
+      }
+    }
+    try await loopSleep(milliseconds: 100)
+    #expect(answered == [])
+    for place in followers { try await shard.startNode(place) }
+    for task in tasks { await task.value }
+    await shard.finish()
+  }
+
   @Test("A transaction sees its writes, commits once however often it is asked, and is gone after a rollback")
   func transactions() async throws {
     let shard = ShardFixture()

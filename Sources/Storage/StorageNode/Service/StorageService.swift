@@ -203,6 +203,13 @@ final class StorageService {
     }
   }
 
+  /// Every answer that depends on the shard's state needs this, unless it is logged: a newer leader may have changed the
+  /// rows that a write has left as they were, or that a transaction has only locked.
+  func leadsStill() async -> Bool {
+    let leadership = machine.leadership
+    return (try? await replica.readIndex()) != nil && isLeading(leadership)
+  }
+
   func check(_ clusterID: Data, _ shardID: UInt32) throws(RPCError) {
     guard Array(clusterID) == configuration.clusterID.rawValue else {
       throw RPCError(.failedPrecondition, "this node belongs to another cluster")
@@ -245,6 +252,7 @@ final class StorageService {
       let changes = try await engine.changes(of: entry.id)
       guard !changes.isEmpty else {
         await engine.rollback(entry.id)
+        guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
         return .with { $0.committedIndex = 0 }
       }
       let member = ShardEntry.Member(id: entry.id, affected: affected)
@@ -280,12 +288,7 @@ final class StorageService {
   /// The answer for a transaction that is neither open nor among the last committed. Only the present leader can know
   /// that.
   private func unknown(_ id: TransactionID) async -> Kunlog_Storage_V1_CommitResponse {
-    do throws(ReplicaError) {
-      try await replica.readIndex()
-    } catch {
-      return .with { $0.notLeader = notLeader }
-    }
-    guard machine.isLeader else { return .with { $0.notLeader = notLeader } }
+    guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
     if let done = machine.state.recent[id] { return .with { $0.committedIndex = done.index } }
     return .with { $0.unknownTransaction = true }
   }

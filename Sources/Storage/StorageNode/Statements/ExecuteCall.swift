@@ -106,8 +106,12 @@ final class ExecuteCall {
         result = .notLeader
         pending.notLeader = service.notLeader
       case .failure(let failure):
-        result = .failed
-        pending.failure = failure
+        // Errors of data and constraints tell of rows, and writes have not confirmed the leadership.
+        if failure.sqlState.hasPrefix("2"), fragments.contains(where: \.isWrite), await !service.leadsStill() {
+          (result, pending.notLeader) = (.notLeader, service.notLeader)
+        } else {
+          (result, pending.failure) = (.failed, failure)
+        }
       case .staleRoute where answerFromMemory():
         // A retry of a request that was committed before the tablet moved.
         break

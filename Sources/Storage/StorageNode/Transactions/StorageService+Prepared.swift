@@ -49,6 +49,7 @@ extension StorageService {
       let changes = try await engine.changes(of: entry.id, isAlone: false)
       guard !changes.isEmpty || engine.protectsReads(entry.id) else {
         await engine.rollback(entry.id)
+        guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
         return .with { $0.nothingWritten = true }
       }
       let body = ShardEntry.Body(
@@ -78,15 +79,6 @@ extension StorageService {
   private func unknownToPrepare() async -> Kunlog_Storage_V1_PrepareResponse {
     guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
     return .with { $0.unknownTransaction = true }
-  }
-
-  private func leadsStill() async -> Bool {
-    do throws(ReplicaError) {
-      try await replica.readIndex()
-      return machine.isLeader
-    } catch {
-      return false
-    }
   }
 
   /// Second phase. Returns once nothing is left to do for the transaction here.
