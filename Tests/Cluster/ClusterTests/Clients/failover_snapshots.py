@@ -59,7 +59,8 @@ except psycopg.errors.SerializationFailure:
 # Readers do not hold up a transfer of the leadership, and can write afterwards.
 wait_until_all_run(kunlog, data)
 wait_for_status(kunlog, data, 0)
-run(kunlog, "shard", "transfer", "1", "--to", next(name for name in shard()["replicas"] if name != shard()["leader"]), "--data", data)
+follower = next(name for name in shard()["replicas"] if name != shard()["leader"])
+run(kunlog, "shard", "transfer", "1", "--to", follower, "--data", data)
 report.execute("update wide set amount = 10 where id = 2")
 assert report.execute(BOTH).fetchone() == (12, 2)
 for db in report, copier, importer:
