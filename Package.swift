@@ -224,7 +224,7 @@ let package = Package(
     area(
       "Storage",
       [
-        target("StorageModel", ["Metadata", "SQLTypes"]),
+        target("StorageModel", ["Coordination", "Metadata", "SQLTypes"]),
         target("StorageEngine", ["Coordination", "EventLoop", "Metadata", "SQLTypes", "StorageModel"]),
         target(
           "SQLiteEngine",

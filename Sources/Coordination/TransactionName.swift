@@ -19,5 +19,7 @@ package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConv
     }.joined(separator: ":")
   }
 
+  package func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+
   package static func < (left: Self, right: Self) -> Bool { left.bytes.lexicographicallyPrecedes(right.bytes) }
 }

@@ -3,9 +3,13 @@ import Metadata
 import SQLTypes
 import Testing
 
+extension LockTable.Owner {
+  fileprivate static func transaction(_ number: Int) -> Self { .transaction(TransactionName([UInt8(number)])) }
+}
+
 @Suite("Lock table")
 struct LockTableTests {
-  private typealias Table = LockTable<Int>
+  private typealias Table = LockTable
   private typealias Row = Table.Row
   private let tablet = TabletID(rawValue: 1)
 
@@ -18,7 +22,7 @@ struct LockTableTests {
       table.settle(tablet, [Row([8], .update), Row([7], .update)], for: .transaction(2), seen: 3, applied: 3)
         == .waits(for: Row([7], .update)))
     #expect(table.acquireRow(tablet, Row([7], .update), for: .transaction(2), now: 5) == .waits(1))
-    #expect(table.holdings[2]?.wait?.blockers == [1])
+    #expect(table.holdings[TransactionName([2])]?.wait?.blockers == [TransactionName([1])])
     #expect(table.release(tablet, by: .transaction(1)) == [1])
     #expect(
       table.settle(tablet, [Row([8], .update), Row([7], .update)], for: .transaction(2), seen: 3, applied: 4)
@@ -56,6 +60,35 @@ struct LockTableTests {
     #expect(table.isEmpty)
   }
 
+  @Test("Who keeps out writes admits those who only lock rows, also past a waiting writer")
+  func againstWrites() {
+    var table = Table()
+    #expect(table.acquire(tablet, .locksRows, for: .transaction(1), now: 0) == .granted)
+    #expect(table.acquire(tablet, .againstWrites, for: .transaction(2), now: 0) == .granted)
+    #expect(table.acquire(tablet, .shared, for: .transaction(3), now: 0) == .waits(1))
+    #expect(table.acquire(tablet, .locksRows, for: .transaction(4), now: 0) == .granted)
+    #expect(table.acquire(tablet, .shared, for: .transaction(1), now: 0) == .waits(2))
+    #expect(table.acquire(tablet, .exclusive, for: .transaction(2), now: 0) == .deadlock)
+    #expect(table.release(tablet, by: .transaction(2)) == [2, 1])
+  }
+
+  @Test("Frozen row locks keep others out, and can be released and taken again")
+  func frozen() throws {
+    var table = Table()
+    for id in 1...2 { #expect(table.acquire(tablet, .shared, for: .transaction(id), now: 0) == .granted) }
+    let mark = table.mark(.transaction(1))
+    _ = table.takeRows(tablet, (0..<100).map { Row([$0], .share) }, for: .transaction(1))
+    let frozen = table.freezeRows(of: tablet, .transaction(1))
+    table.storeRows(try #require(frozen), of: tablet, .transaction(1))
+    #expect(table.freezableRows(of: tablet, .transaction(1)) == 0)
+    #expect(table.acquireRow(tablet, Row([7], .update), for: .transaction(2), now: 0) == .waits(1))
+    #expect(table.isHeld(tablet, Row([8], .update), againstOwner: .transaction(2)))
+    #expect(table.restoreRows(to: mark, of: .transaction(1)) == [1])
+    #expect(!table.isHeld(tablet, Row([8], .update), againstOwner: .transaction(2)))
+    _ = table.takeRows(tablet, [Row([8], .update)], for: .transaction(1))
+    #expect(table.isHeld(tablet, Row([8], .keyShare), againstOwner: .transaction(2)))
+  }
+
   /// Table 13.3 of PostgreSQL's manual.
   private let conflicts: Set<[RowLockStrength]> = [
     [.keyShare, .update], [.share, .noKeyUpdate], [.share, .update], [.noKeyUpdate, .share],
@@ -90,9 +123,9 @@ struct LockTableTests {
     #expect(ask(5, .keyShare) == .waits(3))
     #expect(ask(1, .update) == .waits(4))
     #expect(ask(2, .update) == .deadlock)
-    #expect(table.heldRows(of: tablet, .keyShare, againstOwner: .transaction(2)) == [])
-    #expect(table.heldRows(of: tablet, .share, againstOwner: .transaction(6)) == [])
-    #expect(table.heldRows(of: tablet, .update, againstOwner: .transaction(6)) == [Row([7], .update).name])
+    #expect(!table.heldRows(of: tablet, .keyShare, againstOwner: .transaction(2))(Row([7], .update).name))
+    #expect(!table.heldRows(of: tablet, .share, againstOwner: .transaction(6))(Row([7], .update).name))
+    #expect(table.heldRows(of: tablet, .update, againstOwner: .transaction(6))(Row([7], .update).name))
     #expect(table.release(tablet, by: .transaction(2)) == [4])
     #expect(table.release(tablet, by: .transaction(1)) == [1])
     #expect(table.releaseRows(tablet, [[7]], by: .transaction(3)) == [2, 3])
@@ -149,7 +182,12 @@ struct LockTableTests {
         end(id)
         continue
       }
-      let mode: Table.Mode = below(6) == 0 ? .exclusive : .shared
+      let mode: Table.Mode = below(2) == 0 ? Table.Mode.allCases[below(4)] : .shared
+      let modes = table.holders(of: tablet).compactMap { table.mode(of: $0, on: tablet) }
+      #expect(!modes.indices.contains { place in modes[..<place].contains { $0.conflicts(with: modes[place]) } })
+      if below(10) == 0, let rows = table.freezeRows(of: tablet, .transaction(id)) {
+        table.storeRows(rows, of: tablet, .transaction(id))
+      }
       switch table.acquire(tablet, mode, for: .transaction(id), now: 0) {
       case .waits(let ticket): waiting[id] = ticket
       case .deadlock: end(id)

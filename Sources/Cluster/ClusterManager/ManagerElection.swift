@@ -23,7 +23,7 @@ final class ManagerElection {
   init(nodeID: NodeID, client: MetadataClient) {
     self.nodeID = nodeID
     self.client = client
-    client.observe { [weak self] _ in self?.look() }
+    client.observe(withOutcomes: false) { [weak self] _ in self?.look() }
   }
 
   /// Stops acting if another manager was elected meanwhile.

@@ -35,7 +35,7 @@ final class MigrationRunner {
   init(client: MetadataClient, channel: @escaping @LoopActor (NodeDefinition) -> RPCChannel) {
     self.client = client
     self.channel = channel
-    client.observe { [weak self] change in self?.changed(change) }
+    client.observe(withOutcomes: false) { [weak self] change in self?.changed(change) }
   }
 
   /// Starts acting in the epoch; nil: stops.

@@ -129,7 +129,7 @@ package final class ComputeNode {
     services.activity.serve(on: server, tls: configuration.nodeTLS)
     services.tableLocks.serve(on: server, tls: configuration.nodeTLS)
     try server.start()
-    metadata.observe { [weak self] _ in self?.storage.meetTargets() }
+    metadata.observe(withOutcomes: false) { [weak self] _ in self?.storage.meetTargets() }
     metadata.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
     metadata.start()
     await metadata.ready()

@@ -57,10 +57,7 @@ extension DefinitionCommands {
     switch action {
     case .addConstraint(let constraint): constraint.isDeferrable
     case .addColumn(let column, _): column.constraints.contains(where: \.isDeferrable)
-    case .setType:
-      session.image.family(of: table.id).flatMap { session.image.indexes(of: $0.id) }.contains {
-        $0.options.deferral != nil
-      }
+    case .setType: session.image.indexes(ofFamily: table.id).contains { $0.options.deferral != nil }
     default: false
     }
   }

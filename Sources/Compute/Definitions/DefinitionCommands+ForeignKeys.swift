@@ -7,20 +7,22 @@ import SessionModel
 
 /// Foreign keys in definitions, and what TRUNCATE … CASCADE empties because of them.
 extension DefinitionCommands {
-  /// When a key is checked. Tells if DEFERRABLE has no effect.
-  func deferral(of constraint: ConstraintDeclaration) -> Deferral? {
-    guard constraint.isDeferrable else { return nil }
-    let detail = "It is checked at the end of each statement."
-    guard case .unique = constraint.kind else {
-      session.report(.notice("DEFERRABLE of a primary key has no effect", detail: detail))
-      return nil
+  /// A primary key or unique constraint. Tells if DEFERRABLE has no effect.
+  func key(_ constraint: ConstraintDeclaration, columns: [String]) -> KeyDraft {
+    var key = KeyDraft(name: constraint.name, kind: .unique, columns: columns)
+    if case .primaryKey = constraint.kind { key.kind = .primaryKey }
+    if constraint.isDeferrable {
+      key.deferral = constraint.isInitiallyDeferred ? .initiallyDeferred : .initiallyImmediate
     }
-    guard session.image.featureLevel >= FeatureLevel.deferrableKeys else {
+    if constraint.isDeferrable, session.image.featureLevel < key.featureLevel {
       session.report(
-        .notice("DEFERRABLE of a unique constraint has no effect before kunlog cluster upgrade", detail: detail))
-      return nil
+        .notice(
+          "DEFERRABLE of this constraint has no effect before kunlog cluster upgrade",
+          detail: "It is checked at the end of each statement."))
+      key.deferral = nil
     }
-    return constraint.isInitiallyDeferred ? .initiallyDeferred : .initiallyImmediate
+    key.includedColumns = constraint.includedColumns
+    return key
   }
 
   /// Resolves the referenced table of a new foreign key.

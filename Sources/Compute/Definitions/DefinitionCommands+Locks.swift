@@ -50,6 +50,8 @@ extension DefinitionCommands {
     case .alterObject(let statement) where [.table, .view].contains(statement.kind): Claim(names: [statement.name])
     case .createIndex(let statement): Claim(names: [statement.table], mode: .share, isOnline: true)
     case .truncate(let names, _, _): Claim(names: names, privilege: .truncate)
+    case .reorganize(let statement):
+      statement.relation.map { Claim(names: [$0], mode: statement.lockMode, isOnline: true) }
     case .refresh(let name, _): Claim(names: [name], mode: .exclusive)
     case .attachment(let statement):
       Claim(names: [statement.relation], mode: .shareRowExclusive, privilege: .trigger)
@@ -66,6 +68,18 @@ extension DefinitionCommands {
       if case .foreignKey = constraint.kind { return .shareRowExclusive }
       return .accessExclusive
     default: return .accessExclusive
+    }
+  }
+}
+
+extension ReorganizeStatement {
+  /// CONCURRENTLY waits for all who use the table, and makes nobody wait.
+  var lockMode: TableLock.Mode { command == "REINDEX" && !isConcurrent ? .share : .accessExclusive }
+
+  var relation: RelationName? {
+    switch object {
+    case .table(let name), .index(let name): name
+    case .schema, .database, .everything: nil
     }
   }
 }

@@ -4,6 +4,7 @@ import Metadata
 import SQLTree
 import SQLTypes
 import SessionModel
+import TableLocking
 
 /// CREATE SCHEMA, and commands that have nothing to do here beyond looking at names.
 extension DefinitionCommands {
@@ -55,8 +56,12 @@ extension DefinitionCommands {
       "CREATE specifies a schema (\(schema)) different from the one being created (\(name))")
   }
 
-  /// CLUSTER and REINDEX.
-  func reorganize(_ statement: ReorganizeStatement) throws(SQLError) {
+  /// CLUSTER and REINDEX. They only wait for the transactions that they would wait for in PostgreSQL.
+  func reorganize(_ statement: ReorganizeStatement) async throws(SQLError) {
+    guard !session.isInBlock || statement.relation != nil && !statement.isConcurrent else {
+      let name = statement.command + (statement.isConcurrent ? " CONCURRENTLY" : "")
+      throw SQLError(.activeSQLTransaction, "\(name) cannot run inside a transaction block")
+    }
     switch statement.object {
     case .table(let name):
       let table = try session.catalog.table(name)
@@ -68,19 +73,24 @@ extension DefinitionCommands {
       guard case .index = try session.catalog.relation(name) else {
         throw SQLError(.wrongObjectType, "\"\(name.name)\" is not an index")
       }
-    case .schema(let name): _ = try session.catalog.schema(name)
+    case .schema(let name):
+      let schema = try session.catalog.schema(name).id
+      try await awaitUsers(statement) { $0.schemaID == schema }
     case .database(let name):
       guard name.isEmpty || name == session.database else {
         throw SQLError(.featureNotSupported, "can only reindex the currently open database")
       }
+      try await awaitUsers(statement) { session.image.schemas[$0.schemaID]?.databaseID == session.otherDatabaseID }
     case .everything: break
     }
-    switch statement.object {
-    case .table, .index: return
-    case .schema, .database, .everything:
-      guard session.isInBlock else { return }
-      throw SQLError(.activeSQLTransaction, "\(statement.command) cannot run inside a transaction block")
-    }
+  }
+
+  private func awaitUsers(_ statement: ReorganizeStatement, of isMeant: (TableDefinition) -> Bool)
+    async throws(SQLError)
+  {
+    let image = session.image
+    let tables = image.tables.values.filter { isMeant($0) && image.isShared($0.id) }
+    try await session.lockCommands.take(tables.map { TableLock($0.id, statement.lockMode) }, .passive)
   }
 }
 

@@ -158,6 +158,7 @@ extension DefinitionCommands {
         draft.keys.append(
           KeyDraft(
             kind: kind, columns: index.parts.map { source.columns[$0.column - 1].name },
+            includedColumns: index.options.includedColumns.map { source.columns[$0 - 1].name },
             deferral: index.options.deferral))
       } else {
         parts.indexes.append((index, source))

@@ -109,7 +109,9 @@ extension DefinitionCommands {
   private static func merged(_ keys: [KeyDraft]) -> [KeyDraft] {
     var kept = keys.filter { $0.kind == .primaryKey }
     for key in keys where key.kind != .primaryKey {
-      if let place = kept.firstIndex(where: { $0.columns == key.columns && $0.deferral == key.deferral }) {
+      if let place = kept.firstIndex(where: {
+        ($0.columns, $0.includedColumns, $0.deferral) == (key.columns, key.includedColumns, key.deferral)
+      }) {
         kept[place].name = kept[place].name ?? key.name
       } else {
         kept.append(key)
@@ -299,11 +301,8 @@ extension DefinitionCommands {
       sequence.type = column.type
       column.sequence = OwnedSequenceDraft(options: sequence)
     case .primaryKey, .unique:
-      let kind: IndexDefinition.Constraint
-      if case .primaryKey = constraint.kind { kind = .primaryKey } else { kind = .unique }
-      draft.keys.append(
-        KeyDraft(name: constraint.name, kind: kind, columns: [column.name], deferral: deferral(of: constraint)))
-      if kind == .primaryKey { column.isNotNull = true }
+      draft.keys.append(key(constraint, columns: [column.name]))
+      if case .primaryKey = constraint.kind { column.isNotNull = true }
     case .check: break
     case .null, .notNull: break
     case .generated:
@@ -351,12 +350,7 @@ extension DefinitionCommands {
       throw SQLError(.featureNotSupported, "cannot use an existing index in CREATE TABLE")
     }
     switch constraint.kind {
-    case .primaryKey(let columns):
-      draft.keys.append(
-        KeyDraft(name: constraint.name, kind: .primaryKey, columns: columns, deferral: deferral(of: constraint)))
-    case .unique(let columns):
-      draft.keys.append(
-        KeyDraft(name: constraint.name, kind: .unique, columns: columns, deferral: deferral(of: constraint)))
+    case .primaryKey(let columns), .unique(let columns): draft.keys.append(key(constraint, columns: columns))
     case .foreignKey(let key):
       draft.foreignKeys.append(try foreignKey(key, name: constraint.name, columns: key.columns, in: draft))
     case .exclusion: throw SQLError(.featureNotSupported, "exclusion constraints are not supported")

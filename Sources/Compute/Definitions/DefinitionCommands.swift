@@ -52,7 +52,7 @@ struct DefinitionCommands {
       try await alterSequence(name, ifExists: ifExists, options, text: command.text)
     case .createView(let statement): try await createView(statement, text: command.text)
     case .createSchema(let statement): try await createSchema(statement, text: command.text, scope)
-    case .reorganize(let statement): try reorganize(statement)
+    case .reorganize(let statement): try await reorganize(statement)
     case .refresh(let name, let isFilled): try await refresh(name, isFilled: isFilled, text: command.text, scope)
     case .createTableAs(let statement): return try await createTableAs(statement, text: command.text, scope)
     case .type(let statement): try await TypeCommands(session: session).run(statement, text: command.text)

@@ -9,7 +9,7 @@ extension TableAlteration {
   ///
   /// - Returns: what they were.
   func dropIndexes(reading column: String) throws(SQLError) -> [IndexDefinition] {
-    let readers = after.family(of: id).flatMap { after.indexes(of: $0.id) }.filter { index in
+    let readers = after.indexes(ofFamily: id).filter { index in
       index.parentID == nil
         && (index.parts.map(\.expression) + [index.options.condition]).contains { expression in
           expression.map { CheckText($0.expression).names(column) } ?? false

@@ -24,7 +24,7 @@ extension TableAlteration {
   func fill(_ column: String) async throws(SQLError) {
     let (name, image) = (TabletSchema.quoted(column), session.image)
     let rows = tableText(image)
-    let parts = image.primaryKey(of: id)?.parts ?? []
+    let parts = image.rowKey(of: id)?.parts ?? []
     guard parts.count == 1, let part = parts.first else {
       return try await update("UPDATE \(rows) SET \(name) = DEFAULT", [])
     }
@@ -87,7 +87,7 @@ enum LargeTables {
     _ old: TableDefinition, _ new: TableDefinition, _ before: Image, _ after: Image
   ) -> Bool {
     func key(_ table: TableDefinition, _ image: Image) -> [Int] {
-      (image.primaryKey(of: table.id)?.parts ?? []).map { table.attributeNumber(ofColumn: $0.column) }
+      (image.rowKey(of: table.id)?.parts ?? []).map { table.attributeNumber(ofColumn: $0.column) }
     }
     let (oldKey, newKey) = (key(old, before), key(new, after))
     // Without a key, rows could not be found again while they are copied.

@@ -29,8 +29,7 @@ extension TableAlteration {
       guard let added = table.checks.first(where: { !known.contains($0.name) }) else { return }
       for command in after.marking(check: added.name, of: id, isValid: !constraint.isNotValid) { try add(command) }
       if !constraint.isNotValid { require(.check(added.name)) }
-    case .primaryKey(let columns): try await addKey(.primaryKey, constraint.name, columns, constraint)
-    case .unique(let columns): try await addKey(.unique, constraint.name, columns, constraint)
+    case .primaryKey(let columns), .unique(let columns): try await addKey(definitions.key(constraint, columns: columns))
     case .foreignKey(let key): try await addForeignKey(key, constraint)
     case .exclusion: throw SQLError(.featureNotSupported, "exclusion constraints are not supported")
     case .unsupported(let name): throw SQLError(.featureNotSupported, "\(name) is not supported")
@@ -71,15 +70,16 @@ extension TableAlteration {
     }
     let columns = index.parts.map { table.columns[$0.column - 1].name }
     try add(.dropIndexes([index.id], isCascade: false))
-    var kind = IndexDefinition.Constraint.unique
-    if case .primaryKey = constraint.kind { kind = .primaryKey }
-    try await addKey(kind, constraint.name ?? name, columns, constraint, isKnownUnique: true)
+    var key = definitions.key(constraint, columns: columns)
+    key.name = key.name ?? name
+    if before.featureLevel >= FeatureLevel.keyOptions {
+      key.includedColumns = index.options.includedColumns.map { table.columns[$0 - 1].name }
+    }
+    try await addKey(key, isKnownUnique: true)
   }
 
-  private func addKey(
-    _ kind: IndexDefinition.Constraint, _ name: String?, _ columns: [String], _ declaration: ConstraintDeclaration,
-    isKnownUnique: Bool = false
-  ) async throws(SQLError) {
+  private func addKey(_ key: KeyDraft, isKnownUnique: Bool = false) async throws(SQLError) {
+    let (kind, columns) = (key.kind, key.columns)
     for column in columns {
       guard let number = table.columnNumber(column) else { continue }
       let type = table.columns[number - 1].type
@@ -91,14 +91,12 @@ extension TableAlteration {
     let present = table
     // A dump repeats for partitions what they have from the partitioned table.
     let isInherited = after.indexes(of: id).contains { index in
-      index.parentID != nil && index.name == name && index.constraint == kind
+      index.parentID != nil && index.name == key.name && index.constraint == kind
         && index.parts.map { present.columns[$0.column - 1].name } == columns
     }
     guard !isInherited else { return }
     let known = Set(after.indexes(of: id).map(\.id))
-    try add(
-      .addKey(
-        KeyDraft(name: name, kind: kind, columns: columns, deferral: session.definitions.deferral(of: declaration))))
+    try add(.addKey(key))
     guard let index = after.indexes(of: id).first(where: { !known.contains($0.id) }) else { return }
     if kind == .primaryKey {
       isRewritten = true

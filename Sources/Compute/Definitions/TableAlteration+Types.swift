@@ -70,7 +70,7 @@ extension TableAlteration {
   /// Refuses a type that CREATE INDEX, or a key, would refuse for the column.
   private func checkIndexes(onColumn position: Int, getting type: SQLType) throws(SQLError) {
     let old = table.columns[position - 1]
-    for index in after.family(of: id).flatMap({ after.indexes(of: $0.id) }) {
+    for index in after.indexes(ofFamily: id) {
       guard let part = index.parts.first(where: { $0.expression == nil && $0.column == position }) else { continue }
       if part.operatorClass == nil, old.type.oid != type.oid {
         _ = try OperatorClasses.checked(nil, for: type, method: index.options.method)
@@ -134,7 +134,7 @@ extension TableAlteration {
   /// The unique indexes in which rows may become equal.
   private var endangeredIndexes: [IndexDefinition] {
     let merging = convertedColumns.filter { !$0.conversion.keepsValuesDistinct }.map(\.position)
-    return after.family(of: id).flatMap { after.indexes(of: $0.id) }.filter { index in
+    return after.indexes(ofFamily: id).filter { index in
       guard index.isUnique, index.parentID == nil else { return false }
       return readsConvertedColumn(index.options.condition?.expression)
         || index.parts.contains { part in

@@ -10,7 +10,7 @@ extension TableAlteration {
   func keepViews() throws(SQLError) {
     for old in before.family(of: id) {
       guard let new = after.tables[old.id] else { continue }
-      let losesKey = before.primaryKey(of: old.id).map { after.indexes[$0.id] == nil } ?? false
+      let losesKey = before.rowKey(of: old.id).map { after.indexes[$0.id] == nil } ?? false
       guard losesKey || !old.columns.elementsEqual(new.columns, by: { $0.name == $1.name && $0.type == $1.type })
       else { continue }
       // A view that was dropped has taken those with it that read it.
@@ -50,7 +50,7 @@ extension TableAlteration {
   }
 
   private func blocked(by view: String, _ table: TableDefinition) -> SQLError {
-    if droppedColumns.isEmpty, retypedColumns.isEmpty, let key = before.primaryKey(of: table.id) {
+    if droppedColumns.isEmpty, retypedColumns.isEmpty, let key = before.rowKey(of: table.id) {
       let subject = "constraint \(key.name) on table \(table.name)"
       return SQLError(
         .dependentObjectsStillExist, "cannot drop \(subject) because other objects depend on it",

@@ -14,7 +14,7 @@ struct MySQLFields {
   nonisolated init() {}
 
   mutating func of(_ columns: [ResultColumn], _ backend: MySQLBackend) -> [Field] {
-    let (index, collation) = (backend.session.services.metadata.imageIndex, backend.variables.resultCollation)
+    let (index, collation) = (backend.session.services.metadata.catalogIndex, backend.variables.resultCollation)
     if let last, last.index == index, last.collation == collation.number, last.columns == columns { return last.fields }
     let image = backend.session.image
     let fields = columns.map { column in

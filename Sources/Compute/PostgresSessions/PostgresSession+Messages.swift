@@ -48,8 +48,11 @@ extension PostgresSession {
         flush()
         if hasUnreadOutput { return .unread }
       case .close: return .end
-      case .commit where backend?.isInTransaction == false:
-        nextStep = machine.transactionEnded(status: .idle)
+      case .commit:
+        guard let backend, !backend.isInTransaction || backend.transactionStatus != .idle else {
+          return .effect(.commit)
+        }
+        nextStep = machine.transactionEnded(status: backend.transactionStatus)
       case .execute(let request) where lookUp(request): return .waiting
       default: return .effect(step.effect)
       }
@@ -87,7 +90,7 @@ extension PostgresSession {
         let encoder = DataRowEncoder(
           columns: columns, formats: request.resultFormats, context: backend.conversionContext)
         for row in 0..<rows.rowCount { try encoder.append(rows[row], to: &output) }
-        nextStep = machine.rowsEnded(.selected(rows: rows.rowCount), status: .idle)
+        nextStep = machine.rowsEnded(.selected(rows: rows.rowCount), status: backend.transactionStatus)
         listener.statistics.ended(statement.kind, nil, startedAt: startedAt)
       } catch {
         listener.statistics.ended(statement.kind, error, startedAt: startedAt)

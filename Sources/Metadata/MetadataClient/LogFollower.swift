@@ -43,7 +43,7 @@ final class LogFollower {
   /// Starts; returns at once.
   func start() {
     guard task == nil, !isStopped else { return }
-    task = Task { @LoopActor [weak self] in
+    task = LoopActor.start { [weak self] in
       while let self, !self.isStopped { await self.followOne() }
     }
   }

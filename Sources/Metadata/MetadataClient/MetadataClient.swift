@@ -70,7 +70,7 @@ package final class MetadataClient {
   var lastSequence: UInt64 = 0
   var appends = AppendGate()
 
-  private var observers: [@LoopActor (Change) -> Void] = []
+  private var observers: [(withOutcomes: Bool, body: @LoopActor (Change) -> Void)] = []
   private var waiters = IndexWaiters()
   private var log: LogFollower?
   private(set) var isStopped = false
@@ -127,7 +127,11 @@ package final class MetadataClient {
   }
 
   /// Calls the body after each change of the image, as long as the client lives.
-  package func observe(_ body: @escaping @LoopActor (Change) -> Void) { observers.append(body) }
+  ///
+  /// - Parameter withOutcomes: also after records that only concern the outcomes of transactions.
+  package func observe(withOutcomes: Bool = true, _ body: @escaping @LoopActor (Change) -> Void) {
+    observers.append((withOutcomes, body))
+  }
 
   /// Returns once the image contains the record at the index, and all before it.
   package func wait(for index: UInt64, timeoutMilliseconds: Int = 10_000) async throws(MetadataError) {
@@ -206,7 +210,9 @@ package final class MetadataClient {
     image = new
     if record?.events.contains(where: { $0.family == .nodes }) ?? true { channels.refresh(new) }
     let change = Change(record: record, before: before, after: new)
-    for observer in observers { observer(change) }
+    // An abort also drops its transaction's definitions.
+    let isOutcome = record?.isOnlyOutcomes == true && before.transactions.definitions.isEmpty
+    for observer in observers where observer.withOutcomes || !isOutcome { observer.body(change) }
     waiters.reached(new.index)
   }
 

@@ -74,7 +74,7 @@ package struct MetadataState: Sendable {
     image.apply(isSkipping ? withoutUnknownEvents(record) : record)
     if mutants.contains(.forgetsRequests) { image.requests = RequestTable() }
     recent.append(element)
-    if !record.events.allSatisfy(\.isOutcome) { urgentIndex = record.index }
+    if !record.isOnlyOutcomes { urgentIndex = record.index }
     guard image.featureLevel <= understands || isSkipping else { throw .featureLevel(image.featureLevel) }
   }
 
@@ -126,15 +126,6 @@ package enum ApplyError: Error, Sendable, Equatable, CustomStringConvertible {
       "entry \(index) of the metadata log was committed in this leader's term, but not proposed by it"
     case .featureLevel(let level):
       FeatureLevel.outdatedText(level)
-    }
-  }
-}
-
-extension Event {
-  fileprivate var isOutcome: Bool {
-    switch self {
-    case .transaction(.decided), .transaction(.resolved), .transaction(.settled): true
-    default: false
     }
   }
 }

@@ -24,7 +24,7 @@ final class SubscriptionHub: TurnParticipant {
   /// The longest pause between two passes.
   private static let maximumPauseNanoseconds: UInt64 = 10_000_000
   /// Under load, records that can wait are passed on this often. Each pass wakes every process of the cluster.
-  private static let quietMilliseconds = 25
+  private static let quietMilliseconds = 100
   /// The number of subscriptions served before the loop checks its sockets again.
   private static let sliceSubscriptions = 128
   /// Checks for due bookmarks and stalls, for a tenth of the connections at a time, so that they are not all served in

@@ -37,14 +37,7 @@ extension TableDraft {
           $0.storageExpression = check.storageExpression
         }
       }
-      $0.keys = keys.map { key in
-        .with {
-          $0.name = key.name ?? ""
-          $0.kind = IndexDefinition.Constraint.wire(key.kind)
-          $0.columns = key.columns
-          $0.deferral = Deferral.wire(key.deferral)
-        }
-      }
+      $0.keys = keys.map(\.wire)
       if let partitioning {
         $0.partitioning = .with {
           $0.strategy = partitioning.strategy.wire
@@ -83,8 +76,18 @@ extension KeyDraft {
   init(wire: Kunlog_Metadata_V1_KeyDraft) throws(WireError) {
     guard let kind = try IndexDefinition.Constraint.from(wire.kind) else { throw .malformed("key without a kind") }
     self.init(
-      name: nonEmpty(wire.name), kind: kind, columns: wire.columns, deferral: Deferral(rawValue: wire.deferral.rawValue)
-    )
+      name: nonEmpty(wire.name), kind: kind, columns: wire.columns, includedColumns: wire.includedColumns,
+      deferral: Deferral(rawValue: wire.deferral.rawValue))
+  }
+
+  var wire: Kunlog_Metadata_V1_KeyDraft {
+    .with {
+      $0.name = name ?? ""
+      $0.kind = IndexDefinition.Constraint.wire(kind)
+      $0.columns = columns
+      $0.includedColumns = includedColumns
+      $0.deferral = Deferral.wire(deferral)
+    }
   }
 }
 

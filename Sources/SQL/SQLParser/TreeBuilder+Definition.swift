@@ -45,6 +45,7 @@ extension TreeBuilder {
       name: body.optionalString("conname"), kind: try constraintKind(body), location: body.location)
     constraint.isNotValid = body.flag("skip_validation")
     constraint.isNoInherit = body.flag("is_no_inherit")
+    constraint.includedColumns = body.names("including")
     constraint.indexName = body.optionalString("indexname")
     constraint.isDeferrable = constraint.isKey && (body.flag("deferrable") || body.flag("initdeferred"))
     constraint.isInitiallyDeferred = constraint.isKey && body.flag("initdeferred")
@@ -64,7 +65,6 @@ extension TreeBuilder {
     case "CONSTR_GENERATED": return .generated(try required(body["raw_expr"]))
     case "CONSTR_CHECK": return .check(try required(body["raw_expr"]))
     case "CONSTR_PRIMARY", "CONSTR_UNIQUE":
-      if !body.list("including").isEmpty { return .unsupported("INCLUDE in a constraint") }
       if body.flag("nulls_not_distinct") { return .unsupported("NULLS NOT DISTINCT") }
       return body.string("contype") == "CONSTR_PRIMARY" ? .primaryKey(body.names("keys")) : .unique(body.names("keys"))
     case "CONSTR_EXCLUSION": return .exclusion

@@ -107,7 +107,11 @@ extension TreeBuilder {
     case ("REINDEX_OBJECT_SCHEMA", _): object = .schema(body.string("name"))
     default: object = .database(body.string("name"))
     }
-    return ReorganizeStatement(command: "REINDEX", object: object)
+    var statement = ReorganizeStatement(command: "REINDEX", object: object)
+    statement.isConcurrent = options(body.list("params")).contains {
+      $0.name == "concurrently" && ![.boolean(false), .string("false"), .string("off"), .integer(0)].contains($0.value)
+    }
+    return statement
   }
 
   /// A role by name; the empty one for CURRENT_USER.

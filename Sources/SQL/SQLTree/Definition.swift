@@ -69,6 +69,8 @@ package struct ConstraintDeclaration: Sendable, Hashable {
   /// DEFERRABLE of a primary key or unique constraint; foreign keys have their own.
   package var isDeferrable = false
   package var isInitiallyDeferred = false
+  /// INCLUDE, of a key.
+  package var includedColumns: [String] = []
   package var location: SourceLocation
   package init(name: String? = nil, kind: Kind, location: SourceLocation = -1) {
     self.name = name
@@ -105,6 +107,7 @@ package struct ReorganizeStatement: Sendable, Hashable {
   package var object: Object
   /// CLUSTER table USING index.
   package var index: String?
+  package var isConcurrent = false
   package init(command: String, object: Object, index: String? = nil) {
     self.command = command
     self.object = object

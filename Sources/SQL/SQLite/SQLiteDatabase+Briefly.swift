@@ -45,6 +45,6 @@ extension ScalarFunction {
   /// How the names of those functions begin that are quick for all arguments of brief work.
   static let briefPrefixes = [
     "pg_int2_", "pg_int4_", "pg_int8_", "pg_to_int", "pg_float4_", "pg_float8_", "pg_numeric_add", "pg_numeric_sub",
-    "pg_modify_", "pg_now", "mysql_brief",
+    "pg_modify_", "pg_now", "pg_timestamptz_to_", "mysql_brief",
   ]
 }

@@ -25,8 +25,8 @@ package final class SessionContext {
   package var settings: [ExactText: String] = [:]
   /// Called when `set_config` changes a setting, with name, value, and whether it is for the transaction only.
   package var onSetConfig: ((String, String, Bool) throws -> Void)?
-  /// Keys of rows that a query leaves out because others have locked them, by tablet.
-  package var heldRows: [Int64: Set<Int>] = [:]
+  /// Whether a query leaves out a row because others have locked it.
+  package var isRowHeld: ((_ tablet: Int64, _ keyHash: Int) -> Bool)?
   /// The values of volatile calls in the expressions that are being computed, by their places.
   package var keptValues: [Int64: StoredValue] = [:]
   /// The state after `setseed`; nil: `random()` uses the system's generator.

@@ -45,19 +45,19 @@ package enum TabletSchema {
   {
     let key = keyColumns(table, indexes: indexes)
     return [tableStatement(id, table, indexes: indexes)]
-      + indexes.filter { $0.constraint != .primaryKey }.flatMap { indexStatements(id, table, $0, key: key) }
+      + indexes.filter { !$0.isRowKey }.flatMap { indexStatements(id, table, $0, key: key) }
   }
 
   /// The columns that identify a row, in the table's order.
   package static func keyColumns(_ table: TableDefinition, indexes: [IndexDefinition]) -> [String] {
-    guard let key = indexes.first(where: { $0.constraint == .primaryKey }) else { return [hiddenKeyColumn] }
+    guard let key = indexes.first(where: { $0.isRowKey }) else { return [hiddenKeyColumn] }
     return key.parts.map(\.column).sorted().map { table.columns[$0 - 1].name }
   }
 
   /// The statement that creates the table.
   package static func tableStatement(_ id: TabletID, _ table: TableDefinition, indexes: [IndexDefinition]) -> String {
     var parts: [String] = []
-    let primaryKey = indexes.first { $0.constraint == .primaryKey }
+    let primaryKey = indexes.first { $0.isRowKey }
     if primaryKey == nil { parts.append("\(quoted(hiddenKeyColumn)) INTEGER PRIMARY KEY") }
     for (place, name) in columnNames(table).enumerated() {
       parts.append(table.column(ofAttribute: place + 1).map { columnText(table.columns[$0 - 1]) } ?? quoted(name))

@@ -63,7 +63,9 @@ extension World {
       damage.mayDamage(node),
       let backup = node.backup, nodes.allSatisfy({ $0.damagedUntil == 0 || $0.status == .absent }),
       let match = leader.core.raft.progress.first(where: { $0.id == node.id })?.matchIndex,
-      match + 5 > log.lastIndex
+      match + 5 > log.lastIndex,
+      // By its old members, the node could elect a removed one before the leader reaches it.
+      nodes.allSatisfy({ $0.status == .absent || leader.core.raft.configuration.member($0.id) != nil })
     else { return }
     tell("node \(node.id) gets an old backup of its disk")
     crash(node, losesPower: false, restartsAfter: 100_000 + faultChance.below(500_000))

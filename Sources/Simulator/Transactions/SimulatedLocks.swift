@@ -3,7 +3,7 @@ import Metadata
 
 /// The locks of a shard's leader: `LockTable` decides, this stores the continuations of waits.
 struct SimulatedLocks {
-  typealias Table = LockTable<TransactionName>
+  typealias Table = LockTable
 
   private(set) var table = Table()
   private var granted: [Table.Ticket: () -> Void] = [:]

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -55,9 +56,9 @@ package final class SQLiteEngine: StorageEngine {
   let maximumRowBytes: Int
   private let maximumSnapshotMilliseconds: Int
   var gapLocks = GapLocks()
-  var transactions: [TransactionID: EngineTransaction] = [:]
+  var transactions: [TransactionName: EngineTransaction] = [:]
   /// Why the engine ended transactions that their owners have not rolled back yet.
-  var endReasons: [TransactionID: SQLError] = [:]
+  var endReasons: [TransactionName: SQLError] = [:]
   package internal(set) var tablets: [TabletID: TabletSummary] = [:]
   package internal(set) var highestIndex: UInt64 = 0
   let history: ShardHistory
@@ -84,7 +85,7 @@ package final class SQLiteEngine: StorageEngine {
   /// Whether logged entries wait for disk space.
   var isFull = false
   /// Transactions whose `apply` failed midway and will be retried, from their logged changes.
-  var resumed: Set<TransactionID> = []
+  var resumed: Set<TransactionName> = []
   /// Set by `stopWaiting`: nothing waits for disk space any more.
   private(set) var isEnding = false
   private var sweeper: LoopTimer?

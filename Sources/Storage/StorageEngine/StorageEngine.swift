@@ -26,7 +26,7 @@ package protocol StorageEngine: AnyObject {
   // Transactions at the leader.
 
   /// Starts a transaction without locking anything. Throws if the name is in use.
-  func begin(_ id: TransactionID, options: TransactionOptions) throws(SQLError)
+  func begin(_ id: TransactionName, options: TransactionOptions) throws(SQLError)
   /// Runs a fragment within a transaction and returns the number of changed rows. Result rows are passed to `rows` in
   /// batches; it returns false to stop. A failed fragment is undone alone, and the caller decides whether the
   /// transaction goes on.
@@ -34,7 +34,7 @@ package protocol StorageEngine: AnyObject {
   /// Throws `SQLError.redefined` if the fragment was planned for another definition of a table, also if the table was
   /// altered while the fragment waited for a lock.
   func execute(
-    _ fragment: ShardFragment, in id: TransactionID, session: ShardSession,
+    _ fragment: ShardFragment, in id: TransactionName, session: ShardSession,
     rows: @escaping @LoopActor (EncodedRows) async -> Bool
   ) async throws(EngineFailure) -> UInt64
   /// Reads committed rows of one tablet on the calling thread, if the engine knows that this takes microseconds. nil:
@@ -44,7 +44,7 @@ package protocol StorageEngine: AnyObject {
   /// takes the present one at its first fragment if it was given none.
   ///
   /// - Parameter readsNewest: they see all commits. The snapshot still applies to writes and locks.
-  func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionID)
+  func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionName)
   /// Keeps what is needed to read as of this timestamp, or of a later one, for some time.
   func keepHistory(from timestamp: Timestamp, forMilliseconds milliseconds: Int)
   /// The earliest timestamp that `keepHistory` has asked for and that has not expired.
@@ -55,41 +55,43 @@ package protocol StorageEngine: AnyObject {
   /// is undone alone. Each may return up to `EngineStatement.maximumRowBytes` of rows. If no statement could run, ends
   /// the transaction and throws; with 54000 if they take too long for the lock on the whole tablet.
   func run(
-    _ statements: [EngineStatement], on tablet: TabletID, in id: TransactionID, lockTimeoutMilliseconds: Int
+    _ statements: [EngineStatement], on tablet: TabletID, in id: TransactionName, lockTimeoutMilliseconds: Int
   ) async throws(SQLError) -> [Result<EngineOutcome, EngineFailure>]
   /// Ends the transaction's running or waiting request with 57014. Earlier changes stay. The next request must call
   /// `setSavepoints` first.
-  func interrupt(_ id: TransactionID)
+  func interrupt(_ id: TransactionName)
   /// Sets how long the transaction's next writes wait for a lock; 0: no limit.
-  func setLockTimeout(_ milliseconds: Int, of id: TransactionID)
+  func setLockTimeout(_ milliseconds: Int, of id: TransactionName)
   /// Sets the open savepoints, outermost first. Their numbers ascend, and a transaction uses each number once. nil
   /// keeps those of the last write.
-  func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionID) throws(SQLError)
+  func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionName) throws(SQLError)
   /// Gives a tablet another definition within a transaction, which locks the whole tablet. Fragments name it by its
   /// `definitionIndex`. Only the transaction sees it; the log has it among the changes (`TabletChangeset.definitions`).
-  func define(_ tablet: TabletID, as definition: TabletRedefinition, in id: TransactionID) async throws(EngineFailure)
+  func define(_ tablet: TabletID, as definition: TabletRedefinition, in id: TransactionName) async throws(EngineFailure)
   /// The `definitionIndex` that `define` has given last to each tablet and that was not undone.
-  func definitionIndexes(in id: TransactionID) -> [TabletID: UInt64]
+  func definitionIndexes(in id: TransactionName) -> [TabletID: UInt64]
   /// Undoes the transaction's changes since the savepoint was set, and releases the rows that it has locked since.
-  func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) throws(EngineFailure)
+  func rollback(_ id: TransactionName, toSavepoint savepoint: UInt32) throws(EngineFailure)
   /// Takes the transaction's changes for the log, by ascending tablet; empty if it wrote nothing. Can be called once.
   /// Throws 40001 if a SERIALIZABLE transaction would not be; then it can only be rolled back.
   ///
   /// - Parameter isAlone: whether the transaction has used no other shard.
-  func changes(of id: TransactionID, isAlone: Bool) async throws(SQLError) -> [TabletChangeset]
+  func changes(of id: TransactionName, isAlone: Bool) async throws(SQLError) -> [TabletChangeset]
   /// Whether others must respect what the transaction has read until it ends, even if it has changed nothing.
-  func protectsReads(_ id: TransactionID) -> Bool
+  func protectsReads(_ id: TransactionName) -> Bool
   /// Takes the locks of a transaction that was prepared under another leader, according to its changes. Waits for
   /// present holders. The locks are held until the transaction commits (`EngineEntry.commit`) or is rolled back.
-  func adopt(_ id: TransactionID, _ changesets: [TabletChangeset]) async
+  func adopt(_ id: TransactionName, _ changesets: [TabletChangeset]) async
   /// Whether other transactions than these have locked single rows of the tablet.
-  func hasLockedRows(_ tablet: TabletID, besides: Set<TransactionID>) -> Bool
+  func hasLockedRows(_ tablet: TabletID, besides: Set<TransactionName>) -> Bool
   /// The locks that each transaction holds and waits for.
-  var locks: [TransactionID: TransactionLocks] { get }
+  var locks: [TransactionName: TransactionLocks] { get }
   /// Rolls back and ends a transaction. Unknown ones are ignored.
-  func rollback(_ id: TransactionID) async
+  func rollback(_ id: TransactionName) async
   /// Rolls back all transactions, including those that wait for a lock.
   func rollbackAll() async
+  /// Waits for the transactions on these tablets that are being committed or are prepared.
+  func awaitCommits(on tablets: [TabletID]) async
   /// Locks tablets for a schema change, until `releaseExclusive`. Waits for open transactions; those that remain after
   /// `graceMilliseconds` are rolled back.
   func lockExclusive(_ tablets: [TabletID], graceMilliseconds: Int) async
@@ -187,7 +189,7 @@ package protocol StorageEngine: AnyObject {
 }
 
 extension StorageEngine {
-  package func changes(of id: TransactionID) async throws(SQLError) -> [TabletChangeset] {
+  package func changes(of id: TransactionName) async throws(SQLError) -> [TabletChangeset] {
     try await changes(of: id, isAlone: true)
   }
 
@@ -337,22 +339,15 @@ extension TabletSummary {
   }
 }
 
-/// The name of a transaction. The compute node chooses it and never uses it twice.
-package struct TransactionID: Sendable, Hashable, Comparable {
-  package var bytes: [UInt8]
-  package init(bytes: [UInt8]) { self.bytes = bytes }
-  package static func < (left: Self, right: Self) -> Bool { left.bytes.lexicographicallyPrecedes(right.bytes) }
-}
-
 /// The tablets that a transaction has locked and the one that it waits for.
 package struct TransactionLocks: Sendable, Hashable {
   package struct Wait: Sendable, Hashable {
     package var tablet: TabletID
     /// Transactions that hold the lock or wait in front. Schema changes are not listed.
-    package var blockers: [TransactionID]
+    package var blockers: [TransactionName]
     /// Nanoseconds on the loop's clock.
     package var since: UInt64
-    package init(tablet: TabletID, blockers: [TransactionID], since: UInt64) {
+    package init(tablet: TabletID, blockers: [TransactionName], since: UInt64) {
       self.tablet = tablet
       self.blockers = blockers
       self.since = since
@@ -415,7 +410,7 @@ package enum TabletChange: Sendable, Hashable {
 package enum EngineEntry: Sendable {
   /// Commits and ends a transaction that ran here or was adopted. The changesets are those from `changes(of:)`. They
   /// are needed if the transaction was adopted, or rolled back meanwhile.
-  case commit(TransactionID, [TabletChangeset], index: UInt64)
+  case commit(TransactionName, [TabletChangeset], index: UInt64)
   /// Applies changes from another replica or from a replay.
   case changes([TabletChangeset], index: UInt64)
   case schema([TabletChange], index: UInt64)

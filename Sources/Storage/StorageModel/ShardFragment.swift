@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 import SQLTypes
 
@@ -39,8 +40,13 @@ package struct ShardFragment: Sendable, Equatable {
   package var rowLocks: [RowLock] = []
   /// What to do if one of them is not free.
   package var lockWait = LockWait.block
-  /// The rows that SKIP LOCKED leaves out, by the hash values of their keys. Set by the engine.
-  package var heldRows: [TabletID: Set<Int>] = [:]
+  /// The rows that SKIP LOCKED leaves out. Set by the engine.
+  package var heldRows: HeldRows?
+  /// Set if its statement uses several partitions, one after another. It fails with 40001 if a row that it would have found
+  /// at this moment has gone to another partition since.
+  package var beganAt: Timestamp?
+  /// A write that only locks rows. With `isLockOnly`: others may still do that.
+  package var changesNothing = false
   /// The rows that it deletes go to another partition.
   package var movesRows = false
   /// Until the transaction ends, inserts wait if they would change what it finds.
@@ -77,6 +83,16 @@ package struct ShardFragment: Sendable, Equatable {
     fragment.isLockOnly = true
     return fragment
   }
+}
+
+/// Rows that other transactions have locked.
+package final class HeldRows: Sendable, Equatable {
+  /// Takes a tablet and the hash value of a row's key.
+  package let contains: @Sendable (TabletID, Int) -> Bool
+
+  package init(contains: @escaping @Sendable (TabletID, Int) -> Bool) { self.contains = contains }
+
+  package static func == (left: HeldRows, right: HeldRows) -> Bool { left === right }
 }
 
 /// What a write locks until its transaction ends.

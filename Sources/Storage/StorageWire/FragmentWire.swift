@@ -1,3 +1,4 @@
+import Coordination
 import FoundationEssentials
 import Metadata
 import ProtocolStorage
@@ -15,6 +16,8 @@ extension ShardFragment {
     isLockOnly = wire.lockOnly
     movesRows = wire.movesRows
     locksGaps = wire.locksGaps
+    changesNothing = wire.changesNothing
+    if wire.hasBeganAt { beganAt = Timestamp(wire: wire.beganAt) }
     if wire.hasCounting {
       counting = RowCounting(
         changed: UInt8(clamping: wire.counting.changed), unchanged: UInt8(clamping: wire.counting.unchanged))
@@ -39,6 +42,8 @@ extension ShardFragment {
       $0.isWrite = isWrite
       $0.movesRows = movesRows
       $0.locksGaps = locksGaps
+      $0.changesNothing = changesNothing
+      if let beganAt { $0.beganAt = beganAt.wire }
       $0.locking = locking.wire
       $0.resultColumns = UInt32(clamping: resultColumns)
       if let counting {

@@ -204,12 +204,12 @@ import Testing
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(10)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(11)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 9, not 10",
+            .featureNotSupported, "the leader understands feature level 10, not 11",
             hint: "Run a newer version of kunlog.")))
   }
 

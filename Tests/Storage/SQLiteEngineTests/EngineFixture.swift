@@ -83,12 +83,12 @@ final class EngineFixture {
     ])
   }
 
-  func newID() -> TransactionID {
+  func newID() -> TransactionName {
     counter += 1
-    return TransactionID(bytes: Array("transaction \(counter)".utf8))
+    return TransactionName(Array("transaction \(counter)".utf8))
   }
 
-  func begin(_ options: TransactionOptions = TransactionOptions()) throws -> TransactionID {
+  func begin(_ options: TransactionOptions = TransactionOptions()) throws -> TransactionName {
     let id = newID()
     try engine.begin(id, options: options)
     return id
@@ -96,7 +96,7 @@ final class EngineFixture {
 
   @discardableResult
   func write(
-    _ sql: String, _ tablet: UInt64, in id: TransactionID, rows: [[StoredValue]] = [], locksRows: Bool = false
+    _ sql: String, _ tablet: UInt64, in id: TransactionName, rows: [[StoredValue]] = [], locksRows: Bool = false
   ) async throws(EngineFailure) -> UInt64 {
     try await engine.execute(
       ShardFragment(
@@ -108,7 +108,7 @@ final class EngineFixture {
   }
 
   func read(
-    _ sql: String, _ tablets: [UInt64], columns: Int = 1, definitionIndex: UInt64 = 0, in id: TransactionID
+    _ sql: String, _ tablets: [UInt64], columns: Int = 1, definitionIndex: UInt64 = 0, in id: TransactionName
   ) async throws(EngineFailure) -> [[StoredValue]] {
     let gathered = Gathered()
     _ = try await engine.execute(
@@ -135,7 +135,7 @@ final class EngineFixture {
 
   /// Commits the transaction as the next log entry and returns its changes.
   @discardableResult
-  func commit(_ id: TransactionID, at timestamp: Timestamp = .zero) async throws -> [TabletChangeset] {
+  func commit(_ id: TransactionName, at timestamp: Timestamp = .zero) async throws -> [TabletChangeset] {
     var changes = try await engine.changes(of: id)
     for place in changes.indices { changes[place].timestamp = timestamp }
     await applying.enter()

@@ -66,7 +66,7 @@ struct LargeChangeTests {
       try await fixture.open()
       try await fixture.createAccounts(1, keyed: isKeyed)
     }
-    func insert(_ keys: ClosedRange<Int64>, in id: TransactionID) async throws {
+    func insert(_ keys: ClosedRange<Int64>, in id: TransactionName) async throws {
       try await leader.write(
         Self.insert, 1, in: id, rows: [[.integer(keys.lowerBound), .integer(keys.upperBound)]], locksRows: true)
     }
@@ -98,6 +98,32 @@ struct LargeChangeTests {
       #expect(try await fixture.readAlone(Self.sums, [1], columns: 3) == expected)
       await fixture.finish()
     }
+  }
+
+  @Test("Row locks on disk keep out the writers of these rows, and of no others")
+  func spilledLocks() async throws {
+    let fixture = EngineFixture { $0.changeMemoryBytes = 8000 }
+    try await fixture.open()
+    try await fixture.createAccounts(1)
+    let first = try fixture.begin()
+    try await fixture.write(Self.insert, 1, in: first, rows: [[.integer(1), .integer(6000)]], locksRows: true)
+    _ = try await fixture.commit(first)
+    let large = try fixture.begin()
+    for range in ["id <= 3000", "id > 3000"] {
+      try await fixture.write("UPDATE t1 SET amount = 0 WHERE id % 2 = 0 AND \(range)", 1, in: large, locksRows: true)
+    }
+    let other = try fixture.begin(TransactionOptions(lockTimeoutMilliseconds: 1))
+    #expect(try await fixture.write("UPDATE t1 SET amount = 1 WHERE id % 2 = 1", 1, in: other, locksRows: true) == 3000)
+    for id in stride(from: 2, through: 6000, by: 94) {
+      let failure = await #expect(throws: EngineFailure.self) {
+        try await fixture.write("UPDATE t1 SET amount = 1 WHERE id = \(id)", 1, in: other, locksRows: true)
+      }
+      #expect(failure?.error.sqlState == .lockNotAvailable)
+    }
+    await fixture.engine.rollback(large)
+    #expect(try await fixture.write("UPDATE t1 SET amount = 1", 1, in: other, locksRows: true) == 6000)
+    await fixture.engine.rollback(other)
+    await fixture.finish()
   }
 
   @Test("A transaction whose snapshot is too old is rolled back with 72000")

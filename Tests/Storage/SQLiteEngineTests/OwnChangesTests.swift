@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -21,12 +22,12 @@ struct OwnChangesTests {
 
   private static let union = "SELECT name FROM t1 UNION ALL SELECT name FROM t2 ORDER BY 1"
 
-  private func names(_ fixture: EngineFixture, in id: TransactionID) async throws -> [String?] {
+  private func names(_ fixture: EngineFixture, in id: TransactionName) async throws -> [String?] {
     try await fixture.read(Self.union, [1, 2], in: id).map { $0[0].textValue }
   }
 
   private func copy(
-    _ condition: String, in id: TransactionID, _ fixture: EngineFixture
+    _ condition: String, in id: TransactionName, _ fixture: EngineFixture
   ) async throws(EngineFailure) -> UInt64 {
     try await fixture.engine.execute(
       ShardFragment(

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -21,13 +22,13 @@ struct RowLockTests {
 
   @discardableResult
   private func add(
-    _ amount: Int, to row: Int, in id: TransactionID, _ fixture: EngineFixture
+    _ amount: Int, to row: Int, in id: TransactionName, _ fixture: EngineFixture
   ) async throws(EngineFailure) -> UInt64 {
     try await fixture.write("UPDATE t1 SET amount = amount + \(amount) WHERE id = \(row)", 1, in: id, locksRows: true)
   }
 
   /// Returns once the transactions wait for a lock.
-  private func untilWaiting(_ fixture: EngineFixture, _ ids: TransactionID...) async throws {
+  private func untilWaiting(_ fixture: EngineFixture, _ ids: TransactionName...) async throws {
     for _ in 0..<12_000 {
       if ids.allSatisfy({ fixture.engine.locks[$0]?.wait != nil }) { return }
       try await loopSleep(milliseconds: 5)
@@ -337,7 +338,7 @@ struct RowLockTests {
   func keyShare() async throws {
     let fixture = try await engineWithRows(uniqueName: true)
     let ids = [try fixture.begin(), try fixture.begin(), try fixture.begin()]
-    func refer(_ id: TransactionID) async throws(EngineFailure) -> UInt64 {
+    func refer(_ id: TransactionName) async throws(EngineFailure) -> UInt64 {
       var lookup = ShardFragment(
         tablets: [.init(id: TabletID(rawValue: 1), epoch: 1)], sql: "UPDATE t1 SET amount = amount WHERE id = 1",
         isWrite: true, locking: .keyedRows)
@@ -359,7 +360,7 @@ struct RowLockTests {
 
   /// The ids and names that a query finds and locks.
   private func take(
-    _ rest: String, _ wait: LockWait = .block, _ strength: RowLockStrength = .update, in id: TransactionID,
+    _ rest: String, _ wait: LockWait = .block, _ strength: RowLockStrength = .update, in id: TransactionName,
     _ fixture: EngineFixture
   ) async throws(EngineFailure) -> [String] {
     let isFree = wait == .skipLocked ? "pg_row_is_free(1, id) AND " : ""
@@ -398,7 +399,7 @@ struct RowLockTests {
   func queue() async throws {
     let fixture = try await engineWithRows()
     var taken: [String] = []
-    var ids: [TransactionID] = []
+    var ids: [TransactionName] = []
     for _ in 0..<4 {
       ids.append(try fixture.begin())
       taken += try await take("amount = 0 ORDER BY id LIMIT 1", .skipLocked, in: ids.last!, fixture)
@@ -484,9 +485,9 @@ struct RowLockTests {
   @Test("What was prepared under another leader keeps its rows, and only them")
   func adoption() async throws {
     let leader = try await engineWithRows()
-    var prepared: [(id: TransactionID, changes: [TabletChangeset])] = []
+    var prepared: [(id: TransactionName, changes: [TabletChangeset])] = []
     for row in 1...2 {
-      let id = TransactionID(bytes: Array("prepared \(row)".utf8))
+      let id = TransactionName(Array("prepared \(row)".utf8))
       try leader.engine.begin(id, options: TransactionOptions())
       try await add(row, to: row, in: id, leader)
       prepared.append((id, try await leader.engine.changes(of: id)))

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -165,14 +166,14 @@ struct TransactionTests {
   /// An engine with the rows (1, 'one', 0) and (2, 'two', 0), and transactions that have read them.
   private func readers(
     _ count: Int, isSerializable: Bool
-  ) async throws -> (fixture: EngineFixture, ids: [TransactionID]) {
+  ) async throws -> (fixture: EngineFixture, ids: [TransactionName]) {
     let fixture = EngineFixture()
     try await fixture.open()
     try await fixture.createAccounts(1)
     try await fixture.writeAlone("INSERT INTO t1 (id, name, amount) VALUES (1, 'one', 0), (2, 'two', 0)", 1)
     var options = TransactionOptions(isRepeatableRead: true)
     options.isSerializable = isSerializable
-    var ids: [TransactionID] = []
+    var ids: [TransactionName] = []
     for _ in 0..<count {
       ids.append(try fixture.begin(options))
       #expect(try await fixture.read("SELECT sum(amount) FROM t1", [1], in: ids.last!) == [[.integer(0)]])

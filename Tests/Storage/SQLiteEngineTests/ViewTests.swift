@@ -10,7 +10,7 @@ import Testing
 struct ViewTests {
   /// A transaction of the model. It writes only the keys of its own range, so it never waits.
   private struct Session {
-    var id: TransactionID
+    var id: TransactionName
     var snapshot: UInt64?
     /// The rows of its range.
     var own: [Int: Int]

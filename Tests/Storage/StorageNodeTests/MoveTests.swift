@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import Replica
@@ -20,7 +21,7 @@ import Testing
 
   private func body(_ tablet: TabletID, _ byte: UInt8, prepares sequence: UInt64? = nil) -> ShardEntry.Body {
     ShardEntry.Body(
-      members: [ShardEntry.Member(id: TransactionID(bytes: [byte]), affected: [])],
+      members: [ShardEntry.Member(id: TransactionName([byte]), affected: [])],
       changesets: [TabletChangeset(tabletID: tablet, bytes: [byte])],
       preparation: sequence.map {
         ShardEntry.Preparation(id: gtid($0), participants: [ShardID(rawValue: 1)], timeMicroseconds: 0)

@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 import SQLTypes
 import StorageEngine
@@ -25,7 +26,7 @@ struct ShardLogTests {
   func entries() throws {
     let kinds: [ShardEntry.Kind] = [
       .transactions(
-        [ShardEntry.Member(id: TransactionID(bytes: [1, 2]), affected: [3, 0])],
+        [ShardEntry.Member(id: TransactionName([1, 2]), affected: [3, 0])],
         [TabletChangeset(tabletID: TabletID(rawValue: 7), bytes: [1, 1, 0, 9])]),
       .schema(
         metadataIndex: 42,
@@ -61,10 +62,10 @@ struct ShardLogTests {
     for number in 1...(RecentTransactions.capacity + 2) {
       state.recent.append(
         RecentTransactions.Transaction(
-          id: TransactionID(bytes: Array("\(number)".utf8)), index: UInt64(number), affected: [1]))
+          id: TransactionName(Array("\(number)".utf8)), index: UInt64(number), affected: [1]))
     }
-    #expect(state.recent[TransactionID(bytes: Array("2".utf8))] == nil)
-    #expect(state.recent[TransactionID(bytes: Array("3".utf8))]?.index == 3)
+    #expect(state.recent[TransactionName(Array("2".utf8))] == nil)
+    #expect(state.recent[TransactionName(Array("3".utf8))]?.index == 3)
     #expect(state.recent.all.first?.index == 3)
     #expect(state.recent.all.last?.index == 8194)
     let read = try ShardState(encoded: state.encoded())

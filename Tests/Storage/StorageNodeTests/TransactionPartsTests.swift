@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Glibc
 import Logging
@@ -53,7 +54,7 @@ struct TransactionPartsTests {
     }
 
     func rows() async throws -> [Int64] {
-      let id = TransactionID(bytes: [9])
+      let id = TransactionName([9])
       try engine.begin(id, options: TransactionOptions(isReadOnly: true))
       let gathered = Rows()
       _ = try await engine.execute(
@@ -83,7 +84,7 @@ struct TransactionPartsTests {
   private static func pieces() throws -> [[UInt8]] {
     let body = try ShardEntry.encoded(
       ShardEntry.Body(
-        members: [ShardEntry.Member(id: TransactionID(bytes: [7]), affected: [3])],
+        members: [ShardEntry.Member(id: TransactionName([7]), affected: [3])],
         changesets: [TabletChangeset(tabletID: tablet, bytes: LargeBytes(changes))])
     ).read()
     return [Array(body[..<10]), Array(body[10..<20]), Array(body[20...])]
@@ -111,7 +112,7 @@ struct TransactionPartsTests {
     #expect(try await member.apply(try Self.part(2, isLast: true)) == 4)
     #expect(try await member.rows() == [1, 2, 3])
     #expect(member.machine.state.parts.isEmpty)
-    #expect(member.machine.state.recent[TransactionID(bytes: [7])]?.affected == [3])
+    #expect(member.machine.state.recent[TransactionName([7])]?.affected == [3])
     await member.stop()
     try await member.start()
     #expect(member.machine.appliedIndex == 4)

@@ -20,10 +20,7 @@ package struct ExpressionEvaluation {
     var demand = sequenceDemand(parameters)
     var usesSequence = false
     func evaluateScalars() async throws(SQLError) {
-      let evaluated = scalars
-      let results = try await session.inScope { (scope) throws(SQLError) in
-        try await session.services.local.evaluate(evaluated, context: session.localContext, scope: scope)
-      }
+      let results = try await self.values(of: scalars)
       for (place, scalar) in places { values[place] = results[scalar] }
       (scalars, places, stable, usesSequence) = ([], [], [:], false)
     }
@@ -55,6 +52,13 @@ package struct ExpressionEvaluation {
     return values
   }
 
+  private func values(of scalars: [LocalScalar]) async throws(SQLError) -> [StoredValue] {
+    if let values = session.services.briefExpressions.evaluate(scalars, session) { return values }
+    return try await session.inScope { (scope) throws(SQLError) in
+      try await session.services.local.evaluate(scalars, context: session.localContext, scope: scope)
+    }
+  }
+
   /// Evaluates expressions as values of the given types: arguments of EXECUTE, bounds of partitions.
   package func scalarValues(
     _ expressions: [Expression], _ types: [SQLType], text: String
@@ -79,6 +83,7 @@ package struct ExpressionEvaluation {
   /// nextval. The session remembers the value for currval and lastval.
   func nextValue(_ id: ObjectID, demand: Int64 = 1) async throws(SQLError) -> Int64 {
     try session.catalog.checkNextValue(id)
+    if !session.lockCommands.takeAtOnce(sequence: id) { try await session.lockCommands.take(sequence: id) }
     let value: Int64
     if let cached = session.services.sequences.cached(id) {
       value = cached

@@ -45,6 +45,7 @@ final class SessionFunctions: LocalSessionFunctions {
       try session.transactions.checkWritable("setval()")
       let sequence = try session.expressions.sequence(sequence)
       try session.catalog.check(.update, on: sequence.id)
+      try await session.lockCommands.take(sequence: sequence.id)
       try await session.services.sequences.set(sequence.id, to: value, isCalled: isCalled, principal: session.principal)
       if isCalled { session.sequences.set(value, sequence.id) }
       return value

@@ -12,6 +12,10 @@ package protocol MetadataAccess: AnyObject {
   /// `image.index`, without a copy of the image.
   var imageIndex: UInt64 { get }
 
+  /// Index of the last local record that holds more than outcomes of transactions. What follows from the catalog holds until
+  /// it changes.
+  var catalogIndex: UInt64 { get }
+
   /// Index of the last local record that affects tables, tablets or routes. Requests to shards carry it. Shards need
   /// not wait for other records, such as reserved sequence values.
   var schemaIndex: UInt64 { get }

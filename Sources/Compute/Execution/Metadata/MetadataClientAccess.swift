@@ -8,18 +8,20 @@ import SQLTypes
 package final class MetadataClientAccess: MetadataAccess {
   private let client: MetadataClient
   package private(set) var schemaIndex: UInt64 = 0
+  package private(set) var catalogIndex: UInt64 = 0
   private var sequenceObservers: [@LoopActor (ObjectID?, UInt64) -> Void] = []
 
   package init(_ client: MetadataClient) {
     self.client = client
-    schemaIndex = client.image.index
-    client.observe { [weak self] change in self?.changed(change) }
+    (schemaIndex, catalogIndex) = (client.image.index, client.image.index)
+    client.observe(withOutcomes: false) { [weak self] change in self?.changed(change) }
   }
 
   package var image: Image { client.image }
   package var imageIndex: UInt64 { client.image.index }
 
   private func changed(_ change: MetadataClient.Change) {
+    catalogIndex = change.after.index
     if change.record == nil || change.events.contains(where: \.concernsTablets) { schemaIndex = change.after.index }
     guard let record = change.record else {
       // Compaction keeps only the result, not which sequences were reset.

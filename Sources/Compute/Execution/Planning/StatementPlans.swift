@@ -198,7 +198,7 @@ package struct StatementPlans {
     guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath,
       analyzed.dependencies.user ?? session.user == session.user, session.lockCommands.admits(analyzed.dependencies)
     else { return nil }
-    let index = session.hasOwnCatalog ? nil : session.services.metadata.imageIndex
+    let index = session.hasOwnCatalog ? nil : session.services.metadata.catalogIndex
     guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
     command.validAtIndex = index
     return analyzed

@@ -7,8 +7,10 @@ import SessionModel
 // Queries that lock the rows they return. A query that runs on the shards locks them there. One that the compute node
 // finishes reads a snapshot and locks them afterwards. It is repeated if one of them has changed since.
 extension QueryExecution {
-  /// After so many tries, whole tablets are locked. SKIP LOCKED goes on, with pauses.
-  private static let maximumTries = 20
+  /// After so many tries, the next ones come with pauses.
+  private static let quickTries = 20
+  /// Only SKIP LOCKED goes on after these.
+  private static let maximumTries = 200
   /// How long NOWAIT and SKIP LOCKED wait for a whole tablet, whose holder may be a single statement.
   private static let patienceMilliseconds = 200
 
@@ -46,9 +48,7 @@ extension QueryExecution {
     }
     try failing { () throws(SQLError) in try session.transactions.checkWritable("SELECT \(locks.clause)") }
     do throws(AttemptFailure) {
-      let rows = try await lockedRows(plan, rowLocks, parameters, scope) { () throws(AttemptFailure) in
-        try await session.writes.lock(locks, parameters, scope)
-      }
+      let rows = try await lockedRows(plan, rowLocks, parameters, scope)
       let visible = rowLocks.visibleColumns
       return StaticSource(
         RowBatch(columnCount: visible, rows: (0..<rows.rowCount).map { Array(rows[$0].prefix(visible)) }))
@@ -62,11 +62,8 @@ extension QueryExecution {
   }
 
   /// The rows of a query, locked, with the columns that identify them.
-  ///
-  /// - Parameter lockTablets: locks all tablets of the locked tables.
   func lockedRows(
-    _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope,
-    lockTablets: () async throws(AttemptFailure) -> Void
+    _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowBatch {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
     let query = plan.bind(parameters, reading: copyChoice)
@@ -75,26 +72,36 @@ extension QueryExecution {
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let watched =
       isOnShards || reading.gaps != nil
-      ? session.transaction.map { session.services.deadlocks.begin($0.id, scope) } : nil
+      ? session.transaction.map { session.services.deadlocks.begin($0.id, scope, of: session) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
-    if isOnShards { return try await reading.allRows(of: query, plan, scope) }
-    try await session.transactions.takeSnapshot(scope, joins: true)
     let skips = locks.wait == .skipLocked
+    if isOnShards {
+      if case .merge(let fragments, _) = query, !skips {
+        reading.beginning = try await session.transactions.beginning(of: fragments, scope)
+      }
+      return try await reading.allRows(of: query, plan, scope)
+    }
+    try await session.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
-    for tries in 1... {
-      guard tries <= Self.maximumTries || skips else { break }
-      if tries > Self.maximumTries { try? await loopSleep(milliseconds: Int.random(in: 1...10)) }
+    var (tries, held): (Int, Set<[StoredValue]>) = (0, [])
+    while tries < Self.maximumTries || skips {
+      tries += 1
+      if tries > Self.quickTries { try? await loopSleep(milliseconds: Int.random(in: 1...10)) }
       try failing { () throws(SQLError) in try scope.check() }
-      if let rows = try await reading.readAndLock(query, plan, locks, scope) { return rows }
+      if let rows = try await reading.readAndLock(query, plan, locks, held: &held, scope) { return rows }
       scope.forgetSnapshot()
     }
-    try await lockTablets()
-    return try await allRows(of: query, plan, scope)
+    throw .failed(
+      SQLError(
+        .serializationFailure, "could not serialize access due to concurrent update",
+        detail: "Others have changed rows of the statement in each of \(tries) tries.", hint: "Retry the transaction."))
   }
 
-  /// nil: the query must run again. What its routines have done is undone then.
+  /// nil: the query must run again. What its routines have done is undone then, and its rows are locked for the next try.
+  ///
+  /// - Parameter held: the rows that earlier tries have locked. Nobody else has changed them since.
   private func readAndLock(
-    _ query: BoundQuery, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
+    _ query: BoundQuery, _ plan: QueryPlan, _ locks: RowLocks, held: inout Set<[StoredValue]>, _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowBatch? {
     guard let transaction = session.transaction else { return try await allRows(of: query, plan, scope) }
     let (effects, depth) = (session.routines.effects, transaction.savepoints.count)
@@ -103,6 +110,7 @@ extension QueryExecution {
     var reading = self
     reading.note = SharedSnapshot()
     let rows = try await reading.allRows(of: query, plan, scope)
+    if !held.isEmpty, held.isSuperset(of: locks.identities(of: rows)) { return rows }
     if session.routines.effects == effects { transaction.savepoints.removeLast() }
     do throws(AttemptFailure) {
       if try await lock(rows, readAt: reading.note?.snapshot, plan, locks, scope) { return rows }
@@ -112,8 +120,13 @@ extension QueryExecution {
           ? locks.wait == .skipLocked : failure.losesSnapshot && !transaction.isRepeatableRead
       else { throw error }
     }
-    guard session.routines.effects != effects else { return nil }
-    _ = try await failingAsync { () throws(SQLError) in try await session.transactions.rollBack(toSavepoint: savepoint)
+    if session.routines.effects != effects {
+      _ = try await failingAsync { () throws(SQLError) in
+        try await session.transactions.rollBack(toSavepoint: savepoint)
+      }
+    }
+    if locks.wait != .skipLocked, try await lock(rows, plan, locks, scope) {
+      held.formUnion(locks.identities(of: rows))
     }
     return nil
   }
@@ -141,15 +154,16 @@ extension QueryExecution {
   private func lock(
     _ rows: RowBatch, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
+    var areAllThere = true
     for target in locks.targets {
       let fragments = await lookups(of: rows, target, plan, locks.wait == .block ? .block : .noWait)
       var outcome = WriteOutcome(columnCount: 0)
       try await session.writes.send(
         fragments, &outcome, scope, mayCommit: false,
         lockTimeoutMilliseconds: locks.wait == .block ? nil : Self.patienceMilliseconds)
-      guard outcome.lookedUp == fragments.reduce(0, { $0 + $1.rows.count }) else { return false }
+      if outcome.lookedUp != fragments.reduce(0, { $0 + $1.rows.count }) { areAllThere = false }
     }
-    return true
+    return areAllThere
   }
 
   /// In the order of the rows, so that statements which find the same ones do not deadlock.
@@ -169,6 +183,18 @@ extension QueryExecution {
       keys[Int64(bitPattern: tablet.tabletID.rawValue)].map {
         WriteFragment(
           fragment: target.lookup(in: tablet), rows: $0, isLookup: true, strength: target.strength, lockWait: wait)
+      }
+    }
+  }
+}
+
+extension RowLocks {
+  /// The number of the target, the tablet and the key of each row to lock.
+  fileprivate func identities(of rows: RowBatch) -> [[StoredValue]] {
+    (0..<rows.rowCount).flatMap { place in
+      let row = rows[place]
+      return targets.enumerated().map { number, target in
+        [.integer(Int64(number))] + ([target.tabletColumn] + target.keyColumns).map { row[row.startIndex + $0] }
       }
     }
   }

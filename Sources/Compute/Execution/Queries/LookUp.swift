@@ -23,9 +23,8 @@ extension ComputeSession {
   package func lookUp(
     _ statement: any ParsedStatement, parameters: [StoredValue], then: @escaping @LoopActor (LookUpAnswer) -> Void
   ) -> Bool {
-    guard let command = statement as? PreparedCommand, let columns = command.columns, transaction == nil,
-      statementsLeft == 0, !settings.belongToTransaction,
-      statementSettings.isolation != "serializable",
+    guard let command = statement as? PreparedCommand, let columns = command.columns, statementsLeft == 0,
+      transaction?.readsAlone ?? (!settings.belongToTransaction && statementSettings.isolation != "serializable"),
       let analyzed = plans.valid(command), case .query(let plan) = analyzed.plan,
       plan.pushdown != nil, plan.locks == nil, analyzed.subqueryLocks.isEmpty, plan.rowLocks == nil,
       plan.rowCounts.isEmpty
@@ -34,7 +33,8 @@ extension ComputeSession {
     guard
       case .pushdown(let fragment) = plan.bind(
         command.literals ?? parameters, reading: .nearest(Int(truncatingIfNeeded: now))),
-      let values = fragment.constants
+      let values = fragment.constants, case let fragments = [ShardFragment(fragment, values)],
+      transaction.map({ !$0.mustJoin(fragment.shardID) && !$0.hasMoved(fragments) }) ?? true
     else { return false }
     do throws(SQLError) { try catalog.checkAccess(analyzed.dependencies) } catch { return false }
     do throws(SQLError) { try admitStatement() } catch {
@@ -42,7 +42,11 @@ extension ComputeSession {
       LoopActor.start { then(.failed(error)) }
       return true
     }
-    let request = queries.request(fragment.shardID, [ShardFragment(fragment, values)])
+    if transaction != nil {
+      transactions.beginStatement(canRestart: false, isLast: false)
+      lockCommands.hold(analyzed.dependencies)
+    }
+    let request = queries.request(fragment.shardID, fragments)
     let lookUp = LookUp(newScope())
     lookUp.cancel = services.shards.ask(request) { [self] answers in
       lookUp.cancel = nil

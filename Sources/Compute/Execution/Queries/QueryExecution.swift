@@ -19,6 +19,8 @@ package struct QueryExecution {
   var skipsUnless: RowLockStrength?
   /// The snapshot that it shares with other queries, if the transaction has none.
   var shared: ClusterSnapshot?
+  /// See `ShardFragment.beganAt`.
+  var beginning: ClusterSnapshot?
   /// The session runs nothing else until the rows have been read.
   var isReadAtOnce = false
 
@@ -227,7 +229,7 @@ package struct QueryExecution {
       parameters: RowCodec.encode(values), parameterColumns: values.count, parameterRows: values.isEmpty ? 0 : 1,
       isWrite: fragment.isWrite, resultColumns: fragment.columnCount)
     encoded.rowLocks = fragment.rowLocks
-    encoded.lockWait = fragment.lockWait
+    (encoded.lockWait, encoded.beganAt) = (fragment.lockWait, beginning?.timestamp)
     if let skipsUnless { (encoded.lockWait, encoded.unchangedStrength) = (.skipLocked, skipsUnless) }
     encoded.locksGaps = gaps == .all || gaps == .ofConditions && !values.isEmpty
     return encoded

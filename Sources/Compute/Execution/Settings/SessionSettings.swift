@@ -189,6 +189,7 @@ package struct SessionSettings {
 struct StatementSettings {
   let timeoutMilliseconds: Int
   let lockTimeoutMilliseconds: Int
+  let deadlockNanoseconds: UInt64
   let idleMilliseconds: Int
   let idleInTransactionMilliseconds: Int
   /// From how long on statements are logged, and logged with their plans.
@@ -202,6 +203,7 @@ struct StatementSettings {
     workMemoryBytes = settings.bytes("work_mem")
     timeoutMilliseconds = settings.milliseconds("statement_timeout")
     lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
+    deadlockNanoseconds = UInt64(settings.milliseconds("deadlock_timeout")) * 1_000_000
     idleMilliseconds = settings.milliseconds("idle_session_timeout")
     idleInTransactionMilliseconds = settings.milliseconds("idle_in_transaction_session_timeout")
     func limit(_ name: String) -> Double {

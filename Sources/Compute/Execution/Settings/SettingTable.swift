@@ -46,6 +46,9 @@ enum SettingTable {
       name: "client_min_messages", kind: .choice(messageLevels), standard: "notice",
       summary: "Messages below this level are not sent."),
     SettingDefinition(
+      name: "deadlock_timeout", kind: .integer(minimum: 1, maximum: noLimit, unit: .milliseconds), standard: "40ms",
+      isForSuperusers: true, summary: "How long a wait for a row lasts before other shards are asked for a deadlock."),
+    SettingDefinition(
       name: "default_transaction_isolation", kind: .choice(isolationLevels), standard: "read committed"),
     SettingDefinition(
       name: "idle_in_transaction_session_timeout",
@@ -84,6 +87,9 @@ enum SettingTable {
       SettingDefinition(name: "bytea_output", kind: .choice(["hex", "escape"]), standard: "hex"),
       SettingDefinition(name: "backslash_quote", kind: .text, standard: "safe_encoding"),
       SettingDefinition(name: "constraint_exclusion", kind: .text, standard: "partition"),
+      SettingDefinition(name: "cpu_index_tuple_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "0.005"),
+      SettingDefinition(name: "cpu_operator_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "0.0025"),
+      SettingDefinition(name: "cpu_tuple_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "0.01"),
       SettingDefinition(name: "default_table_access_method", kind: .text, standard: "heap"),
       SettingDefinition(name: "default_tablespace", kind: .text, standard: ""),
       SettingDefinition(name: "default_text_search_config", kind: .text, standard: "pg_catalog.simple"),

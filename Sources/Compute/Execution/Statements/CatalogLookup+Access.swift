@@ -63,7 +63,7 @@ extension CatalogLookup {
 
   /// Throws if the session may not use the relation's schema.
   private func ownPrivileges(on relation: ObjectID) throws(SQLError) -> Privileges {
-    let (index, role) = (session.services.metadata.imageIndex, session.roleID)
+    let (index, role) = (session.services.metadata.catalogIndex, session.roleID)
     if session.knownPrivileges.index != index || session.knownPrivileges.role != role {
       session.knownPrivileges = (index, role, [:])
     }

@@ -24,7 +24,7 @@ package final class ComputeSession: SessionBackend {
   package private(set) var user: String
   package private(set) var roleID: ObjectID
   package var isSuperuser: Bool {
-    let index = services.metadata.imageIndex
+    let index = services.metadata.catalogIndex
     if knownSuperuser.index != index || knownSuperuser.role != roleID {
       knownSuperuser = (index, roleID, services.metadata.image.roles[roleID]?.isSuperuser == true)
     }
@@ -405,7 +405,7 @@ extension ComputeSession {
   }
 
   package var conversionContext: ConversionContext {
-    let index = services.metadata.imageIndex
+    let index = services.metadata.catalogIndex
     if let cachedConversion, cachedConversion.index == index, !hasOwnCatalog {
       var context = cachedConversion.context
       context.transactionTimestamp = transactionMicroseconds
@@ -450,7 +450,7 @@ extension ComputeSession {
   }
 
   /// Changes when `localContext` does.
-  var stamp: UInt64 { settingsVersion &+ services.metadata.imageIndex &+ UInt64(transaction?.number ?? 0) }
+  var stamp: UInt64 { settingsVersion &+ services.metadata.catalogIndex &+ UInt64(transaction?.number ?? 0) }
 
   /// How long the client may be silent now, and the error when that time is over.
   package var idleLimit: (milliseconds: Int, error: SQLError)? {

@@ -22,7 +22,7 @@ final class RequestSeries {
 
   /// Whether a request is small, and likely to come again.
   static func suits(_ request: ShardRequest) -> Bool {
-    guard request.fragments.count == 1 else { return false }
+    guard request.fragments.count == 1, request.fragments[0].beganAt == nil else { return false }
     return request.fragments[0].sql.utf8.count <= 4 << 10 && request.fragments[0].parameters.count <= 64 << 10
   }
 

@@ -15,8 +15,9 @@ extension Image {
   private func locks(for event: Event) -> [TableLock] {
     func lock(_ id: ObjectID?, _ mode: TableLock.Mode) -> [TableLock] { id.map { [TableLock($0, mode)] } ?? [] }
     switch event {
-    case .tableDropped(let id), .viewDropped(let id), .columnDefaultChanged(let id, _, _):
+    case .tableDropped(let id), .viewDropped(let id), .sequenceDropped(let id), .columnDefaultChanged(let id, _, _):
       return lock(id, .accessExclusive)
+    case .sequenceAltered, .sequenceValueSet: return lock(event.resetSequence, .shareRowExclusive)
     case .viewReplaced(let view): return lock(view.id, .accessExclusive)
     case .tabletCleared(let id, _), .tabletDropped(let id): return lock(tablets[id]?.tableID, .accessExclusive)
     case .indexCreated(let index): return lock(index.tableID, .share)
@@ -50,7 +51,7 @@ extension Image {
 
   /// Whether other sessions can use the relation: it is committed, and not temporary.
   package func isShared(_ relation: ObjectID) -> Bool {
-    asTable(relation).map { schemas[$0.schemaID]?.session == nil } ?? false
+    (asTable(relation)?.schemaID ?? sequences[relation]?.schemaID).map { schemas[$0]?.session == nil } ?? false
   }
 }
 

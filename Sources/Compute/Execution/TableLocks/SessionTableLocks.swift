@@ -177,13 +177,13 @@ package final class SessionTableLocks {
     node.set(owner, held: held, request: nil)
     guard strong > 0 else { return hasNews }
     strongCount -= strong
-    metadataIndex = services.metadata.imageIndex
+    metadataIndex = services.metadata.catalogIndex
     node.watch(self, strongCount > 0)
     return true
   }
 
   private func publish() async {
-    (hasNews, metadataIndex) = (false, services.metadata.imageIndex)
+    (hasNews, metadataIndex) = (false, services.metadata.catalogIndex)
     await tell(node.peers.ids)
   }
 

@@ -119,6 +119,16 @@ package struct TableLockCommands {
     for access in dependencies.access { own.hold(access.lock) }
   }
 
+  /// Who draws from a sequence or sets it keeps definitions of it out, until the end of the transaction.
+  func take(sequence: ObjectID) async throws(SQLError) { try await take([TableLock(sequence, .rowExclusive)]) }
+
+  /// The same if nobody holds or wants a strong lock.
+  func takeAtOnce(sequence: ObjectID) -> Bool {
+    guard session.services.tableLocks.queue.isQuiet else { return false }
+    own.hold(TableLock(sequence, .rowExclusive))
+    return true
+  }
+
   // MARK: LOCK TABLE
 
   func lockTables(_ names: [RelationName], mode: TableLock.Mode, isNoWait: Bool, text: String) async throws(SQLError) {

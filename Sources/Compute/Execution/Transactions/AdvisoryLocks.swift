@@ -198,7 +198,7 @@ package final class AdvisoryLocks {
   }
 
   private func answers(_ reader: ShardReader, _ count: Int) async throws(ShardFailure) -> [Bool] {
-    let watched = session.services.deadlocks.begin(owner, reader.scope)
+    let watched = session.services.deadlocks.begin(owner, reader.scope, of: session)
     defer { session.services.deadlocks.end(watched) }
     var granted = [Bool](repeating: false, count: count)
     isKnown = true

@@ -101,7 +101,7 @@ extension ComputeSession {
           known.tablets[$0.tabletID] != nil && !transaction.lockedTablets.contains($0.tabletID)
         }
         guard !tablets.isEmpty else { return }
-        try await writes.lock(tablets, scope)
+        try await writes.lock(tablets, scope, admitsRowLocks: true)
         transaction.lockedTablets.formUnion(tablets.map(\.tabletID))
       }
     }
@@ -137,7 +137,7 @@ extension ComputeSession {
             tablets.formUnion(tablet.everyCopy)
           }
         }
-        try await writes.lock(tablets.sorted { $0.tabletID < $1.tabletID }, scope)
+        try await writes.lock(tablets.sorted { $0.tabletID < $1.tabletID }, scope, admitsRowLocks: true)
       }
     }
   }

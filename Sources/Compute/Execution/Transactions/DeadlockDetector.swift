@@ -5,12 +5,10 @@ import SQLTypes
 
 /// Ends deadlocks between transactions that wait for each other on several shards. (Each shard ends its own deadlocks.)
 ///
-/// While a request takes long, the detector asks the shards which transactions wait for which. All compute nodes choose
+/// While a request takes longer than `deadlock_timeout`, the detector asks the shards which transactions wait for which. All compute nodes choose
 /// the same victims from that (`WaitGraph`), and each ends its own.
 @LoopActor
 package final class DeadlockDetector {
-  /// A request that takes longer may wait for a lock.
-  private static let suspicionMilliseconds: UInt64 = 40
   private static let intervalMilliseconds = 50
   /// Requests older than this that wait for no lock are checked less often.
   private static let longMilliseconds: UInt64 = 1000
@@ -19,6 +17,7 @@ package final class DeadlockDetector {
   private struct Waiting {
     var transaction: TransactionName
     var scope: StatementScope
+    /// From when on it is checked, on the loop's clock.
     var since: UInt64
   }
 
@@ -42,10 +41,12 @@ package final class DeadlockDetector {
   }
 
   /// Watches a request that may wait for a lock. Returns a number for `end`.
-  func begin(_ transaction: [UInt8], _ scope: StatementScope) -> Int {
+  func begin(_ transaction: [UInt8], _ scope: StatementScope, of session: ComputeSession) -> Int {
     nextNumber += 1
     counter.took(.lockWatch)
-    requests[nextNumber] = Waiting(transaction: TransactionName(transaction).session, scope: scope, since: Loop.now)
+    requests[nextNumber] = Waiting(
+      transaction: TransactionName(transaction).session, scope: scope,
+      since: Loop.now + session.statementSettings.deadlockNanoseconds)
     if timer == nil {
       timer = LoopTimer(
         afterMilliseconds: Self.intervalMilliseconds, repeatMilliseconds: Self.intervalMilliseconds
@@ -65,9 +66,8 @@ package final class DeadlockDetector {
     }
     let now = Loop.now
     let isUrgent = requests.values.contains { request in
-      let age = (now - min(now, request.since)) / 1_000_000
-      return age >= Self.suspicionMilliseconds
-        && (age < Self.longMilliseconds || waiters.contains(request.transaction)
+      now >= request.since
+        && ((now - request.since) / 1_000_000 < Self.longMilliseconds || waiters.contains(request.transaction)
           || now - lastAsked > Self.longIntervalMilliseconds * 1_000_000)
     }
     guard isUrgent, !isAsking else { return }

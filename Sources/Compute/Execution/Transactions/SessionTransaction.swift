@@ -123,6 +123,9 @@ package final class SessionTransaction {
     return try await body()
   }
 
+  /// Whether it is a block whose queries share no snapshot, and see the catalog that all see.
+  var readsAlone: Bool { isBlock && !hasFailed && !isRepeatableRead && !writesNewest && definitions == nil }
+
   /// Whether a read of the shard must be part of the transaction.
   func mustJoin(_ shard: ShardID) -> Bool {
     keepsSnapshot || isSerializable && isWriting || written.contains(shard)

@@ -52,7 +52,7 @@ extension TransactionControl {
     let image = session.image
     do {
       try await session.foreignKeyChecks.checkDeferred(
-        image.family(of: table.id).flatMap { image.indexes(of: $0.id) }.map(\.id))
+        image.indexes(ofFamily: table.id).map(\.id))
     } catch {
       guard error.sqlState == .uniqueViolation else { throw error }
       throw SQLError(
@@ -97,7 +97,7 @@ extension TransactionControl {
       }
       var keys: [(id: ObjectID, isDeferrable: Bool)] = []
       if case .index(let index)? = image.relation(named: name.name, in: schema.id), index.constraint != nil {
-        let all = image.family(of: index.tableID).flatMap { image.indexes(of: $0.id) }
+        let all = image.indexes(ofFamily: index.tableID)
         keys = all.filter { sequence(first: $0) { $0.parentID.flatMap { image.indexes[$0] } }.contains(index) }
           .map { ($0.id, index.options.deferral != nil) }
       }

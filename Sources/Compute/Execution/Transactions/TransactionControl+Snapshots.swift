@@ -53,9 +53,22 @@ extension TransactionControl {
     }
     // One request sees one moment of its shard. Rows that are locked are the newest ones.
     guard isNeeded || requests.count > 1 && !locks && session.transaction?.readsNewest != true else { return nil }
-    let tablets = Dictionary(grouping: requests.joined(), by: \.shardID).mapValues {
-      $0.flatMap(\.tablets).map(\.tabletID)
-    }
+    return try await snapshot(of: Array(requests.joined()), scope)
+  }
+
+  /// The moment at which a statement begins that writes or locks the newest rows of several partitions; nil for others. See
+  /// `ShardFragment.beganAt`.
+  func beginning(of fragments: [Fragment], _ scope: StatementScope) async throws(AttemptFailure) -> ClusterSnapshot? {
+    guard let first = fragments.first?.tablets.first?.tabletID, session.transaction?.isRepeatableRead == false,
+      fragments.contains(where: { $0.tablets.first?.tabletID != first })
+    else { return nil }
+    return try await snapshot(of: fragments, scope)
+  }
+
+  private func snapshot(of fragments: [Fragment], _ scope: StatementScope) async throws(AttemptFailure)
+    -> ClusterSnapshot
+  {
+    let tablets = Dictionary(grouping: fragments, by: \.shardID).mapValues { $0.flatMap(\.tablets).map(\.tabletID) }
     return try await session.services.snapshots.take(of: tablets, scope)
   }
 

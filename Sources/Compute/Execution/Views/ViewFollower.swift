@@ -87,7 +87,7 @@ final class ViewFollower {
       request.after = known[shard] ?? .init()
       request.watches = watched.map { place, tablet in
         // Without a primary key, a hidden one comes first.
-        let (source, key) = (plan.sources[place], session.image.primaryKey(of: tablet.tableID))
+        let (source, key) = (plan.sources[place], session.image.rowKey(of: tablet.tableID))
         return .with {
           ($0.tabletID, $0.column, $0.keyColumn) = (
             tablet.tabletID.rawValue, UInt32(source.column + (key == nil ? 1 : 0)),

@@ -4,7 +4,7 @@ import SQLPlan
 import SQLTypes
 import TabletSQL
 
-/// Enforces DEFERRABLE unique constraints, after a statement or at the end of its transaction.
+/// Enforces DEFERRABLE keys, after a statement or at the end of its transaction.
 ///
 /// A shard locks the values that a statement writes, as for any unique index. So no other open transaction has a row with
 /// one of them, and it is enough to count the newest rows.
@@ -30,7 +30,7 @@ struct DeferrableKeyChecks {
   func check(_ keys: [[StoredValue]], _ index: IndexDefinition, _ scope: StatementScope) async throws(SQLError) {
     guard let table = session.image.tables[index.tableID], let schema = session.image.schemas[table.schemaID]?.name
     else { return }
-    let names = index.columns.map { TabletSchema.quoted(table.columns[$0 - 1].name) }
+    let names = index.parts.map { TabletSchema.quoted(table.name(of: $0)) }
     let (list, source) = (
       names.joined(separator: ", "), [schema, table.name].map(TabletSchema.quoted).joined(separator: ".")
     )

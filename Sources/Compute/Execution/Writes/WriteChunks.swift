@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 import SQLPlan
 import SQLTypes
@@ -69,7 +70,9 @@ struct WriteFragment {
   var movesRows = false
   /// See `ShardFragment.locksGaps`.
   var locksGaps = false
-  /// Locks rows and changes nothing.
+  /// See `ShardFragment.beganAt`.
+  var beganAt: Timestamp?
+  /// Locks rows and changes nothing. With `isLockOnly`: others may still do that.
   var isLookup = false
   /// The lock of a lookup. Rows that others refer to must only keep their keys.
   var strength = RowLockStrength.keyShare
@@ -126,6 +129,7 @@ struct WriteChunks {
       fragment.isLockOnly = source.isLockOnly
       fragment.movesRows = source.movesRows
       fragment.locksGaps = source.locksGaps
+      (fragment.beganAt, fragment.changesNothing) = (source.beganAt, source.isLookup)
       fragment.counting = source.fragment.counting
       if source.isLookup { (fragment.unchangedStrength, fragment.lockWait) = (source.strength, source.lockWait) }
       chunk.fragments.append(fragment)

@@ -1,8 +1,9 @@
-import SessionModel
+import Coordination
 import EventLoop
 import Metadata
 import SQLPlan
 import SQLTypes
+import SessionModel
 
 /// Runs INSERT, UPDATE and DELETE.
 @LoopActor
@@ -49,6 +50,8 @@ package struct WriteExecution {
     let columnCount = analyzed.columns.count
     var fragments: [WriteFragment]
     var isFirst = true
+    var beginning: ClusterSnapshot?
+    defer { extendLifetime(beginning) }
     switch plan {
     case .insert(let insert):
       return try await self.insert(insert, parameters, columnCount: columnCount, scope, mayCommit: mayCommit)
@@ -57,13 +60,15 @@ package struct WriteExecution {
         throw error as? AttemptFailure ?? .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
       }
     case .modify(let modify):
+      let bound = modify.bind(parameters)
+      beginning = try await session.transactions.beginning(of: bound, scope)
       fragments = try await failingAsync { () throws(SQLError) in
         var list: [WriteFragment] = []
-        for fragment in modify.bind(parameters) {
+        for fragment in bound {
           list.append(
             WriteFragment(
               fragment: fragment, rows: [try await session.expressions.evaluate(fragment.parameters)],
-              locksGaps: session.transaction?.locksGaps == true))
+              locksGaps: session.transaction?.locksGaps == true, beganAt: beginning?.timestamp))
         }
         return list
       }
@@ -123,15 +128,17 @@ package struct WriteExecution {
 
   /// Locks tablets for writing until the end of the transaction.
   ///
-  /// - Parameter isNoWait: throws 55P03 instead of waiting.
+  /// - Parameters:
+  ///   - isNoWait: throws 55P03 instead of waiting.
+  ///   - admitsRowLocks: others may go on locking rows without changing them.
   func lock(
-    _ tablets: [TabletTarget], _ scope: StatementScope, isNoWait: Bool = false
+    _ tablets: [TabletTarget], _ scope: StatementScope, isNoWait: Bool = false, admitsRowLocks: Bool = false
   ) async throws(AttemptFailure) {
     let fragments = tablets.map { tablet in
       WriteFragment(
         fragment: Fragment(
           shardID: tablet.shardID, tablets: [tablet], sql: "", parameters: [], columnCount: 0, isWrite: true),
-        rows: [[]], isLockOnly: true)
+        rows: [[]], isLockOnly: true, isLookup: admitsRowLocks)
     }
     var outcome = WriteOutcome(columnCount: 0)
     try await send(
@@ -226,13 +233,8 @@ package struct WriteExecution {
     _ query: QueryPlan, _ locks: RowLocks?, of relation: RelationAccess?, _ parameters: [StoredValue],
     _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowBatch {
-    let tablets = relation?.remaining(parameters) ?? []
-    if let locks {
-      return try await session.queries.lockedRows(query, locks, parameters, scope) { () throws(AttemptFailure) in
-        try await lock(tablets, scope)
-      }
-    }
-    try await lock(tablets, scope)
+    if let locks { return try await session.queries.lockedRows(query, locks, parameters, scope) }
+    try await lock(relation?.remaining(parameters) ?? [], scope)
     let source = try await session.queries.open(
       query, parameters, scope, copies: relation?.tablets.first?.copies.isEmpty == false ? .first : nil)
     return try await failingAsync { () throws(SQLError) in
@@ -325,7 +327,8 @@ package struct WriteExecution {
       try transaction.setSnapshot(of: &request)
       if !commits {
         let redefines = transaction.redefines(chunk.fragments)
-        transaction.wrote(shard, onlyLocks: !redefines && chunk.sources.allSatisfy(\.fragment.isLookup))
+        transaction.wrote(
+          shard, onlyLocks: !redefines && chunk.sources.allSatisfy { $0.fragment.isLookup && !$0.fragment.isLockOnly })
       }
       try await run(request, chunk, isFirst: isFirst, &outcome, scope)
       transaction.used(chunk.fragments)
@@ -343,7 +346,7 @@ package struct WriteExecution {
     // session has advisory locks.
     let watched =
       request.commits && session.usedAdvisoryLocks == nil
-      ? nil : session.services.deadlocks.begin(request.transactionID, scope)
+      ? nil : session.services.deadlocks.begin(request.transactionID, scope, of: session)
     defer { if let watched { session.services.deadlocks.end(watched) } }
     var finished = 0
     do {

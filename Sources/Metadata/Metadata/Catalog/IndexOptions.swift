@@ -14,7 +14,7 @@ package struct IndexExpression: Sendable, Hashable {
   }
 }
 
-/// When a DEFERRABLE unique constraint is checked, unless SET CONSTRAINTS says otherwise: at the end of each statement, or
+/// When a DEFERRABLE key is checked, unless SET CONSTRAINTS says otherwise: at the end of each statement, or
 /// of the transaction.
 package enum Deferral: Int, Sendable {
   case initiallyImmediate = 1
@@ -29,7 +29,7 @@ package struct IndexOptions: Sendable, Hashable {
   package var includedColumns: [Int]
   /// Only rows for which it is true are in the index.
   package var condition: IndexExpression?
-  /// Of a unique constraint; nil: it is not deferrable.
+  /// Of a constraint; nil: it is not deferrable.
   package var deferral: Deferral?
   package init(
     method: String = "btree", includedColumns: [Int] = [], condition: IndexExpression? = nil, deferral: Deferral? = nil
@@ -50,6 +50,9 @@ extension IndexDefinition {
 
   /// Whether no two rows ever share a value, not even within a transaction.
   package var isAlwaysUnique: Bool { isUnique && options.deferral == nil }
+
+  /// Whether tablets store rows by it. A deferrable primary key can have duplicates, so it is an index like others.
+  package var isRowKey: Bool { constraint == .primaryKey && options.deferral == nil }
 
   /// Numbers of the columns in its key and in INCLUDE, not those that its expressions read.
   package var columns: [Int] { parts.filter { $0.expression == nil }.map(\.column) + options.includedColumns }

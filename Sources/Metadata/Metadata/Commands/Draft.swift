@@ -121,9 +121,20 @@ package struct KeyDraft: Sendable, Hashable {
   package var name: String?
   package var kind: IndexDefinition.Constraint
   package var columns: [String]
-  /// Only a unique constraint can have one.
+  package var includedColumns: [String]
   package var deferral: Deferral?
-  package init(name: String? = nil, kind: IndexDefinition.Constraint, columns: [String], deferral: Deferral? = nil) {
+
+  /// The level from which the metadata log understands it.
+  package var featureLevel: UInt32 {
+    if !includedColumns.isEmpty || deferral != nil && kind == .primaryKey { return FeatureLevel.keyOptions }
+    return deferral == nil ? 1 : FeatureLevel.deferrableKeys
+  }
+
+  package init(
+    name: String? = nil, kind: IndexDefinition.Constraint, columns: [String], includedColumns: [String] = [],
+    deferral: Deferral? = nil
+  ) {
+    self.includedColumns = includedColumns
     self.deferral = deferral
     self.name = name
     self.kind = kind

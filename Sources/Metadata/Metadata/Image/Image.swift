@@ -394,4 +394,12 @@ extension Image {
   package func primaryKey(of tableID: ObjectID) -> IndexDefinition? {
     indexes(of: tableID).first { $0.constraint == .primaryKey }
   }
+
+  /// The key that identifies the table's rows; nil: its tablets number them.
+  package func rowKey(of tableID: ObjectID) -> IndexDefinition? { indexes(of: tableID).first(where: \.isRowKey) }
+
+  /// The indexes of a table and of all partitions below it.
+  package func indexes(ofFamily tableID: ObjectID) -> [IndexDefinition] {
+    indexes(of: tableID) + (partitionsOfTable[tableID] ?? []).flatMap(indexes(ofFamily:))
+  }
 }

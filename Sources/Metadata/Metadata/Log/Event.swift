@@ -131,7 +131,8 @@ extension Event {
     case .databaseAltered: FeatureLevel.grantors
     case .privilege(.changed(let grant)): grant.grantor == nil ? grant.scope.featureLevel : FeatureLevel.grantors
     case .schemaCreated(let schema) where schema.databaseID != nil || schema.session != nil: FeatureLevel.comments
-    case .indexCreated(let index) where index.options.deferral != nil: FeatureLevel.deferrableKeys
+    case .indexCreated(let index) where index.options.deferral != nil:
+      index.constraint == .primaryKey ? FeatureLevel.keyOptions : FeatureLevel.deferrableKeys
     case .indexCreated(let index) where !index.isPlain: FeatureLevel.indexOptions
     case .tableCreated(let table) where !table.foreignKeys.isEmpty || table.columns.contains(where: \.isGenerated):
       FeatureLevel.foreignKeys

@@ -20,6 +20,11 @@ extension PlacementDecider {
         .featureNotSupported, "mirror tables without a primary key are not supported",
         detail: "The key identifies the rows of its copies.", hint: "Add a primary key.")
     }
+    guard !draft.keys.contains(where: { $0.kind == .primaryKey && $0.deferral != nil }) else {
+      throw Rejection(
+        .featureNotSupported, "the primary key of a mirror table cannot be deferrable",
+        detail: "The key identifies the rows of its copies.")
+    }
     let takers = decision.image.shards.values.filter { !$0.isDraining }.map(\.id).sorted()
     return takers.isEmpty ? [try placement(nil, table: table.name, in: nil)] : takers
   }

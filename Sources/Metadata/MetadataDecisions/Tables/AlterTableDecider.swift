@@ -161,8 +161,7 @@ struct AlterTableDecider {
           "cannot drop column \"\(name)\" because it is part of the partition key of relation \"\(member.name)\"")
       }
     }
-    if table.isMirror, decision.image.primaryKey(of: table.id)?.parts.contains(where: { $0.column == position }) == true
-    {
+    if table.isMirror, decision.image.primaryKey(of: table.id)?.columns.contains(position) == true {
       throw Rejection(.featureNotSupported, "mirror tables without a primary key are not supported")
     }
     try ForeignKeyDecider(decision).checkReferences(toColumn: position, of: table)

@@ -118,6 +118,10 @@ struct ForeignKeyDecider {
   ) throws(Rejection) -> [Int] {
     guard !draft.referencedColumns.isEmpty else {
       guard let key = unique.first(where: \.isPrimary) else {
+        guard decision.image.primaryKey(of: table.id) == nil else {
+          throw Rejection(
+            .objectNotInPrerequisiteState, "cannot use a deferrable primary key for referenced table \"\(table.name)\"")
+        }
         throw Rejection(.undefinedObject, "there is no primary key for referenced table \"\(table.name)\"")
       }
       return key.columns
@@ -128,7 +132,7 @@ struct ForeignKeyDecider {
     }
     if !unique.contains(where: { Set($0.columns) == Set(columns) }),
       decision.image.indexes(of: table.id).contains(where: {
-        $0.options.deferral != nil && Set($0.columns) == Set(columns)
+        $0.options.deferral != nil && Set($0.parts.map(\.column)) == Set(columns)
       })
     {
       throw Rejection(

@@ -172,7 +172,7 @@ struct TableDecider {
         }
         hasPrimaryKey = true
       }
-      guard !key.columns.isEmpty, key.columns.count <= 32 else {
+      guard !key.columns.isEmpty, key.columns.count + key.includedColumns.count <= 32 else {
         throw Rejection(.tooManyColumns, "cannot use more than 32 columns in an index")
       }
       var seen: Set<ExactText> = []
@@ -186,6 +186,9 @@ struct TableDecider {
         }
         if key.kind == .primaryKey { table.columns[number - 1].isNotNull = true }
       }
+      for name in key.includedColumns where table.columnNumber(name) == nil {
+        throw Rejection(.undefinedColumn, "column \"\(name)\" named in key does not exist")
+      }
     }
   }
 
@@ -195,7 +198,8 @@ struct TableDecider {
       key.name
       ?? (key.kind == .primaryKey
         ? decision.chosenRelationName(table.name, nil, "pkey", in: table.schemaID)
-        : decision.chosenRelationName(table.name, Decision.nameAddition(key.columns), "key", in: table.schemaID))
+        : decision.chosenRelationName(
+          table.name, Decision.nameAddition(key.columns + key.includedColumns), "key", in: table.schemaID))
     if let named = key.name {
       if table.checks.contains(where: { $0.name == named }) {
         throw Rejection(
@@ -203,15 +207,15 @@ struct TableDecider {
       }
       try decision.checkNewRelation(named, in: table.schemaID)
     }
-    guard key.deferral == nil || key.kind == .unique && decision.image.featureLevel >= FeatureLevel.deferrableKeys
-    else {
+    guard key.featureLevel <= max(1, decision.image.featureLevel) else {
       throw Rejection(
-        .featureNotSupported,
-        "only unique constraints can be deferred, from feature level \(FeatureLevel.deferrableKeys)")
+        .featureNotSupported, "the options of constraint \"\(name)\" need feature level \(key.featureLevel)",
+        hint: "Once all nodes run this version: kunlog cluster upgrade")
     }
     try IndexDecider(decision).createIndexTree(
       on: table, name: name, parts: parts, isUnique: true, constraint: key.kind, parentID: nil,
-      options: IndexOptions(deferral: key.deferral))
+      options: IndexOptions(includedColumns: key.includedColumns.compactMap(table.columnNumber), deferral: key.deferral)
+    )
   }
 
   // Checks.

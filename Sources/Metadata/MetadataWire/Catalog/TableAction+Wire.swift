@@ -55,14 +55,7 @@ extension TableAction {
           $0.expression = check.expression
           $0.storageExpression = check.storageExpression
         })
-    case .addKey(let key):
-      .addKey(
-        .with {
-          $0.name = key.name ?? ""
-          $0.kind = IndexDefinition.Constraint.wire(key.kind)
-          $0.columns = key.columns
-          $0.deferral = Deferral.wire(key.deferral)
-        })
+    case .addKey(let key): .addKey(key.wire)
     case .dropConstraint(let name): .dropConstraint(name)
     case .renameConstraint(let name, let newName): .renameConstraint(Self.rename(name, newName))
     case .replaceCheck(let check): .replaceCheck(check.wire)

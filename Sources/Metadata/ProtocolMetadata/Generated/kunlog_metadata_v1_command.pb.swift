@@ -1274,6 +1274,9 @@ package nonisolated struct Kunlog_Metadata_V1_KeyDraft: Sendable {
 
   package var deferral: Kunlog_Metadata_V1_Deferral = .none
 
+  /// INCLUDE.
+  package var includedColumns: [String] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -4528,7 +4531,7 @@ nonisolated extension Kunlog_Metadata_V1_CheckDraft: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".KeyDraft"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}columns\0\u{1}deferral\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}columns\0\u{1}deferral\0\u{3}included_columns\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4540,6 +4543,7 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
       case 2: try { try decoder.decodeSingularEnumField(value: &self.kind) }()
       case 3: try { try decoder.decodeRepeatedStringField(value: &self.columns) }()
       case 4: try { try decoder.decodeSingularEnumField(value: &self.deferral) }()
+      case 5: try { try decoder.decodeRepeatedStringField(value: &self.includedColumns) }()
       default: break
       }
     }
@@ -4558,6 +4562,9 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
     if self.deferral != .none {
       try visitor.visitSingularEnumField(value: self.deferral, fieldNumber: 4)
     }
+    if !self.includedColumns.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.includedColumns, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -4566,6 +4573,7 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
     if lhs.kind != rhs.kind {return false}
     if lhs.columns != rhs.columns {return false}
     if lhs.deferral != rhs.deferral {return false}
+    if lhs.includedColumns != rhs.includedColumns {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

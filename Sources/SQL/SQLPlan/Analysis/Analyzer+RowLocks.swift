@@ -59,7 +59,7 @@ extension Analyzer {
   func identify(_ id: Int, _ table: TableDefinition) -> (tablet: TypedExpression, keys: [TypedExpression]) {
     let width = rangeTable[id].columns.count
     var hidden = [RangeTable.Column(name: ModifyPlanner.tabletColumn, type: .int8, isNotNull: true)]
-    let primaryKey = planner.image.primaryKey(of: table.id)
+    let primaryKey = planner.image.rowKey(of: table.id)
     if primaryKey == nil {
       hidden.append(RangeTable.Column(name: ModifyPlanner.rowColumn, type: .int8, isNotNull: true))
     }
@@ -72,7 +72,7 @@ extension Analyzer {
   func rowLock(
     _ id: Int, _ table: TableDefinition, _ strength: RowLockStrength, tabletColumn: Int, keyColumns: [Int]
   ) -> RowLocks.Target {
-    let key = planner.image.primaryKey(of: table.id)?.parts.map { table.columns[$0.column - 1].name }
+    let key = planner.image.rowKey(of: table.id)?.parts.map { table.columns[$0.column - 1].name }
     return RowLocks.Target(
       relation: id, strength: strength, tabletColumn: tabletColumn, keyColumns: keyColumns,
       lookup: KeyLookup.template(

@@ -226,7 +226,7 @@ struct GroupingChecker {
     var determined: Set<Int> = []
     for id in own {
       guard case .table(let table) = analyzer.rangeTable[id].source,
-        let key = analyzer.planner.image.primaryKey(of: table.id)
+        let key = analyzer.planner.image.rowKey(of: table.id)
       else { continue }
       let isGrouped = key.parts.allSatisfy { part in
         common.contains(.column(relation: id, index: part.column - 1, table.columns[part.column - 1].type))

@@ -64,7 +64,7 @@ extension Planner {
       }
     }
     var sources = tables.mapValues {
-      ContinuousPlan.Source(table: $0, key: image.primaryKey(of: $0.id).map { $0.parts[0].column - 1 })
+      ContinuousPlan.Source(table: $0, key: image.rowKey(of: $0.id).map { $0.parts[0].column - 1 })
     }
     for (place, target) in select.targets.enumerated() {
       guard let (id, index) = column(target), let source = sources[id], source.anchor == nil || source.key == index

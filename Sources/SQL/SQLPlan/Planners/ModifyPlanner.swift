@@ -150,7 +150,7 @@ struct ModifyPlanner {
 
   /// Whether the condition fixes every column of the primary key.
   private var givesKey: Bool {
-    guard let key = analyzer.planner.image.primaryKey(of: table.id) else { return false }
+    guard let key = analyzer.planner.image.rowKey(of: table.id) else { return false }
     var given: Set<Int> = []
     for case .call(let call) in condition?.conjuncts ?? [] where call.signature.name == "=" && call.arguments.count == 2
     {

@@ -49,14 +49,14 @@ package struct ReferenceChecks: Sendable {
     let own = image.foreignKeys(of: table.id).filter { isAssigned($0.key.columns) }
     let others = assigned == nil ? [] : image.references(to: table.id).filter { isAssigned($0.key.referencedColumns) }
     // A partition's index that belongs to one of the table is checked with that one.
-    let deferrable = image.family(of: table.id).flatMap { image.indexes(of: $0.id) }.filter {
-      $0.options.deferral != nil
+    let deferrable = image.indexes(ofFamily: table.id).filter { $0.options.deferral != nil }
+    let keys = deferrable.filter {
+      ($0.tableID == table.id || $0.parentID == nil) && isAssigned($0.parts.map(\.column))
     }
-    let keys = deferrable.filter { ($0.tableID == table.id || $0.parentID == nil) && isAssigned($0.columns) }
     guard !own.isEmpty || !others.isEmpty || !keys.isEmpty else { return nil }
     let referring = own.flatMap(\.key.columns) + others.flatMap(\.key.referencedColumns)
-    written = Self.columns(referring + keys.flatMap(\.columns))
-    distinct = keys.map { Distinct(indexID: $0.id, values: places($0.columns)) }
+    written = Self.columns(referring + keys.flatMap(\.parts).map(\.column))
+    distinct = keys.map { Distinct(indexID: $0.id, values: places($0.parts.map(\.column))) }
     former = Self.columns(others.flatMap(\.key.referencedColumns))
     referencing = own.map { table, key in
       Referencing(reference: Reference(tableID: table.id, key: key), values: places(key.columns))

@@ -119,7 +119,7 @@ struct UnindexedLookups {
     let columns = Set(known.compactMap(\.column))
     var hasRowIDs = true
     switch rangeTable[relation].source {
-    case .table(let table): hasRowIDs = isLocal || image.primaryKey(of: table.id) == nil
+    case .table(let table): hasRowIDs = isLocal || image.rowKey(of: table.id) == nil
     case .virtual: break
     default: return true
     }

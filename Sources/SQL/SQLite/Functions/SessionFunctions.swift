@@ -26,10 +26,10 @@ enum SessionFunctions {
     },
     // The tablet, then the row's key: whether no other transaction has locked the row (SKIP LOCKED).
     ScalarFunction("pg_row_is_free", -1, isStrict: false, isDeterministic: false) { a, context throws(SQLError) in
-      guard !context.heldRows.isEmpty, let held = context.heldRows[a.integer(0)] else { return .integer(1) }
+      guard let isHeld = context.isRowHeld else { return .integer(1) }
       var key: [UInt8] = []
       for index in 1..<a.count { EncodedValue.append(a.values![index]!, to: &key) }
-      return .integer(held.contains(key.hashValue) ? 0 : 1)
+      return .integer(isHeld(a.integer(0), key.hashValue) ? 0 : 1)
     },
     ScalarFunction("pg_sleep", 1, isDeterministic: false) { a, _ throws(SQLError) in
       throw SQLError(.featureNotSupported, "pg_sleep is not supported inside a larger query")

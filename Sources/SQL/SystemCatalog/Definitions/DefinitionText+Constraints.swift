@@ -11,7 +11,9 @@ extension DefinitionText {
       let deferral = index.options.deferral.map {
         $0 == .initiallyDeferred ? " DEFERRABLE INITIALLY DEFERRED" : " DEFERRABLE"
       }
-      return word + Quoting.columnList(index.parts.map(\.column), of: table) + (deferral ?? "")
+      let included = index.options.includedColumns
+      return word + Quoting.columnList(index.parts.map(\.column), of: table)
+        + (included.isEmpty ? "" : " INCLUDE " + Quoting.columnList(included, of: table)) + (deferral ?? "")
     }
     guard let (table, check) = check(ofConstraint: oid) else {
       return domainCheck(oid, isPretty: isPretty) ?? foreignKeyDefinition(oid)

@@ -293,6 +293,23 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
     set {_uniqueStorage()._locksGaps = newValue}
   }
 
+  /// Set if its statement uses several partitions: it fails with 40001 if a row that it would have found at this moment
+  /// has gone to another partition since.
+  package var beganAt: Kunlog_Storage_V1_Timestamp {
+    get {_storage._beganAt ?? Kunlog_Storage_V1_Timestamp()}
+    set {_uniqueStorage()._beganAt = newValue}
+  }
+  /// Returns true if `beganAt` has been explicitly set.
+  package var hasBeganAt: Bool {_storage._beganAt != nil}
+  /// Clears the value of `beganAt`. Subsequent reads from it will return its default value.
+  package mutating func clearBeganAt() {_uniqueStorage()._beganAt = nil}
+
+  /// A write that changes nothing. With `lock_only`: it keeps out writes, and admits transactions that only lock rows.
+  package var changesNothing: Bool {
+    get {_storage._changesNothing}
+    set {_uniqueStorage()._changesNothing = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1567,7 +1584,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -1586,6 +1603,8 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _counting: Kunlog_Storage_V1_RowCounting? = nil
     var _movesRows: Bool = false
     var _locksGaps: Bool = false
+    var _beganAt: Kunlog_Storage_V1_Timestamp? = nil
+    var _changesNothing: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1612,6 +1631,8 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _counting = source._counting
       _movesRows = source._movesRows
       _locksGaps = source._locksGaps
+      _beganAt = source._beganAt
+      _changesNothing = source._changesNothing
     }
   }
 
@@ -1646,6 +1667,8 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 14: try { try decoder.decodeSingularMessageField(value: &_storage._counting) }()
         case 15: try { try decoder.decodeSingularBoolField(value: &_storage._movesRows) }()
         case 16: try { try decoder.decodeSingularBoolField(value: &_storage._locksGaps) }()
+        case 17: try { try decoder.decodeSingularMessageField(value: &_storage._beganAt) }()
+        case 18: try { try decoder.decodeSingularBoolField(value: &_storage._changesNothing) }()
         default: break
         }
       }
@@ -1706,6 +1729,12 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._locksGaps != false {
         try visitor.visitSingularBoolField(value: _storage._locksGaps, fieldNumber: 16)
       }
+      try { if let v = _storage._beganAt {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 17)
+      } }()
+      if _storage._changesNothing != false {
+        try visitor.visitSingularBoolField(value: _storage._changesNothing, fieldNumber: 18)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1731,6 +1760,8 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._counting != rhs_storage._counting {return false}
         if _storage._movesRows != rhs_storage._movesRows {return false}
         if _storage._locksGaps != rhs_storage._locksGaps {return false}
+        if _storage._beganAt != rhs_storage._beganAt {return false}
+        if _storage._changesNothing != rhs_storage._changesNothing {return false}
         return true
       }
       if !storagesAreEqual {return false}

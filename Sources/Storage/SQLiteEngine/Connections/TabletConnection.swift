@@ -300,7 +300,7 @@ package final class TabletConnection: @unchecked Sendable {
   var workMemoryBytes: Int { functions?.session?.workMemoryBytes ?? 0 }
 
   /// Sets which rows SKIP LOCKED leaves out.
-  func setHeldRows(_ rows: [TabletID: Set<Int>]) { functions?.setHeldRows(rows) }
+  func setHeldRows(_ rows: HeldRows?) { functions?.setHeldRows(rows) }
 
   // MARK: Statements
 

@@ -20,8 +20,9 @@ final class TabletFunctions {
   }
 
   /// Sets which rows SKIP LOCKED leaves out.
-  func setHeldRows(_ rows: [TabletID: Set<Int>]) {
-    context.heldRows = Dictionary(uniqueKeysWithValues: rows.map { (Int64(bitPattern: $0.key.rawValue), $0.value) })
+  func setHeldRows(_ rows: HeldRows?) {
+    // An idle connection must not keep them.
+    context.isRowHeld = { [weak rows] in rows?.contains(TabletID(rawValue: UInt64(bitPattern: $0)), $1) == true }
   }
 
   /// Sets what now(), current_user and similar functions return.

@@ -5,6 +5,9 @@ import StorageEngine
 import TabletSQL
 
 extension SQLiteEngine {
+  /// More changesets than these are cheaper on a worker, which commits each tablet once.
+  private static let briefTablets = 8
+
   /// One step of applying entries, run on a worker.
   private enum Step: Sendable {
     /// Rolls back the open SQLite transaction of single writes: their logged changes are applied instead.
@@ -76,7 +79,7 @@ extension SQLiteEngine {
         notingChanges.remove(tablet)
       }
       await fixForSnapshots(indexes.keys, acceptance)
-      try await perform(steps)
+      try await perform(leftAfterBriefTry(steps))
     } catch {
       pool.close(Array(appliers.values))
       resumed.formUnion(ended.map(\.id))
@@ -138,6 +141,21 @@ extension SQLiteEngine {
       return applier
     } catch {
       throw await givingUp(after: error)
+    }
+  }
+
+  /// Applies small changes on the loop, so that their locks are free sooner. Returns the steps that are left for a worker.
+  private func leftAfterBriefTry(_ steps: [Step]) -> [Step] {
+    guard steps.count <= Self.briefTablets, isQuiet else { return steps }
+    var waiting: Set<TabletID> = []
+    return steps.filter { step in
+      switch step {
+      case .undo(let connection), .commit(let connection, _): waiting.insert(connection.tablet)
+      case .changes(let applier, let changeset, let index):
+        if !waiting.contains(applier.tablet), applyBriefly(changeset, at: index, applier) { return false }
+        waiting.insert(applier.tablet)
+      }
+      return true
     }
   }
 
@@ -234,7 +252,7 @@ extension SQLiteEngine {
       // Set this before the file changes, so that present readers plan again (see SQLiteEngine+Definitions).
       tablets[id]!.definitionIndex = table.definitionIndex
       if try await takeShadow(of: id, table, indexes, at: index) {
-        tablets[id]?.indexes = Set(indexes.filter { $0.constraint != .primaryKey }.map(\.id))
+        tablets[id]?.indexes = Set(indexes.filter { !$0.isRowKey }.map(\.id))
         return
       }
       let alteration = TabletAlteration(id: id, table: table, indexes: indexes)
@@ -243,7 +261,7 @@ extension SQLiteEngine {
       }
       notingChanges.remove(id)
       forgetSchema(of: id)
-      tablets[id]?.indexes = Set(indexes.filter { $0.constraint != .primaryKey }.map(\.id))
+      tablets[id]?.indexes = Set(indexes.filter { !$0.isRowKey }.map(\.id))
       tablets[id]?.refusals = refusals
     case .clear(_, let generation):
       if let summary { try await clear(id, summary, generation: generation, at: index) }

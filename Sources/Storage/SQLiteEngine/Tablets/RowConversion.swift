@@ -17,7 +17,7 @@ struct RowConversion {
   init(_ former: FormerTable, _ table: TableDefinition, _ indexes: [IndexDefinition]) {
     self.former = former
     self.table = table
-    let parts = indexes.first { $0.constraint == .primaryKey }?.parts ?? []
+    let parts = indexes.first { $0.isRowKey }?.parts ?? []
     key = parts.map { table.attributeNumber(ofColumn: $0.column) }
     conversions = table.conversions.filter { $0.recordIndex > former.definitionIndex }
   }

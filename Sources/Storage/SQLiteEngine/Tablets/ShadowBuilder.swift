@@ -210,7 +210,7 @@ extension SQLiteEngine {
   /// All indexes with which the copy was made, the new one among them; nil: there is no copy with it.
   func shadowIndexes(of id: TabletID, with new: IndexDefinition) -> [IndexDefinition]? {
     guard let file = shadows[id]?.file, let present = tablets[id]?.indexes else { return nil }
-    let known = file.indexes.filter { $0.constraint == .primaryKey || present.contains($0.id) }
+    let known = file.indexes.filter { $0.isRowKey || present.contains($0.id) }
     guard known.count == file.indexes.count - 1 else { return nil }
     return known + [new]
   }

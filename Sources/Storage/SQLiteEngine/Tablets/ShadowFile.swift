@@ -50,7 +50,7 @@ final class ShadowFile: @unchecked Sendable {
     conversion = RowConversion(former, table, indexes)
   }
 
-  private var secondary: [IndexDefinition] { indexes.filter { $0.constraint != .primaryKey } }
+  private var secondary: [IndexDefinition] { indexes.filter { !$0.isRowKey } }
   private var name: String { TabletSchema.quoted(TabletSchema.tableName(id)) }
   private var keys: String { Self.list(former.keyNames) }
 
@@ -108,7 +108,7 @@ final class ShadowFile: @unchecked Sendable {
     guard !former.columns.isEmpty, conversion.findsRows else {
       throw EngineFailure(error: SQLError(.featureNotSupported, "the table cannot be copied"), tabletID: id)
     }
-    let keyIndex = indexes.filter { $0.constraint == .primaryKey }
+    let keyIndex = indexes.filter { $0.isRowKey }
     let content = try maker.content(id, table, indexes: keyIndex, generation: 0, index: 0)
     do throws(FileError) {
       for suffix in ["", "-wal", "-shm"] { try FileSystem.remove(path + suffix) }
@@ -215,7 +215,7 @@ final class ShadowFile: @unchecked Sendable {
         .map { "\($0.attribute) \($0.storageExpression)" }
     }
     guard form(table, indexes) == form(recordedTable, recorded) else { return nil }
-    var rest = recorded.filter { $0.constraint != .primaryKey }
+    var rest = recorded.filter { !$0.isRowKey }
     guard rest.count == secondary.count else { return nil }
     var found: [IndexDefinition] = []
     for planned in secondary {

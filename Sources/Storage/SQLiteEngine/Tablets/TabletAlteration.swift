@@ -18,7 +18,7 @@ struct TabletAlteration {
   private static let trial = TabletID(rawValue: 0)
 
   private var name: String { "main.\(TabletSchema.quoted(TabletSchema.tableName(id)))" }
-  private var secondary: [IndexDefinition] { indexes.filter { $0.constraint != .primaryKey } }
+  private var secondary: [IndexDefinition] { indexes.filter { !$0.isRowKey } }
 
   /// Call it within a transaction of a connection that is closed after it.
   ///

@@ -83,7 +83,7 @@ final class TabletMaker: Sendable {
     try connection.run("ROLLBACK")
     // The next tablet may have a table of the same name with other columns.
     connection.forgetStatements()
-    let made = Set(indexes.filter { $0.constraint != .primaryKey }.map(\.id))
+    let made = Set(indexes.filter { !$0.isRowKey }.map(\.id))
     let summary = TabletSummary(
       indexes: made, generation: generation, appliedIndex: index, definitionIndex: table.definitionIndex,
       refusals: refusals)

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -6,7 +7,7 @@ import StorageEngine
 /// A transaction at the leader, with its locks and views.
 @LoopActor
 final class EngineTransaction {
-  let id: TransactionID
+  let id: TransactionName
   var options: TransactionOptions
   /// What it sees of the tablets that it has written, or has read in a snapshot.
   var views: [TabletID: TabletView] = [:]
@@ -66,7 +67,7 @@ final class EngineTransaction {
   /// The `definitionIndex` of the definition that it has given to the tablet; nil: none.
   func definitionIndex(of tablet: TabletID) -> UInt64? { views[tablet]?.own.definition?.table.definitionIndex }
 
-  init(id: TransactionID, options: TransactionOptions) {
+  init(id: TransactionName, options: TransactionOptions) {
     self.id = id
     self.options = options
   }

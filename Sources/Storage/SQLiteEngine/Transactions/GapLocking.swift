@@ -127,14 +127,14 @@ struct GapLocking {
 
   /// A transaction that nobody else knows.
   private func trial() -> EngineTransaction {
-    let trial = EngineTransaction(id: TransactionID(bytes: []), options: TransactionOptions(isRepeatableRead: true))
+    let trial = EngineTransaction(id: TransactionName([]), options: TransactionOptions(isRepeatableRead: true))
     trial.snapshot = engine.history.present
     return trial
   }
 
   /// Waits for a row that stands for the other transaction, so that deadlocks are found and timeouts apply. It also ends when
   /// that one returns to a savepoint.
-  private func waitForEnd(of other: TransactionID, _ tablet: TabletID) async throws(EngineFailure) {
+  private func waitForEnd(of other: TransactionName, _ tablet: TabletID) async throws(EngineFailure) {
     guard engine.transactions[other]?.locked.contains(tablet) == true else { return }
     let key = UniqueIndex.noValue + other.bytes
     _ = engine.tabletLocks.takeRows(tablet, [TabletLocks.Row(key, .update)], for: .transaction(other))

@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 import StorageEngine
 import StorageModel
@@ -7,7 +8,7 @@ struct GapLocks {
   struct Lock {
     /// Ascends.
     let number: Int
-    let owner: TransactionID
+    let owner: TransactionName
     /// nil: it keeps out all inserts.
     let statement: TransactionReads.Statement?
   }
@@ -19,7 +20,7 @@ struct GapLocks {
   private var lastNumber = 0
 
   /// Whether the owner's locks cover the fragment.
-  func covers(_ fragment: ShardFragment, _ owner: TransactionID) -> Bool {
+  func covers(_ fragment: ShardFragment, _ owner: TransactionName) -> Bool {
     fragment.tabletIDs.allSatisfy { tablet in
       locks[tablet]?.contains { $0.owner == owner && ($0.statement == nil || $0.statement?.fragment == fragment) }
         == true
@@ -27,7 +28,7 @@ struct GapLocks {
   }
 
   /// Locks the gaps in all tablets of the fragment.
-  mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for owner: TransactionID) -> Lock {
+  mutating func add(_ fragment: ShardFragment, _ session: ShardSession, for owner: TransactionName) -> Lock {
     lastNumber += 1
     let isFull = fragment.tabletIDs.contains { locks[$0]?.count { $0.owner == owner } ?? 0 >= Self.maximumPerTablet }
     let lock = Lock(
@@ -39,7 +40,7 @@ struct GapLocks {
 
   mutating func remove(_ lock: Lock) { remove { $0.number == lock.number } }
 
-  mutating func removeAll(of owner: TransactionID) { if !locks.isEmpty { remove { $0.owner == owner } } }
+  mutating func removeAll(of owner: TransactionName) { if !locks.isEmpty { remove { $0.owner == owner } } }
 
   private mutating func remove(where isGone: (Lock) -> Bool) {
     for tablet in Array(locks.keys) {
@@ -49,7 +50,7 @@ struct GapLocks {
   }
 
   /// The locks of other transactions on a tablet that are younger than the one with this number.
-  func locks(on tablet: TabletID, after number: Int, against owner: TransactionID) -> [Lock] {
+  func locks(on tablet: TabletID, after number: Int, against owner: TransactionName) -> [Lock] {
     locks[tablet]?.filter { $0.number > number && $0.owner != owner } ?? []
   }
 }

@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 import SQLTypes
 import StorageEngine
@@ -23,7 +24,7 @@ extension SQLiteEngine {
     return 1
   }
 
-  package var locks: [TransactionID: TransactionLocks] {
+  package var locks: [TransactionName: TransactionLocks] {
     var all = tabletLocks.all
     for (owner, rows) in tabletLocks.table.lockedRows(of: Self.advisoryTablet) {
       guard let id = owner.transaction else { continue }

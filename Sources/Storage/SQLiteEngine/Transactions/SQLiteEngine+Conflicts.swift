@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -42,6 +43,11 @@ extension SQLiteEngine {
       }
       start += part.count
       if start < rows.count { try? await loopSleep(milliseconds: 0) }
+      do throws(SQLError) {
+        try await tabletLocks.spillRows(of: transaction.locked, .transaction(transaction.id), to: spill, workers)
+      } catch {
+        throw EngineFailure(error: error, tabletID: tablet)
+      }
       if let stop = transaction.stop { throw EngineFailure(error: stop) }
     }
     guard mayHaveChanged else { return true }
@@ -81,10 +87,7 @@ extension SQLiteEngine {
     guard !commits.isEmpty else { return false }
     let changed = try await changedRows(by: commits, history)
     guard mindsMoves, rows.contains(where: changed.hasMoved) else { return rows.contains(where: changed.conflicts) }
-    throw EngineFailure(
-      error: SQLError(
-        .serializationFailure, "tuple to be locked was already moved to another partition due to concurrent update",
-        hint: "Retry the transaction."), tabletID: history.tablet)
+    throw EngineFailure(error: .rowHasMoved, tabletID: history.tablet)
   }
 
   /// What the commits after the transaction's snapshot have changed; nil: it has none, or there are none.
@@ -146,7 +149,7 @@ extension SQLiteEngine {
 
   // MARK: Prepared under another leader
 
-  package func adopt(_ id: TransactionID, _ changesets: [TabletChangeset]) async {
+  package func adopt(_ id: TransactionName, _ changesets: [TabletChangeset]) async {
     let transaction = EngineTransaction(id: id, options: TransactionOptions())
     transaction.isSealed = true
     transaction.isAdopted = true
@@ -179,6 +182,8 @@ extension SQLiteEngine {
           return false
         }
       }
+      // If the disk is full, they stay in memory.
+      try? await tabletLocks.spillRows(of: [tablet], owner, to: spill, workers)
     }
     return true
   }

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -40,7 +41,7 @@ extension SQLiteEngine {
     }
     if !transaction.hasGivenRows, let failure = redefinition(of: fragment, transaction) {
       // It may have read an altered table, and its writes can no longer be undone alone.
-      if fragment.isWrite { transaction.doom = .alteredSinceFirstRead }
+      if fragment.isWrite, !fragment.changesNothing { transaction.doom = .alteredSinceFirstRead }
       throw failure
     }
     return affected
@@ -64,19 +65,19 @@ extension SQLiteEngine {
 // A transaction's own definitions. They are among its changes, so savepoints, the log and other replicas treat them like
 // rows.
 extension SQLiteEngine {
-  package func definitionIndexes(in id: TransactionID) -> [TabletID: UInt64] {
+  package func definitionIndexes(in id: TransactionName) -> [TabletID: UInt64] {
     guard let transaction = transactions[id] else { return [:] }
     return transaction.views.keys.reduce(into: [:]) { $0[$1] = transaction.definitionIndex(of: $1) }
   }
 
   package func define(
-    _ tablet: TabletID, as definition: TabletRedefinition, in id: TransactionID
+    _ tablet: TabletID, as definition: TabletRedefinition, in id: TransactionName
   ) async throws(EngineFailure) {
     let transaction = try entered(id)
     defer { transaction.leave() }
     try checkUsable(tablet)
     defer { unlockIfUnused(tablet, transaction) }
-    try await lockWhole(tablet, transaction)
+    try await lockWhole(tablet, .againstWrites, transaction)
     let view = transaction.view(of: tablet)
     view.setSavepoints(transaction.savepoints)
     view.define(definition, columnCount: definition.columnCount)
@@ -86,7 +87,7 @@ extension SQLiteEngine {
 extension TabletRedefinition {
   /// Columns of the tablet's table, including a hidden key.
   fileprivate var columnCount: Int {
-    TabletSchema.columnNames(table).count + (indexes.contains { $0.constraint == .primaryKey } ? 0 : 1)
+    TabletSchema.columnNames(table).count + (indexes.contains { $0.isRowKey } ? 0 : 1)
   }
 }
 

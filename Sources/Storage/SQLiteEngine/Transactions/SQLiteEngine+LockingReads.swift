@@ -25,16 +25,16 @@ extension SQLiteEngine {
     do throws(EngineFailure) {
       for tablet in tablets {
         try await lock(
-          tablet, .shared, transaction,
+          tablet, .locksRows, transaction,
           timeoutMilliseconds: fragment.lockWait == .block ? nil : Self.tabletPatienceMilliseconds)
       }
       try checkDefinitions(fragment, transaction)
       let histories = try tablets.map { (tablet) throws(EngineFailure) in try history(of: tablet) }
       for history in histories { history.watchers += 1 }
       defer { for history in histories { history.watchers -= 1 } }
-      for batch in try await lockFoundRows(fragment, histories, transaction, session) where await !rows(batch) {
-        throw EngineFailure(error: .canceled)
-      }
+      let found = try await lockFoundRows(fragment, histories, transaction, session)
+      try await MovedRowCheck(fragment, transaction, self)?.run(on: histories, session)
+      for batch in found where await !rows(batch) { throw EngineFailure(error: .canceled) }
     } catch {
       guard error.error.sqlState == .lockNotAvailable else { throw error }
       switch fragment.lockWait {
@@ -91,17 +91,17 @@ extension SQLiteEngine {
     var (fragment, wanted) = (fragment, fragment.rowLocks.map { (fragment.tablets[$0.tablet].id, $0.strength) })
     // The compute node will lock some of the rows.
     if wanted.isEmpty { wanted = fragment.tabletIDs.map { ($0, fragment.unchangedStrength) } }
-    for (tablet, strength) in wanted {
-      fragment.heldRows[tablet] = tabletLocks.table.heldRows(
-        of: tablet, strength, againstOwner: .transaction(transaction.id))
+    let held = wanted.reduce(into: [:]) {
+      $0[$1.0] = tabletLocks.table.heldRows(of: $1.0, $1.1, againstOwner: .transaction(transaction.id))
     }
+    fragment.heldRows = HeldRows { held[$0]?($1) == true }
     return fragment
   }
 
   /// All rows of a query, and the commits that each tablet had by then.
-  private func gather(
+  func gather(
     _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession
-  ) async throws(EngineFailure) -> ([EncodedRows], [TabletID: Moment]) {
+  ) async throws(EngineFailure) -> (rows: [EncodedRows], seen: [TabletID: Moment]) {
     var (batches, size): ([EncodedRows], Int) = ([], 0)
     do throws(EngineFailure) {
       let seen = try await read(fragment, transaction, session) { batch in
@@ -116,7 +116,7 @@ extension SQLiteEngine {
     }
   }
 
-  private func locks(
+  func locks(
     for rows: [EncodedRows], _ fragment: ShardFragment
   ) async throws(EngineFailure) -> [TabletID: [TabletLocks.Row]] {
     guard rows.count > 1 else { return try FoundRows(rows, fragment).locks }

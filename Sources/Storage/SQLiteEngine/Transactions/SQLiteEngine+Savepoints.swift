@@ -1,10 +1,11 @@
+import Coordination
 import SQLTypes
 import StorageEngine
 
 // A savepoint is set lazily, in a tablet's view just before its next write. So tablets that are not written after it cost
 // nothing.
 extension SQLiteEngine {
-  package func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionID) throws(SQLError) {
+  package func setSavepoints(_ savepoints: [UInt32]?, in id: TransactionName) throws(SQLError) {
     let transaction = try known(id)
     if let savepoints, savepoints != transaction.savepoints {
       transaction.savepoints = savepoints
@@ -14,18 +15,18 @@ extension SQLiteEngine {
     transaction.isInterrupted = false
   }
 
-  package func setLockTimeout(_ milliseconds: Int, of id: TransactionID) {
+  package func setLockTimeout(_ milliseconds: Int, of id: TransactionName) {
     transactions[id]?.options.lockTimeoutMilliseconds = milliseconds
   }
 
-  package func interrupt(_ id: TransactionID) {
+  package func interrupt(_ id: TransactionName) {
     guard let transaction = transactions[id] else { return }
     transaction.isInterrupted = true
     tabletLocks.cancel(.transaction(id), error: .canceled)
     transaction.running?.interrupt()
   }
 
-  package func rollback(_ id: TransactionID, toSavepoint savepoint: UInt32) throws(EngineFailure) {
+  package func rollback(_ id: TransactionName, toSavepoint savepoint: UInt32) throws(EngineFailure) {
     let transaction = try entered(id)
     defer { transaction.leave() }
     for (tablet, view) in transaction.views {

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -126,7 +127,7 @@ extension SQLiteEngine {
     return affected
   }
 
-  package func protectsReads(_ id: TransactionID) -> Bool { transactions[id]?.reads.tablets.isEmpty == false }
+  package func protectsReads(_ id: TransactionName) -> Bool { transactions[id]?.reads.tablets.isEmpty == false }
 }
 
 extension SQLError {

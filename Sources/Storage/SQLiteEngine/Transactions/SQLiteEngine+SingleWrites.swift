@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -9,11 +10,9 @@ import StorageModel
 extension SQLiteEngine {
   /// Writes that take more steps of SQLite's virtual machine, some milliseconds, must lock their rows instead.
   private nonisolated static let singleWriteSteps = 300_000
-  /// After this many commits on the loop a worker makes one, which may start a checkpoint.
-  private static let briefCommits = 64
 
   package func run(
-    _ statements: [EngineStatement], on tablet: TabletID, in id: TransactionID, lockTimeoutMilliseconds: Int
+    _ statements: [EngineStatement], on tablet: TabletID, in id: TransactionName, lockTimeoutMilliseconds: Int
   ) async throws(SQLError) -> [Result<EngineOutcome, EngineFailure>] {
     try begin(id, options: TransactionOptions(lockTimeoutMilliseconds: lockTimeoutMilliseconds))
     do throws(EngineFailure) {
@@ -83,12 +82,9 @@ extension SQLiteEngine {
 
   /// Commits the entry of a transaction that `writeBriefly` has run. False: the entry is still to be applied.
   func commitBriefly(_ entry: EngineEntry) -> Bool {
-    // Beside large writes, the kernel makes even a small one wait.
-    guard case .commit(let id, _, let index) = entry, lanes.isEmpty, snapshots.isEmpty, shadows.isEmpty,
-      let transaction = transactions[id], transaction.isBrief, let connection = transaction.writer
+    guard case .commit(let id, _, let index) = entry, isQuiet, let transaction = transactions[id], transaction.isBrief,
+      let connection = transaction.writer, connection.mayCommitBriefly(), transaction.claimEnd()
     else { return false }
-    connection.briefCommits = (connection.briefCommits + 1) % Self.briefCommits
-    guard connection.briefCommits > 0, transaction.claimEnd() else { return false }
     let committed: Void? = briefly(on: connection) {
       (try? connection.setAppliedIndex(index)).flatMap { _ in try? connection.run("COMMIT") }
     }

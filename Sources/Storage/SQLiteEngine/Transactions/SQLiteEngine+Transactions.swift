@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTypes
@@ -5,7 +6,7 @@ import StorageEngine
 import StorageModel
 
 extension SQLiteEngine {
-  package func begin(_ id: TransactionID, options: TransactionOptions) throws(SQLError) {
+  package func begin(_ id: TransactionName, options: TransactionOptions) throws(SQLError) {
     guard transactions[id] == nil else {
       throw SQLError(.activeSQLTransaction, "the transaction has begun already")
     }
@@ -13,7 +14,7 @@ extension SQLiteEngine {
   }
 
   package func execute(
-    _ fragment: ShardFragment, in id: TransactionID, session: ShardSession,
+    _ fragment: ShardFragment, in id: TransactionName, session: ShardSession,
     rows: @escaping @LoopActor (EncodedRows) async -> Bool
   ) async throws(EngineFailure) -> UInt64 {
     let transaction = try entered(id)
@@ -40,7 +41,7 @@ extension SQLiteEngine {
     return 0
   }
 
-  package func changes(of id: TransactionID, isAlone: Bool) async throws(SQLError) -> [TabletChangeset] {
+  package func changes(of id: TransactionName, isAlone: Bool) async throws(SQLError) -> [TabletChangeset] {
     let transaction = try known(id)
     try transaction.enter()
     defer { transaction.leave() }
@@ -70,7 +71,7 @@ extension SQLiteEngine {
     return changed.sorted { $0.tabletID < $1.tabletID }
   }
 
-  package func rollback(_ id: TransactionID) async {
+  package func rollback(_ id: TransactionName) async {
     endReasons[id] = nil
     guard let transaction = transactions[id] else { return }
     await undo(
@@ -87,6 +88,12 @@ extension SQLiteEngine {
     for transaction in all { doom(transaction, error) }
     // The check of a SERIALIZABLE transaction may be waiting for the end of a sealed one.
     for transaction in all.filter(\.isSealed) + all.filter({ !$0.isSealed }) { await undo(transaction, error) }
+  }
+
+  package func awaitCommits(on tablets: [TabletID]) async {
+    for transaction in transactions.values where transaction.isSealed && !transaction.locked.isDisjoint(with: tablets) {
+      await transaction.ended()
+    }
   }
 
   package func lockExclusive(_ tablets: [TabletID], graceMilliseconds: Int) async {
@@ -112,7 +119,7 @@ extension SQLiteEngine {
   }
 
   /// Rolls back a transaction and keeps the error for its owner, unless its changes are already being logged.
-  func end(_ id: TransactionID, _ error: SQLError) {
+  func end(_ id: TransactionName, _ error: SQLError) {
     guard let transaction = transactions[id], !transaction.isSealed else { return }
     endReasons[id] = error
     doom(transaction, error)
@@ -121,23 +128,25 @@ extension SQLiteEngine {
 
   // MARK: Locks of tablets
 
-  package func hasLockedRows(_ tablet: TabletID, besides: Set<TransactionID>) -> Bool {
+  package func hasLockedRows(_ tablet: TabletID, besides: Set<TransactionName>) -> Bool {
     tabletLocks.table.isShared(tablet) {
       if case .transaction(let id) = $0 { !besides.contains(id) } else { false }
     }
   }
 
   /// Locks all rows of a tablet. Throws 40001 if one has changed since the transaction's snapshot.
-  func lockWhole(_ tablet: TabletID, _ transaction: EngineTransaction) async throws(EngineFailure) {
+  func lockWhole(_ tablet: TabletID, _ mode: TabletLocks.Mode, _ transaction: EngineTransaction)
+    async throws(EngineFailure)
+  {
     // Fail before waiting: a snapshot conflict is permanent.
     try checkUnchanged(tablet, transaction)
-    try await lock(tablet, .exclusive, transaction)
+    try await lock(tablet, mode, transaction)
     try checkUnchanged(tablet, transaction)
     transaction.view(of: tablet).holdsLocks = true
   }
 
   func hasLockedWhole(_ tablet: TabletID, _ transaction: EngineTransaction) -> Bool {
-    tabletLocks.table.exclusiveHolder(of: tablet) == .transaction(transaction.id)
+    tabletLocks.table.mode(of: .transaction(transaction.id), on: tablet) == .exclusive
       && transaction.snapshot?.covers(history[tablet]?.last ?? .zero) != false
   }
 
@@ -226,7 +235,7 @@ extension SQLiteEngine {
   }
 
   /// A transaction for one request, which must end with `leave`.
-  func entered(_ id: TransactionID) throws(EngineFailure) -> EngineTransaction {
+  func entered(_ id: TransactionName) throws(EngineFailure) -> EngineTransaction {
     do throws(SQLError) {
       let transaction = try known(id)
       try transaction.enter()
@@ -236,7 +245,7 @@ extension SQLiteEngine {
     }
   }
 
-  func known(_ id: TransactionID) throws(SQLError) -> EngineTransaction {
+  func known(_ id: TransactionName) throws(SQLError) -> EngineTransaction {
     guard let transaction = transactions[id] else {
       throw endReasons[id] ?? SQLError(.noActiveSQLTransaction, "the transaction is not known to the shard")
     }

@@ -18,12 +18,16 @@ extension SQLiteEngine {
         error: SQLError(.readOnlySQLTransaction, "cannot execute a statement that writes in a read-only transaction"))
     }
     defer { unlockIfUnused(tablet, transaction) }
-    if fragment.locking == .tablet || fragment.isLockOnly {
-      try await lockWhole(tablet, transaction)
+    // Who has altered the tablet may name its rows in another way than others do.
+    let hasAltered = tabletLocks.table.mode(of: .transaction(transaction.id), on: tablet) == .againstWrites
+    if fragment.isLockOnly, fragment.changesNothing {
+      try await lockWhole(tablet, .againstWrites, transaction)
+    } else if fragment.locking == .tablet || fragment.isLockOnly || hasAltered {
+      try await lockWhole(tablet, .exclusive, transaction)
     } else {
-      try await lock(tablet, .shared, transaction)
+      try await lock(tablet, fragment.changesNothing ? .locksRows : .shared, transaction)
     }
-    // No schema change comes while the lock is held.
+    // No schema change comes while it may change rows.
     try checkDefinitions(fragment, transaction)
     guard !fragment.isLockOnly else { return 0 }
     try await spillChanges(of: transaction)
@@ -31,11 +35,14 @@ extension SQLiteEngine {
     view.setSavepoints(transaction.savepoints)
     history.watchers += 1
     defer { history.watchers -= 1 }
-    let mark = view.own.mark
+    let (mark, movedRows) = (view.own.mark, MovedRowCheck(fragment, transaction, self))
     let written = try await change(fragment, view, history, transaction, session)
-    for batch in written.rows where await !rows(batch) {
+    do throws(EngineFailure) {
+      try await movedRows?.run(on: [history], session)
+      for batch in written.rows where await !rows(batch) { throw EngineFailure(error: .canceled) }
+    } catch {
       view.undo(to: mark)
-      throw EngineFailure(error: .canceled)
+      throw error
     }
     return written.affected
   }
@@ -185,7 +192,7 @@ extension SQLiteEngine {
       guard tabletLocks.table.isShared(tablet, by: { $0 != owner }), !hasLockedWhole(tablet, transaction) else {
         throw failure.cause
       }
-      return try await lockWhole(tablet, transaction)
+      return try await lockWhole(tablet, .exclusive, transaction)
     }
     if try await waitForHolder(of: failure.rows, tablet, transaction) { return }
     // The row may be in the snapshot only.

@@ -7,7 +7,7 @@ import StorageEngine
 /// The waiting side of a `LockTable`, which decides who gets which lock.
 @LoopActor
 final class TabletLocks {
-  typealias Table = LockTable<TransactionID>
+  typealias Table = LockTable
   typealias Owner = Table.Owner
   typealias Mode = Table.Mode
   typealias RowKey = Table.RowKey
@@ -29,7 +29,7 @@ final class TabletLocks {
     try await pass(table.acquire(tablet, mode, for: owner, now: Loop.now), tablet, timeoutMilliseconds)
   }
 
-  /// Locks a row of a tablet for which the owner has a shared lock. Throws as `acquire`.
+  /// Locks a row of a tablet that the owner holds. Throws as `acquire`.
   func acquireRow(
     _ tablet: TabletID, _ row: Row, for owner: Owner, timeoutMilliseconds: Int
   ) async throws(SQLError) {
@@ -63,6 +63,18 @@ final class TabletLocks {
     grant(table.releaseRows(tablet, rows, by: owner))
   }
 
+  /// Moves the owner's row locks in these tablets to the disk, if it has many in memory.
+  func spillRows(of tablets: Set<TabletID>, _ owner: Owner, to store: SpillStore, _ workers: WorkerPool)
+    async throws(SQLError)
+  {
+    guard tablets.reduce(0, { $0 + table.freezableRows(of: $1, owner) }) * 8 > store.thresholdBytes else { return }
+    for tablet in tablets {
+      guard let rows = table.freezeRows(of: tablet, owner) else { continue }
+      let copy = await workers.run { Result { () throws(SQLError) in try SpilledRowLocks(rows, in: store) } }
+      table.storeRows(try copy.get(), of: tablet, owner)
+    }
+  }
+
   /// As `LockTable.mark`.
   func mark(_ owner: Owner) -> Int { table.mark(owner) }
 
@@ -82,7 +94,7 @@ final class TabletLocks {
   }
 
   /// What each transaction holds and waits for.
-  var all: [TransactionID: TransactionLocks] {
+  var all: [TransactionName: TransactionLocks] {
     table.holdings.mapValues { holding in
       TransactionLocks(
         held: holding.tablets,

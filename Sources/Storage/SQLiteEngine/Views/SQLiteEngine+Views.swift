@@ -7,7 +7,7 @@ import StorageEngine
 
 // Every statement of a transaction runs on forks of its tablets. This file makes them show what the transaction is to see.
 extension SQLiteEngine {
-  package func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionID) {
+  package func setSnapshot(_ snapshot: EngineSnapshot?, readsNewest: Bool, of id: TransactionName) {
     guard let transaction = transactions[id] else { return }
     transaction.readsNewest = readsNewest
     guard !transaction.options.isRepeatableRead || transaction.snapshot == nil || snapshot?.timestamp != nil else {

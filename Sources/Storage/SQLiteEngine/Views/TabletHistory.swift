@@ -63,6 +63,8 @@ final class TabletHistory {
   private(set) var horizon = Moment.zero
   /// Covers the commits before the last change of the indexes. They may lack the values of a new unique one.
   private(set) var indexedSince = Moment.zero
+  /// Covers the commits that have moved rows to other partitions.
+  private(set) var lastMove = Moment.zero
   private(set) var sizeBytes = 0
   private var commits: [Commit?] = []
   /// The place of the oldest commit that is kept.
@@ -105,6 +107,7 @@ final class TabletHistory {
 
   func add(_ changes: LargeBytes, at moment: Moment, movedRows: Set<Int>) {
     last = last.joined(moment)
+    if !movedRows.isEmpty { lastMove = lastMove.joined(moment) }
     let commit = Commit(moment, highest: last, changes, movedRows: movedRows)
     commits.append(commit)
     sizeBytes += commit.sizeBytes

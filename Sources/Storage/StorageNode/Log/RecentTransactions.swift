@@ -1,3 +1,4 @@
+import Coordination
 import StorageEngine
 
 /// The transactions that committed last, to answer retries with the original result. Part of the replicated state, so
@@ -5,13 +6,13 @@ import StorageEngine
 /// nothing commits.
 package struct RecentTransactions: Equatable, Sendable {
   package struct Transaction: Equatable, Sendable {
-    var id: TransactionID
+    var id: TransactionName
     /// Index of its entry in the shard's log.
     package var index: UInt64
     /// Rows changed by each fragment, if the fragments and the commit were one request.
     package var affected: [UInt64]
 
-    package init(id: TransactionID, index: UInt64, affected: [UInt64]) {
+    package init(id: TransactionName, index: UInt64, affected: [UInt64]) {
       self.id = id
       self.index = index
       self.affected = affected
@@ -23,9 +24,9 @@ package struct RecentTransactions: Equatable, Sendable {
   /// A ring buffer; the oldest element is at `first`.
   private var ring: [Transaction] = []
   private var first = 0
-  private var places: [TransactionID: Int] = [:]
+  private var places: [TransactionName: Int] = [:]
 
-  package subscript(id: TransactionID) -> Transaction? { places[id].map { ring[$0] } }
+  package subscript(id: TransactionName) -> Transaction? { places[id].map { ring[$0] } }
 
   package mutating func append(_ transaction: Transaction) {
     if let place = places[transaction.id] {

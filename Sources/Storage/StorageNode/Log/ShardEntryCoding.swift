@@ -42,10 +42,10 @@ package struct ShardEntry: Equatable {
   }
   /// A transaction that commits with an entry.
   package struct Member: Equatable {
-    var id: TransactionID
+    var id: TransactionName
     var affected: [UInt64]
 
-    package init(id: TransactionID, affected: [UInt64]) {
+    package init(id: TransactionName, affected: [UInt64]) {
       self.id = id
       self.affected = affected
     }
@@ -206,7 +206,7 @@ extension ShardEntry {
   static func body(of entry: Kunlog_Storage_V1_TransactionEntry) throws -> Body {
     Body(
       members: entry.transactions.map {
-        Member(id: TransactionID(bytes: Array($0.transactionID)), affected: $0.affected)
+        Member(id: TransactionName(Array($0.transactionID)), affected: $0.affected)
       },
       changesets: try entry.changesets.map(changeset),
       preparation: entry.hasPreparation ? preparation(entry.preparation) : nil)
@@ -277,7 +277,7 @@ package struct ShardState: Equatable, Sendable {
 
 /// A transaction that is durable here and not decided yet.
 package struct PreparedTransaction: Equatable, Sendable {
-  var transaction: TransactionID
+  var transaction: TransactionName
   var preparation: ShardEntry.Preparation
   var changesets: [TabletChangeset]
   /// The entry that prepared it.
@@ -333,7 +333,7 @@ extension ShardState {
     for transaction in message.recent {
       recent.append(
         RecentTransactions.Transaction(
-          id: TransactionID(bytes: Array(transaction.transactionID)), index: transaction.index,
+          id: TransactionName(Array(transaction.transactionID)), index: transaction.index,
           affected: transaction.affected))
     }
     for pending in message.pending where !pending.pieces.isEmpty {
@@ -345,7 +345,7 @@ extension ShardState {
     for entry in message.prepared {
       let preparation = ShardEntry.preparation(entry.preparation)
       prepared[preparation.id] = PreparedTransaction(
-        transaction: TransactionID(bytes: Array(entry.transactionID)), preparation: preparation,
+        transaction: TransactionName(Array(entry.transactionID)), preparation: preparation,
         changesets: try entry.changesets.map(ShardEntry.changeset), index: entry.index)
     }
     for fence in message.fences { fences[TabletID(rawValue: fence.tabletID)] = TabletFence(fence) }

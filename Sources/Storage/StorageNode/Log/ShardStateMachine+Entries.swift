@@ -8,7 +8,7 @@ extension ShardStateMachine {
   /// Makes the entry that commits or prepares the engine's transaction `transaction`. The sequence number is for
   /// `forget`.
   func hold(
-    _ transaction: TransactionID, _ body: ShardEntry.Body
+    _ transaction: TransactionName, _ body: ShardEntry.Body
   ) throws -> (payload: [UInt8], sequence: UInt64) {
     let payload = try entry(.transactions(body.members, body.changesets, body.preparation))
     held[sequence] = Held(transaction: transaction, body: body)
@@ -47,7 +47,7 @@ extension ShardStateMachine {
 
   /// Makes the entry for the last part, which commits the engine's transaction `id`.
   func holdLast(
-    _ piece: [UInt8], number: Int, of transaction: UInt64, _ id: TransactionID, _ body: ShardEntry.Body
+    _ piece: [UInt8], number: Int, of transaction: UInt64, _ id: TransactionName, _ body: ShardEntry.Body
   ) throws -> (payload: [UInt8], sequence: UInt64) {
     let payload = try entry(.part(transaction: transaction, number: UInt32(number), piece: piece, isLast: true))
     let key = TransactionParts.Key(nodeID: nodeID, life: life, transaction: transaction)

@@ -28,7 +28,7 @@ package final class ShardStateMachine: StateMachine {
 
   /// A proposal of this replica whose transaction is still open in the engine.
   struct Held {
-    var transaction: TransactionID
+    var transaction: TransactionName
     var body: ShardEntry.Body
     /// Set if the proposal is the last part of its transaction.
     var lastPart: (key: TransactionParts.Key, number: UInt32)?
@@ -297,7 +297,7 @@ package final class ShardStateMachine: StateMachine {
   }
 
   private func prepare(
-    _ id: TransactionID, _ preparation: ShardEntry.Preparation, _ changesets: [TabletChangeset], _ index: UInt64
+    _ id: TransactionName, _ preparation: ShardEntry.Preparation, _ changesets: [TabletChangeset], _ index: UInt64
   ) -> Effect {
     let transaction = PreparedTransaction(
       transaction: id, preparation: preparation, changesets: changesets, index: index)

@@ -18,7 +18,7 @@ extension StorageService {
   }
 
   /// Proposes the changes of an open transaction. Returns the entry's index once it is applied here.
-  func propose(_ id: TransactionID, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
+  func propose(_ id: TransactionName, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
     guard body.changesets.reduce(0, { $0 + $1.bytes.count }) <= TransactionParts.pieceBytes else {
       return try await proposeInParts(id, body)
     }
@@ -41,7 +41,7 @@ extension StorageService {
   }
 
   /// Cleans up after a failed proposal, whose entry may or may not be in the log.
-  private func failed(_ error: ReplicaError, _ sequence: UInt64, _ id: TransactionID) async {
+  private func failed(_ error: ReplicaError, _ sequence: UInt64, _ id: TransactionName) async {
     switch error {
     case .lostLeadership, .stopped, .failed:
       // The entry may be in the log. The engine rolls back all open transactions when the leadership ends.
@@ -54,7 +54,7 @@ extension StorageService {
 
   // MARK: In parts
 
-  private func proposeInParts(_ id: TransactionID, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
+  private func proposeInParts(_ id: TransactionName, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
     let leadership = machine.leadership
     let number = machine.newPartsNumber()
     let last: (payload: [UInt8], sequence: UInt64)

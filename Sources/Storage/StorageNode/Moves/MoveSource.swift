@@ -183,7 +183,7 @@ final class MoveSource {
       throw MoveFailure(.final, "the storage engine refused the definition of table \"\(table.name)\": drop it")
     }
     let indexes = image.indexes(of: table.id).sorted { $0.id < $1.id }
-    let secondary = Set(indexes.filter { $0.constraint != .primaryKey }.map(\.id))
+    let secondary = Set(indexes.filter { !$0.isRowKey }.map(\.id))
     guard secondary == summary.indexes, summary.generation == route.generation,
       summary.definitionIndex == table.definitionIndex
     else { return nil }
@@ -238,7 +238,7 @@ final class MoveSource {
     while tail.filter.index < through {
       let entries = try await entries(after: tail.filter.index, through: through, context)
       for entry in entries {
-        for item in try await read(entry, &tail.filter) {
+        for item in try await machine.read(entry, &tail.filter) {
           for change in try sender.add(item, of: entry.index) { try await send(change, writer) }
         }
         sender.passed(entry.index)
@@ -254,21 +254,6 @@ final class MoveSource {
       }
     }
     if machine.isLeader { tails[id] = tail }
-  }
-
-  /// The entry's changes of the tablet, with rows in pieces. Large transactions are read on a worker.
-  private func read(_ entry: CommittedEntry, _ filter: inout TabletLogFilter) async throws -> [TabletLogFilter.Item] {
-    guard filter.isAmidTransaction else { return try filter.read(entry) }
-    let (next, items) = try await machine.encoder.run { [filter, spill = machine.engine.spill] in
-      var filter = filter
-      let items = try filter.read(entry, spill: spill).flatMap { item -> [TabletLogFilter.Item] in
-        guard case .rows(let changes) = item else { return [item] }
-        return try ChangeFormat.split(changes, pieceBytes: MoveLimits.pieceBytes).map { .rows($0) }
-      }
-      return (filter, items)
-    }
-    filter = next
-    return items
   }
 
   private func send(

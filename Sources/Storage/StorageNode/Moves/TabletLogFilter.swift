@@ -1,3 +1,5 @@
+import Coordination
+import EventLoop
 import Metadata
 import Replica
 import StorageEngine
@@ -91,5 +93,22 @@ package struct TabletLogFilter: Sendable {
     guard let preparation = body.preparation else { return [.rows(changes.bytes)] }
     prepared[preparation.id] = (changes, index)
     return []
+  }
+}
+
+extension ShardStateMachine {
+  /// The entry's changes of a tablet. Large transactions are read on a worker, and their rows come in pieces.
+  func read(_ entry: CommittedEntry, _ filter: inout TabletLogFilter) async throws -> [TabletLogFilter.Item] {
+    guard filter.isAmidTransaction else { return try filter.read(entry) }
+    let (next, items) = try await encoder.run { [filter, spill = engine.spill] in
+      var filter = filter
+      let items = try filter.read(entry, spill: spill).flatMap { item -> [TabletLogFilter.Item] in
+        guard case .rows(let changes) = item else { return [item] }
+        return try ChangeFormat.split(changes, pieceBytes: MoveLimits.pieceBytes).map { .rows($0) }
+      }
+      return (filter, items)
+    }
+    filter = next
+    return items
   }
 }

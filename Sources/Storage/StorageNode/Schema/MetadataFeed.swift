@@ -13,9 +13,9 @@ package protocol MetadataFeed: AnyObject {
   func redefinition(of tablet: TabletID, at index: UInt64) -> (table: TableDefinition, indexes: [IndexDefinition])?
   /// Whether the transaction has defined the table anew since, without telling the shard. See `Image.isOutdated`.
   func isOutdated(_ index: UInt64, of tablet: TabletID) -> Bool
-  /// Calls the body after each change of `image`.
+  /// Calls the body after each change of `image`, except for the outcomes of transactions.
   func observe(_ body: @escaping @LoopActor () -> Void)
-  /// The same, with the tablets that the change may affect (`MetadataClient.Change.touchedTablets`); nil: any tablet.
+  /// Calls the body after each change, with the tablets that it may affect (`MetadataClient.Change.touchedTablets`); nil: any tablet.
   func observeTablets(_ body: @escaping @LoopActor (Set<TabletID>?) -> Void)
   /// Asks the metadata log to abort a transaction. Returns the decision that stands and its record's index; nil if the
   /// decision was already resolved and forgotten. Throws if there is no answer.
@@ -52,7 +52,7 @@ package final class FollowedMetadata: MetadataFeed {
 
   package func isOutdated(_ index: UInt64, of tablet: TabletID) -> Bool { client.image.isOutdated(index, of: tablet) }
 
-  package func observe(_ body: @escaping @LoopActor () -> Void) { client.observe { _ in body() } }
+  package func observe(_ body: @escaping @LoopActor () -> Void) { client.observe(withOutcomes: false) { _ in body() } }
 
   package func observeTablets(_ body: @escaping @LoopActor (Set<TabletID>?) -> Void) {
     client.observe { body($0.touchedTablets) }

@@ -122,7 +122,7 @@ package final class SchemaReconciler {
   private func wake() {
     guard machine.isLeader, !isRunning, feed.image.index > consumedIndex || hasChanged else { return }
     isRunning = true
-    Task {
+    LoopActor.start { [self] in
       await run()
       isRunning = false
       // The metadata may have changed while the last step ended.
@@ -181,6 +181,9 @@ package final class SchemaReconciler {
   /// Proposes changes and returns once they have taken effect here.
   private func carryOut(_ changes: [TabletChange], _ index: UInt64) async {
     let tablets = Self.existing(changes)
+    // A transaction that is being committed may alter the table itself, beside others that only lock rows.
+    await machine.engine.awaitCommits(on: tablets)
+    guard !changes.allSatisfy(isDone) else { return }
     await machine.engine.lockExclusive(tablets, graceMilliseconds: Self.graceMilliseconds)
     defer { machine.engine.releaseExclusive(tablets) }
     guard machine.isLeader else { return }
@@ -276,7 +279,7 @@ package final class SchemaReconciler {
         changes.append(.alter(tablet.id, table, indexes: indexes))
         continue
       }
-      let secondary = indexes.filter { $0.constraint != .primaryKey }
+      let secondary = indexes.filter { !$0.isRowKey }
       for index in present.indexes.subtracting(secondary.map(\.id)).sorted() {
         changes.append(.dropIndex(tablet.id, index))
       }

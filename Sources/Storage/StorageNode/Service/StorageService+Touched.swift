@@ -38,15 +38,15 @@ extension StorageService {
       let entries = try await replica.entries(from: last + 1, limitBytes: 256 << 10)
       for entry in entries where entry.index <= end {
         room.log -= entry.payload.count
+        guard room.log > 0 else { return [] }
         for (place, watch) in request.watches.enumerated() {
-          for item in try readers[place].filter.read(entry) where entry.index > request.after.index {
+          for item in try await machine.read(entry, &readers[place].filter) where entry.index > request.after.index {
             guard case .rows(let changes) = item,
               try readers[place].found.add(changes.read(), watch, room: &room.values)
             else { return [] }
           }
         }
       }
-      guard room.log > 0 else { return [] }
       last = entries.last?.index ?? end
     }
     return readers.map { reader in

@@ -30,9 +30,9 @@ final class StorageService {
   let clock: ShardClock
   private(set) var batcher: WriteBatcher!
   /// Running single writes. A retry waits for the original.
-  var writesAtWork: Set<TransactionID> = []
+  var writesAtWork: Set<TransactionName> = []
   /// Transactions that consist of one request, and so hold their locks only for a moment.
-  var briefTransactions: Set<TransactionID> = []
+  var briefTransactions: Set<TransactionName> = []
   var requestsAtWork = 0
   /// While the node drains: which new requests must wait, and how many do.
   var holds = Holding.nothing
@@ -99,7 +99,7 @@ final class StorageService {
     server.handle(StorageMethods.commit) { [unowned self] request, _ in
       try check(request.clusterID, request.shardID)
       clock.observe(Timestamp(wire: request.clock))
-      var response = await commit(TransactionID(bytes: Array(request.transactionID)))
+      var response = await commit(TransactionName(Array(request.transactionID)))
       await machine.waitUntilEffective(response.committedIndex)
       response.clock = clock.last.wire
       return response
@@ -122,14 +122,14 @@ final class StorageService {
     }
     server.handle(StorageMethods.rollback) { [unowned self] request, _ in
       try check(request.clusterID, request.shardID)
-      if let entry = transactions[TransactionID(bytes: Array(request.transactionID))] {
+      if let entry = transactions[TransactionName(Array(request.transactionID))] {
         await transactions.rollback(entry)
       }
       return Kunlog_Storage_V1_RollbackResponse()
     }
     server.handle(StorageMethods.keepAlive) { [unowned self] request, context in
       try check(request.clusterID, request.shardID)
-      let known = request.transactionIds.compactMap { transactions[TransactionID(bytes: Array($0))] }
+      let known = request.transactionIds.compactMap { transactions[TransactionName(Array($0))] }
       for entry in known { entry.heard(on: context.connectionProbe) }
       for id in request.preparing { prepared.stillPreparing(GlobalTransactionID(wire: id)) }
       return .with {
@@ -221,15 +221,15 @@ final class StorageService {
   }
 
   /// A name for a read outside of transactions. The names that compute nodes choose are longer.
-  func readID() -> TransactionID {
+  func readID() -> TransactionName {
     readCounter += 1
-    return TransactionID(bytes: Array("read \(readCounter)".utf8))
+    return TransactionName(Array("read \(readCounter)".utf8))
   }
 
   // MARK: Committing
 
   /// Commits an open transaction, or returns the outcome of one that has ended.
-  private func commit(_ id: TransactionID) async -> Kunlog_Storage_V1_CommitResponse {
+  private func commit(_ id: TransactionName) async -> Kunlog_Storage_V1_CommitResponse {
     if let entry = transactions[id], entry.isBusy { await transactions.rested(entry) }
     // The client asks about a single write whose answer it has lost or not awaited. If the write is being logged, its
     // outcome is known soon; otherwise it is cancelled.
@@ -287,7 +287,7 @@ final class StorageService {
 
   /// The answer for a transaction that is neither open nor among the last committed. Only the present leader can know
   /// that.
-  private func unknown(_ id: TransactionID) async -> Kunlog_Storage_V1_CommitResponse {
+  private func unknown(_ id: TransactionName) async -> Kunlog_Storage_V1_CommitResponse {
     guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
     if let done = machine.state.recent[id] { return .with { $0.committedIndex = done.index } }
     return .with { $0.unknownTransaction = true }

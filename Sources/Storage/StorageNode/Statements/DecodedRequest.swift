@@ -9,7 +9,7 @@ struct DecodedRequest {
   /// The message, for the fields that have no property here.
   let options: Kunlog_Storage_V1_ExecuteRequest
   var metadataIndex: UInt64
-  var transaction: TransactionID
+  var transaction: TransactionName
   var session: ShardSession
   var fragments: [ShardFragment]
   var readAt: Timestamp?
@@ -18,7 +18,7 @@ struct DecodedRequest {
   init(_ message: Kunlog_Storage_V1_ExecuteRequest) {
     options = message
     metadataIndex = message.metadataIndex
-    transaction = TransactionID(bytes: Array(message.transactionID))
+    transaction = TransactionName(Array(message.transactionID))
     session = ShardSession(wire: message.session)
     fragments = message.fragments.map { ShardFragment(wire: $0) }
     readAt = message.hasReadAt ? Timestamp(wire: message.readAt) : nil
@@ -28,7 +28,7 @@ struct DecodedRequest {
   /// Fills a plan, which has one fragment, with the values of one use.
   mutating func fill(with use: Kunlog_Storage_V1_SeriesRequest) {
     metadataIndex = use.metadataIndex
-    transaction = TransactionID(bytes: Array(use.transactionID))
+    transaction = TransactionName(Array(use.transactionID))
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
     fragments[0].parameters = Array(use.parameters)

@@ -28,7 +28,7 @@ extension ExecuteCall {
   }
 
   /// Waits for the commits that the request must see, and tells the engine which they are.
-  func setSnapshot(of id: TransactionID) async throws(Stop) {
+  func setSnapshot(of id: TransactionName) async throws(Stop) {
     var snapshot: EngineSnapshot?
     if let readAt {
       try await settle(at: readAt)
@@ -68,7 +68,7 @@ extension ExecuteCall {
   // MARK: Older compute nodes
 
   /// Takes the shard's part of a cluster-wide snapshot, and ends the hold on transactions.
-  private func takeHeldSnapshot(_ id: TransactionID) async throws(Stop) {
+  private func takeHeldSnapshot(_ id: TransactionName) async throws(Stop) {
     let hold = Array(request.snapshot.hold)
     guard await service.prepared.reach(request.snapshot.decisionIndex, under: hold),
       service.machine.state.decisionIndex <= request.snapshot.decisionIndex

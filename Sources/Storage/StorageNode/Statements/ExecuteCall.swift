@@ -29,7 +29,7 @@ final class ExecuteCall {
   let request: Kunlog_Storage_V1_ExecuteRequest
   private let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
   let context: RPCContext
-  let id: TransactionID
+  let id: TransactionName
   private let session: ShardSession
   let fragments: [ShardFragment]
   let readAt: Timestamp?
@@ -423,7 +423,7 @@ final class ExecuteCall {
   // MARK: Fragments
 
   /// Runs the request's fragments in order. Returns the number of rows that each has changed.
-  private func runFragments(_ id: TransactionID) async throws(Stop) -> [UInt64] {
+  private func runFragments(_ id: TransactionName) async throws(Stop) -> [UInt64] {
     var all: [UInt64] = []
     try await setSnapshot(of: id)
     // A statement's snapshot must not keep the history while its transaction is idle.
@@ -463,7 +463,7 @@ final class ExecuteCall {
   }
 
   private func execute(
-    _ fragment: ShardFragment, _ place: Int, _ id: TransactionID
+    _ fragment: ShardFragment, _ place: Int, _ id: TransactionName
   ) async throws(EngineFailure) -> UInt64 {
     try await service.engine.execute(fragment, in: id, session: session) { rows in
       await self.send(rows, fragment: place)

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import Replica
@@ -22,14 +23,14 @@ final class WriteBatcher {
   }
 
   private final class Item {
-    let id: TransactionID
+    let id: TransactionName
     let statement: EngineStatement
     let lockTimeoutMilliseconds: Int
     let submittedAt = Loop.now
     let isCancelled: @LoopActor () -> Bool
     private var continuation: UnsafeContinuation<Outcome, Never>?
     init(
-      id: TransactionID, statement: EngineStatement, lockTimeoutMilliseconds: Int,
+      id: TransactionName, statement: EngineStatement, lockTimeoutMilliseconds: Int,
       isCancelled: @escaping @LoopActor () -> Bool, continuation: UnsafeContinuation<Outcome, Never>
     ) {
       self.id = id
@@ -55,14 +56,14 @@ final class WriteBatcher {
 
   private let engine: any StorageEngine
   private let commit:
-    @LoopActor (TransactionID, [ShardEntry.Member], [TabletChangeset]) async throws(ReplicaError) -> UInt64
+    @LoopActor (TransactionName, [ShardEntry.Member], [TabletChangeset]) async throws(ReplicaError) -> UInt64
   private let confirm: @LoopActor () async throws(ReplicaError) -> Void
   private let areRowsLocked: @LoopActor (TabletID) -> Bool
   private var queues: [TabletID: [Item]] = [:]
   /// Running writes, and whether each is already being logged.
-  private var atWork: [TransactionID: Bool] = [:]
+  private var atWork: [TransactionName: Bool] = [:]
   /// Running writes that were cancelled.
-  private var unwanted: Set<TransactionID> = []
+  private var unwanted: Set<TransactionName> = []
   private var counter: UInt64 = 0
   private let rounds = CommitRounds()
 
@@ -73,7 +74,7 @@ final class WriteBatcher {
   init(
     engine: any StorageEngine,
     commit:
-      @escaping @LoopActor (TransactionID, [ShardEntry.Member], [TabletChangeset]) async throws(ReplicaError) ->
+      @escaping @LoopActor (TransactionName, [ShardEntry.Member], [TabletChangeset]) async throws(ReplicaError) ->
       UInt64,
     confirm: @escaping @LoopActor () async throws(ReplicaError) -> Void,
     areRowsLocked: @escaping @LoopActor (TabletID) -> Bool
@@ -86,7 +87,7 @@ final class WriteBatcher {
 
   /// Runs and commits the write, possibly together with others.
   func submit(
-    _ statement: EngineStatement, on tablet: TabletID, id: TransactionID, lockTimeoutMilliseconds: Int,
+    _ statement: EngineStatement, on tablet: TabletID, id: TransactionName, lockTimeoutMilliseconds: Int,
     isCancelled: @escaping @LoopActor () -> Bool
   ) async -> Outcome {
     await withUnsafeContinuation { continuation in
@@ -105,7 +106,7 @@ final class WriteBatcher {
 
   /// Whether a write is already being logged. If it is running but not that far, it is cancelled and certainly has no
   /// effect.
-  func isLogging(orGivesUp id: TransactionID) -> Bool {
+  func isLogging(orGivesUp id: TransactionName) -> Bool {
     guard let isLogging = atWork[id] else { return false }
     if !isLogging { unwanted.insert(id) }
     return isLogging
@@ -155,7 +156,7 @@ final class WriteBatcher {
       return
     }
     counter += 1
-    let id = TransactionID(bytes: Array("batch \(counter)".utf8))
+    let id = TransactionName(Array("batch \(counter)".utf8))
     let timeout = batch.compactMap(\.remainingMilliseconds).min().map { max(1, $0) } ?? 0
     let results: [Result<EngineOutcome, EngineFailure>]
     do throws(SQLError) {

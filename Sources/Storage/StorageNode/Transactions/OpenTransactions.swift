@@ -10,7 +10,7 @@ import StorageEngine
 final class OpenTransactions {
   /// An open transaction.
   final class Entry {
-    let id: TransactionID
+    let id: TransactionName
     let openedAt = Loop.now
     var lastHeard = Loop.now
     /// Whether the compute node's last connection is still open.
@@ -28,7 +28,7 @@ final class OpenTransactions {
     /// Tablets to which all commits up to its snapshot have been applied.
     var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])
     fileprivate var waiters: [UnsafeContinuation<Void, Never>] = []
-    init(id: TransactionID, isConnected: @escaping @LoopActor () -> Bool) {
+    init(id: TransactionName, isConnected: @escaping @LoopActor () -> Bool) {
       self.id = id
       self.isConnected = isConnected
     }
@@ -51,7 +51,7 @@ final class OpenTransactions {
   static let maximum = 10_000
 
   private let engine: any StorageEngine
-  private var entries: [TransactionID: Entry] = [:]
+  private var entries: [TransactionName: Entry] = [:]
   private var timer: LoopTimer?
 
   init(engine: any StorageEngine) {
@@ -63,13 +63,13 @@ final class OpenTransactions {
 
   var count: Int { entries.count }
 
-  subscript(id: TransactionID) -> Entry? { entries[id] }
+  subscript(id: TransactionName) -> Entry? { entries[id] }
 
   var all: [Entry] { Array(entries.values) }
 
   /// Begins a transaction, also in the engine.
   func open(
-    _ id: TransactionID, options: TransactionOptions, isConnected: @escaping @LoopActor () -> Bool
+    _ id: TransactionName, options: TransactionOptions, isConnected: @escaping @LoopActor () -> Bool
   ) throws(SQLError) -> Entry {
     guard entries.count < Self.maximum else {
       throw SQLError(

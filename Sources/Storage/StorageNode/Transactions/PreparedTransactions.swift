@@ -36,7 +36,7 @@ final class PreparedTransactions {
     self.propose = propose
     machine.onPrepared = { [weak self] in self?.prepared($0) }
     machine.onFinished = { [weak self] in self?.finished($0) }
-    feed.observe { [weak self] in self?.readDecisions() }
+    feed.observeTablets { [weak self] _ in self?.readDecisions() }
   }
 
   func stop() { timer?.cancel() }

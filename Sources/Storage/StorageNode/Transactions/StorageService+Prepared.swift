@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import FoundationEssentials
 import Metadata
@@ -11,7 +12,7 @@ import StorageWire
 extension StorageService {
   /// First phase. A retry gets the same answer.
   func prepare(_ request: Kunlog_Storage_V1_PrepareRequest) async -> Kunlog_Storage_V1_PrepareResponse {
-    let id = TransactionID(bytes: Array(request.transactionID))
+    let id = TransactionName(Array(request.transactionID))
     let preparation = ShardEntry.Preparation(
       id: GlobalTransactionID(wire: request.globalTransaction),
       participants: request.participants.map { ShardID(rawValue: $0) }.sorted(),
@@ -85,7 +86,7 @@ extension StorageService {
   func finish(_ request: Kunlog_Storage_V1_FinishRequest) async -> Kunlog_Storage_V1_FinishResponse {
     let id = GlobalTransactionID(wire: request.globalTransaction)
     // Wait for a first phase that is still running.
-    if let entry = transactions[TransactionID(bytes: Array(request.transactionID))] {
+    if let entry = transactions[TransactionName(Array(request.transactionID))] {
       if entry.isBusy { await transactions.rested(entry) }
       if !request.commit { await transactions.rollback(entry) }
     }
@@ -127,8 +128,8 @@ extension StorageService {
       guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
     }
     let locks = engine.locks
-    let blocking = locks.values.reduce(into: Set<TransactionID>()) { $0.formUnion($1.wait?.blockers ?? []) }
-    let isNamed: (TransactionID) -> Bool = { id in
+    let blocking = locks.values.reduce(into: Set<TransactionName>()) { $0.formUnion($1.wait?.blockers ?? []) }
+    let isNamed: (TransactionName) -> Bool = { id in
       !onlyBlocking || blocking.contains(id) || locks[id]?.wait != nil
     }
     let open = transactions.all.sorted { $0.openedAt < $1.openedAt }.filter { isNamed($0.id) }
@@ -155,7 +156,7 @@ extension StorageService {
     }
   }
 
-  private func message(_ id: TransactionID, _ locks: TransactionLocks?) -> Kunlog_Storage_V1_ShardTransaction {
+  private func message(_ id: TransactionName, _ locks: TransactionLocks?) -> Kunlog_Storage_V1_ShardTransaction {
     .with {
       $0.transactionID = Data(id.bytes)
       $0.lockedTablets = (locks?.held ?? []).map(\.rawValue).sorted()

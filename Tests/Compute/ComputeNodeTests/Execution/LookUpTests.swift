@@ -56,15 +56,30 @@ import Testing
     #expect(reason == SQLError(.queryCanceled, "canceling statement due to user request"))
   }
 
-  @Test func `Blocks, locks, writes and queries without tables take the long way`() async throws {
+  @Test func `Snapshots, own changes, locks, writes and queries without tables take the long way`() async throws {
     let cluster = try await cluster()
     for sql in ["select * from t for update", "update t set name = 'x'", "select 1", "select * from pg_class"] {
       #expect(try await lookUp(sql, [], cluster) == nil, "\(sql)")
     }
-    try await cluster.run("begin")
-    #expect(try await lookUp("select name from t where id = 1", [], cluster) == nil)
-    try await cluster.run("commit")
+    for sql in ["set transaction isolation level repeatable read", "update t set name = 'x'"] {
+      try await cluster.run("begin")
+      try await cluster.run(sql)
+      #expect(try await lookUp("select name from t where id = 1", [], cluster) == nil, "\(sql)")
+      try await cluster.run("commit")
+    }
     #expect(try await lookUp("select name from t where id = 1", [], cluster) != nil)
+  }
+
+  @Test func `In a block it counts as a query, and keeps its table lock`() async throws {
+    let cluster = try await cluster()
+    try await cluster.run("begin")
+    #expect(try await lookUp("select name from t where id = 1", [], cluster) != nil)
+    #expect((cluster.session as? ComputeSession)?.tableLocks.mark == 1)
+    let error = await #expect(throws: SQLError.self) {
+      try await cluster.run("set transaction isolation level serializable")
+    }
+    #expect(error?.sqlState == .activeSQLTransaction)
+    try await cluster.run("rollback")
   }
 
   @Test func `A role without rights, and a plan that is out of date, take the long way too`() async throws {

@@ -26,6 +26,7 @@ final class ObservedMetadata: MetadataAccess {
 
   var image: Image { real.image }
   var imageIndex: UInt64 { real.imageIndex }
+  var catalogIndex: UInt64 { real.catalogIndex }
   var schemaIndex: UInt64 { real.schemaIndex }
 
   func observeSequences(_ body: @escaping @LoopActor (ObjectID?, UInt64) -> Void) { real.observeSequences(body) }
