@@ -57,6 +57,11 @@ def create(table: str, kind: Kind, name: str, chance: Random) -> Definition:
     return Definition(table, kind, name, True, sql)
 
 
+def rewrite(table: str, name: str) -> Definition:
+    """Gives a column other values, so that every row is written anew."""
+    return Definition(table, Kind.COLUMN, name, True, f"alter table {table} alter {name} type bigint using length({name}::text)")
+
+
 def drop(table: str, kind: Kind, name: str, is_in_doubt: bool) -> Definition:
     sql = f"drop {kind.value} {'if exists ' if is_in_doubt else ''}{name}"
     return Definition(table, kind, name, False, sql if kind is Kind.INDEX else f"alter table {table} {sql}")
@@ -74,11 +79,14 @@ class Catalog:
     faults: list[Fault] = field(default_factory=list)
     outcomes: Counter[Outcome] = field(default_factory=Counter)
     errors: Counter[str] = field(default_factory=Counter)
+    rewrites: int = 0
     _names: int = 0
 
     def next(self, table: str, kind: Kind, chance: Random) -> Definition:
-        """Drops the table's object of this kind, or creates one."""
+        """Drops or rewrites the table's object of this kind, or creates one."""
         if name := self.current.get((table, kind)):
+            if kind is Kind.COLUMN and self.exists.get(name) and chance.random() < 0.5:
+                return rewrite(table, name)
             return drop(table, kind, name, name not in self.exists)
         self._names += 1
         name = f"{PREFIX}{self._names}"
@@ -87,6 +95,7 @@ class Catalog:
 
     def record(self, definition: Definition, outcome: Outcome) -> None:
         self.outcomes[outcome] += 1
+        self.rewrites += outcome is Outcome.COMMITTED and " using " in definition.sql
         if outcome is Outcome.REFUSED:
             return
         if outcome is Outcome.UNKNOWN:
@@ -111,7 +120,8 @@ class Catalog:
 
     def summary(self) -> str:
         errors = ", ".join(f"{error} {count}" for error, count in sorted(self.errors.items()))
-        return f"{', '.join(f'{self.outcomes[outcome]} {outcome.value}' for outcome in Outcome)}; errors: {errors or 'none'}"
+        outcomes = ", ".join(f"{self.outcomes[outcome]} {outcome.value}" for outcome in Outcome)
+        return f"{outcomes}; {self.rewrites} rewrote their table; errors: {errors or 'none'}"
 
 
 class Definer(ClientThread):

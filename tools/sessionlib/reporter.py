@@ -85,7 +85,7 @@ class Reporter(ClientThread):
         report.outcome = Outcome.COMMITTED if tag == "COMMIT" else Outcome.REFUSED
         report.told = client.clock()
         # ALTER TABLE gets its lock only between two reports.
-        self.sleep(client.chance.uniform(1, 3))
+        self.sleep(client.chance.uniform(1, 6))
 
     def _read(self, report: Transaction) -> Survivor | str:
         """Returns the error, if there is one."""

@@ -116,8 +116,9 @@ package protocol StorageEngine: AnyObject {
   /// Waits until no transaction holds a lock on the tablet, then refuses all writes with `SQLError.fenced`, also to
   /// waiting transactions. If some remain after `graceMilliseconds`, it lets all go on and returns false.
   func fence(_ tablet: TabletID, graceMilliseconds: Int) async -> Bool
-  /// Keeps a fenced tablet readable as it is, under the epoch of its route (`ShardFragment.Tablet.isFormer`).
-  func keepDeparting(_ tablet: TabletID, epoch: UInt64) async
+  /// Keeps a tablet readable as it is at its fence, under the epoch of its route (`ShardFragment.Tablet.isFormer`). Call it at
+  /// every replica, when exactly the entries before the index are accepted.
+  func keepDeparting(_ tablet: TabletID, epoch: UInt64, at index: UInt64) async
   /// Says which of those have left the shard by now. They are kept only for snapshots before the timestamp.
   func noteDepartures(before timestamp: Timestamp, hasLeft: (TabletID, _ epoch: UInt64) -> Bool)
   /// Sets the fenced tablets. All others are open to transactions.

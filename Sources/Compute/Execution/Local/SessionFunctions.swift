@@ -14,7 +14,7 @@ final class SessionFunctions: LocalSessionFunctions {
 
   func nextValue(_ sequence: UInt32) throws(SQLError) -> Int64 {
     try ask { (session) throws(SQLError) in
-      try await session.expressions.nextValue(session.expressions.sequence(sequence).id)
+      try await session.expressions.nextValue(session.lockCommands.take(session.expressions.sequence(sequence)).id)
     }
   }
 
@@ -43,9 +43,8 @@ final class SessionFunctions: LocalSessionFunctions {
   func setValue(_ sequence: UInt32, to value: Int64, isCalled: Bool) throws(SQLError) -> Int64 {
     try ask { (session) throws(SQLError) in
       try session.transactions.checkWritable("setval()")
-      let sequence = try session.expressions.sequence(sequence)
+      let sequence = try await session.lockCommands.take(session.expressions.sequence(sequence))
       try session.catalog.check(.update, on: sequence.id)
-      try await session.lockCommands.take(sequence: sequence.id)
       try await session.services.sequences.set(sequence.id, to: value, isCalled: isCalled, principal: session.principal)
       if isCalled { session.sequences.set(value, sequence.id) }
       return value

@@ -92,7 +92,7 @@ package struct TableLockCommands {
   /// Whether a plan's locks are free.
   func admits(_ dependencies: PlanDependencies) -> Bool {
     session.services.tableLocks.queue.isQuiet
-      || session.services.tableLocks.queue.admits(dependencies.access.map(\.lock), own.owner)
+      || session.services.tableLocks.queue.admits(dependencies.locks, own.owner)
   }
 
   /// Plans a statement whose locks are free. If it has to wait for them, it keeps them and plans again.
@@ -106,7 +106,7 @@ package struct TableLockCommands {
       let needed = dependencies(planned)
       guard admits(needed) else {
         beforeWaiting()
-        try await take(needed.access.map(\.lock))
+        try await take(needed.locks)
         continue
       }
       // A large statement is planned on another thread, and a definition may have come and gone meanwhile.
@@ -117,16 +117,16 @@ package struct TableLockCommands {
   /// Takes the locks of a plan that has just been made or found valid.
   func hold(_ dependencies: PlanDependencies) {
     for access in dependencies.access { own.hold(access.lock) }
+    for sequence in dependencies.advancedSequences { own.hold(TableLock(sequence, .rowExclusive)) }
   }
 
-  /// Who draws from a sequence or sets it keeps definitions of it out, until the end of the transaction.
-  func take(sequence: ObjectID) async throws(SQLError) { try await take([TableLock(sequence, .rowExclusive)]) }
-
-  /// The same if nobody holds or wants a strong lock.
-  func takeAtOnce(sequence: ObjectID) -> Bool {
-    guard session.services.tableLocks.queue.isQuiet else { return false }
-    own.hold(TableLock(sequence, .rowExclusive))
-    return true
+  /// Locks a sequence that no plan has named, and returns it. A restart in a block replaces it by another one.
+  func take(_ sequence: SequenceDefinition) async throws(SQLError) -> SequenceDefinition {
+    let lock = TableLock(sequence.id, .rowExclusive)
+    guard !own.holds(lock), try await take([lock]), session.image.sequences[sequence.id] == nil,
+      case .sequence(let successor)? = session.image.relation(named: sequence.name, in: sequence.schemaID)
+    else { return sequence }
+    return try await take(successor)
   }
 
   // MARK: LOCK TABLE
@@ -177,6 +177,10 @@ package struct TableLockCommands {
     }
     return found.map { TableLock($0, mode) }
   }
+}
+
+extension PlanDependencies {
+  fileprivate var locks: [TableLock] { access.map(\.lock) + advancedSequences.map { TableLock($0, .rowExclusive) } }
 }
 
 extension RequiredAccess {

@@ -39,6 +39,7 @@ extension Analyzer {
 
   private func sequenceValue(_ id: ObjectID) -> TypedExpression {
     dependencies.sequences.insert(id)
+    dependencies.advancedSequences.insert(id)
     return .nextValue(sequenceID: id.rawValue)
   }
 

@@ -14,6 +14,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var tablets: [TabletID: TabletDefinition] = [:]
   package var views: [ObjectID: ViewDefinition] = [:]
   package var sequences: Set<ObjectID> = []
+  /// Those of them from which it takes values.
+  package var advancedSequences: Set<ObjectID> = []
   /// Indexes that ON CONFLICT uses.
   package var indexes: [ObjectID: IndexDefinition] = [:]
   /// Versions of types that users have defined.

@@ -164,6 +164,9 @@ package nonisolated struct Kunlog_Storage_V1_FenceEntry: Sendable {
   /// The leader's metadata index when it made the entry. Older metadata do not know the fence.
   package var metadataIndex: UInt64 = 0
 
+  /// The epoch of the tablet's route. With WRITES, replicas keep the tablet readable under it for older snapshots.
+  package var epoch: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum Action: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -1289,7 +1292,7 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
 
 nonisolated extension Kunlog_Storage_V1_FenceEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".FenceEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}migration_id\0\u{1}attempt\0\u{1}action\0\u{3}metadata_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}migration_id\0\u{1}attempt\0\u{1}action\0\u{3}metadata_index\0\u{1}epoch\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1302,6 +1305,7 @@ nonisolated extension Kunlog_Storage_V1_FenceEntry: SwiftProtobuf.Message, Swift
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.attempt) }()
       case 4: try { try decoder.decodeSingularEnumField(value: &self.action) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
       default: break
       }
     }
@@ -1323,6 +1327,9 @@ nonisolated extension Kunlog_Storage_V1_FenceEntry: SwiftProtobuf.Message, Swift
     if self.metadataIndex != 0 {
       try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 5)
     }
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1332,6 +1339,7 @@ nonisolated extension Kunlog_Storage_V1_FenceEntry: SwiftProtobuf.Message, Swift
     if lhs.attempt != rhs.attempt {return false}
     if lhs.action != rhs.action {return false}
     if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.epoch != rhs.epoch {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

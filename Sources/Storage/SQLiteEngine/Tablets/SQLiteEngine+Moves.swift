@@ -23,10 +23,15 @@ extension SQLiteEngine {
     return true
   }
 
-  package func keepDeparting(_ tablet: TabletID, epoch: UInt64) async {
-    // If this fails, older snapshots get 40001.
-    guard let opened = try? await opened([tablet]), let summary = tablets[tablet], summary.isUsable else { return }
-    history.keepDeparting(opened[0], epoch: epoch, definitionIndex: summary.definitionIndex)
+  package func keepDeparting(_ tablet: TabletID, epoch: UInt64, at index: UInt64) async {
+    history.forgetDeparting(tablet, epoch: epoch)
+    // If this fails, older snapshots get 40001. In a replay, the file may have later entries.
+    guard epoch > 0, (try? await lanes.settle([tablet])) != nil, let summary = tablets[tablet], summary.isUsable,
+      summary.appliedIndex < index, let last = try? history(of: tablet)
+    else { return }
+    if last.newest == nil { try? await history.open(last) }
+    guard last.newest != nil else { return }
+    history.keepDeparting(last, epoch: epoch, definitionIndex: summary.definitionIndex)
   }
 
   package func noteDepartures(before timestamp: Timestamp, hasLeft: (TabletID, UInt64) -> Bool) {

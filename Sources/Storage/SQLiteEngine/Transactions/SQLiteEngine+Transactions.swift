@@ -84,7 +84,6 @@ extension SQLiteEngine {
       hint: "Retry the transaction.")
     let all = Array(transactions.values)
     endReasons = [:]
-    history.forgetDepartures()
     for transaction in all { doom(transaction, error) }
     // The check of a SERIALIZABLE transaction may be waiting for the end of a sealed one.
     for transaction in all.filter(\.isSealed) + all.filter({ !$0.isSealed }) { await undo(transaction, error) }

@@ -77,6 +77,7 @@ final class ShardHistory {
   func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: Set<Int>?) {
     let tablet = changeset.tabletID
     let history = history(of: tablet, index: entry - 1)
+    forgetDeparting(tablet)
     sequence += 1
     let moment = Moment(timestamp: changeset.timestamp, sequence: sequence)
     // Old values that older versions have logged may be wrong. Those entries have no timestamps.
@@ -89,8 +90,6 @@ final class ShardHistory {
     }
     history.add(changeset.bytes, at: moment, movedRows: movedRows ?? [])
     withCommits.insert(tablet)
-    // A move was given up.
-    departures.removeAll { $0.history.tablet == tablet && $0.until == nil }
     addedBytes += changeset.bytes.count
   }
 
@@ -130,14 +129,13 @@ final class ShardHistory {
   func removeAll() async {
     for task in opening.values { _ = await task.value }
     for tablet in Array(histories.keys) { remove(tablet) }
-    forgetDepartures()
+    departures = []
     try? await closer.run {}
   }
 
   // MARK: Tablets that move away
 
   func keepDeparting(_ history: TabletHistory, epoch: UInt64, definitionIndex: UInt64) {
-    departures.removeAll { $0.history.tablet == history.tablet && $0.epoch == epoch }
     departures.append(Departure(history: history.frozen(), definitionIndex: definitionIndex, epoch: epoch))
   }
 
@@ -158,7 +156,10 @@ final class ShardHistory {
     departures.contains { $0.history.tablet == tablet && $0.until ?? .zero > snapshot.timestamp }
   }
 
-  func forgetDepartures() { departures = [] }
+  /// An earlier cut of the tablet was given up.
+  func forgetDeparting(_ tablet: TabletID, epoch: UInt64? = nil) {
+    departures.removeAll { $0.history.tablet == tablet && ($0.until == nil || $0.epoch == epoch) }
+  }
 
   // MARK: Files
 

@@ -67,6 +67,8 @@ package final class ShardStateMachine: StateMachine {
   var onFailure: (@LoopActor (String) -> Void)?
   /// Called after fences were set or lifted.
   var onFences: (@LoopActor () -> Void)?
+  /// Called when the engine keeps a tablet for older snapshots. It may have left already.
+  var onDeparting: (@LoopActor () -> Void)?
   /// Called at a mark, with its number and index, when the engine has accepted exactly the entries before it.
   var onMark: (@LoopActor (UInt64, UInt64) async -> Void)?
   /// Called after entries were applied.
@@ -156,6 +158,12 @@ package final class ShardStateMachine: StateMachine {
         batch = []
         await onMark?(mark, entry.index)
         outputs.append(entry.index)
+      case .departing(let tablet, let epoch):
+        try await accept(batch)
+        batch = []
+        await engine.keepDeparting(tablet, epoch: epoch, at: entry.index)
+        onDeparting?()
+        outputs.append(entry.index)
       case .void: outputs.append(0)
       }
       partsSince = state.parts.isEmpty ? nil : partsSince ?? entry.index
@@ -221,6 +229,8 @@ package final class ShardStateMachine: StateMachine {
     /// It decides a prepared transaction. If that commits, there is an entry for the engine.
     case finished(PreparedTransaction, EngineEntry?)
     case mark(UInt64)
+    /// The tablet gets no more writes before it moves.
+    case departing(TabletID, epoch: UInt64)
     /// It has no effect, for instance because earlier parts of its transaction are missing.
     case void
   }
@@ -248,7 +258,8 @@ package final class ShardStateMachine: StateMachine {
       return .engine(.schema(changes, index: entry.index))
     case .mark(let mark): return .mark(mark)
     case .fence(let tablet, let fence):
-      return state.apply(fence, to: tablet, at: entry.index) ? .kept : .void
+      guard state.apply(fence, to: tablet, at: entry.index) else { return .void }
+      return fence.action == .writes ? .departing(tablet, epoch: fence.epoch) : .kept
     case .arrival(let tablet, let arrival):
       switch state.apply(arrival, of: tablet) {
       case ArrivalEffect.none?: return .kept

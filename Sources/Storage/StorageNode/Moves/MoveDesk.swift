@@ -241,7 +241,6 @@ final class MoveDesk {
         if machine.leadership == leadership { fencing.remove(tablet) }
         fencesChanged()
       }
-      if let route = feed.image.tablets[tablet] { await machine.engine.keepDeparting(tablet, epoch: route.epoch) }
       // The migration may have been reversed while this waited for transactions.
       guard let now = feed.image.migrations.open[migration.plan.id], now.isCutting(attempt: migration.attempt)
       else {
@@ -264,7 +263,8 @@ final class MoveDesk {
 
   private func fence(_ migration: Migration, _ action: FenceEntry.Action) -> FenceEntry {
     FenceEntry(
-      migrationID: migration.plan.id, attempt: migration.attempt, action: action, metadataIndex: feed.image.index)
+      migrationID: migration.plan.id, attempt: migration.attempt, action: action, metadataIndex: feed.image.index,
+      epoch: feed.image.tablets[migration.plan.tabletID]?.epoch ?? 0)
   }
 
   private func propose(_ tablet: TabletID, _ fence: FenceEntry) async throws {

@@ -18,8 +18,11 @@ package struct FenceEntry: Equatable, Sendable {
   package var action: Action
   /// The leader's metadata index when it made the entry.
   package var metadataIndex: UInt64
+  /// Of the tablet's route; 0 in entries of older versions.
+  var epoch: UInt64
 
-  package init(migrationID: MigrationID, attempt: UInt32, action: Action, metadataIndex: UInt64) {
+  package init(migrationID: MigrationID, attempt: UInt32, action: Action, metadataIndex: UInt64, epoch: UInt64 = 0) {
+    self.epoch = epoch
     self.migrationID = migrationID
     self.attempt = attempt
     self.action = action
@@ -218,7 +221,7 @@ extension FenceEntry {
   init(_ message: Kunlog_Storage_V1_FenceEntry) throws {
     migrationID = MigrationID(rawValue: message.migrationID)
     attempt = message.attempt
-    metadataIndex = message.metadataIndex
+    (metadataIndex, epoch) = (message.metadataIndex, message.epoch)
     switch message.action {
     case .writes: action = .writes
     case .reads: action = .reads
@@ -232,7 +235,7 @@ extension FenceEntry {
       $0.tabletID = tablet.rawValue
       $0.migrationID = migrationID.rawValue
       $0.attempt = attempt
-      $0.metadataIndex = metadataIndex
+      ($0.metadataIndex, $0.epoch) = (metadataIndex, epoch)
       $0.action =
         switch action {
         case .writes: .writes

@@ -72,10 +72,14 @@ final class StorageService {
       },
       confirm: { () async throws(ReplicaError) in try await replica.readIndex() },
       areRowsLocked: { [unowned self] in engine.hasLockedRows($0, besides: briefTransactions) })
-    feed.observe { [weak self] in
+    let noteDepartures: @LoopActor () -> Void = { [weak self] in
       guard let self else { return }
-      engine.noteDepartures(before: clock.last) { feed.image.tablets[$0]?.epoch != $1 }
+      // A follower's metadata may be older than its log.
+      let image = feed.image
+      engine.noteDepartures(before: clock.last) { image.tablets[$0]?.epoch ?? .max > $1 }
     }
+    feed.observe(noteDepartures)
+    machine.onDeparting = noteDepartures
     tidier = LoopTimer(afterMilliseconds: Self.tidyMilliseconds, repeatMilliseconds: Self.tidyMilliseconds) {
       [weak self] in self?.tidyFollowers()
     }

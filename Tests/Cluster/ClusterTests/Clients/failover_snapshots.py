@@ -66,4 +66,15 @@ assert report.execute(BOTH).fetchone() == (12, 2)
 for db in report, copier, importer:
     db.execute("commit")
 assert main.execute(BOTH).fetchone() == (16, 6)
+
+# Followers keep a table that has moved away.
+report.execute("begin isolation level repeatable read")
+assert report.execute("select amount from narrow").fetchone() == (6,)
+change()
+run(kunlog, "table", "move", "wide", "--to", "2", "--data", data)
+change()
+follower = next(name for name in shard()["replicas"] if name != shard()["leader"])
+run(kunlog, "shard", "transfer", "1", "--to", follower, "--data", data)
+assert report.execute(BOTH).fetchone() == (16, 6)
+report.execute("commit")
 main.execute("drop table wide, narrow")

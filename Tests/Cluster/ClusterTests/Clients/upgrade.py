@@ -2,6 +2,7 @@
 import concurrent.futures
 import os
 import pathlib
+import re
 import signal
 import socket
 import sys
@@ -29,6 +30,16 @@ def slow_transactions():
             time.sleep(0.7)
 
 
+def dump():
+    """All of pgbench's tables are of one moment, although they are on two shards and are being written."""
+    text = run("pg_dump", "-h", "127.0.0.1", "-p", port + 1, "-U", "abc", "--data-only", "-t", "pgbench_*", "postgres")
+    sums = {
+        table: sum(int(row.split("\t")[3 if table == "history" else 1]) for row in rows.splitlines())
+        for table, rows in re.findall(r"^COPY public\.pgbench_(\w+) .*?\n(.*?)^\\\.$", text, re.M | re.S)
+    }
+    assert len(sums) == 4 and len(set(sums.values())) == 1 and sums["history"] != 0, sums
+
+
 def upgrade():
     """The command waits for a session that stays, and can be repeated after it was killed meanwhile."""
     with started(*UPGRADE, "--binary", kunlog, "--force", "--keep-sessions") as command:
@@ -41,7 +52,9 @@ def upgrade():
     lasting.execute("update slow set n = 0")
     lasting.close()
     run(*UPGRADE, "--binary", kunlog)
-    run(*UPGRADE)
+    dump()
+    run(*UPGRADE, says="feature level")
+    dump()
     wait_for_status(kunlog, data, 0, says="13 of 13 nodes up")
 
 
@@ -75,7 +88,7 @@ assert not writers.errors, writers.errors
 idle, busy = connect(port), connect(port)
 count, total = busy.execute("select count(*), sum(delta) from pgbench_history").fetchone()
 assert busy.execute("select bbalance from pgbench_branches").fetchone() == (total,)
-print(f"{writers.check(busy)} transfers and {count} transactions of pgbench; none failed")
+print(f"{writers.check(busy)} transfers and {count} transactions of pgbench; none failed, and both dumps are consistent")
 
 # Without a successor, sessions end between transactions.
 busy.execute("begin; update slow set n = -1")

@@ -60,7 +60,7 @@ COMMIT;
 \answer
 --> ERROR 23505: duplicate key value violates unique constraint "step_pkey"
 -- session: main
-ALTER TABLE step ALTER number TYPE bigint;
+ALTER TABLE step ALTER name TYPE varchar(10);
 --> ALTER TABLE
 ALTER TABLE step DROP CONSTRAINT step_pkey;
 --> ALTER TABLE

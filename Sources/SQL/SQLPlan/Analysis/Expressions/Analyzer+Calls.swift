@@ -121,6 +121,7 @@ extension Analyzer {
       throw failure(.wrongObjectType, "\"\(name)\" is not a sequence")
     }
     dependencies.sequences.insert(definition.id)
+    dependencies.advancedSequences.insert(definition.id)
     return .nextValue(sequenceID: id)
   }
 
