@@ -1,3 +1,5 @@
+import Metadata
+
 /// The table locks at one compute node: all of its own sessions, and the strong ones of other nodes' sessions. Two locks
 /// that conflict therefore meet at a node.
 ///
@@ -37,6 +39,7 @@ package struct TableLockQueue<Owner: Hashable & Sendable>: Sendable {
   /// Whether the owner holds or wants anything.
   package func knows(_ owner: Owner) -> Bool { held[owner] != nil || entries.contains { $0.owner == owner } }
 
+  @specialized(where Owner == SessionReference)
   package func holds(_ lock: TableLock, _ owner: Owner) -> Bool { held[owner]?.contains(lock) == true }
 
   package func isGranted(to owner: Owner) -> Bool { entries.first { $0.owner == owner }?.isGranted == true }
@@ -48,16 +51,19 @@ package struct TableLockQueue<Owner: Hashable & Sendable>: Sendable {
   }
 
   /// Adds a lock that is admitted.
+  @specialized(where Owner == SessionReference)
   package mutating func hold(_ lock: TableLock, _ owner: Owner) {
     held[owner, default: TableLockSet()].insert(lock)
     if lock.mode.isStrong { strongHolders.insert(owner) }
   }
 
   /// Replaces all that an owner holds and wants. Returns those whose requests are granted by that.
+  @specialized(where Owner == SessionReference)
   package mutating func set(_ owner: Owner, held locks: [TableLock], request: Request?) -> [Owner] {
     held[owner] = nil
     if !strongHolders.isEmpty { strongHolders.remove(owner) }
     for lock in locks { hold(lock, owner) }
+    guard request != nil || !entries.isEmpty else { return [] }
     entries.removeAll { $0.owner == owner && $0.number != request?.number }
     if let request, !entries.contains(where: { $0.owner == owner }) {
       let locks = TableLockSet(request.locks)

@@ -8,9 +8,7 @@ extension Analyzer {
   /// Adds what identifies the locked rows to a query's columns. nil if some rows cannot be locked one by one.
   func rowLocks(_ clauses: [LockingClause], _ query: inout Query) throws(SQLError) -> RowLocks? {
     // MySQL's dialect also locks for queries whose rows are not those of tables; they lock tablets.
-    guard case .select(let select) = query.body, !select.isGrouped, !select.hasWindows, select.distinct == .no else {
-      return nil
-    }
+    guard let select = query.plainSelect else { return nil }
     // If a table is named twice, the stronger lock counts, and NOWAIT before SKIP LOCKED.
     var strengths: [Int: RowLockStrength] = [:]
     for clause in clauses {
@@ -18,41 +16,65 @@ extension Analyzer {
     }
     let waits = clauses.map(\.wait)
     let wait: LockWait = waits.contains(.noWait) ? .noWait : waits.contains(.skipLocked) ? .skipLocked : .block
-    var tables: [(id: Int, table: TableDefinition)] = []
-    for id in strengths.keys.sorted() {
-      switch rangeTable[id].source {
-      case .virtual: continue
-      case .table(let table) where !table.isMirror && planner.image.featureLevel >= FeatureLevel.rowLocks:
-        tables.append((id, table))
-      default:
-        guard wait != .skipLocked else { throw unsupported("SKIP LOCKED on a view or a mirror table") }
+    var (locks, locking) = (RowLocks(targets: [], wait: wait, visibleColumns: query.columns.count), query)
+    for (id, strength) in strengths.sorted(by: { $0.key < $1.key }) {
+      guard let targets = expose(id, strength, wait, in: &locking) else {
+        guard wait != .skipLocked else {
+          throw unsupported("SKIP LOCKED on a mirror table or on a view with LIMIT, groups or outer joins")
+        }
         return nil
       }
+      locks.targets += targets
     }
-    guard !tables.isEmpty else { return nil }
-    var locks = RowLocks(targets: [], wait: wait, visibleColumns: query.columns.count)
-    for (id, table) in tables { add(id, table, strengths[id] ?? .update, to: &query, &locks) }
+    guard !locks.targets.isEmpty else { return nil }
+    query = locking
     return locks
   }
 
-  private func add(
-    _ id: Int, _ table: TableDefinition, _ strength: RowLockStrength, to query: inout Query, _ locks: inout RowLocks
-  ) {
-    guard case .select(var select) = query.body else { return }
-    let (tablet, keys) = identify(id, table)
+  /// Adds the tablets and keys of an entry of FROM to the query's columns. nil if its rows are not those of tables.
+  private func expose(_ id: Int, _ strength: RowLockStrength, _ wait: LockWait, in query: inout Query) -> [RowLocks
+    .Target]?
+  {
+    guard var select = query.plainSelect else { return nil }
     let first = select.targets.count
-    select.targets += [tablet] + keys
-    query.columns += ([tablet] + keys).enumerated().map {
-      Query.Column(name: "c\(first + $0 + 1)", type: $1.type)
-    }
-    if locks.wait == .skipLocked {
+    var targets: [RowLocks.Target] = []
+    switch rangeTable[id].source {
+    case .table(let table):
+      guard !table.isMirror, planner.image.featureLevel >= FeatureLevel.rowLocks else { return nil }
+      let (tablet, keys) = identify(id, table)
+      select.targets += [tablet] + keys
+      targets = [
+        rowLock(id, table, strength, tabletColumn: first, keyColumns: Array((first + 1)...(first + keys.count)))
+      ]
+      guard wait == .skipLocked else { break }
       let isFree = TypedExpression.call(
         TypedExpression.Call(signature: Self.isFree, arguments: [tablet] + keys, type: .bool))
       select.condition = select.condition.map { TypedExpression.and([$0, isFree]) } ?? isFree
+    case .subquery(var inner):
+      guard let from = inner.plainSelect?.from, inner.limit == nil && inner.offset == nil || barriers.contains(id),
+        !rangeTable[id].isLateral
+      else { return nil }
+      let width = inner.columns.count
+      var entries: [(id: Int, isNullable: Bool)] = []
+      for node in from { collectEntries(node, isNullable: false, &entries) }
+      for entry in entries {
+        guard !entry.isNullable, let found = expose(entry.id, strength, wait, in: &inner) else { return nil }
+        targets += found
+      }
+      rangeTable.replace(id, .subquery(inner))
+      rangeTable.extend(id, with: inner.columns[width...].map { RangeTable.Column(name: $0.name, type: $0.type) })
+      select.targets += (width..<inner.columns.count).map { column($0, of: id) }
+      for place in targets.indices {
+        targets[place].tabletColumn += first - width
+        targets[place].keyColumns = targets[place].keyColumns.map { $0 + first - width }
+      }
+    default: break
+    }
+    query.columns += select.targets.indices[first...].map {
+      Query.Column(name: "c\($0 + 1)", type: select.targets[$0].type)
     }
     query.body = .select(select)
-    locks.targets.append(
-      rowLock(id, table, strength, tabletColumn: first, keyColumns: Array((first + 1)...(first + keys.count))))
+    return targets
   }
 
   /// The tablet's id and the key of a relation's row, as columns that names do not find.
@@ -83,6 +105,16 @@ extension Analyzer {
   private static let isFree = FunctionSignature(
     kind: .function, name: "pg_row_is_free", argumentTypes: [], isVariadic: true, resultType: .bool, isStrict: false,
     implementation: .sqlite("pg_row_is_free"))
+}
+
+extension Query {
+  /// nil unless each of its rows comes from one row of each entry of its FROM.
+  fileprivate var plainSelect: Select? {
+    guard case .select(let select) = body, !select.isGrouped, !select.hasWindows, select.distinct == .no else {
+      return nil
+    }
+    return select
+  }
 }
 
 extension RowLocks {

@@ -80,7 +80,7 @@ extension Analyzer {
     }
   }
 
-  private func collectEntries(_ node: FromNode, isNullable: Bool, _ entries: inout [(id: Int, isNullable: Bool)]) {
+  func collectEntries(_ node: FromNode, isNullable: Bool, _ entries: inout [(id: Int, isNullable: Bool)]) {
     switch node {
     case .relation(let id): entries.append((id, isNullable))
     case .join(let kind, let left, let right, _):

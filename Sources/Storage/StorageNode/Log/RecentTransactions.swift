@@ -29,17 +29,14 @@ package struct RecentTransactions: Equatable, Sendable {
   package subscript(id: TransactionName) -> Transaction? { places[id].map { ring[$0] } }
 
   package mutating func append(_ transaction: Transaction) {
-    if let place = places[transaction.id] {
-      ring[place] = transaction
-      return
-    }
-    if ring.count < Self.capacity {
-      places[transaction.id] = ring.count
+    let isFull = ring.count == Self.capacity
+    if let place = places.updateValue(isFull ? first : ring.count, forKey: transaction.id) {
+      (places[transaction.id], ring[place]) = (place, transaction)
+    } else if !isFull {
       ring.append(transaction)
     } else {
       places[ring[first].id] = nil
       ring[first] = transaction
-      places[transaction.id] = first
       first = (first + 1) % Self.capacity
     }
   }

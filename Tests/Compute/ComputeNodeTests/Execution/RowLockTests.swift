@@ -12,7 +12,7 @@ import Testing
       """
       create table l (a int primary key, b int) with (shard = 1);
       create table m (a int primary key, b int) with (shard = 2);
-      create view v as select a from l;
+      create view v as select a from l limit 5;
       insert into l values (1, 1), (2, 2)
       """)
     try await cluster.run("insert into m values (1, 1)")
@@ -39,7 +39,7 @@ import Testing
     #expect(try await cluster.query("select b from l order by a for update") == [["1"], ["8"]])
   }
 
-  @Test func `Views lock whole tablets; a join over shards locks the rows it has found`() async throws {
+  @Test func `Views with LIMIT lock whole tablets; a join over shards locks the rows it has found`() async throws {
     let cluster = try await cluster()
     #expect(try await cluster.query("select * from v order by 1 for update") == [["1"], ["2"]])
     #expect(cluster.shards.requests[0].fragments.map(\.isLockOnly) == [true])
@@ -82,7 +82,10 @@ import Testing
         "begin read only; select * from l for update", "25006",
         "cannot execute SELECT FOR UPDATE in a read-only transaction"
       ),
-      ("select * from v for update skip locked", "0A000", "SKIP LOCKED on a view or a mirror table is not supported"),
+      (
+        "select * from v for update skip locked", "0A000",
+        "SKIP LOCKED on a mirror table or on a view with LIMIT, groups or outer joins is not supported"
+      ),
 
     ])
   func `What cannot be locked is refused`(sql: String, state: String, message: String) async throws {
