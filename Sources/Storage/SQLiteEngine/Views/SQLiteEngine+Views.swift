@@ -178,7 +178,7 @@ extension SQLiteEngine {
           if !step.isUndone {
             try applier.apply(step.changes)
           } else if step.isForeign, !kept.isEmpty {
-            try Self.undo(step.changes, keeping: &kept, applier, connection)
+            try applier.undo(step.changes, keeping: &kept, on: connection)
           } else {
             for piece in try step.changes.pieces().reversed() {
               try applier.apply(piece.inverse(in: connection.tablet))
@@ -193,16 +193,18 @@ extension SQLiteEngine {
     if isSmall, briefly(on: connection, { try? work() }) != nil { return }
     try await job(transaction, connection, work)
   }
+}
 
+extension ChangeApplier {
   /// Undoes a commit, except for changes of the kept rows and unique values. What those changes touch is kept too, so that
   /// earlier ones still fit.
-  private nonisolated static func undo(
-    _ commit: LargeBytes, keeping kept: inout Set<Int>, _ applier: ChangeApplier, _ connection: TabletConnection
-  ) throws(EngineFailure) {
+  fileprivate func undo(_ commit: LargeBytes, keeping kept: inout Set<Int>, on connection: TabletConnection)
+    throws(EngineFailure)
+  {
     for piece in try commit.pieces().reversed() {
       for change in try piece.inverse(in: connection.tablet).pieces(ofBytes: 1) {
         let names = try connection.locks(of: change).rows.map(\.name)
-        if kept.isDisjoint(with: names) { try applier.apply(change) } else { kept.formUnion(names) }
+        if kept.isDisjoint(with: names) { try apply(change) } else { kept.formUnion(names) }
       }
     }
   }

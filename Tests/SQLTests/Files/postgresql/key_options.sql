@@ -87,7 +87,7 @@ DELETE FROM step WHERE name = 'first';
 COMMIT;
 --> COMMIT
 SELECT * FROM step;
---> [number int8 | name text]
+--> [number int4 | name varchar(10)]
 --> 2 | B
 --> 3 | A
 --> 4 | c
