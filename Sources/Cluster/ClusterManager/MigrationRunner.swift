@@ -160,19 +160,26 @@ final class MigrationRunner {
     guard let epoch, let migration = client.image.migrations.open[id] else { return }
     LoopActor.start {
       var input = await self.carryOut(step, number, migration)
-      // A cut has failed, perhaps at a long transaction. The next one waits for that while all writers go on.
       if step == .catchUp(through: 0), migration.attempt > 0, [.loaded, .caughtUp].contains(migration.phase) {
-        var writers = await self.longWriters(migration)
-        while !writers.isEmpty, case .done? = input {
-          try? await loopSleep(milliseconds: Int(Self.longMilliseconds))
-          writers.formIntersection(await self.longWriters(migration))
-          input = await self.carryOut(step, number, migration)
-        }
+        input = await self.outwaitLongWriters(after: input, step, number, migration)
       }
       guard self.epoch == epoch, let input else { return }
       if case .failed(_, _, let reason) = input { self.logger.warning("migration \(id): \(step): \(reason)") }
       self.input(input, to: id)
     }
+  }
+
+  /// A cut has failed, perhaps at a long transaction. The target keeps catching up until that has ended, while all writers go on.
+  private func outwaitLongWriters(
+    after first: MigrationDriver.Input?, _ step: MigrationDriver.Step, _ number: Int, _ migration: Migration
+  ) async -> MigrationDriver.Input? {
+    var (input, writers) = (first, await longWriters(migration))
+    while !writers.isEmpty, case .done? = input {
+      try? await loopSleep(milliseconds: Int(Self.longMilliseconds))
+      writers.formIntersection(await longWriters(migration))
+      input = await carryOut(step, number, migration)
+    }
+    return input
   }
 
   /// The transactions that have been open for some time and hold rows of the moving tablet.

@@ -41,7 +41,8 @@ extension MySQLBackend {
   private func tableLocks(on names: [RelationName], _ mode: TableLock.Mode) throws(SQLError) -> [TableLock] {
     var locks: [TableLock] = []
     for name in names {
-      guard session.image.isShared(try session.catalog.relation(name).id) else { continue }
+      let id = try session.catalog.relation(name).id
+      guard session.image.sequences[id] == nil, session.image.isShared(id) else { continue }
       locks += try session.lockCommands.locks(on: name, mode)
     }
     return locks

@@ -72,7 +72,7 @@ struct WriteFragment {
   var locksGaps = false
   /// See `ShardFragment.beganAt`.
   var beganAt: Timestamp?
-  /// Locks rows and changes nothing. With `isLockOnly`: others may still do that.
+  /// Locks rows and changes nothing. With `isLockOnly`: others may still lock rows.
   var isLookup = false
   /// The lock of a lookup. Rows that others refer to must only keep their keys.
   var strength = RowLockStrength.keyShare

@@ -21,6 +21,12 @@ def change():
     main.execute("update wide set amount = amount + 1 where id = 1; update narrow set amount = amount + 2")
 
 
+def transfer():
+    """Not to the node that was killed, which may know nothing of older snapshots."""
+    follower = next(name for name in shard()["replicas"] if name not in (killed, shard()["leader"]))
+    run(kunlog, "shard", "transfer", "1", "--to", follower, "--data", data)
+
+
 def shard():
     shards = json.loads(run(kunlog, "cluster", "status", "--data", data, "--json"))["shards"]
     return next(found for found in shards if found["id"] == 1)
@@ -41,7 +47,8 @@ change()
 with copier.cursor().copy("copy wide to stdout") as copy:
     rows = copy.rows()
     seen = [next(rows)[:2]]
-    kill(kunlog, data, shard()["leader"])
+    killed = shard()["leader"]
+    kill(kunlog, data, killed)
     seen += [row[:2] for row in rows]
 assert sorted(int(key) for key, _ in seen) == list(range(1, ROWS + 1))
 assert sum(int(amount) for _, amount in seen) == 2
@@ -59,8 +66,7 @@ except psycopg.errors.SerializationFailure:
 # Readers do not hold up a transfer of the leadership, and can write afterwards.
 wait_until_all_run(kunlog, data)
 wait_for_status(kunlog, data, 0)
-follower = next(name for name in shard()["replicas"] if name != shard()["leader"])
-run(kunlog, "shard", "transfer", "1", "--to", follower, "--data", data)
+transfer()
 report.execute("update wide set amount = 10 where id = 2")
 assert report.execute(BOTH).fetchone() == (12, 2)
 for db in report, copier, importer:
@@ -73,8 +79,7 @@ assert report.execute("select amount from narrow").fetchone() == (6,)
 change()
 run(kunlog, "table", "move", "wide", "--to", "2", "--data", data)
 change()
-follower = next(name for name in shard()["replicas"] if name != shard()["leader"])
-run(kunlog, "shard", "transfer", "1", "--to", follower, "--data", data)
+transfer()
 assert report.execute(BOTH).fetchone() == (16, 6)
 report.execute("commit")
 main.execute("drop table wide, narrow")

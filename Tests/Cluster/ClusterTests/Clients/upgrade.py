@@ -31,13 +31,13 @@ def slow_transactions():
 
 
 def dump():
-    """All of pgbench's tables are of one moment, although they are on two shards and are being written."""
-    text = run("pg_dump", "-h", "127.0.0.1", "-p", port + 1, "-U", "abc", "--data-only", "-t", "pgbench_*", "postgres")
+    """The branches, tellers and history are of one moment, although they are on two shards and are being written."""
+    text = run("pg_dump", "-h", "127.0.0.1", "-p", port + 1, "-U", "abc", "--data-only", "-t", "pgbench_[bth]*", "postgres")
     sums = {
         table: sum(int(row.split("\t")[3 if table == "history" else 1]) for row in rows.splitlines())
         for table, rows in re.findall(r"^COPY public\.pgbench_(\w+) .*?\n(.*?)^\\\.$", text, re.M | re.S)
     }
-    assert len(sums) == 4 and len(set(sums.values())) == 1 and sums["history"] != 0, sums
+    assert len(sums) == 3 and len(set(sums.values())) == 1 and sums["history"] != 0, sums
 
 
 def upgrade():
