@@ -29,6 +29,9 @@ package protocol MetadataAccess: AnyObject {
   /// - Throws: 57P03 if that takes too long.
   func wait(for index: UInt64) async throws(SQLError)
 
+  /// The metadata as they were at an index, from the log. nil if its history does not reach back so far.
+  func pastImage(at index: UInt64) async throws(SQLError) -> Image?
+
   /// Records the commands as one record. Returns its index and events once the local image includes it.
   ///
   /// - Throws: the reason why the commands were refused; 08006 if the log cannot be reached; 08007 if the outcome is

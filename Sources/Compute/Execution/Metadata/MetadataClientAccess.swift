@@ -46,6 +46,15 @@ package final class MetadataClientAccess: MetadataAccess {
     }
   }
 
+  package func pastImage(at index: UInt64) async throws(SQLError) -> Image? {
+    do {
+      return try await client.image(at: .index(index), timeoutMilliseconds: 10_000)
+    } catch {
+      if case .compacted = error { return nil }
+      throw error.sqlError
+    }
+  }
+
   package func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
     do {
       let result = try await client.append(request)

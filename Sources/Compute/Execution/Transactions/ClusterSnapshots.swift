@@ -130,8 +130,11 @@ final class ClusterSnapshots {
       return own
     }
     try await metadata.wait(for: index)
-    let image = metadata.image
-    guard image.routesDigest == digest else { throw .movedSinceSnapshot }
+    var image = metadata.image
+    if image.routesDigest != digest {
+      guard let past = try await metadata.pastImage(at: index) else { throw .movedSinceSnapshot }
+      image = past
+    }
     var terms: [ShardID: UInt64] = [:]
     for place in stride(from: 4, to: numbers.count, by: 2) {
       terms[ShardID(rawValue: UInt32(clamping: numbers[place] ?? 0))] = numbers[place + 1]

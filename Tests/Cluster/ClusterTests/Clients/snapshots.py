@@ -38,6 +38,12 @@ def more_transfers():
     eventually("transfers go on", lambda: total(main) > before + 10)
 
 
+def total_in(snapshot, node):
+    with connect(node) as db:
+        db.execute(f"begin isolation level repeatable read; set transaction snapshot '{snapshot}'")
+        return total(db)
+
+
 def move(shard):
     run(kunlog, "table", "move", "snapshots.debit", "--to", str(shard), "--data", data)
     more_transfers()
@@ -55,9 +61,9 @@ def check():
     for db in late, importer:
         db.execute(f"set transaction snapshot '{name}'")
     move(2)
-    assert [total(early), total(late)] == [seen, seen]
+    assert [total(early), total(late), total_in(name, port + 2)] == [seen] * 3
     move(1)
-    assert [total(early), total(late), total(importer)] == [seen, seen, seen]
+    assert [total(early), total(late), total(importer), total_in(name, port + 2)] == [seen] * 4
     for db in early, late, importer:
         db.execute("commit")
 

@@ -36,6 +36,8 @@ final class ObservedMetadata: MetadataAccess {
     try await real.wait(for: index)
   }
 
+  func pastImage(at index: UInt64) async throws(SQLError) -> Image? { try await real.pastImage(at: index) }
+
   func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
     await beforeAppend.take()?()
     return try await real.append(request)
