@@ -73,6 +73,29 @@ package enum TabletSchema {
       + (primaryKey == nil ? "" : " WITHOUT ROWID")
   }
 
+  /// A `tableStatement` whose columns may all be null, except those of the primary key.
+  package static func withoutNotNull(_ statement: String) -> String {
+    let constraint = Array(" NOT NULL".utf8)
+    var (kept, depth, quote) = ([UInt8](), 0, UInt8?.none)
+    for byte in statement.utf8 {
+      kept.append(byte)
+      if let open = quote {
+        if byte == open { quote = nil }
+        continue
+      }
+      switch Unicode.Scalar(byte) {
+      case "'", "\"": quote = byte
+      case "(": depth += 1
+      case ")": depth -= 1
+      // Deeper down it is part of a check.
+      case "L" where depth == 1 && kept.suffix(constraint.count).elementsEqual(constraint):
+        kept.removeLast(constraint.count)
+      default: break
+      }
+    }
+    return String(decoding: kept, as: UTF8.self)
+  }
+
   /// The statements that create an index and fill it.
   ///
   /// - Parameter key: see `keyColumns`.

@@ -66,7 +66,9 @@ extension QueryExecution {
     _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowBatch {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
-    let query = plan.bind(parameters, reading: copyChoice)
+    // Rows of a mirror table are locked at its first copy.
+    let locksMirror = locks.targets.contains { plan.relations[$0.relation].tablets.first?.copies.isEmpty == false }
+    let query = plan.bind(parameters, reading: locksMirror ? .first : copyChoice)
     var reading = QueryExecution(session: session)
     if session.transaction?.locksGaps == true, locks.wait != .skipLocked { reading.gaps = .all }
     let isOnShards = plan.rowLocks != nil && !query.isLocal

@@ -27,10 +27,10 @@ extension WriteExecution {
     }
   }
 
-  /// Locks a mirror table, so that its writers run one after another. Only then does each do the same on every copy.
+  /// Locks a mirror table for ON CONFLICT. Otherwise the row that is in the way at one copy could be gone at the next.
   func lockMirror(_ plan: InsertPlan, _ scope: StatementScope) async throws(AttemptFailure) {
     // Mirror tables have no partitions.
-    guard let only = plan.router.tree.leaves.first, !only.copies.isEmpty else { return }
+    guard !plan.isPlain, let only = plan.router.tree.leaves.first, !only.copies.isEmpty else { return }
     try await lock([only], scope)
   }
 

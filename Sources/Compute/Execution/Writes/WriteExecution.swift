@@ -275,7 +275,7 @@ package struct WriteExecution {
   }
 
   /// Sends writing fragments to their shards, one shard after another, and adds their results to the outcome. The order
-  /// is fixed, so that statements do not deadlock.
+  /// is fixed, so that statements do not deadlock. The first copy of a mirror table comes first: its locks decide.
   ///
   /// - Parameters:
   ///   - isFirst: nothing of the statement has been sent yet, so it can be planned again if a tablet has moved.
@@ -287,7 +287,8 @@ package struct WriteExecution {
     let byShard = Dictionary(grouping: fragments, by: \.fragment.shardID)
     var isFirst = isFirst
     outcome.rowNumbers = []
-    for shard in byShard.keys.sorted() {
+    let place = { (shard: ShardID) in (byShard[shard]![0].fragment.isCopy ? 1 : 0, shard) }
+    for shard in byShard.keys.sorted(by: { place($0) < place($1) }) {
       try await send(
         byShard[shard]!, to: shard, &outcome, scope, mayCommit: mayCommit && byShard.count == 1, isFirst: isFirst,
         lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)

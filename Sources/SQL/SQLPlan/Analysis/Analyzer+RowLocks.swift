@@ -20,7 +20,7 @@ extension Analyzer {
     for (id, strength) in strengths.sorted(by: { $0.key < $1.key }) {
       guard let targets = expose(id, strength, wait, in: &locking) else {
         guard wait != .skipLocked else {
-          throw unsupported("SKIP LOCKED on a mirror table or on a view with LIMIT, groups or outer joins")
+          throw unsupported("SKIP LOCKED on a view with LIMIT, groups or outer joins")
         }
         return nil
       }
@@ -40,7 +40,7 @@ extension Analyzer {
     var targets: [RowLocks.Target] = []
     switch rangeTable[id].source {
     case .table(let table):
-      guard !table.isMirror, planner.image.featureLevel >= FeatureLevel.rowLocks else { return nil }
+      guard planner.image.featureLevel >= FeatureLevel.rowLocks else { return nil }
       let (tablet, keys) = identify(id, table)
       select.targets += [tablet] + keys
       targets = [

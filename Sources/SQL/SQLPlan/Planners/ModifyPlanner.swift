@@ -212,7 +212,7 @@ struct ModifyPlanner {
     if from.isEmpty { (query.orderBy, query.limit) = (orderBy, limit) }
     let planner = QueryPlanner(rangeTable: analyzer.rangeTable, image: analyzer.planner.image, query: query)
     var plan = try planner.plan()
-    if !table.isMirror, analyzer.planner.image.featureLevel >= FeatureLevel.rowLocks {
+    if analyzer.planner.image.featureLevel >= FeatureLevel.rowLocks {
       let lock = analyzer.rowLock(
         target, table, values == nil ? .update : .noKeyUpdate, tabletColumn: 0, keyColumns: Array(1...keys.count))
       plan.rowLocks = RowLocks(targets: [lock], wait: .block, visibleColumns: query.columns.count).placed(by: planner)

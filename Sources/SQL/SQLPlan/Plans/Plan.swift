@@ -560,8 +560,8 @@ package struct RowLocks: Sendable {
   package var visibleColumns: Int
 }
 
-/// The tables whose rows `SELECT … FOR UPDATE` or a similar clause locks. Where rows cannot be locked one by one (views,
-/// mirror tables), whole tablets are locked before the query runs: those that remain after pruning.
+/// The tables whose rows `SELECT … FOR UPDATE` or a similar clause locks. Where rows cannot be locked one by one,
+/// whole tablets are locked before the query runs: those that remain after pruning.
 package struct TabletLocks: Sendable {
   /// Such as `FOR UPDATE`.
   package var clause: String

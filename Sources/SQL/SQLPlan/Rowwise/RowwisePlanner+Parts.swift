@@ -31,7 +31,7 @@ extension RowwisePlanner {
     let planner = QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query)
     var plan = try planner.plan()
     var rowLocks: RowLocks?
-    if !target.isView, !table.isMirror {
+    if !target.isView {
       let lock = analyzer.rowLock(
         target.relation, table, new.isEmpty ? .update : .noKeyUpdate, tabletColumn: 0,
         keyColumns: Array(1..<identity.count))

@@ -173,19 +173,25 @@ package final class TabletConnection: @unchecked Sendable {
   var isOnForks: Bool { !handles.isEmpty }
 
   /// Alters the tablet's table within the open transaction of an applier.
-  func redefine(as definition: TabletRedefinition) throws(EngineFailure) {
+  func redefine(as definition: TabletRedefinition) throws(EngineFailure) -> SchemaEffect {
+    let alteration = TabletAlteration(id: tablet, table: definition.table, indexes: definition.indexes)
+    let (effect, refusals) = try changeSchema { () throws(EngineFailure) in try alteration.perform(self) }
+    // In the log, a refused definition is noted on every replica.
+    guard isOnForks, let reason = refusals.values.min() else { return effect }
+    throw EngineFailure(
+      error: SQLError(.featureNotSupported, "the definition of the table is not supported", detail: reason),
+      tabletID: tablet)
+  }
+
+  /// Runs statements that change the schema, and forgets what was read of it.
+  func changeSchema<Value>(_ body: () throws(EngineFailure) -> Value) throws(EngineFailure) -> Value {
     isRedefined = true
     forgetStatements()
     defer {
       forgetStatements()
       (columns, locking) = (nil, nil)
     }
-    let refusals = try TabletAlteration(id: tablet, table: definition.table, indexes: definition.indexes).perform(self)
-    // In the log, a refused definition is noted on every replica.
-    guard isOnForks, let reason = refusals.values.min() else { return }
-    throw EngineFailure(
-      error: SQLError(.featureNotSupported, "the definition of the table is not supported", detail: reason),
-      tabletID: tablet)
+    return try body()
   }
 
   /// The columns of the tablet's table.
@@ -331,7 +337,7 @@ package final class TabletConnection: @unchecked Sendable {
   }
 
   /// Runs statements that are not worth a place in the cache.
-  private func execute(_ statements: [String]) throws(EngineFailure) {
+  func execute(_ statements: [String]) throws(EngineFailure) {
     let database = try database()
     try checked { () throws(SQLiteError) in try database.execute(statements.joined(separator: "; ")) }
   }
@@ -418,9 +424,13 @@ struct TabletColumns {
     }
     self.names = names
     self.key = key
+    insertText = Self.insertText(tablet, names[...])
+  }
+
+  /// Other columns get the value that rows have which are older than they are.
+  static func insertText(_ tablet: TabletID, _ names: ArraySlice<String>) -> String {
     let list = names.map(TabletSchema.quoted).joined(separator: ", ")
     let places = (1...names.count).map { "?\($0)" }.joined(separator: ", ")
-    let table = TabletSchema.quoted(TabletSchema.tableName(tablet))
-    insertText = "INSERT INTO \(table) (\(list)) VALUES (\(places))"
+    return "INSERT INTO \(TabletSchema.quoted(TabletSchema.tableName(tablet))) (\(list)) VALUES (\(places))"
   }
 }

@@ -38,6 +38,8 @@ final class PageFile: @unchecked Sendable {
     (self.store, base, size, stamp) = (store, nil, 0, 0)
   }
 
+  deinit { store.release(&pages) }
+
   /// Returns SQLite's result code.
   func read(into bytes: UnsafeMutableRawPointer, at start: Int, count: Int) -> Int32 {
     let present = max(0, min(count, size - start))

@@ -23,6 +23,8 @@ final class TabletVersion: @unchecked Sendable {
     self.position = position
     self.pageCount = pageCount
   }
+
+  deinit { source.store.release(&saved) }
 }
 
 /// Reads the pages of a tablet's versions from its database file and its write-ahead log, on any thread.

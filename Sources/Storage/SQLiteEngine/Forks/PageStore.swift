@@ -46,12 +46,17 @@ final class PageStore: Sendable {
     case file(SlotFile.Slot)
   }
 
+  /// Freeing this many pages takes about a millisecond.
+  private static let manyPages = 4096
+
   private let file: SlotFile
+  private let closer: WorkerThread
   private let maximumPages: Int
   private let pagesInMemory = Atomic(0)
 
   init(directory: String, memoryBytes: Int, closer: WorkerThread) {
     file = SlotFile(path: "\(directory)/PAGES", slotBytes: Self.pageBytes, closer: closer)
+    self.closer = closer
     maximumPages = memoryBytes / Self.pageBytes
   }
 
@@ -65,6 +70,15 @@ final class PageStore: Sendable {
     }
     pagesInMemory.subtract(1, ordering: .relaxed)
     return file.take().map { Page(.file($0), in: self) }
+  }
+
+  /// Frees many pages on another thread. The caller may be the loop, and a leader that stalls loses its term.
+  func release<Number: Sendable>(_ pages: inout [Number: Page]) {
+    guard pages.count > Self.manyPages else { return }
+    // The worker must hold the last reference, even if it runs before this function returns.
+    let handed = Mutex(pages)
+    pages = [:]
+    closer.post { handed.withLock { $0 = [:] } }
   }
 
   private func free(_ place: Place) {

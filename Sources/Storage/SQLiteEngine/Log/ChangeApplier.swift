@@ -10,11 +10,15 @@ struct ChangeApplier {
   private let tablet: TabletID
   private let table: String
   private let texts: Texts
+  private let allowsAddedColumns: Bool
   private var columns: TabletColumns { texts.columns }
+  /// Of the definitions among the changes so far.
+  var effect: SchemaEffect { texts.effect }
 
   /// The columns, and SQL texts that are built once and used for all rows.
   private final class Texts {
     var columns: TabletColumns
+    var effect = SchemaEffect.keepsRows
     var delete: String?
     /// By the numbers of the changed columns.
     var updates: [[Int]: String] = [:]
@@ -22,8 +26,10 @@ struct ChangeApplier {
   }
 
   /// Call it within a transaction of the connection.
-  init(_ connection: TabletConnection) throws(EngineFailure) {
-    self.connection = connection
+  ///
+  /// - Parameter allowsAddedColumns: the changes may be older than the table's last columns.
+  init(_ connection: TabletConnection, allowsAddedColumns: Bool = false) throws(EngineFailure) {
+    (self.connection, self.allowsAddedColumns) = (connection, allowsAddedColumns)
     tablet = connection.tablet
     texts = Texts(try connection.tableColumns())
     table = TabletSchema.quoted(TabletSchema.tableName(tablet))
@@ -32,7 +38,7 @@ struct ChangeApplier {
   /// The transaction has altered the table here.
   private func redefine(_ place: Int) throws(EngineFailure) {
     guard connection.definitions.indices.contains(place) else { throw mismatch("a definition is missing") }
-    try connection.redefine(as: connection.definitions[place])
+    texts.effect = max(texts.effect, try connection.redefine(as: connection.definitions[place]))
     texts.columns = try connection.tableColumns()
     texts.delete = nil
     texts.updates = [:]
@@ -86,7 +92,9 @@ struct ChangeApplier {
         if kind != .insert { try reader.nextRow(into: &old) }
         if kind != .delete { try reader.nextRow(into: &new) }
         do throws(EngineFailure) {
-          guard reader.columnCount == columns.names.count else { throw mismatch("the table has other columns") }
+          guard reader.columnCount == columns.names.count || isOlder(reader.columnCount) else {
+            throw mismatch("the table has other columns")
+          }
           switch kind {
           case .insert: try insert(new, bytes)
           case .delete: try delete(old, bytes)
@@ -104,8 +112,13 @@ struct ChangeApplier {
     }
   }
 
+  private func isOlder(_ columnCount: Int) -> Bool {
+    allowsAddedColumns && columnCount < columns.names.count && columns.key.allSatisfy { $0 < columnCount }
+  }
+
   private func insert(_ row: [Range<Int>], _ bytes: UnsafeRawBufferPointer) throws(EngineFailure) {
-    let statement = try connection.prepare(columns.insertText)
+    let statement = try connection.prepare(
+      isOlder(row.count) ? TabletColumns.insertText(tablet, columns.names[..<row.count]) : columns.insertText)
     defer { statement.release() }
     for (place, range) in row.enumerated() { try bind(statement, place + 1, range, bytes) }
     try finish(statement)

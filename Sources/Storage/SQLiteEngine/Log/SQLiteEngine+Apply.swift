@@ -8,16 +8,6 @@ extension SQLiteEngine {
   /// More changesets than these are cheaper on a worker, which commits each tablet once.
   private static let briefTablets = 8
 
-  /// One step of applying entries, run on a worker.
-  private enum Step: Sendable {
-    /// Rolls back the open SQLite transaction of single writes: their logged changes are applied instead.
-    case undo(TabletConnection)
-    /// Commits the open SQLite transaction of single writes.
-    case commit(TabletConnection, index: UInt64)
-    /// Applies logged changes.
-    case changes(TabletConnection, TabletChangeset, index: UInt64)
-  }
-
   /// Applies entries in order.
   ///
   /// - Parameter acceptance: the number of the call that brought them, see `SQLiteEngine.acceptance`.
@@ -30,8 +20,8 @@ extension SQLiteEngine {
       }
       if case .schema(let changes, let index) = entries[place] {
         for change in changes {
-          try await apply(change, at: index, acceptance)
-          history.publish(change, at: tablets[change.tabletID]?.appliedIndex)
+          let effect = try await apply(change, at: index, acceptance)
+          history.publish(change, effect, at: tablets[change.tabletID]?.appliedIndex)
         }
         highestIndex = max(highestIndex, index)
         place += 1
@@ -47,10 +37,11 @@ extension SQLiteEngine {
 
   /// Applies entries without schema changes as one batch.
   private func applyRows(_ entries: [EngineEntry], _ acceptance: UInt64) async throws(SQLError) {
-    var steps: [Step] = []
+    var steps: [ApplyStep] = []
     var ended: [EngineTransaction] = []
     var appliers: [TabletID: TabletConnection] = [:]
     var indexes: [TabletID: UInt64] = [:]
+    let outcome: ApplyStep.Outcome
     do throws(SQLError) {
       for entry in entries {
         switch entry {
@@ -79,14 +70,14 @@ extension SQLiteEngine {
         notingChanges.remove(tablet)
       }
       await fixForSnapshots(indexes.keys, acceptance)
-      try await perform(leftAfterBriefTry(steps))
+      outcome = try await perform(leftAfterBriefTry(steps))
     } catch {
       pool.close(Array(appliers.values))
       resumed.formUnion(ended.map(\.id))
       throw error
     }
     for (tablet, index) in indexes { contains(tablet, through: index) }
-    publish(entries, changed: indexes.keys)
+    publish(entries, changed: indexes.keys, alterations: outcome.alterations)
     for tablet in Set(entries.flatMap(\.redefined)) where indexes[tablet] != nil {
       try await readDefinition(of: tablet)
     }
@@ -101,8 +92,8 @@ extension SQLiteEngine {
   private func steps(
     for changesets: [TabletChangeset], _ index: UInt64, _ appliers: inout [TabletID: TabletConnection],
     _ indexes: inout [TabletID: UInt64]
-  ) async throws(SQLError) -> [Step] {
-    var steps: [Step] = []
+  ) async throws(SQLError) -> [ApplyStep] {
+    var steps: [ApplyStep] = []
     for changeset in changesets {
       guard let summary = tablets[changeset.tabletID],
         max(summary.appliedIndex, indexes[changeset.tabletID] ?? 0) < index
@@ -145,7 +136,7 @@ extension SQLiteEngine {
   }
 
   /// Applies small changes on the loop, so that their locks are free sooner. Returns the steps that are left for a worker.
-  private func leftAfterBriefTry(_ steps: [Step]) -> [Step] {
+  private func leftAfterBriefTry(_ steps: [ApplyStep]) -> [ApplyStep] {
     guard steps.count <= Self.briefTablets, isQuiet else { return steps }
     var waiting: Set<TabletID> = []
     return steps.filter { step in
@@ -159,46 +150,24 @@ extension SQLiteEngine {
     }
   }
 
-  private func perform(_ steps: [Step]) async throws(SQLError) {
-    guard !steps.isEmpty else { return }
-    let conflicts = try await work { () throws(EngineFailure) in try Self.run(steps) }
-    for (tablet, count) in conflicts.sorted(by: { $0.key < $1.key }) {
+  private func perform(_ steps: [ApplyStep]) async throws(SQLError) -> ApplyStep.Outcome {
+    guard !steps.isEmpty else { return ApplyStep.Outcome() }
+    let outcome = try await work { () throws(EngineFailure) in try ApplyStep.run(steps) }
+    for (tablet, count) in outcome.conflicts.sorted(by: { $0.key < $1.key }) {
       if tablets[tablet]?.conflicts == 0 { onSetAside?(tablet) }
       tablets[tablet]?.conflicts += count
     }
-  }
-
-  /// Blocks. Returns the number of changes that each tablet could not take.
-  private nonisolated static func run(_ steps: [Step]) throws(EngineFailure) -> [TabletID: Int] {
-    var conflicts: [TabletID: Int] = [:]
-    var open: [TabletID: (applier: TabletConnection, index: UInt64)] = [:]
-    defer { for (applier, _) in open.values { applier.rollBack() } }
-    for step in steps {
-      switch step {
-      case .undo(let writer): writer.rollBack()
-      case .changes(let applier, let changeset, let index):
-        if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
-        applier.definitions = changeset.definitions
-        let count = try ChangeApplier(applier).apply(changeset.bytes, at: index)
-        if count > 0 { conflicts[applier.tablet, default: 0] += count }
-        if !changeset.definitions.isEmpty { try applier.setDefinitionIndex(changeset.definitionIndex) }
-      case .commit(let writer, let index):
-        defer { writer.rollBack() }
-        try writer.setAppliedIndex(index)
-        try writer.run("COMMIT")
-      }
-    }
-    for (applier, index) in open.values { try applier.setAppliedIndex(index) }
-    for (applier, _) in open.values { try applier.run("COMMIT") }
-    return conflicts
+    return outcome
   }
 
   // MARK: Schema
 
-  private func apply(_ change: TabletChange, at index: UInt64, _ acceptance: UInt64) async throws(SQLError) {
+  private func apply(
+    _ change: TabletChange, at index: UInt64, _ acceptance: UInt64
+  ) async throws(SQLError) -> SchemaEffect {
     let id = change.tabletID
     let summary = tablets[id]
-    if let summary, summary.appliedIndex >= index { return }
+    if let summary, summary.appliedIndex >= index { return .rewritesRows }
     await fixForSnapshots([id], acceptance)
     let directory = directory
     switch change {
@@ -212,7 +181,7 @@ extension SQLiteEngine {
       }
       contains(id, through: index)
     case .drop:
-      guard summary != nil else { return }
+      guard summary != nil else { break }
       await abandonShadow(of: id)
       notingChanges.remove(id)
       tablets[id] = nil
@@ -223,11 +192,11 @@ extension SQLiteEngine {
         try Self.files { () throws(FileError) in try remover.remove(directory.tabletFiles(id)) }
       }
     case .createIndex(_, let table, let definition):
-      guard summary != nil else { return }
+      guard summary != nil else { break }
       if let indexes = shadowIndexes(of: id, with: definition), try await takeShadow(of: id, table, indexes, at: index)
       {
         tablets[id]?.indexes.insert(definition.id)
-        return
+        return SchemaEffect(adding: [definition])
       }
       await abandonShadow(of: id)
       let refusal = try await alter(id, at: index) { (connection) throws(EngineFailure) in
@@ -238,8 +207,9 @@ extension SQLiteEngine {
       forgetSchema(of: id)
       tablets[id]?.indexes.insert(definition.id)
       tablets[id]?.refusals[.index(definition.id)] = refusal
+      return SchemaEffect(adding: [definition])
     case .dropIndex(_, let definition):
-      guard summary != nil else { return }
+      guard summary != nil else { break }
       try await alter(id, at: index) { (connection) throws(EngineFailure) in
         try connection.dropIndex(definition)
         try connection.forgetRefusal(of: .index(definition))
@@ -248,33 +218,36 @@ extension SQLiteEngine {
       tablets[id]?.indexes.remove(definition)
       tablets[id]?.refusals[.index(definition)] = nil
     case .alter(_, let table, let indexes):
-      guard summary != nil else { return }
+      guard summary != nil else { break }
       // Set this before the file changes, so that present readers plan again (see SQLiteEngine+Definitions).
       tablets[id]!.definitionIndex = table.definitionIndex
       if try await takeShadow(of: id, table, indexes, at: index) {
         tablets[id]?.indexes = Set(indexes.filter { !$0.isRowKey }.map(\.id))
-        return
+        return .rewritesRows
       }
       let alteration = TabletAlteration(id: id, table: table, indexes: indexes)
-      let refusals = try await alter(id, at: index) { (connection) throws(EngineFailure) in
+      let (effect, refusals) = try await alter(id, at: index) { (connection) throws(EngineFailure) in
         try alteration.perform(connection)
       }
       notingChanges.remove(id)
       forgetSchema(of: id)
       tablets[id]?.indexes = Set(indexes.filter { !$0.isRowKey }.map(\.id))
       tablets[id]?.refusals = refusals
+      return effect
     case .clear(_, let generation):
       if let summary { try await clear(id, summary, generation: generation, at: index) }
+      return .rewritesRows
     case .beginShadow(_, let table, let indexes):
       if summary != nil { try await beginShadow(id, table, indexes, at: index) }
     case .endShadow: if summary != nil { try await endShadow(of: id, at: index) }
     case .dropConflicts(_, let count):
-      guard let summary, summary.conflicts > 0 else { return }
+      guard let summary, summary.conflicts > 0 else { break }
       let left = try await alter(id, at: index) { (connection) throws(EngineFailure) in
         try ConflictTable(connection).drop(count)
       }
       tablets[id]?.conflicts = left
     }
+    return .keepsRows
   }
 
   private func clear(_ id: TabletID, _ summary: TabletSummary, generation: UInt64, at index: UInt64)

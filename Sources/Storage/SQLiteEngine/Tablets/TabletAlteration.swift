@@ -3,6 +3,19 @@ import SQLTypes
 import StorageEngine
 import TabletSQL
 
+/// What a change of a tablet's schema means for the commits before it, in ascending order of damage.
+enum SchemaEffect: Sendable, Comparable {
+  case keepsRows
+  /// The commits may lack the index's values, so conflicts with them cannot be found.
+  case addsUniqueIndex
+  /// The commits cannot be undone.
+  case rewritesRows
+
+  init(adding indexes: some Sequence<IndexDefinition>) {
+    self = indexes.contains(where: \.isUnique) ? .addsUniqueIndex : .keepsRows
+  }
+}
+
 /// Changes an existing tablet to new definitions of its table and indexes.
 ///
 /// Names, defaults, constraints, and added or dropped columns only change the text of SQLite's schema, which is
@@ -22,8 +35,10 @@ struct TabletAlteration {
 
   /// Call it within a transaction of a connection that is closed after it.
   ///
-  /// - Returns: the refused definitions, with the reasons.
-  func perform(_ connection: TabletConnection) throws(EngineFailure) -> [TabletPart: String] {
+  /// - Returns: also the refused definitions, with the reasons.
+  func perform(
+    _ connection: TabletConnection
+  ) throws(EngineFailure) -> (effect: SchemaEffect, refusals: [TabletPart: String]) {
     let former = try FormerTable(connection, id)
     try ShadowFile.forgetChanges(connection)
     try connection.setDefinitionIndex(table.definitionIndex)
@@ -59,13 +74,12 @@ struct TabletAlteration {
     if let refusal = try connection.attempt(trialStatements + statements + [TabletSchema.trialStatement(id)]) {
       refusals[.table] = refusal.error.message
       try connection.note(refusal.error.message, .table)
-      return refusals
+      return (.rewritesRows, refusals)
     }
     try connection.forgetRefusal(of: .table)
-    for index in secondary where isRewritten || !former.indexes.contains(index.id) {
-      refusals[.index(index.id)] = try TabletFile.createIndex(connection, id, table, index)
-    }
-    return refusals
+    let added = secondary.filter { isRewritten || !former.indexes.contains($0.id) }
+    for index in added { refusals[.index(index.id)] = try TabletFile.createIndex(connection, id, table, index) }
+    return (isRewritten ? .rewritesRows : SchemaEffect(adding: added), refusals)
   }
 
   private var trialStatements: [String] {

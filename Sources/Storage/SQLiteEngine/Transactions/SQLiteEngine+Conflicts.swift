@@ -83,7 +83,7 @@ extension SQLiteEngine {
       throw EngineFailure(error: .concurrentChange(), tabletID: history.tablet)
     }
     guard transaction.snapshot == nil else { return false }
-    guard let commits = history.commits(after: seen) else { return true }
+    guard seen.covers(history.indexedSince), let commits = history.commits(after: seen) else { return true }
     guard !commits.isEmpty else { return false }
     let changed = try await changedRows(by: commits, history)
     guard mindsMoves, rows.contains(where: changed.hasMoved) else { return rows.contains(where: changed.conflicts) }
@@ -98,7 +98,8 @@ extension SQLiteEngine {
     guard snapshot.covers(history.indexedSince) else {
       throw EngineFailure(
         error: .concurrentChange(
-          detail: "A table was changed and then altered since the transaction's first statement."),
+          detail:
+            "A table was changed and then got a new key, type or unique index since the transaction's first statement."),
         tabletID: history.tablet)
     }
     let view = transaction.view(of: history.tablet)

@@ -37,15 +37,21 @@ extension SQLiteEngine {
 
   /// Makes the rows of applied entries visible, all at once.
   ///
-  /// - Parameter changed: the tablets that the entries have just changed.
-  func publish(_ entries: [EngineEntry], changed: some Sequence<TabletID>) {
+  /// - Parameters:
+  ///   - changed: the tablets that the entries have just changed.
+  ///   - alterations: by the index of their entry.
+  func publish(
+    _ entries: [EngineEntry], changed: some Sequence<TabletID>,
+    alterations: [UInt64: [TabletID: ShardHistory.Alteration]] = [:]
+  ) {
     var all = Set(changed)
     for entry in entries {
       var transaction: EngineTransaction?
       if case .commit(let id, _, _) = entry { transaction = transactions[id] }
       for changeset in entry.changesets where tablets[changeset.tabletID] != nil {
         history.add(
-          changeset, of: entry.index, movedRows: transaction.map { $0.views[changeset.tabletID]?.movedRows ?? [] })
+          changeset, of: entry.index, movedRows: transaction.map { $0.views[changeset.tabletID]?.movedRows ?? [] },
+          alterations[entry.index]?[changeset.tabletID])
         all.insert(changeset.tabletID)
       }
     }
@@ -156,7 +162,8 @@ extension SQLiteEngine {
   func tooOld(_ tabletHistory: TabletHistory) -> EngineFailure {
     let error: SQLError =
       tabletHistory.indexedSince.covers(tabletHistory.horizon)
-      ? .concurrentChange(detail: "A table was changed and then altered since the transaction's first statement.")
+      ? .concurrentChange(
+        detail: "A table was changed and then rewritten or truncated since the transaction's first statement.")
       : .snapshotTooOld("A shard keeps \(history.maximumBytes >> 20) MiB of changes for older snapshots.")
     return EngineFailure(error: error, tabletID: tabletHistory.tablet)
   }
@@ -164,7 +171,7 @@ extension SQLiteEngine {
   private func apply(
     _ update: TabletView.Update, of view: TabletView, _ transaction: EngineTransaction
   ) async throws(EngineFailure) {
-    let (steps, definitions) = (update.steps, view.own.definitions)
+    let (steps, definitions, dropsConstraints) = (update.steps, view.own.definitions, update.dropsConstraints)
     guard !steps.isEmpty else { return }
     let overtaken = view.overtaken?.snapshot == transaction.snapshot ? view.overtaken?.rows ?? [] : []
     let connection = try await pool.take(.applier, [update.cache.fork])
@@ -172,7 +179,8 @@ extension SQLiteEngine {
     let work: @Sendable () throws(EngineFailure) -> Void = { () throws(EngineFailure) in
       try connection.inTransaction { () throws(EngineFailure) in
         connection.definitions = definitions
-        let applier = try ChangeApplier(connection)
+        if dropsConstraints { try connection.dropConstraints() }
+        let applier = try ChangeApplier(connection, allowsAddedColumns: true)
         var kept = overtaken
         for step in steps {
           if !step.isUndone {
@@ -188,7 +196,7 @@ extension SQLiteEngine {
       }
     }
     let isSmall =
-      definitions.isEmpty && steps.reduce(0) { $0 + $1.changes.count } <= Self.briefChangeBytes
+      definitions.isEmpty && !dropsConstraints && steps.reduce(0) { $0 + $1.changes.count } <= Self.briefChangeBytes
       && steps.allSatisfy { $0.changes.inMemory != nil }
     if isSmall, briefly(on: connection, { try? work() }) != nil { return }
     try await job(transaction, connection, work)

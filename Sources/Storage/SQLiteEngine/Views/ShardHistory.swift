@@ -17,6 +17,13 @@ final class ShardHistory {
     fileprivate var until: Timestamp?
   }
 
+  /// What a transaction has done to a tablet whose table it has altered.
+  struct Alteration: Sendable {
+    var effect = SchemaEffect.rewritesRows
+    /// The changes before, between and after its definitions.
+    var rows: [LargeBytes]
+  }
+
   /// Commits that no snapshot needs are kept for a moment, for views that catch up; but no more bytes than these.
   private static let recentNanoseconds: UInt64 = 1_000_000_000
   private static let recentBytes = 4 << 20
@@ -73,24 +80,30 @@ final class ShardHistory {
 
   /// Notes what an entry has changed in a tablet. It becomes visible with `publish`, which must follow in the same turn.
   ///
-  /// - Parameter movedRows: see `TabletHistory.Commit`; nil: the transaction has not run here.
-  func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: Set<Int>?) {
+  /// - Parameters:
+  ///   - movedRows: see `TabletHistory.Commit`; nil: the transaction has not run here.
+  ///   - alteration: for a changeset with definitions, unless the file had it already or it is damaged.
+  func add(_ changeset: TabletChangeset, of entry: UInt64, movedRows: Set<Int>?, _ alteration: Alteration?) {
     let tablet = changeset.tabletID
     let history = history(of: tablet, index: entry - 1)
     forgetDeparting(tablet)
     sequence += 1
     let moment = Moment(timestamp: changeset.timestamp, sequence: sequence)
+    // In a replay, the file may have the entry already.
+    guard history.index < entry else { return history.addUnknown(at: moment) }
+    let alteration = changeset.definitions.isEmpty ? nil : alteration ?? Alteration(rows: [changeset.bytes])
     // Old values that older versions have logged may be wrong. Those entries have no timestamps.
     let isKept = movedRows != nil || oldestOfLeader != nil && changeset.timestamp != .zero
-    // In a replay, the file may have the entry already.
-    guard isKept, changeset.definitions.isEmpty, history.index < entry else {
-      history.addUnknown(at: moment)
-      if !changeset.definitions.isEmpty, history.index < entry { history.changeSchema(at: entry, keepsRows: false) }
-      return
+    for changes in alteration?.rows ?? [changeset.bytes] {
+      guard isKept else {
+        history.addUnknown(at: moment)
+        break
+      }
+      history.add(changes, at: moment, movedRows: movedRows ?? [])
+      withCommits.insert(tablet)
+      addedBytes += changes.count
     }
-    history.add(changeset.bytes, at: moment, movedRows: movedRows ?? [])
-    withCommits.insert(tablet)
-    addedBytes += changeset.bytes.count
+    if let alteration { history.changeSchema(at: entry, alteration.effect) }
   }
 
   /// The tablet's file contains the entries up to the index, and none is being applied.
@@ -101,14 +114,12 @@ final class ShardHistory {
   }
 
   /// - Parameter index: the last entry in the tablet afterwards; nil: it does not exist.
-  func publish(_ change: TabletChange, at index: UInt64?) {
+  func publish(_ change: TabletChange, _ effect: SchemaEffect, at index: UInt64?) {
     guard let index else { return remove(change.tabletID) }
     guard let history = histories[change.tabletID], history.index < index else { return }
     switch change {
     case .create, .drop: remove(change.tabletID)
-    case .clear, .alter: history.changeSchema(at: index, keepsRows: false)
-    case .createIndex, .dropIndex, .beginShadow, .endShadow, .dropConflicts:
-      history.changeSchema(at: index, keepsRows: true)
+    default: history.changeSchema(at: index, effect)
     }
   }
 
@@ -116,7 +127,7 @@ final class ShardHistory {
   func replace(_ tablet: TabletID, at index: UInt64) {
     sequence += 1
     histories[tablet]?.addUnknown(at: Moment(timestamp: .zero, sequence: sequence))
-    histories[tablet]?.changeSchema(at: index, keepsRows: false)
+    histories[tablet]?.changeSchema(at: index, .rewritesRows)
   }
 
   private func remove(_ tablet: TabletID) {

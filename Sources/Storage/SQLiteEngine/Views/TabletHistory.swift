@@ -61,7 +61,9 @@ final class TabletHistory {
   private(set) var last = Moment.zero
   /// Covers the commits that are not known any more.
   private(set) var horizon = Moment.zero
-  /// Covers the commits before the last change of the indexes. They may lack the values of a new unique one.
+  /// Covers the commits before the last change of the schema. They may lack columns, and violate its constraints.
+  private(set) var alteredSince = Moment.zero
+  /// Covers the commits before the last new unique index. They may lack its values.
   private(set) var indexedSince = Moment.zero
   /// Covers the commits that have moved rows to other partitions.
   private(set) var lastMove = Moment.zero
@@ -97,6 +99,7 @@ final class TabletHistory {
   func frozen() -> TabletHistory {
     let copy = TabletHistory(tablet, index: index)
     (copy.schema, copy.last, copy.horizon, copy.indexedSince) = (schema, last, horizon, indexedSince)
+    copy.alteredSince = alteredSince
     (copy.commits, copy.sizeBytes, copy.newest) = (Array(commits[first...]), sizeBytes, newest)
     return copy
   }
@@ -126,10 +129,10 @@ final class TabletHistory {
     newest = source?.version()
   }
 
-  /// - Parameter keepsRows: whether only indexes have changed.
-  func changeSchema(at index: UInt64, keepsRows: Bool) {
-    if !keepsRows { addUnknown(at: last) }
-    (self.index, schema, indexedSince) = (index, PageFile.newStamp(), last)
+  func changeSchema(at index: UInt64, _ effect: SchemaEffect) {
+    if effect == .rewritesRows { addUnknown(at: last) }
+    if effect >= .addsUniqueIndex { indexedSince = last }
+    (self.index, schema, alteredSince) = (index, PageFile.newStamp(), last)
     // It may be another file now.
     close()
   }

@@ -14,7 +14,7 @@ final class TabletView {
     var fork: Fork
     /// The commits that it contains.
     fileprivate var moment: Moment
-    /// `TabletHistory.schema` and the `definitionIndex` when it was made.
+    /// `TabletHistory.schema` and the `definitionIndex` when it was made. Without constraints it fits no schema.
     fileprivate let origin: (schema: UInt64, definitionIndex: UInt64)
     /// How much of the own changes it contains.
     fileprivate var mark = 0
@@ -35,6 +35,8 @@ final class TabletView {
     fileprivate(set) var cache: Cache
     fileprivate(set) var steps: [Step] = []
     fileprivate(set) var isNew = false
+    /// The rows that it brings back may violate the table's present constraints.
+    fileprivate(set) var dropsConstraints = false
     fileprivate var redefines = false
     fileprivate let isPast: Bool
   }
@@ -91,10 +93,12 @@ final class TabletView {
     }
     if found == nil, let version = history.newest, let later = history.commits(after: snapshot ?? .never) {
       let fork = Fork(tablet: history.tablet, schema: history.schema, file: PageFile(version))
+      let dropsConstraints = !isWritten && !later.isEmpty && snapshot?.covers(history.alteredSince) == false
+      let origin = (dropsConstraints ? PageFile.newStamp() : history.schema, definitionIndex)
       found = Update(
-        cache: Cache(fork: fork, moment: snapshot ?? history.applied, origin: (history.schema, definitionIndex)),
+        cache: Cache(fork: fork, moment: snapshot ?? history.applied, origin: origin),
         steps: later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
-        isPast: isPastInUse)
+        dropsConstraints: dropsConstraints, isPast: isPastInUse)
     }
     guard var update = found else { return nil }
     let lacking = update.cache.mark..<(limit ?? own.mark)
@@ -121,7 +125,7 @@ final class TabletView {
   /// The steps have been applied.
   func finish(_ update: Update) -> Fork {
     var cache = update.cache
-    if update.redefines { cache.fork.schema = PageFile.newStamp() }
+    if update.redefines || update.dropsConstraints { cache.fork.schema = PageFile.newStamp() }
     isPastInUse = update.isPast
     current = cache
     return cache.fork

@@ -1,0 +1,50 @@
+import Metadata
+import SQLTypes
+import StorageEngine
+
+/// One step of applying entries to the tablets' files.
+enum ApplyStep: Sendable {
+  /// Rolls back the open SQLite transaction of single writes: their logged changes are applied instead.
+  case undo(TabletConnection)
+  /// Commits the open SQLite transaction of single writes.
+  case commit(TabletConnection, index: UInt64)
+  /// Applies logged changes.
+  case changes(TabletConnection, TabletChangeset, index: UInt64)
+
+  struct Outcome: Sendable {
+    /// The number of changes that each tablet could not take.
+    var conflicts: [TabletID: Int] = [:]
+    /// The changesets that have altered their tables, by the index of their entry.
+    var alterations: [UInt64: [TabletID: ShardHistory.Alteration]] = [:]
+  }
+
+  /// Commits each tablet once. Blocks.
+  static func run(_ steps: [ApplyStep]) throws(EngineFailure) -> Outcome {
+    var outcome = Outcome()
+    var open: [TabletID: (applier: TabletConnection, index: UInt64)] = [:]
+    defer { for (applier, _) in open.values { applier.rollBack() } }
+    for step in steps {
+      switch step {
+      case .undo(let writer): writer.rollBack()
+      case .changes(let applier, let changeset, let index):
+        if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
+        applier.definitions = changeset.definitions
+        let changes = try ChangeApplier(applier)
+        let count = try changes.apply(changeset.bytes, at: index)
+        if count > 0 { outcome.conflicts[applier.tablet, default: 0] += count }
+        guard !changeset.definitions.isEmpty else { continue }
+        try applier.setDefinitionIndex(changeset.definitionIndex)
+        guard let parts = try? changeset.steps() else { continue }
+        outcome.alterations[index, default: [:]][applier.tablet] = ShardHistory.Alteration(
+          effect: changes.effect, rows: parts.compactMap { if case .rows(let rows) = $0 { rows } else { nil } })
+      case .commit(let writer, let index):
+        defer { writer.rollBack() }
+        try writer.setAppliedIndex(index)
+        try writer.run("COMMIT")
+      }
+    }
+    for (applier, index) in open.values { try applier.setAppliedIndex(index) }
+    for (applier, _) in open.values { try applier.run("COMMIT") }
+    return outcome
+  }
+}
