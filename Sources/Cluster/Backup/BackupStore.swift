@@ -56,7 +56,7 @@ package struct CommandStore: BackupStore {
   @discardableResult
   private func run(_ verb: String, _ name: String, content: [UInt8]? = nil) throws -> [UInt8] {
     guard let command = commands[verb] else { throw BackupError("This needs --\(verb)-command.") }
-    let folder = "\(getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp")/kunlog-\(UInt64.random(in: 0...UInt64.max))"
+    let folder = "\(FileSystem.temporaryDirectory)/kunlog-\(UInt64.random(in: 0...UInt64.max))"
     try FileSystem.createDirectory(folder)
     defer { try? FileSystem.remove(folder) }
     if let content { try FileSystem.write(folder + "/file", content, at: 0) }

@@ -142,8 +142,11 @@ extension MySQLBackend {
           + statement.options)
       if takesSnapshot { try await session.transactions.takeQuerySnapshot() }
     case .commit, .rollback:
+      let former = session.transaction
       try await end(statement.kind)
-      if statement.isChained { try await begin([]) }
+      guard statement.isChained else { break }
+      try await begin([])
+      if let former { session.transaction?.takeModes(of: former) }
     case .savepoint where session.transaction == nil && variables.isAutocommit: break
     default:
       if session.transaction == nil, !variables.isAutocommit { try await begin([]) }

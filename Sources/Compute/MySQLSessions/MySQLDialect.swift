@@ -1,3 +1,4 @@
+import EventLoop
 import Execution
 import SQLTypes
 
@@ -17,6 +18,11 @@ struct MySQLDialect: Dialect {
   var dropsPrivilegesWithRole: Bool { true }
   var tracksGrantors: Bool { false }
   var allowsPartialGrants: Bool { false }
+
+  func saveVariables() -> @LoopActor () -> Void {
+    guard let backend else { return {} }
+    return { [values = backend.variables.values] in backend.variables.values = values }
+  }
 
   func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue {
     guard let backend else { throw MySQLSession.gone }

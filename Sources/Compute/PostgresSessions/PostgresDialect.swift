@@ -1,3 +1,4 @@
+import EventLoop
 import Execution
 import SQLTypes
 
@@ -13,6 +14,8 @@ package struct PostgresDialect: Dialect {
   package var dropsPrivilegesWithRole: Bool { false }
   package var tracksGrantors: Bool { true }
   package var allowsPartialGrants: Bool { true }
+
+  package func saveVariables() -> @LoopActor () -> Void { {} }
 
   package func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue {
     throw SQLError(.featureNotSupported, "this function needs a session of MySQL's protocol")

@@ -182,7 +182,7 @@ package enum FileSystem {
     return slash == trimmed.startIndex ? "/" : String(trimmed[..<slash])
   }
 
-  private static func openFile(_ path: String, _ flags: Int32, _ permissions: UInt32 = 0) throws(FileError) -> Int32 {
+  static func openFile(_ path: String, _ flags: Int32, _ permissions: UInt32 = 0) throws(FileError) -> Int32 {
     while true {
       let descriptor = open(path, flags | O_CLOEXEC, permissions)
       if descriptor >= 0 { return descriptor }
@@ -190,7 +190,7 @@ package enum FileSystem {
     }
   }
 
-  private static func writeAll(_ descriptor: Int32, _ bytes: [UInt8], _ path: String) throws(FileError) {
+  static func writeAll(_ descriptor: Int32, _ bytes: [UInt8], _ path: String) throws(FileError) {
     var offset = 0
     while offset < bytes.count {
       let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress! + offset, $0.count - offset) }

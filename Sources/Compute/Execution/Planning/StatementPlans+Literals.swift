@@ -46,7 +46,8 @@ extension StatementPlans {
     guard !session.services.planCache.isUnshared(literals.key, image: session.image) else { return nil }
     if let statements = try? SQLParser.parse(literals.text), statements.count == 1,
       let analyzed = try? session.planner().analyze(statements[0].statement, text: literals.text, parameterTypes: []),
-      isShareable(literals, analyzed.parameterTypes)
+      // `LockingSubqueries` may find a better way for the statement as it is written.
+      analyzed.subqueryLocks.isEmpty, isShareable(literals, analyzed.parameterTypes)
     {
       return PlanCache.Entry(tree: statements[0].statement, analyzed: analyzed)
     }

@@ -49,10 +49,7 @@ package struct StatementPlans {
   {
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
-      let tree = LockingSubqueries.movedToWith(tree)
-      if tree.writesInWith {
-        return try await WritesInWith(session: session).command(tree, text: text, declaredTypes: declaredTypes)
-      }
+      if let command = try await commandInParts(tree, text: text, declaredTypes: declaredTypes) { return command }
       let analyzed = try await analyze(tree, text: text, declaredTypes: declaredTypes)
       return command(text, tree, declaredTypes, analyzed)
     case .show(let name):
@@ -76,6 +73,20 @@ package struct StatementPlans {
     default:
       return PreparedCommand(text: text, tree: tree)
     }
+  }
+
+  /// For a statement with writes or locking queries within it, which run first; nil for others.
+  func commandInParts(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError)
+    -> PreparedCommand?
+  {
+    let parts = WritesInWith(session: session)
+    if let moved = LockingSubqueries.movedToWith(tree) {
+      do { return try await parts.command(moved, text: text, declaredTypes: declaredTypes) } catch {
+        // A subquery that names columns of the outer query must stay where it is.
+        guard error.sqlState.rawValue.hasPrefix("42") || error.sqlState == .featureNotSupported else { throw error }
+      }
+    }
+    return tree.writesInWith ? try await parts.command(tree, text: text, declaredTypes: declaredTypes) : nil
   }
 
   private func command(

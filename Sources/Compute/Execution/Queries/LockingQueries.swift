@@ -43,8 +43,8 @@ extension QueryExecution {
   ) async throws(AttemptFailure) -> any BatchSource {
     guard let locks = plan.locks else { return try await open(plan, parameters, scope) }
     guard let rowLocks = plan.rowLocks else {
-      try await session.writes.lock(locks, parameters, scope)
-      return try await open(plan, parameters, scope)
+      try await lockBeforeReading(plan, locks, parameters, scope)
+      return try await open(plan, parameters, scope, copies: .first)
     }
     try failing { () throws(SQLError) in try session.transactions.checkWritable("SELECT \(locks.clause)") }
     do throws(AttemptFailure) {
@@ -61,6 +61,61 @@ extension QueryExecution {
     }
   }
 
+  /// For a query whose rows are not those of tables.
+  private func lockBeforeReading(
+    _ plan: QueryPlan, _ locks: TabletLocks, _ parameters: [StoredValue], _ scope: StatementScope
+  ) async throws(AttemptFailure) {
+    if let examined = plan.examinedRows.first {
+      do throws(AttemptFailure) { return try await openLocking(examined, parameters, scope).close() } catch {
+        // They are too many to be listed.
+        guard case .failed(let failure) = error, [.outOfMemory, .programLimitExceeded].contains(failure.sqlState)
+        else { throw error }
+      }
+    }
+    try await session.writes.lock(locks, parameters, scope)
+  }
+
+  /// Starts the query of an INSERT. Under InnoDB's REPEATABLE READ it keeps out inserts that would change its result.
+  func openForInsert(
+    _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
+  ) async throws(AttemptFailure) -> any BatchSource {
+    if plan.locks == nil, let transaction = session.transaction, transaction.mayLockGaps {
+      let watched = session.services.deadlocks.begin(transaction.id, scope, of: session)
+      defer { session.services.deadlocks.end(watched) }
+      try await lockGaps(of: plan.bind(parameters, reading: .first), plan, scope)
+    }
+    return try await openLocking(plan, parameters, scope)
+  }
+
+  /// A join that the compute node finishes reads whole tables, and so keeps all inserts out of them. That would be too
+  /// much where it needs one row for each key.
+  private mutating func useGaps(of query: BoundQuery, _ plan: QueryPlan) {
+    locksGaps = true
+    guard query.isLocal else { return }
+    let tablets = { (isJoinedByKey: Bool) in
+      plan.relations.filter { $0.isJoinedByKey == isJoinedByKey }.flatMap(\.tablets).map(\.tabletID)
+    }
+    gaplessTablets = Set(tablets(true)).subtracting(tablets(false))
+  }
+
+  /// Runs only the shards' parts, which have no effects, and drops their rows.
+  private func lockGaps(of query: BoundQuery, _ plan: QueryPlan, _ scope: StatementScope) async throws(AttemptFailure) {
+    var reading = QueryExecution(session: session)
+    reading.useGaps(of: query, plan)
+    var fragments: [Fragment] = []
+    switch query {
+    case .pushdown(let fragment): fragments = [fragment]
+    case .merge(let all, _): fragments = all
+    case .local(let inputs, _, _):
+      for case .fragments(let some) in inputs.map(\.source) { fragments += some }
+    }
+    let readers = try await reading.readers(grouped(fragments), scope)
+    defer { for reader in readers { reader.close() } }
+    try await failingAsync { () throws(SQLError) in
+      for reader in readers { while try await reader.next() != nil { try scope.check() } }
+    }
+  }
+
   /// The rows of a query, locked, with the columns that identify them.
   func lockedRows(
     _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope
@@ -70,10 +125,15 @@ extension QueryExecution {
     let locksMirror = locks.targets.contains { plan.relations[$0.relation].tablets.first?.copies.isEmpty == false }
     let query = plan.bind(parameters, reading: locksMirror ? .first : copyChoice)
     var reading = QueryExecution(session: session)
-    if session.transaction?.locksGaps == true, locks.wait != .skipLocked { reading.gaps = .all }
+    // A single statement on one table is over before anybody could notice its gaps.
+    if let transaction = session.transaction, transaction.mayLockGaps, transaction.isBlock || plan.relations.count > 1,
+      locks.wait != .skipLocked
+    {
+      reading.useGaps(of: query, plan)
+    }
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let watched =
-      isOnShards || reading.gaps != nil
+      isOnShards || reading.locksGaps
       ? session.transaction.map { session.services.deadlocks.begin($0.id, scope, of: session) } : nil
     defer { if let watched { session.services.deadlocks.end(watched) } }
     let skips = locks.wait == .skipLocked
@@ -86,12 +146,14 @@ extension QueryExecution {
     try await session.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
     var (tries, held): (Int, Set<[StoredValue]>) = (0, [])
+    let restoreVariables = session.dialect.saveVariables()
     while tries < Self.maximumTries || skips {
       tries += 1
       if tries > Self.quickTries { try? await loopSleep(milliseconds: Int.random(in: 1...10)) }
       try failing { () throws(SQLError) in try scope.check() }
       if let rows = try await reading.readAndLock(query, plan, locks, held: &held, scope) { return rows }
       scope.forgetSnapshot()
+      restoreVariables()
     }
     throw .failed(
       SQLError(

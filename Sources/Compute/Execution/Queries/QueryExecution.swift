@@ -13,8 +13,9 @@ package struct QueryExecution {
   let session: ComputeSession
   /// Set if the query must read a snapshot, even of one shard. It is left there.
   var note: SharedSnapshot?
-  /// Which fragments keep out inserts; nil: none.
-  var gaps: Gaps?
+  /// Whether its fragments keep out inserts, except those on `gaplessTablets` without a condition.
+  var locksGaps = false
+  var gaplessTablets: Set<TabletID> = []
   /// For SKIP LOCKED in a query that the compute node finishes: the lock that rows must admit.
   var skipsUnless: RowLockStrength?
   /// The snapshot that it shares with other queries, if the transaction has none.
@@ -23,12 +24,6 @@ package struct QueryExecution {
   var beginning: ClusterSnapshot?
   /// The session runs nothing else until the rows have been read.
   var isReadAtOnce = false
-
-  enum Gaps {
-    case all
-    /// A join that the compute node finishes reads whole tables, but does not keep inserts out of them.
-    case ofConditions
-  }
 
   /// Which copies of mirror tables the next query reads.
   var copyChoice: CopyChoice {
@@ -57,9 +52,7 @@ package struct QueryExecution {
       return try await read([fragment], columnCount: plan.columnCount, scope)
     case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
     case .local(let inputs, let sql, let values):
-      var query = self
-      if gaps != nil, inputs.count > 1 { query.gaps = .ofConditions }
-      return try await query.runLocally(inputs, sql, values, columnCount: plan.columnCount, scope)
+      return try await runLocally(inputs, sql, values, columnCount: plan.columnCount, scope)
     }
   }
 
@@ -82,7 +75,7 @@ package struct QueryExecution {
     // A transaction sends one request at a time to each shard.
     if !isReadAtOnce, readers.contains(where: { !$0.request.transactionID.isEmpty }) {
       return try await failingAsync { () throws(SQLError) in
-        StaticSource(try await self.drain(FragmentSource(readers, columnCount: columnCount), columnCount, scope))
+        try await SpooledSource.reading(readers, columnCount: columnCount, session.services.spoolThread, scope)
       }
     }
     return FragmentSource(readers, columnCount: columnCount)
@@ -124,7 +117,7 @@ package struct QueryExecution {
   private func mustJoin(_ shard: ShardID) -> Bool {
     guard let transaction = session.transaction else { return false }
     // The shard then keeps its view of the snapshot for the next query.
-    return transaction.mustJoin(shard) || gaps != nil
+    return transaction.mustJoin(shard) || locksGaps
       || shared != nil && transaction.writesNewest && transaction.isBlock
   }
 
@@ -135,7 +128,7 @@ package struct QueryExecution {
   }
 
   /// Sends a request for each group and waits until all have begun to answer.
-  private func readers(
+  func readers(
     _ groups: [[Fragment]], _ scope: StatementScope
   ) async throws(AttemptFailure) -> [ShardReader] {
     var snapshot = shared
@@ -231,7 +224,7 @@ package struct QueryExecution {
     encoded.rowLocks = fragment.rowLocks
     (encoded.lockWait, encoded.beganAt) = (fragment.lockWait, beginning?.timestamp)
     if let skipsUnless { (encoded.lockWait, encoded.unchangedStrength) = (.skipLocked, skipsUnless) }
-    encoded.locksGaps = gaps == .all || gaps == .ofConditions && !values.isEmpty
+    encoded.locksGaps = locksGaps && !(values.isEmpty && gaplessTablets.isSuperset(of: encoded.tabletIDs))
     return encoded
   }
 

@@ -10,7 +10,9 @@ package struct PreparedStatementCommands {
   let session: ComputeSession
 
   package func command(_ name: String) throws(SQLError) -> PreparedCommand {
-    if let command = session.client?.preparedStatement(named: name) as? PreparedCommand, command.analyzed != nil {
+    if let command = session.client?.preparedStatement(named: name) as? PreparedCommand,
+      command.analyzed != nil || command.tree?.writesInWith == true
+    {
       return command
     }
     guard let command = session.prepared[name] else {
@@ -51,6 +53,9 @@ package struct PreparedStatementCommands {
       let resolved = try planner.resolve(type, text: text)
       oids.append(resolved.oid == SQLType.unknown.oid ? 0 : resolved.oid)
     }
+    if let command = try await session.plans.commandInParts(inner, text: text, declaredTypes: oids) {
+      return session.prepared[name] = command
+    }
     let analyzed = try await session.plans.plan(inner, text: text, declaredTypes: oids)
     let command = PreparedCommand(
       text: text, tree: inner, declaredTypes: oids, parameterTypes: analyzed.parameterTypes,
@@ -71,6 +76,7 @@ package struct PreparedStatementCommands {
     session.transactions.beginImplicitly()
     session.transaction?.hasRun = true
     let values = try await session.expressions.scalarValues(arguments, command.parameterTypes, text: text)
+    if tree.writesInWith { return try await WritesInWith(session: session).run(command, tree, values, scope) }
     return try await session.runPlanned(command, tree, values, scope, endsTransaction: endsTransaction)
   }
 

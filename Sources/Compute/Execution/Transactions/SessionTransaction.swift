@@ -59,7 +59,8 @@ package final class SessionTransaction {
   var snapshot: ClusterSnapshot?
   /// With `writesNewest`: what its plain queries see.
   private(set) lazy var querySnapshot = SharedSnapshot()
-  var locksGaps: Bool { writesNewest && isBlock && !readsNewest }
+  var mayLockGaps: Bool { writesNewest && !readsNewest }
+  var locksGaps: Bool { mayLockGaps && isBlock }
   /// Those of pg_export_snapshot(), which shards keep until it ends.
   var exportedSnapshots: [ClusterSnapshot] = []
   /// Set while foreign keys are checked, which must see all commits.
@@ -128,7 +129,7 @@ package final class SessionTransaction {
 
   /// Whether a read of the shard must be part of the transaction.
   func mustJoin(_ shard: ShardID) -> Bool {
-    keepsSnapshot || isSerializable && isWriting || written.contains(shard)
+    keepsSnapshot || isSerializable && isWriting || written.contains(shard) && !onlyLocked.contains(shard)
       || altersTables
   }
 
@@ -159,7 +160,7 @@ package final class SessionTransaction {
   }
 
   /// AND CHAIN.
-  func takeModes(of other: SessionTransaction) {
+  package func takeModes(of other: SessionTransaction) {
     (isRepeatableRead, isSerializable, isReadUncommitted) = (
       other.isRepeatableRead, other.isSerializable, other.isReadUncommitted
     )

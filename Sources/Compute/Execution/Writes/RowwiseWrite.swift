@@ -54,7 +54,7 @@ final class RowwiseWrite {
     case .rows(.values(let rows), _):
       try await insert(session.writes.completed(rows.map { $0.map { $0.bound(parameters) } }))
     case .rows(.query(let query, let slots), _):
-      let source = try await session.queries.open(query, parameters, scope)
+      let source = try await session.queries.openForInsert(query, parameters, scope)
       defer { source.close() }
       let slices = RowSlices(source, scope)
       while let rows = try await slices.next() {

@@ -73,7 +73,7 @@ extension WriteExecution {
     _ query: QueryPlan, _ slots: [InsertSlot], _ plan: InsertPlan, _ parameters: [StoredValue], columnCount: Int,
     _ scope: StatementScope, mayCommit: Bool
   ) async throws(AttemptFailure) -> WriteOutcome {
-    let source = try await session.queries.open(query, parameters, scope)
+    let source = try await session.queries.openForInsert(query, parameters, scope)
     defer { source.close() }
     let slices = RowSlices(source, scope)
     var outcome = WriteOutcome(columnCount: columnCount, checks: plan.checks)

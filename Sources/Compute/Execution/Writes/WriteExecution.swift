@@ -251,7 +251,7 @@ package struct WriteExecution {
       var rows: [TabletID: [[StoredValue]]] = [:]
       for index in 0..<batch.rowCount {
         if index % Self.sliceRows == Self.sliceRows - 1 { await self.nextTurn() }
-        let row = batch[index]
+        let row = batch[index].prefix(plan.columnCount)
         guard let tablet = row.first?.integerValue else { continue }
         rows[TabletID(rawValue: UInt64(tablet)), default: []].append(Array(row.dropFirst()))
       }

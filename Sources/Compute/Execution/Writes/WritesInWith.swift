@@ -203,6 +203,7 @@ extension Statement {
       case .insert(let statement): statement.with
       case .update(let statement): statement.with
       case .delete(let statement): statement.with
+      case .merge(let statement): statement.with
       default: nil
       }
     }
@@ -220,6 +221,9 @@ extension Statement {
       case .delete(var statement):
         statement.with = newValue
         self = .delete(statement)
+      case .merge(var statement):
+        statement.with = newValue
+        self = .merge(statement)
       default: break
       }
     }

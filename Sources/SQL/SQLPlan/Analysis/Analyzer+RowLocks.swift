@@ -5,9 +5,28 @@ import TabletSQL
 
 // A query that locks rows also returns their tablets and keys.
 extension Analyzer {
+  /// Plans a query that was analysed without its locking clauses.
+  func plan(_ query: Query, locking clauses: [LockingClause]) throws(SQLError) -> QueryPlan {
+    let locks = try tabletLocks(clauses, query)
+    var locking = query
+    let rows = locks == nil ? nil : try rowLocks(clauses, &locking)
+    let queryPlanner = QueryPlanner(rangeTable: rangeTable, image: planner.image, query: locking)
+    var plan = try queryPlanner.plan()
+    (plan.locks, plan.rowLocks) = (locks, rows?.placed(by: queryPlanner))
+    // Without a condition, all rows are examined.
+    guard locks != nil, query.plainSelect == nil, case .select(let select) = query.body,
+      let condition = select.condition,
+      !condition.isVolatile, !clauses.contains(where: { $0.wait == .skipLocked })
+    else { return plan }
+    var examined = Query(Select(targets: [.constant(.null, .int4)], from: select.from, condition: condition))
+    examined.commonTables = query.commonTables
+    plan.examinedRows = [try self.plan(examined, locking: clauses)]
+    return plan
+  }
+
   /// Adds what identifies the locked rows to a query's columns. nil if some rows cannot be locked one by one.
-  func rowLocks(_ clauses: [LockingClause], _ query: inout Query) throws(SQLError) -> RowLocks? {
-    // MySQL's dialect also locks for queries whose rows are not those of tables; they lock tablets.
+  private func rowLocks(_ clauses: [LockingClause], _ query: inout Query) throws(SQLError) -> RowLocks? {
+    // MySQL's dialect also locks for queries whose rows are not those of tables.
     guard let select = query.plainSelect else { return nil }
     // If a table is named twice, the stronger lock counts, and NOWAIT before SKIP LOCKED.
     var strengths: [Int: RowLockStrength] = [:]
@@ -20,7 +39,7 @@ extension Analyzer {
     for (id, strength) in strengths.sorted(by: { $0.key < $1.key }) {
       guard let targets = expose(id, strength, wait, in: &locking) else {
         guard wait != .skipLocked else {
-          throw unsupported("SKIP LOCKED on a view with LIMIT, groups or outer joins")
+          throw unsupported("SKIP LOCKED on a view with LIMIT or groups")
         }
         return nil
       }
@@ -58,7 +77,7 @@ extension Analyzer {
       var entries: [(id: Int, isNullable: Bool)] = []
       for node in from { collectEntries(node, isNullable: false, &entries) }
       for entry in entries {
-        guard !entry.isNullable, let found = expose(entry.id, strength, wait, in: &inner) else { return nil }
+        guard let found = expose(entry.id, strength, wait, in: &inner) else { return nil }
         targets += found
       }
       rangeTable.replace(id, .subquery(inner))

@@ -49,7 +49,7 @@ extension Analyzer {
     for node in select.from { collectEntries(node, isNullable: false, &entries) }
     var chosen: [(id: Int, isNullable: Bool)] = []
     if clause.relations.isEmpty {
-      chosen = entries.filter { isLockable($0.id) && (mysql == nil || !$0.isNullable) }
+      chosen = entries.filter { isLockable($0.id) }
     }
     for relation in clause.relations {
       guard relation.schema == nil else {
@@ -67,7 +67,7 @@ extension Analyzer {
       }
       chosen.append(entry)
     }
-    guard !chosen.contains(where: \.isNullable) else {
+    guard mysql != nil || !chosen.contains(where: \.isNullable) else {
       throw failure(.featureNotSupported, "\(name) cannot be applied to the nullable side of an outer join")
     }
     return chosen.map(\.id)

@@ -83,6 +83,9 @@ extension ModifyPlanner {
   }
 
   static func plan(_ planners: [ModifyPlanner]) throws(SQLError) -> WritePlan {
+    var planners = planners
+    // Two statements that each share a row which they are about to change would deadlock.
+    for place in planners.indices where planners.count > 1 { planners[place].joinedLock = .noKeyUpdate }
     let first = try planners[0].plan()
     guard case .modifyByKey(var keyed) = first else { return first }
     for other in planners.dropFirst() {
@@ -104,7 +107,7 @@ extension FromItem {
 
 extension Statement {
   /// nil in PostgreSQL's dialect.
-  var mysqlMode: MySQLMode? {
+  package var mysqlMode: MySQLMode? {
     switch self {
     case .select(let select): select.mysql
     case .insert(let insert): insert.mysql

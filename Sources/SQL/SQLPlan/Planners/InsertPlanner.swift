@@ -146,10 +146,10 @@ struct InsertPlanner {
       parameterRows.append(parameters)
     }
     guard readsTables else { return .values(parameterRows) }
-    return try plan(
-      Query(
-        body: .values(typedRows), columns: table.columns.map { Query.Column(name: $0.name, type: $0.type) },
-        outputRelation: -1), slots: table.columns.indices.map { .source($0) })
+    let query = Query(
+      body: .values(typedRows), columns: table.columns.map { Query.Column(name: $0.name, type: $0.type) },
+      outputRelation: -1)
+    return .query(try analyzer.plan(query, locking: []), slots: table.columns.indices.map { .source($0) })
   }
 
   /// The columns that unique indexes may read, as indexes from 0.
@@ -234,7 +234,9 @@ struct InsertPlanner {
     if let part = statement.columns.first(where: { !$0.indirection.isEmpty }) {
       throw analyzer.unsupported("inserting the rows of a query into parts of a column", at: part.location)
     }
-    var query = try analyzer.analyzeQuery(select, parent: scope, keepsUnknown: true)
+    var plain = select
+    if case .select(let core) = select.body, core.distinct == .no { plain.locking = [] }
+    var query = try analyzer.analyzeQuery(plain, parent: scope, keepsUnknown: true)
     query.commonTables = common + query.commonTables
     var place: SourceLocation = -1
     if case .select(let core) = select.body, core.targets.count > given.count {
@@ -265,7 +267,7 @@ struct InsertPlanner {
       try checkIdentity(column, at: -1)
       slots.append(.source(source))
     }
-    return try plan(query, slots: slots)
+    return .query(try analyzer.plan(query, locking: plain.locking.isEmpty ? select.locking : []), slots: slots)
   }
 
   private func targetLocations(_ select: SelectStatement) -> [SourceLocation] {
@@ -289,11 +291,6 @@ struct InsertPlanner {
     return Query(
       body: .select(Select(targets: values, from: [.relation(id)])),
       columns: targets.map { Query.Column(name: $0.name, type: $0.type) }, outputRelation: -1)
-  }
-
-  private func plan(_ query: Query, slots: [InsertSlot]) throws(SQLError) -> InsertPlan.Source {
-    let planner = QueryPlanner(rangeTable: analyzer.rangeTable, image: analyzer.planner.image, query: query)
-    return .query(try planner.plan(), slots: slots)
   }
 
   // MARK: - The tablet's SQL

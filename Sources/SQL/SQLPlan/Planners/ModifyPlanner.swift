@@ -27,6 +27,8 @@ struct ModifyPlanner {
   /// MySQL's ORDER BY and LIMIT.
   private var orderBy: [SortKey] = []
   private var limit: TypedExpression?
+  /// The lock that MySQL's UPDATE and DELETE take on the rows of other tables that they join.
+  var joinedLock = RowLockStrength.share
 
   init(_ statement: UpdateStatement, _ analyzer: Analyzer) throws(SQLError) {
     try self.init(
@@ -204,6 +206,11 @@ struct ModifyPlanner {
       isJoined ? analyzer.conjunction((condition?.conjuncts ?? []) + [.isNull(keys[0], isNegated: true)]) : condition
     // A row that matches several rows of FROM is changed once.
     if !from.isEmpty { select.distinct = .on([tablet] + keys) }
+    var locks = [
+      analyzer.rowLock(
+        target, table, values == nil ? .update : .noKeyUpdate, tabletColumn: 0, keyColumns: Array(1...keys.count))
+    ]
+    if analyzer.mysql != nil { locks += joinedLocks(&select) }
     var query = Query(
       body: .select(select),
       columns: select.targets.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }, outputRelation: -1)
@@ -213,17 +220,28 @@ struct ModifyPlanner {
     let planner = QueryPlanner(rangeTable: analyzer.rangeTable, image: analyzer.planner.image, query: query)
     var plan = try planner.plan()
     if analyzer.planner.image.featureLevel >= FeatureLevel.rowLocks {
-      let lock = analyzer.rowLock(
-        target, table, values == nil ? .update : .noKeyUpdate, tabletColumn: 0, keyColumns: Array(1...keys.count))
-      plan.rowLocks = RowLocks(targets: [lock], wait: .block, visibleColumns: query.columns.count).placed(by: planner)
+      plan.rowLocks = RowLocks(targets: locks, wait: .block, visibleColumns: query.columns.count).placed(by: planner)
     }
     var keyed = KeyedModifyPlan(
       query: plan, relation: access(condition?.conjuncts ?? []),
       template: try changeByKey(row: row, keys: keys, witnesses: witnesses, others: others),
       move: movesRows ? try move(row: row, keys: keys, witnesses: witnesses, others: others) : nil)
-    keyed.checks = checks
+    (keyed.checks, keyed.columnCount) = (checks, 1 + row.count)
     keyed.template.counting = analyzer.updateCounting
     return keyed
+  }
+
+  /// Adds the tablets and keys of the joined rows to the query's columns.
+  private func joinedLocks(_ select: inout Select) -> [RowLocks.Target] {
+    var locks: [RowLocks.Target] = []
+    for id in from.flatMap(\.relations) where id != target {
+      guard case .table(let other) = analyzer.rangeTable[id].source else { continue }
+      let (first, (tablet, keys)) = (select.targets.count, analyzer.identify(id, other))
+      select.targets += [tablet] + keys
+      locks.append(
+        analyzer.rowLock(id, other, joinedLock, tabletColumn: first, keyColumns: keys.indices.map { first + 1 + $0 }))
+    }
+    return locks
   }
 
   /// The delete and the insert that move a changed row to another tablet.

@@ -79,15 +79,7 @@ package struct Planner: Sendable {
       if query.columns.isEmpty, case .select(let inner) = query.body, !inner.from.isEmpty {
         throw SQLError(.featureNotSupported, "a query of rows without columns is not supported")
       }
-      let locks = try analyzer.tabletLocks(select.locking, query)
-      var locking = query
-      var rowLocks: RowLocks?
-      if locks != nil { rowLocks = try analyzer.rowLocks(select.locking, &locking) }
-      let queryPlanner = QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: locking)
-      var planned = try queryPlanner.plan()
-      planned.locks = locks
-      planned.rowLocks = rowLocks.flatMap { $0.placed(by: queryPlanner) }
-      plan = .query(planned)
+      plan = .query(try analyzer.plan(query, locking: select.locking))
       isVolatile = query.isVolatile(analyzer.rangeTable)
       columns = query.columns
     case .insert(let insert):

@@ -53,7 +53,10 @@ struct QueryPlanner {
   func place(of relation: Int) -> Int? { tableIDs.firstIndex(of: relation) }
 
   func plan() throws(SQLError) -> QueryPlan {
-    let relations = tableIDs.map(access)
+    var relations = tableIDs.map(access)
+    for place in tableIDs.count > 1 ? tablesJoinedByKey.compactMap(place(of:)) : [] {
+      relations[place].isJoinedByKey = true
+    }
     var pushdown: SQLTemplate?
     if !tableIDs.isEmpty, virtualIDs.isEmpty, !mustStayLocal {
       var tables: [Int: SQLWriter.TableName] = [:]

@@ -229,6 +229,8 @@ package struct QueryPlan: Sendable {
   package var locks: TabletLocks?
   /// How it locks its rows; nil if it locks none, or if whole tablets must be locked before.
   package var rowLocks: RowLocks?
+  /// For MySQL's locking queries with groups or DISTINCT: the query, if any, that locks the rows which they are made from.
+  package var examinedRows: [QueryPlan] = []
   package init(
     relations: [RelationAccess], pushdown: SQLTemplate?, distributed: DistributedPlan, columnCount: Int,
     rowCounts: [RowCountCheck] = []
@@ -263,6 +265,8 @@ package struct RelationAccess: Sendable {
   package var tabletNames: [String]
   /// nil if nothing can be pruned.
   package var pruning: PartitionPruning?
+  /// Whether a join finds its rows by their primary key.
+  package var isJoinedByKey = false
   package init(
     tableID: ObjectID, name: String, tablets: [TabletTarget], tabletNames: [String], pruning: PartitionPruning? = nil
   ) {
@@ -509,8 +513,10 @@ package struct KeyedModifyPlan: Sendable {
   /// The other tables of MySQL's UPDATE or DELETE. The rows of all are found before any is changed.
   package var companions: [KeyedModifyPlan] = []
   package var checks: ReferenceChecks?
+  /// The columns of the query that belong to the change. The others name joined rows, for their locks.
+  package var columnCount: Int
   package init(query: QueryPlan, relation: RelationAccess, template: SQLTemplate, move: RowMove? = nil) {
-    self.query = query
+    (self.query, columnCount) = (query, query.columnCount)
     self.relation = relation
     self.template = template
     self.move = move

@@ -49,6 +49,8 @@ final class ChangeRecorder {
   private let isKey: [Bool]
   /// If one column of a group changes, the old values of all are recorded.
   private let columnGroups: [[Int]]
+  /// The columns that belong to no key or unique index.
+  private let plainColumns: [Int]
   private var changes: Buffer
   /// Rows that updates left unchanged. They are locked like changed rows but not logged.
   private var unchangedRows: Buffer
@@ -61,6 +63,9 @@ final class ChangeRecorder {
   var isEnabled = true
   /// Set while a statement runs that locks rows.
   var notesUnchangedRows = false
+  /// Whether an update that leaves a row as it was is logged, as a change of one column to its own value. Snapshots
+  /// then conflict with it.
+  var logsUnchangedRows = false
   /// The rows that an INSERT has been given, as inserts in `ChangeFormat`; nil: they are not noted.
   var proposedRows: [UInt8]?
 
@@ -70,12 +75,12 @@ final class ChangeRecorder {
   private var values: [UInt8] = []
   private var places: [Range<Int>] = []
 
-  init(columnCount: Int, keyColumns: [Int], columnGroups: [[Int]], spill: SpillStore?) {
+  init(columnCount: Int, keyColumns: [Int], columnGroups: [[Int]], plainColumns: [Int], spill: SpillStore?) {
     header = ChangeFormat.header(columnCount: columnCount)
     (changes, unchangedRows) = (Buffer(tail: header), Buffer(tail: header))
     self.spill = spill
     self.columnCount = columnCount
-    self.columnGroups = columnGroups
+    (self.columnGroups, self.plainColumns) = (columnGroups, plainColumns)
     isKey = (0..<columnCount).map { keyColumns.contains($0) }
   }
 
@@ -184,7 +189,12 @@ final class ChangeRecorder {
     let isChanged = (0..<columnCount).map { !values[places[$0]].elementsEqual(values[places[columnCount + $0]]) }
     guard isChanged.contains(true) else {
       counts.unchanged += 1
-      if notesUnchangedRows { appendUpdate(old: isKey, new: isChanged, to: &unchangedRows.tail) }
+      if logsUnchangedRows, let column = plainColumns.min(by: { places[$0].count < places[$1].count }) {
+        let isLogged = (0..<columnCount).map { $0 == column }
+        appendUpdate(old: zip(isKey, isLogged).map { $0 || $1 }, new: isLogged, to: &changes.tail)
+      } else if notesUnchangedRows {
+        appendUpdate(old: isKey, new: isChanged, to: &unchangedRows.tail)
+      }
       return
     }
     counts.changed += 1

@@ -144,7 +144,7 @@ package final class TabletConnection: @unchecked Sendable {
     let locking = try Self.locking(database, tablet, columns)
     let recorder = ChangeRecorder(
       columnCount: columns.names.count, keyColumns: columns.key, columnGroups: locking.columnGroups,
-      spill: spill)
+      plainColumns: locking.plainColumns, spill: spill)
     self.recorder = recorder
     self.columns = columns
     self.locking = locking

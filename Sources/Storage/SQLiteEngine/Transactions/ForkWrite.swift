@@ -64,13 +64,18 @@ struct ForkWrite: Sendable {
     if let proposed = connection.recorder?.proposedRows, affected < max(1, fragment.parameterRows) {
       obstacles = try connection.locks(of: LargeBytes(proposed)).rows
       for place in obstacles.indices { obstacles[place].strength = .keyShare }
+      // DO UPDATE also locks the rows that its WHERE leaves alone.
+      if fragment.counting == nil, fragment.sql.contains("DO UPDATE") {
+        otherLocks = try locking.rows(inTheWayOf: proposed, on: connection).map { TabletLocks.Row($0, .noKeyUpdate) }
+        locks = otherLocks
+      }
     }
     let unchanged = connection.recorder?.takeUnchangedRows() ?? []
     guard changes.count + unchanged.count <= ChangeFormat.pieceBytes else {
       return try cut(unchanged, fragment.unchangedStrength, locking, connection.tablet)
     }
     let (changed, unchangedRows) = (try changes.loaded(), try unchanged.loaded())
-    otherLocks = try locking.computedValues(of: changed, on: connection)
+    otherLocks += try locking.computedValues(of: changed, on: connection)
     do throws(ChangeReader.Failure) {
       for var row in try locking.rows(of: unchangedRows) {
         row.strength = fragment.unchangedStrength
@@ -135,6 +140,9 @@ extension EngineStatement {
       throw EngineFailure(error: SQLError(.internalError, "the tablet lost its transaction"))
     }
     connection.setSession(session)
+    // InnoDB does not write such rows either. Older compute nodes mark the locks of foreign keys only by their strength.
+    connection.recorder?.logsUnchangedRows =
+      !fragment.changesNothing && fragment.counting == nil && fragment.unchangedStrength == .noKeyUpdate
     let cursor = FragmentCursor(fragment, on: connection)
     var batches: [EncodedRows] = []
     var size = 0

@@ -21,6 +21,9 @@ struct RowLocking: Sendable {
   /// Inputs of unique indexes that have several: if one of them changes, the recorder notes the others too.
   var columnGroups: [[Int]] { uniqueIndexes.map(\.inputs).filter { $0.count > 1 } }
 
+  /// The columns whose changes lock no key or unique value.
+  var plainColumns: [Int] { Set(columnNames.indices).subtracting(key + uniqueIndexes.flatMap(\.inputs)).sorted() }
+
   init(_ database: SQLiteDatabase, _ tablet: TabletID, _ columns: TabletColumns) throws(SQLiteError) {
     let table = TabletSchema.tableName(tablet)
     columnNames = columns.names
@@ -149,6 +152,38 @@ struct RowLocking: Sendable {
       names += try index.names(of: [index.inputs.map(value)], on: database)
     }
     return names
+  }
+
+  /// The rows that have the key or a unique value of one of these new rows.
+  func rows(inTheWayOf inserts: [UInt8], on connection: TabletConnection) throws(EngineFailure) -> [RowKey] {
+    var proposed: [[StoredValue]] = []
+    do throws(ChangeReader.Failure) {
+      try Self.read(inserts) { _, bytes, row, _ in
+        if let values = try? RowCodec.decode(Array(bytes[row[0].lowerBound..<row[row.count - 1].upperBound])) {
+          proposed.append(values)
+        }
+      }
+    } catch {
+      throw .damagedChanges(error, connection.tablet)
+    }
+    let (database, keyNames) = (try connection.database(), key.map { TabletSchema.quoted(columnNames[$0]) })
+    let select =
+      "SELECT \(keyNames.joined(separator: ", ")) FROM \(TabletSchema.quoted(TabletSchema.tableName(connection.tablet)))"
+    return try connection.checked { () throws(SQLiteError) in
+      var found: [[StoredValue]] = []
+      if !hasHiddenKey {
+        let statement = try database.prepare(
+          "\(select) WHERE \(keyNames.map { "\($0) = ?" }.joined(separator: " AND "))")
+        for row in proposed { found += try statement.all(key.map { row[$0] }) }
+      }
+      for index in uniqueIndexes {
+        let statement = try database.prepare("\(select) WHERE \(index.test)")
+        for value in try index.values(of: proposed.map { row in index.inputs.map { row[$0] } }, on: database) {
+          found += try statement.all(value)
+        }
+      }
+      return found.map { RowCodec.encode($0) }
+    }
   }
 
   // MARK: Hidden keys

@@ -130,6 +130,7 @@ private struct FoundRows {
 
   init(_ batches: [EncodedRows], _ fragment: ShardFragment) throws(EngineFailure) {
     var places = [Range<Int>](repeating: 0..<0, count: fragment.resultColumns)
+    let nullTag = RowCodec.encode([.null])[0]
     for batch in batches {
       let isWhole = batch.bytes.withUnsafeBytes { bytes in
         var offset = 0
@@ -141,6 +142,8 @@ private struct FoundRows {
           }
           for lock in fragment.rowLocks {
             let key = lock.keyColumns.flatMap { Array(bytes[places[$0]]) }
+            // An outer join may have found no row.
+            guard key.first != nullTag else { continue }
             locks[fragment.tablets[lock.tablet].id, default: []].append(TabletLocks.Row(key, lock.strength))
           }
         }

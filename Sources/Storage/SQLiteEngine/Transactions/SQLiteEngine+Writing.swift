@@ -53,6 +53,7 @@ extension SQLiteEngine {
     _ session: ShardSession
   ) async throws(EngineFailure) -> ForkWrite {
     let gaps = GapLocking(engine: self, transaction: transaction)
+    let obstacles = Obstacles(engine: self, transaction: transaction)
     var isRepeated = false
     while true {
       defer { isRepeated = true }
@@ -68,7 +69,7 @@ extension SQLiteEngine {
       var areAsRun = true
       if !hasLockedWhole(history.tablet, transaction) {
         // The row that was in the way may be about to go.
-        if try await waitForHolder(of: written.obstacles, history.tablet, transaction) { continue }
+        if try await obstacles.waitForWriter(of: written.obstacles, history.tablet) { continue }
         if try await hasChanged(written.obstacles, history, seen: seen, transaction, mindsMoves: false) { continue }
         areAsRun = try await number(&written, history, transaction)
         // Who holds a gap may want to insert the same key, so new rows wait before they are locked.
@@ -194,24 +195,12 @@ extension SQLiteEngine {
       }
       return try await lockWhole(tablet, .exclusive, transaction)
     }
-    if try await waitForHolder(of: failure.rows, tablet, transaction) { return }
+    if try await Obstacles(engine: self, transaction: transaction).waitForWriter(of: failure.rows, tablet) { return }
     // The row may be in the snapshot only.
     guard !transaction.readsNewest, let later = try await changedAfterSnapshot(history, transaction),
       failure.rows.contains(where: later.conflicts)
     else { throw failure.cause }
     throw await violation(by: fragment, nil, transaction, session, insteadOf: EngineFailure(error: .concurrentChange()))
-  }
-
-  /// Waits for the first of the rows that another transaction holds; false if there is none.
-  private func waitForHolder(
-    of rows: [TabletLocks.Row], _ tablet: TabletID, _ transaction: EngineTransaction
-  ) async throws(EngineFailure) -> Bool {
-    let owner = TabletLocks.Owner.transaction(transaction.id)
-    guard let held = rows.first(where: { tabletLocks.table.isHeld(tablet, $0, againstOwner: owner) }) else {
-      return false
-    }
-    try await wait(for: held, tablet, transaction)
-    return true
   }
 
   /// A value that was committed after the snapshot is a duplicate like any other. But a SERIALIZABLE transaction that has

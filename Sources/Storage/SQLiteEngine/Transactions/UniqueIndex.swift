@@ -21,6 +21,8 @@ struct UniqueIndex: Sendable {
   let columns: [Int]?
   /// Otherwise: computes a row's value from its inputs. No result: the row is not in the index.
   let query: String?
+  /// The condition for the row with a value, whose parts are the parameters.
+  let test: String
   /// Whether equal values have equal bytes.
   let isExact: Bool
 
@@ -42,6 +44,8 @@ struct UniqueIndex: Sendable {
     let isPlain = condition.isEmpty && places.allSatisfy { $0 >= 0 }
     isExact = isPlain && collations.allSatisfy { $0 == "BINARY" } && declared.allSatisfy { $0.type != "REAL" }
     columns = isPlain ? places : nil
+    let tests = (keys.isEmpty ? places.map { TabletSchema.quoted(names[$0]) } : keys).map { "(\($0)) = ?" }
+    test = (tests + (condition.isEmpty ? [] : ["(\(condition.dropFirst(" WHERE ".count)))"])).joined(separator: " AND ")
     let row = zip(inputs, declared).map {
       "? COLLATE \(TabletSchema.quoted($1.collation)) AS \(TabletSchema.quoted(names[$0]))"
     }
@@ -94,10 +98,19 @@ struct UniqueIndex: Sendable {
   ///
   /// - Parameter rows: the values of `inputs`.
   func names(of rows: [[StoredValue]], on database: SQLiteDatabase) throws(SQLiteError) -> [RowKey] {
-    guard let query, !rows.isEmpty else { return [] }
+    query == nil ? [] : try values(of: rows, on: database).compactMap(name)
+  }
+
+  /// The values of those rows that are in the index.
+  ///
+  /// - Parameter rows: the values of `inputs`.
+  func values(of rows: [[StoredValue]], on database: SQLiteDatabase) throws(SQLiteError) -> [[StoredValue]] {
+    guard let query, !rows.isEmpty else {
+      return rows.map { row in (columns ?? []).compactMap { inputs.firstIndex(of: $0).map { row[$0] } } }
+    }
     let statement = try database.prepare(query)
-    var names: [RowKey] = []
-    for row in rows { names += try statement.all(row).compactMap(name) }
-    return names
+    var values: [[StoredValue]] = []
+    for row in rows { values += try statement.all(row) }
+    return values
   }
 }

@@ -4,6 +4,7 @@ import random
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
+import pymysql
 from operating import connect, eventually, refused
 
 port = int(sys.argv[3])
@@ -120,9 +121,35 @@ def copies_of_a_mirror_table_stay_alike():
     assert copies()[2] == (3, 3, added)
 
 
+def after_waiting_in_mysql(held, sql):
+    """Runs statements of MySQL's dialect, which wait for those of another transaction until it commits."""
+    first.execute("drop table if exists t, u")
+    for table, shard in ("t", 1), ("u", 2):
+        first.execute(f"create table {table} (id int primary key, n int) with (shard = {shard})")
+        first.execute(f"insert into {table} values (1, 0), (2, 0), (3, 0)")
+    first.execute(f"begin; {held}")
+    with pymysql.connect(host="127.0.0.1", port=port + 4, user="abc", password="abc", database="conflicts", autocommit=True) as db:
+        cursor = db.cursor()
+        cursor.execute("set @n = 0")
+        future = pool.submit(cursor.execute, sql)
+        eventually(f"{sql} waits", lambda: future.done() or rows(observer, "select 1 from pg_locks where not granted"))
+        assert not future.done(), (sql, future.result())
+        first.execute("commit")
+        future.result()
+    return [rows(first, f"select * from {table} order by id") for table in "tu"]
+
+
+def a_mysql_statement_that_has_waited_takes_effect_as_a_whole_and_once():
+    found = after_waiting_in_mysql("update u set n = 9 where id = 1", "delete t, u from t join u using (id) where u.n = 0")
+    assert found == [[(1, 0)], [(1, 9)]], found
+    found = after_waiting_in_mysql("update t set n = 9 where id = 2", "update t set n = (@n := @n + 1) order by id")
+    assert found[0] == [(1, 1), (2, 2), (3, 3)], found
+
+
 a_snapshot_reads_a_table_that_is_changed_and_altered()
 a_snapshot_writes_other_rows_of_an_altered_table()
 a_snapshot_reads_a_rewritten_table_only_if_it_is_unchanged()
 writers_of_a_mirror_table_wait_only_for_their_rows()
 copies_of_a_mirror_table_stay_alike()
+a_mysql_statement_that_has_waited_takes_effect_as_a_whole_and_once()
 first.execute("drop schema conflicts cascade")

@@ -84,7 +84,7 @@ import Testing
       ),
       (
         "select * from v for update skip locked", "0A000",
-        "SKIP LOCKED on a view with LIMIT, groups or outer joins is not supported"
+        "SKIP LOCKED on a view with LIMIT or groups is not supported"
       ),
 
     ])
