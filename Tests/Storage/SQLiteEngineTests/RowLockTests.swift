@@ -242,7 +242,7 @@ struct RowLockTests {
     await fixture.finish()
   }
 
-  @Test("An update that leaves its row as it is locks the row until the transaction ends, and logs nothing")
+  @Test("An update that leaves its row as it is locks the row until the transaction ends, and is logged")
   func lockedUnchanged() async throws {
     let fixture = try await engineWithRows()
     let (first, second) = (try fixture.begin(), try fixture.begin())
@@ -253,7 +253,7 @@ struct RowLockTests {
     #expect(failure?.error.sqlState == .deadlockDetected)
     await fixture.engine.rollback(second)
     #expect(try await waiting.value == 1)
-    #expect(try await fixture.engine.changes(of: first) == [])
+    #expect(try await fixture.engine.changes(of: first).count == 1)
     await fixture.engine.rollback(first)
     #expect(fixture.engine.locks == [:])
     await fixture.finish()
