@@ -2,6 +2,7 @@
 
   tools/compat                      generated statements, in each layout of Kunlog's tables
   tools/compat --generated 5000 --seed 7
+  tools/compat --joins 2000         generated joins of larger tables
   tools/compat --files DIR [NAME…]  the SQL files of a folder, such as PostgreSQL's own regression tests
   tools/compat --mysql              a dump of MariaDB 10.11, to Kunlog and back
 
@@ -27,6 +28,7 @@ from benchlib.sharded import quick_start
 from . import mysql
 from .comparison import KINDS, failure
 from .connection import Connection, Lost
+from .joins import Joins
 from .layouts import LAYOUTS
 from .runs import Generated, run_file
 from .sessions import Outcome, Sessions
@@ -109,8 +111,9 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--mysql", action="store_true", help="compare with MariaDB; --port is one of MySQL's protocol then")
     parser.add_argument("--no-files", action="store_true", help="only generated statements")
     parser.add_argument(
-        "--generated", type=int, metavar="N", help="generated statements per layout (1000; with --files: 0)"
+        "--generated", type=int, metavar="N", help="generated statements per layout (1000; with --files or --joins: 0)"
     )
+    parser.add_argument("--joins", type=int, default=0, metavar="N", help="generated joins per layout (0)")
     parser.add_argument("--seed", type=int, default=1, help="of the generated statements (1)")
     parser.add_argument("--seconds", type=float, default=3600, help="no new generated statement after so long")
     parser.add_argument("--layouts", default=",".join(LAYOUTS), help="how Kunlog's tables lie (%(default)s)")
@@ -124,7 +127,7 @@ def parse() -> argparse.Namespace:
     if arguments.names and not arguments.files:
         parser.error("names need --files; tools/test-sql runs the project's own files")
     if arguments.generated is None:
-        arguments.generated = 0 if arguments.files else 1000
+        arguments.generated = 0 if arguments.files or arguments.joins else 1000
     return arguments
 
 
@@ -146,7 +149,10 @@ def main() -> int:
             generated = Generated(sessions, arguments.seed)
             for outcome in generated.run(arguments.generated, deadline):
                 report.add(f"{layout}, seed {arguments.seed}, statement {generated.ran}", outcome)
-            report.counts["same"] += generated.ran
+            joins = Joins(sessions, arguments.seed)
+            for outcome in joins.run(arguments.joins, deadline) if arguments.joins else []:
+                report.add(f"{layout}, seed {arguments.seed}, join {joins.ran}", outcome)
+            report.counts["same"] += generated.ran + joins.ran
     print(f"compat: {report.summary()}")
     return 1 if set(report.counts) - {"same"} else 0
 

@@ -11,6 +11,8 @@ final class SampleCluster {
   let catalog: SampleCatalog
   private let shards: [ShardID: SQLiteDatabase]
   private var sequenceValue: Int64 = 0
+  /// How many rows the compute node has fetched for its own SQLite.
+  var fetchedRows = 0
 
   init(_ catalog: SampleCatalog = .standard) throws {
     self.catalog = catalog
@@ -71,8 +73,8 @@ final class SampleCluster {
       var rows = try fragments.flatMap { try fragment($0) }
       // A stable sort stands for the merge.
       rows = rows.enumerated().sorted { left, right in
-        merge.isOrderedBefore(left.element, right.element)
-          || (!merge.isOrderedBefore(right.element, left.element) && left.offset < right.offset)
+        merge.order.isOrderedBefore(left.element, right.element)
+          || (!merge.order.isOrderedBefore(right.element, left.element) && left.offset < right.offset)
       }.map(\.element)
       let offset = try merge.offset.map { try value($0).integerValue ?? 0 } ?? 0
       rows = Array(rows.dropFirst(Int(offset)))
@@ -95,21 +97,36 @@ final class SampleCluster {
       }
       try database.register(function, context: SessionContext())
     }
-    var loaded: [Int: [[StoredValue]]] = [:]
-    for (index, input) in inputs.enumerated() {
-      try database.execute(input.createSQL)
-      let rows: [[StoredValue]]
-      switch input.source {
-      case .fragments(let fragments): rows = try fragments.flatMap { try fragment($0) }
-      case .virtual(let relation, let columns, let key):
-        rows = view.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }.rows(
-          of: relation, columns: columns)
-        loaded[index] = rows
-      }
+    func load(_ rows: [[StoredValue]], into input: BoundInput) throws {
       let places = Array(repeating: "?", count: input.columnCount).joined(separator: ", ")
       for row in rows { try database.run("INSERT INTO \(input.table) VALUES (\(places))", row) }
     }
-    return try database.query(sql, parameters.map { try value($0) })
+    var loaded: [Int: [[StoredValue]]] = [:]
+    for (index, input) in inputs.enumerated() {
+      try database.execute(input.createSQL)
+      guard case .virtual(let relation, let columns, let key) = input.source else { continue }
+      loaded[index] = view.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }.rows(
+        of: relation, columns: columns)
+      try load(loaded[index]!, into: input)
+    }
+    var schedule = FetchSchedule(inputs)
+    while true {
+      while let fetches = schedule.beginRound() {
+        var ready: [FetchSchedule.Rows?] = []
+        for (place, fetch) in fetches.enumerated() {
+          let rows = try fragment(fetch.fragment)
+          fetchedRows += rows.count
+          ready.append(try schedule.receive(rows.flatMap(RowCodec.encode), count: rows.count, ofFetch: place))
+        }
+        for rows in try ready.compactMap(\.self) + schedule.endRound() {
+          let input = inputs[rows.input]
+          try load(RowCodec.decodeRows(rows.values, columnCount: input.columnCount), into: input)
+        }
+      }
+      let rows = try database.query(sql, parameters.map { try value($0) })
+      if rows.count >= schedule.requiredRows ?? 0 { return rows }
+      for input in schedule.widen() { try database.execute("DELETE FROM \(inputs[input].table)") }
+    }
   }
 
   func fragment(_ fragment: Fragment, _ row: [StoredValue] = []) throws -> [[StoredValue]] {

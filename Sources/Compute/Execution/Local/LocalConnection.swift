@@ -16,7 +16,7 @@ final class InterruptFlag: Sendable {
   func lower() { flag.store(false, ordering: .relaxed) }
 }
 
-/// A connection to an empty in-memory database that has PostgreSQL's functions. Confined to one worker thread.
+/// A connection to an empty database that has PostgreSQL's functions. Large tables and sorts go to temporary files. Confined to one worker thread.
 final class LocalConnection {
   let database: SQLiteDatabase
   let session: SessionContext
@@ -29,7 +29,9 @@ final class LocalConnection {
   private let current = CurrentContext()
   /// A batch of rows ends when it has this size.
   private static let batchBytes = 4 << 20
-  private var tables: [String] = []
+  /// So much of the tables stays in memory. A connection that has loaded more is closed, which frees its file.
+  private static let tableBytes = 32 << 20
+  private var loadedBytes = 0
   private var cursor: SQLiteStatement?
   private var cursorColumns = 0
   /// The thread belongs to the connection, so it has the budget from `enter` to `leave`.
@@ -39,6 +41,7 @@ final class LocalConnection {
     self.interruptFlag = interruptFlag
     do {
       database = try SQLiteDatabase(.memory)
+      try database.execute("PRAGMA temp_store = FILE; PRAGMA temp.cache_size = \(-Self.tableBytes / 1024)")
       session = SessionContext()
       session.version = "PostgreSQL \(SettingTable.serverVersion) (Kunlog)"
       current.connection = self
@@ -85,15 +88,17 @@ final class LocalConnection {
   func leave() -> Bool {
     cursor?.reset()
     cursor = nil
-    var isClean = true
-    for table in tables {
-      do { try database.execute("DROP TABLE IF EXISTS temp.\(quoted(table))") } catch { isClean = false }
-    }
-    tables = []
+    let isClean = loadedBytes <= Self.tableBytes && (try? dropTables()) != nil
+    loadedBytes = 0
     current.context = nil
     budget = nil
     session.onSetConfig = nil
     return isClean
+  }
+
+  /// The tables were made in one transaction. An error may have ended it.
+  private func dropTables() throws(SQLiteError) {
+    if database.isInTransaction { try database.execute("ROLLBACK") }
   }
 
   func evaluate(_ scalar: LocalScalar) throws(SQLError) -> StoredValue {
@@ -120,12 +125,21 @@ final class LocalConnection {
     }
   }
 
-  func create(_ sql: String, table: String) throws(SQLError) {
-    tables.append(table)
-    do { try database.execute(sql) } catch { throw error.sqlError }
+  func create(_ sql: String) throws(SQLError) {
+    do {
+      if !database.isInTransaction { try database.execute("BEGIN") }
+      try database.execute(sql)
+    } catch {
+      throw error.sqlError
+    }
+  }
+
+  func clear(_ table: String) throws(SQLError) {
+    do { try database.execute("DELETE FROM temp.\(quoted(table))") } catch { throw error.sqlError }
   }
 
   func load(_ table: String, columnCount: Int, rowCount: Int, values: [UInt8]) throws(SQLError) {
+    loadedBytes += values.count
     do {
       let places = (1...max(1, columnCount)).map { "?\($0)" }.joined(separator: ",")
       let sql =

@@ -29,9 +29,7 @@ package protocol LocalEngine: AnyObject {
   func resume(_ scope: StatementScope) async throws(SQLError)
 
   /// An empty database for one statement, which holds it until `close` or until the statement ends.
-  ///
-  /// - Parameter limitBytes: maximum size of its tables; exceeding it throws 53200.
-  func open(context: LocalContext, limitBytes: Int, scope: StatementScope) -> any LocalRun
+  func open(context: LocalContext, scope: StatementScope) -> any LocalRun
 }
 
 /// A scalar expression with the values of ?1, ?2 …
@@ -80,12 +78,14 @@ package struct LocalContext: Sendable {
 }
 
 /// One query in the compute node's SQLite: load its inputs, start the query, fetch its rows. Calls do not overlap,
-/// except that `close` may come at any time. A running call fails with 57014 soon after the statement's scope is
+/// except that `close` may come at any time. Changes of tables may wait for the next call, and fail there. A running call fails with 57014 soon after the statement's scope is
 /// stopped.
 @LoopActor
 package protocol LocalRun: AnyObject {
   /// Creates the table of an input with `CREATE TEMP TABLE …`.
-  func create(_ sql: String, table: String) async throws(SQLError)
+  func create(_ sql: String)
+  /// Deletes a table's rows.
+  func clear(_ table: String)
   /// Appends rows (as `RowCodec` encodes them) to a table.
   func load(_ table: String, columnCount: Int, rowCount: Int, values: [UInt8]) async throws(SQLError)
   /// Runs other work on the statement's own thread instead of the loop.

@@ -184,8 +184,8 @@ package final class SQLiteLocalEngine: LocalEngine {
     return try await slot.run(body)
   }
 
-  package func open(context: LocalContext, limitBytes: Int, scope: StatementScope) -> any LocalRun {
-    let run = SQLiteLocalRun(engine: self, context: context, limitBytes: limitBytes, scope: scope)
+  package func open(context: LocalContext, scope: StatementScope) -> any LocalRun {
+    let run = SQLiteLocalRun(engine: self, context: context, scope: scope)
     scope.take(run, nil)
     return run
   }
@@ -296,19 +296,21 @@ private final class LocalSlot {
 /// One query in the local SQLite.
 @LoopActor
 private final class SQLiteLocalRun: LocalRun, StatementResource {
+  /// Each visit to the connection's thread takes as long as loading some dozen rows.
+  private static let waitingBytes = 128 << 10
+
   private let engine: SQLiteLocalEngine
-  private let context: LocalContext
-  private let limitBytes: Int
   private let scope: StatementScope
   private var slot: LocalSlot?
-  private var loadedBytes = 0
+  /// What the connection must do before the next work.
+  private var waiting: [@Sendable (LocalConnection) throws -> Void]
+  private var waitingBytes = 0
   private var isClosed = false
 
-  init(engine: SQLiteLocalEngine, context: LocalContext, limitBytes: Int, scope: StatementScope) {
+  init(engine: SQLiteLocalEngine, context: LocalContext, scope: StatementScope) {
     self.engine = engine
-    self.context = context
-    self.limitBytes = limitBytes
     self.scope = scope
+    waiting = [{ $0.enter(context) }]
   }
 
   /// The connection; taken at first use.
@@ -325,35 +327,40 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
       throw SQLError(.queryCanceled, "canceling statement due to user request")
     }
     self.slot = slot
-    let context = self.context
-    try await slot.run { $0.enter(context) }
     return slot
   }
 
-  func create(_ sql: String, table: String) async throws(SQLError) {
-    try await entered().run { try $0.create(sql, table: table) }
+  private func run<Result: Sendable>(
+    _ body: @escaping @Sendable (LocalConnection) throws -> Result
+  ) async throws(SQLError) -> Result {
+    let steps = exchange(&waiting, with: [])
+    waitingBytes = 0
+    return try await entered().run { connection in
+      for step in steps { try step(connection) }
+      return try body(connection)
+    }
   }
 
+  func create(_ sql: String) { waiting.append { try $0.create(sql) } }
+
+  func clear(_ table: String) { waiting.append { try $0.clear(table) } }
+
   func load(_ table: String, columnCount: Int, rowCount: Int, values: [UInt8]) async throws(SQLError) {
-    loadedBytes += values.count
-    guard loadedBytes <= limitBytes else {
-      throw .outOfWorkMemory("\(limitBytes >> 20)MB")
-    }
-    try await entered().run {
-      try $0.load(table, columnCount: columnCount, rowCount: rowCount, values: values)
-    }
+    waiting.append { try $0.load(table, columnCount: columnCount, rowCount: rowCount, values: values) }
+    waitingBytes += values.count
+    if waitingBytes >= Self.waitingBytes { try await run { _ in } }
   }
 
   func compute<Result: Sendable>(_ body: @escaping @Sendable () -> Result) async throws(SQLError) -> Result {
-    try await entered().run { _ in body() }
+    try await run { _ in body() }
   }
 
   func query(_ sql: String, values: [StoredValue], columnCount: Int) async throws(SQLError) {
-    try await entered().run { try $0.query(sql, values, columnCount: columnCount) }
+    try await run { try $0.query(sql, values, columnCount: columnCount) }
   }
 
   func next(maximumRows: Int) async throws(SQLError) -> LocalRows {
-    try await entered().run { try $0.next(maximumRows: maximumRows) }
+    try await run { try $0.next(maximumRows: maximumRows) }
   }
 
   func pause() throws(SQLError) { if slot != nil { try engine.pause(scope) } }

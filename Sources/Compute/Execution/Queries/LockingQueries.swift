@@ -82,32 +82,20 @@ extension QueryExecution {
     if plan.locks == nil, let transaction = session.transaction, transaction.mayLockGaps {
       let watched = session.services.deadlocks.begin(transaction.id, scope, of: session)
       defer { session.services.deadlocks.end(watched) }
-      try await lockGaps(of: plan.bind(parameters, reading: .first), plan, scope)
+      try await lockGaps(of: plan.bind(parameters, reading: .first), scope)
     }
     return try await openLocking(plan, parameters, scope)
   }
 
-  /// A join that the compute node finishes reads whole tables, and so keeps all inserts out of them. That would be too
-  /// much where it needs one row for each key.
-  private mutating func useGaps(of query: BoundQuery, _ plan: QueryPlan) {
-    locksGaps = true
-    guard query.isLocal else { return }
-    let tablets = { (isJoinedByKey: Bool) in
-      plan.relations.filter { $0.isJoinedByKey == isJoinedByKey }.flatMap(\.tablets).map(\.tabletID)
-    }
-    gaplessTablets = Set(tablets(true)).subtracting(tablets(false))
-  }
-
   /// Runs only the shards' parts, which have no effects, and drops their rows.
-  private func lockGaps(of query: BoundQuery, _ plan: QueryPlan, _ scope: StatementScope) async throws(AttemptFailure) {
+  private func lockGaps(of query: BoundQuery, _ scope: StatementScope) async throws(AttemptFailure) {
     var reading = QueryExecution(session: session)
-    reading.useGaps(of: query, plan)
-    var fragments: [Fragment] = []
+    reading.locksGaps = true
+    let fragments: [Fragment]
     switch query {
     case .pushdown(let fragment): fragments = [fragment]
     case .merge(let all, _): fragments = all
-    case .local(let inputs, _, _):
-      for case .fragments(let some) in inputs.map(\.source) { fragments += some }
+    case .local(let inputs, _, _): return try await LocalQuery(reading: reading, inputs: inputs, scope: scope).lock()
     }
     let readers = try await reading.readers(grouped(fragments), scope)
     defer { for reader in readers { reader.close() } }
@@ -129,7 +117,7 @@ extension QueryExecution {
     if let transaction = session.transaction, transaction.mayLockGaps, transaction.isBlock || plan.relations.count > 1,
       locks.wait != .skipLocked
     {
-      reading.useGaps(of: query, plan)
+      reading.locksGaps = true
     }
     let isOnShards = plan.rowLocks != nil && !query.isLocal
     let watched =

@@ -5,7 +5,6 @@ import SQLTree
 import SQLTypes
 import SessionModel
 import StorageModel
-import SystemCatalog
 
 /// Runs the plans of queries: on shards, or in the compute node's SQLite over rows from shards.
 @LoopActor
@@ -13,9 +12,8 @@ package struct QueryExecution {
   let session: ComputeSession
   /// Set if the query must read a snapshot, even of one shard. It is left there.
   var note: SharedSnapshot?
-  /// Whether its fragments keep out inserts, except those on `gaplessTablets` without a condition.
+  /// Whether its fragments keep out inserts.
   var locksGaps = false
-  var gaplessTablets: Set<TabletID> = []
   /// For SKIP LOCKED in a query that the compute node finishes: the lock that rows must admit.
   var skipsUnless: RowLockStrength?
   /// The snapshot that it shares with other queries, if the transaction has none.
@@ -52,7 +50,8 @@ package struct QueryExecution {
       return try await read([fragment], columnCount: plan.columnCount, scope)
     case .merge(let fragments, let merge): return try await self.merge(fragments, merge, scope)
     case .local(let inputs, let sql, let values):
-      return try await runLocally(inputs, sql, values, columnCount: plan.columnCount, scope)
+      let query = LocalQuery(reading: self, inputs: inputs, scope: scope)
+      return try await query.open(sql, values, columnCount: plan.columnCount)
     }
   }
 
@@ -100,14 +99,14 @@ package struct QueryExecution {
       let readers = try await readers(fragments.map { [$0] }, scope)
       return MergeSource(
         readers, columnCount: columnCount, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
-        isOrderedBefore: { plan.isOrderedBefore($0, $1) })
+        isOrderedBefore: { plan.order.isOrderedBefore($0, $1) })
     }
     let readers = try await readers(grouped(fragments), scope)
     return try await failingAsync { () throws(SQLError) in
       var rows: [[StoredValue]] = []
       let all = try await self.drain(FragmentSource(readers, columnCount: columnCount), columnCount, scope)
       for row in 0..<all.rowCount { rows.append(Array(all[row])) }
-      rows.sort { plan.isOrderedBefore($0, $1) }
+      rows.sort { plan.order.isOrderedBefore($0, $1) }
       let kept = rows.dropFirst(Int(clamping: offset)).prefix(Int(clamping: limit))
       return StaticSource(
         RowBatch(columnCount: plan.visibleColumns, rows: kept.map { Array($0.prefix(plan.visibleColumns)) }))
@@ -116,9 +115,10 @@ package struct QueryExecution {
 
   private func mustJoin(_ shard: ShardID) -> Bool {
     guard let transaction = session.transaction else { return false }
+    // SKIP LOCKED must tell the transaction's own locks from others.
+    if transaction.mustJoin(shard) || locksGaps || skipsUnless != nil { return true }
     // The shard then keeps its view of the snapshot for the next query.
-    return transaction.mustJoin(shard) || locksGaps
-      || shared != nil && transaction.writesNewest && transaction.isBlock
+    return shared != nil && transaction.writesNewest && transaction.isBlock
   }
 
   /// Groups fragments by shard, in the order of shards.
@@ -131,9 +131,20 @@ package struct QueryExecution {
   func readers(
     _ groups: [[Fragment]], _ scope: StatementScope
   ) async throws(AttemptFailure) -> [ShardReader] {
+    try await readers(groups, at: snapshot(for: groups, scope), scope)
+  }
+
+  /// The snapshot for requests that belong to one query, unless the transaction has one. nil: they need none.
+  func snapshot(for groups: [[Fragment]], _ scope: StatementScope) async throws(AttemptFailure) -> ClusterSnapshot? {
     var snapshot = shared
     if snapshot == nil { snapshot = try await session.transactions.snapshot(for: groups, isNeeded: note != nil, scope) }
     note?.snapshot = snapshot
+    return snapshot
+  }
+
+  func readers(
+    _ groups: [[Fragment]], at snapshot: ClusterSnapshot?, _ scope: StatementScope
+  ) async throws(AttemptFailure) -> [ShardReader] {
     var readers: [ShardReader] = []
     do throws(AttemptFailure) {
       for group in groups {
@@ -224,7 +235,7 @@ package struct QueryExecution {
     encoded.rowLocks = fragment.rowLocks
     (encoded.lockWait, encoded.beganAt) = (fragment.lockWait, beginning?.timestamp)
     if let skipsUnless { (encoded.lockWait, encoded.unchangedStrength) = (.skipLocked, skipsUnless) }
-    encoded.locksGaps = locksGaps && !(values.isEmpty && gaplessTablets.isSuperset(of: encoded.tabletIDs))
+    encoded.locksGaps = locksGaps
     return encoded
   }
 
@@ -261,96 +272,6 @@ package struct QueryExecution {
       values.append(contentsOf: batch.values)
     }
     return RowBatch(columnCount: columnCount, rowCount: rowCount, values: values)
-  }
-
-  // MARK: The compute node's SQLite
-
-  private func runLocally(
-    _ inputs: [BoundInput], _ sql: String, _ parameters: [PlanParameter], columnCount: Int, _ scope: StatementScope
-  ) async throws(AttemptFailure) -> any BatchSource {
-    var fragments: [(input: Int, fragment: Fragment)] = []
-    for (index, input) in inputs.enumerated() {
-      if case .fragments(let list) = input.source { fragments += list.map { (index, $0) } }
-    }
-    let byShard = Dictionary(grouping: fragments, by: \.fragment.shardID)
-    let groups = byShard.keys.sorted().compactMap { byShard[$0] }
-    let readers = try await readers(groups.map { $0.map(\.fragment) }, scope)
-    let run = session.services.local.open(
-      context: session.localContext, limitBytes: session.settings.bytes("work_mem"), scope: scope)
-    do {
-      return try await failingAsync { () throws(SQLError) in
-        let values = try await session.expressions.evaluate(parameters)
-        var loaded: [Int: [[StoredValue]]] = [:]
-        for (index, input) in inputs.enumerated() {
-          try await run.create(input.createSQL, table: input.table)
-          if case .virtual(let relation, let columns, let key) = input.source {
-            loaded[index] = try await self.load(relation, columns, key, loaded, into: input.table, run)
-          }
-        }
-        for (reader, group) in zip(readers, groups) {
-          while let rows = try await reader.next() {
-            try scope.check()
-            let input = inputs[group[rows.fragment].input]
-            try await run.load(
-              input.table, columnCount: input.columnCount, rowCount: rows.rowCount, values: rows.values)
-          }
-        }
-        try await run.query(sql, values: values, columnCount: columnCount)
-        return LocalSource(run, columnCount: columnCount)
-      }
-    } catch {
-      run.close()
-      for reader in readers { reader.close() }
-      throw error
-    }
-  }
-
-  /// Loads a table of the system catalog or of the schema `kunlog`.
-  ///
-  /// - Parameter loaded: the rows of inputs that are loaded already, if they are few.
-  /// - Returns: its rows, if they are few.
-  private func load(
-    _ relation: VirtualRelation, _ columns: [Int], _ key: VirtualKey?, _ loaded: [Int: [[StoredValue]]],
-    into table: String, _ run: any LocalRun
-  ) async throws(SQLError) -> [[StoredValue]]? {
-    let pieces: [(rowCount: Int, values: [UInt8])]
-    var few: [[StoredValue]]?
-    if let rows = await ClusterTables(session: session).rows(of: relation) {
-      guard
-        relation.schema != VirtualRelation.given
-          || rows.first?.count ?? relation.columns.count == relation.columns.count
-      else {
-        throw SQLError(.objectInUse, "the columns of \"\(relation.name)\" have changed while its trigger ran")
-      }
-      pieces = Self.pieces(rows.map { row in columns.map { row[$0] } })
-    } else {
-      // A large catalog takes a while, so this runs on the statement's thread.
-      let catalog = session.catalogView
-      (pieces, few) = try await run.compute {
-        let restricted = catalog.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }
-        let rows = restricted.rows(of: relation, columns: columns)
-        return (Self.pieces(rows), rows.count <= Self.fewRows ? rows : nil)
-      }
-    }
-    for piece in pieces {
-      try await run.load(table, columnCount: columns.count, rowCount: piece.rowCount, values: piece.values)
-    }
-    return few
-  }
-
-  /// Up to this many rows are used as lookup keys for the next catalog table.
-  private nonisolated static let fewRows = 2000
-
-  /// Encodes rows in pieces of a thousand.
-  private nonisolated static func pieces(_ rows: [[StoredValue]]) -> [(rowCount: Int, values: [UInt8])] {
-    stride(from: 0, to: rows.count, by: 1000).map { start in
-      let end = min(start + 1000, rows.count)
-      var encoded: [UInt8] = []
-      for row in rows[start..<end] {
-        for value in row { RowCodec.append(value, to: &encoded) }
-      }
-      return (end - start, encoded)
-    }
   }
 }
 

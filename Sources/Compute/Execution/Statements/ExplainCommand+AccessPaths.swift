@@ -14,7 +14,7 @@ extension ExplainCommand {
     case .pushdown(let fragment): fragments = [fragment]
     case .merge(let all, _): fragments = Array(all.prefix(1))
     case .local(let inputs, _, _):
-      fragments = inputs.compactMap { if case .fragments(let all) = $0.source { all.first } else { nil } }
+      fragments = inputs.compactMap { $0.fragments?.first }
     }
     var lines: [String] = []
     for var fragment in fragments {

@@ -119,14 +119,16 @@ extension LocalInput {
     case .virtual(let relation, let columns, let key):
       source = .virtual(relation, columns: columns, key: key?.bound(parameters))
     }
-    return BoundInput(table: table, createSQL: createSQL, columnCount: columnCount, source: source)
+    return BoundInput(
+      table: table, createSQL: createSQL, columnCount: columnCount, source: source,
+      narrowing: narrowing.bound(parameters))
   }
 }
 
-extension MergePlan {
+extension [MergeKey] {
   /// Whether the left row sorts before the right one; used to merge the fragments' sorted rows.
   package func isOrderedBefore(_ left: [StoredValue], _ right: [StoredValue]) -> Bool {
-    for key in order {
+    for key in self {
       let (a, b) = (left[key.column], right[key.column])
       if a.isNull || b.isNull {
         if a.isNull && b.isNull { continue }

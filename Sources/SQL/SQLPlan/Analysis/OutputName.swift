@@ -1,8 +1,8 @@
 import SQLTree
 
 /// The name that PostgreSQL gives to an output column without an alias.
-enum OutputName {
-  static func name(of expression: Expression) -> String { strength(of: expression).name ?? "?column?" }
+package enum OutputName {
+  package static func name(of expression: Expression) -> String { strength(of: expression).name ?? "?column?" }
 
   /// A name and its strength: 2 if the user wrote it, 1 for the name of a type or keyword, 0 for none.
   private static func strength(of expression: Expression) -> (name: String?, strength: Int) {

@@ -5,6 +5,13 @@ import SQLTypes
 struct PredicateCollector {
   let rangeTable: RangeTable
   private(set) var predicates: [Int: [TypedExpression]] = [:]
+  /// All conjuncts of WHERE and ON.
+  private(set) var filters: [Filter] = []
+  struct Filter {
+    var condition: TypedExpression
+    /// The relations whose rows can be left out if it is not true for them.
+    var relations: Set<Int>
+  }
   /// Columns of the system catalog that equal one of another relation of it.
   private(set) var links: [Link] = []
   struct Link {
@@ -26,14 +33,15 @@ struct PredicateCollector {
   private mutating func collect(_ select: Select) {
     var inner = select.condition?.conjuncts ?? []
     for node in select.from { collect(node, isInner: true, &inner) }
-    let relations = Self.filterable(select.from)
-    for conjunct in inner + Self.derived(inner) { push(conjunct, to: relations) }
+    filter(select.from, by: inner + Self.derived(inner))
   }
 
-  /// Relations that a condition may filter. Excludes those of an outer query: a condition in a subquery does not
-  /// restrict their rows.
-  private static func filterable(_ from: [FromNode]) -> Set<Int> {
-    Set(from.flatMap(\.relations)).subtracting(from.flatMap(\.nullableRelations))
+  private mutating func filter(_ from: [FromNode], by conjuncts: [TypedExpression]) {
+    let relations = from.filterable
+    for conjunct in conjuncts {
+      filters.append(Filter(condition: conjunct, relations: relations))
+      push(conjunct, to: relations)
+    }
   }
 
   /// Join conditions: those of inner joins count like WHERE, those of outer joins only for the nullable side.
@@ -45,17 +53,16 @@ struct PredicateCollector {
       if isInner {
         conjuncts += items
       } else {
-        let relations = Self.filterable([node])
-        for item in items { push(item, to: relations) }
+        filter([node], by: items)
       }
       collect(left, isInner: isInner, &conjuncts)
       collect(right, isInner: isInner, &conjuncts)
     case .left:
-      for item in items { push(item, to: Self.filterable([right])) }
+      filter([right], by: items)
       collect(left, isInner: isInner, &conjuncts)
       collect(right, isInner: false, &conjuncts)
     case .right:
-      for item in items { push(item, to: Self.filterable([left])) }
+      filter([left], by: items)
       collect(left, isInner: false, &conjuncts)
       collect(right, isInner: isInner, &conjuncts)
     case .full:
@@ -89,7 +96,7 @@ struct PredicateCollector {
       guard case .select(let select) = query.body, !select.isGrouped, !select.hasWindows, select.distinct == .no,
         query.limit == nil, query.offset == nil
       else { return }
-      push(conjunct.substituting(id, select.targets), to: Self.filterable(select.from))
+      push(conjunct.substituting(id, select.targets), to: select.from.filterable)
     default: return
     }
   }
@@ -128,6 +135,12 @@ struct PredicateCollector {
     }
     return result
   }
+}
+
+extension [FromNode] {
+  /// Relations that a condition may filter. Excludes those of an outer query: a condition in a subquery does not
+  /// restrict their rows.
+  var filterable: Set<Int> { Set(flatMap(\.relations)).subtracting(flatMap(\.nullableRelations)) }
 }
 
 /// Extracts what conditions say about partition keys.

@@ -15,6 +15,8 @@ struct QueryPlanner {
   private var mustStayLocal = false
   private let predicates: [Int: [TypedExpression]]
   private let links: [PredicateCollector.Link]
+  private let filters: [PredicateCollector.Filter]
+  private var isVolatile = false
 
   init(rangeTable: RangeTable, image: Image, query written: Query) {
     let query = written.withoutUnusedTables(rangeTable)
@@ -23,11 +25,11 @@ struct QueryPlanner {
     self.query = query
     let collector = PredicateCollector(rangeTable: rangeTable, query: query)
     predicates = collector.predicates
-    links = collector.links
+    (links, filters) = (collector.links, collector.filters)
     var tableIDs: [Int] = []
     var virtualIDs: [Int] = []
     var used: [Int: Set<Int>] = [:]
-    var isLocal = false
+    var (isLocal, isVolatile) = (false, false)
     var walker = QueryWalker(rangeTable: rangeTable)
     walker.onRelation = { id in
       switch rangeTable[id].source {
@@ -38,6 +40,7 @@ struct QueryPlanner {
     }
     walker.onExpression = { expression in
       if expression.mustStayLocal { isLocal = true }
+      if expression.isVolatile { isVolatile = true }
       expression.visit(intoQueries: false) {
         if case .column(let relation, let index, _) = $0 { used[relation, default: []].insert(index) }
       }
@@ -46,17 +49,14 @@ struct QueryPlanner {
     self.tableIDs = tableIDs
     self.virtualIDs = virtualIDs
     usedColumns = used
-    mustStayLocal = isLocal
+    (mustStayLocal, self.isVolatile) = (isLocal, isVolatile)
   }
 
   /// The index of a relation in the plan.
   func place(of relation: Int) -> Int? { tableIDs.firstIndex(of: relation) }
 
   func plan() throws(SQLError) -> QueryPlan {
-    var relations = tableIDs.map(access)
-    for place in tableIDs.count > 1 ? tablesJoinedByKey.compactMap(place(of:)) : [] {
-      relations[place].isJoinedByKey = true
-    }
+    let relations = tableIDs.map(access)
     var pushdown: SQLTemplate?
     if !tableIDs.isEmpty, virtualIDs.isEmpty, !mustStayLocal {
       var tables: [Int: SQLWriter.TableName] = [:]
@@ -144,11 +144,7 @@ struct QueryPlanner {
         targets.append("\(type.sqliteKeyFunction.map { "\(trusted: $0)(\(text))" } ?? text) AS c\(targets.count + 1)")
       }
       let place = column ?? 0
-      order.append(
-        MergeKey(
-          column: place, isDescending: key.isDescending, nullsFirst: key.nullsFirst,
-          comparison: type.sqliteCollation == "PG_NUMERIC"
-            ? .numeric : type.sqliteCollation == "PG_CITEXT" ? .lowercase : type.isFolded ? .folded : .stored))
+      order.append(MergeKey(key, column: place))
       let isKeyed = type.sqliteKeyFunction != nil
       items.append(isKeyed ? sortText(key, place + 1) : writer.sortItem(key, "\(place + 1)"))
     }
@@ -255,6 +251,12 @@ struct QueryPlanner {
       tables[id] = .local(name)
       inputs.append(try tableInput(id, slot, name))
     }
+    let narrowings = try NarrowingPlanner(
+      rangeTable: rangeTable, image: image, query: query, predicates: predicates,
+      links: tableIDs.count > 1 ? JoinLinks(rangeTable: rangeTable, query: query, filters: filters).links : [],
+      inputs: tableIDs.map { ($0, fetchedColumns($0)) }
+    ).plan(isRepeatable: !isVolatile && !mustStayLocal)
+    for place in inputs.indices { inputs[place].narrowing = narrowings[place] }
     let keys = CatalogKeys(rangeTable, virtualIDs, predicates, links)
     var places: [Int: Int] = [:]
     for id in keys.order {
@@ -294,10 +296,11 @@ struct QueryPlanner {
     return "CREATE TEMP TABLE \(name) (\(list.joined(separator: ", ")))"
   }
 
+  /// If no column of a table is used, its rows still count.
+  private func fetchedColumns(_ id: Int) -> [Int] { usedColumns[id]?.sorted() ?? [0] }
+
   private func tableInput(_ id: Int, _ slot: Int, _ name: String) throws(SQLError) -> LocalInput {
-    let used = (usedColumns[id] ?? []).sorted()
-    // If no column of a table is used, its rows still count.
-    let columns = used.isEmpty ? [0] : used
+    let columns = fetchedColumns(id)
     var writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
     var targets: [SQLText] = []
     for index in columns { targets.append(try writer.column(id, index)) }

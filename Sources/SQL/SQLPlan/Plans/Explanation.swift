@@ -126,7 +126,7 @@ private struct Builder {
       return Explanation.Node(
         title: "Remote Scan on \(relation.name) as \(input.table)", type: "Remote Scan",
         properties: [("Relation Name", .text(relation.name)), ("Alias", .text(input.table))],
-        details: [relation].compactMap(partitions), children: scans(fragments, relation))
+        details: [relation].compactMap(partitions) + narrowing(input.narrowing), children: scans(fragments, relation))
     case (.virtual(let relation, _, _), _):
       return Explanation.Node(
         title: "Catalog Scan on \(relation.schema).\(relation.name) as \(input.table)", type: "Catalog Scan",
@@ -135,6 +135,12 @@ private struct Builder {
         ])
     default: return nil
     }
+  }
+
+  private func narrowing(_ narrowing: Narrowing) -> [(name: String, value: String)] {
+    let links = narrowing.links.map { "\($0.name) from i\($0.source)" }
+    return (links.isEmpty ? [] : [("Keys", links.joined(separator: ", "))])
+      + (narrowing.prefix.map { [("First Rows For Limit", text($0.limit))] } ?? [])
   }
 
   private func partitions(_ access: RelationAccess) -> (name: String, value: String)? {

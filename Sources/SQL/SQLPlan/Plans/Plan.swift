@@ -265,8 +265,6 @@ package struct RelationAccess: Sendable {
   package var tabletNames: [String]
   /// nil if nothing can be pruned.
   package var pruning: PartitionPruning?
-  /// Whether a join finds its rows by their primary key.
-  package var isJoinedByKey = false
   package init(
     tableID: ObjectID, name: String, tablets: [TabletTarget], tabletNames: [String], pruning: PartitionPruning? = nil
   ) {
@@ -334,64 +332,12 @@ package struct MergeKey: Sendable, Hashable {
   }
 }
 
-/// Tier 3: inputs are loaded into tables of the compute node's in-memory SQLite, and the statement runs there.
-package struct LocalPlan: Sendable {
-  package var inputs: [LocalInput]
-  package var sql: String
-  package var parameters: [PlanParameter]
-  package init(inputs: [LocalInput], sql: String, parameters: [PlanParameter]) {
-    self.inputs = inputs
-    self.sql = sql
-    self.parameters = parameters
-  }
-}
-
-/// A table that is created and filled in the compute node's SQLite before the statement runs.
-package struct LocalInput: Sendable {
-  package enum Source: Sendable {
-    /// The same SQL on each tablet of `QueryPlan.relations[relation]` that remains after pruning.
-    case tablets(relation: Int, SQLTemplate)
-    /// A relation of the system catalog; `columns` are the indexes of the needed columns, in the table's order.
-    case virtual(VirtualRelation, columns: [Int], key: VirtualKey?)
-  }
-  /// Unquoted name of the table, such as `i0`.
-  package var table: String
-  /// `CREATE TEMP TABLE …`.
-  package var createSQL: String
-  package var columnCount: Int
-  package var source: Source
-  package init(table: String, createSQL: String, columnCount: Int, source: Source) {
-    self.table = table
-    self.createSQL = createSQL
-    self.columnCount = columnCount
-    self.source = source
-  }
-}
-
 /// A query with parameter values: the fragments to send and how to process their rows.
 package enum BoundQuery: Sendable {
   /// The fragment's rows are the result.
   case pushdown(Fragment)
   case merge([Fragment], MergePlan)
   case local([BoundInput], sql: String, parameters: [PlanParameter])
-}
-
-/// An input of tier 3 with its fragments.
-package struct BoundInput: Sendable {
-  package enum Source: Sendable {
-    case fragments([Fragment])
-    case virtual(VirtualRelation, columns: [Int], key: VirtualKey?)
-  }
-  package var table: String
-  package var createSQL: String
-  package var columnCount: Int
-  package var source: Source
-  package init(table: String, createSQL: String, columnCount: Int, source: Source) {
-    self.table = table
-    self.createSQL = createSQL
-    self.columnCount = columnCount
-    self.source = source
-  }
 }
 
 /// A statement that changes rows.

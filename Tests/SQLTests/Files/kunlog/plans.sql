@@ -52,9 +52,11 @@ EXPLAIN SELECT name FROM near JOIN far ON far.near = near.id;
 --> Local Query  (tier 3: on the compute node)
 --> "  Local SQL: SELECT r0.\"name\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r1.\"near\" = r0.\"id\")"
 --> "  ->  Remote Scan on near as i0"
+--> "        Keys: id from i1"
 --> "        ->  Remote Scan on near  (shard 1)"
 --> "              Remote SQL: SELECT r0.\"id\", r0.\"name\" FROM \"t1\" AS r0"
 --> "  ->  Remote Scan on far as i1"
+--> "        Keys: near from i0"
 --> "        ->  Remote Scan on far  (shard 2)"
 --> "              Remote SQL: SELECT r1.\"near\" FROM \"t2\" AS r1"
 --> EXPLAIN
@@ -86,9 +88,11 @@ EXPLAIN DELETE FROM far USING near WHERE far.near = near.id;
 --> "  ->  Local Query  (tier 3: on the compute node)"
 --> "        Local SQL: SELECT c1, c2, c3 FROM (SELECT r0.\"_kunlog_tablet\" AS c1, r0.\"id\" AS c2, r0.\"near\" AS c3, r0.\"_kunlog_tablet\" AS k1, r0.\"id\" AS k2, row_number() OVER (PARTITION BY r0.\"_kunlog_tablet\", r0.\"id\") AS n FROM i0 AS r0, i1 AS r1 WHERE (r0.\"near\" = r1.\"id\")) WHERE n = 1 ORDER BY k1, k2"
 --> "        ->  Remote Scan on far as i0"
+--> "              Keys: near from i1"
 --> "              ->  Remote Scan on far  (shard 2)"
 --> "                    Remote SQL: SELECT r0.\"id\", r0.\"near\", 2 FROM \"t2\" AS r0"
 --> "        ->  Remote Scan on near as i1"
+--> "              Keys: id from i0"
 --> "              ->  Remote Scan on near  (shard 1)"
 --> "                    Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
 --> EXPLAIN

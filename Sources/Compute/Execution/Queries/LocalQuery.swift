@@ -1,0 +1,149 @@
+import EventLoop
+import SQLPlan
+import SQLTypes
+import SessionModel
+import SystemCatalog
+
+/// Runs a query in the compute node's SQLite, over the rows that a `FetchSchedule` asks of the shards.
+@LoopActor
+struct LocalQuery {
+  let reading: QueryExecution
+  let inputs: [BoundInput]
+  let scope: StatementScope
+
+  private var session: ComputeSession { reading.session }
+
+  func open(
+    _ sql: String, _ parameters: [PlanParameter], columnCount: Int
+  ) async throws(AttemptFailure) -> any BatchSource {
+    var schedule = FetchSchedule(inputs, takesChances: !reading.locksGaps)
+    let snapshot = try await snapshot(for: schedule)
+    let run = session.services.local.open(context: session.localContext, scope: scope)
+    do throws(AttemptFailure) {
+      for input in inputs { run.create(input.createSQL) }
+      try await fetch(&schedule, at: snapshot, into: run)
+      let values = try await failingAsync { () throws(SQLError) in
+        var loaded: [Int: [[StoredValue]]] = [:]
+        for (index, input) in inputs.enumerated() {
+          guard case .virtual(let relation, let columns, let key) = input.source else { continue }
+          loaded[index] = try await load(relation, columns, key, loaded, into: input.table, run)
+        }
+        return try await session.expressions.evaluate(parameters)
+      }
+      while true {
+        try await failingAsync { () throws(SQLError) in
+          try await run.query(sql, values: values, columnCount: columnCount)
+        }
+        guard let required = schedule.requiredRows else { return LocalSource(run, columnCount: columnCount) }
+        let rows = try await failingAsync { () throws(SQLError) in try await result(of: run, columnCount) }
+        if rows.rowCount >= required {
+          run.close()
+          return StaticSource(rows)
+        }
+        for input in schedule.widen() { run.clear(inputs[input].table) }
+        try await fetch(&schedule, at: snapshot, into: run)
+      }
+    } catch {
+      run.close()
+      throw error
+    }
+  }
+
+  /// Runs only the shards' parts, for the locks that they take.
+  func lock() async throws(AttemptFailure) {
+    var schedule = FetchSchedule(inputs, takesChances: false)
+    try await fetch(&schedule, at: snapshot(for: schedule), into: nil)
+  }
+
+  private func snapshot(for schedule: FetchSchedule) async throws(AttemptFailure) -> ClusterSnapshot? {
+    let fragments = inputs.flatMap { $0.fragments ?? [] }
+    return try await reading.snapshot(
+      for: schedule.hasRounds ? fragments.map { [$0] } : reading.grouped(fragments), scope)
+  }
+
+  private func fetch(
+    _ schedule: inout FetchSchedule, at snapshot: ClusterSnapshot?, into run: (any LocalRun)?
+  ) async throws(AttemptFailure) {
+    func load(_ rows: FetchSchedule.Rows) async throws(SQLError) {
+      let input = inputs[rows.input]
+      try await run?.load(input.table, columnCount: input.columnCount, rowCount: rows.count, values: rows.values)
+    }
+    while let fetches = schedule.beginRound() {
+      let byShard = Dictionary(grouping: fetches.indices) { fetches[$0].fragment.shardID }
+      let groups = byShard.keys.sorted().compactMap { byShard[$0] }
+      let readers = try await reading.readers(groups.map { $0.map { fetches[$0].fragment } }, at: snapshot, scope)
+      defer { for reader in readers { reader.close() } }
+      do throws(SQLError) {
+        for (reader, group) in zip(readers, groups) {
+          while let rows = try await reader.next() {
+            try scope.check()
+            let ready = try schedule.receive(rows.values, count: rows.rowCount, ofFetch: group[rows.fragment])
+            if let ready { try await load(ready) }
+          }
+        }
+        for rows in try schedule.endRound() { try await load(rows) }
+      } catch {
+        throw .failed(error)
+      }
+    }
+  }
+
+  /// All rows of a query with a small LIMIT.
+  private func result(of run: any LocalRun, _ columnCount: Int) async throws(SQLError) -> RowBatch {
+    var all = LocalRows()
+    while !all.areLast {
+      let rows = try await run.next(maximumRows: .max)
+      (all.count, all.areLast) = (all.count + rows.count, rows.areLast)
+      all.values += rows.values
+    }
+    return RowBatch(columnCount: columnCount, rowCount: all.count, values: all.values)
+  }
+
+  /// Loads a table of the system catalog or of the schema `kunlog`.
+  ///
+  /// - Parameter loaded: the rows of inputs that are loaded already, if they are few.
+  /// - Returns: its rows, if they are few.
+  private func load(
+    _ relation: VirtualRelation, _ columns: [Int], _ key: VirtualKey?, _ loaded: [Int: [[StoredValue]]],
+    into table: String, _ run: any LocalRun
+  ) async throws(SQLError) -> [[StoredValue]]? {
+    let pieces: [(rowCount: Int, values: [UInt8])]
+    var few: [[StoredValue]]?
+    if let rows = await ClusterTables(session: session).rows(of: relation) {
+      guard
+        relation.schema != VirtualRelation.given
+          || rows.first?.count ?? relation.columns.count == relation.columns.count
+      else {
+        throw SQLError(.objectInUse, "the columns of \"\(relation.name)\" have changed while its trigger ran")
+      }
+      pieces = Self.pieces(rows.map { row in columns.map { row[$0] } })
+    } else {
+      // A large catalog takes a while, so this runs on the statement's thread.
+      let catalog = session.catalogView
+      (pieces, few) = try await run.compute {
+        let restricted = catalog.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }
+        let rows = restricted.rows(of: relation, columns: columns)
+        return (Self.pieces(rows), rows.count <= Self.fewRows ? rows : nil)
+      }
+    }
+    for piece in pieces {
+      try await run.load(table, columnCount: columns.count, rowCount: piece.rowCount, values: piece.values)
+    }
+    return few
+  }
+
+  /// Up to this many rows are used as lookup keys for the next catalog table.
+  private nonisolated static let fewRows = 2000
+
+  /// Encodes rows in pieces of a thousand.
+  private nonisolated static func pieces(_ rows: [[StoredValue]]) -> [(rowCount: Int, values: [UInt8])] {
+    stride(from: 0, to: rows.count, by: 1000).map { start in
+      let end = min(start + 1000, rows.count)
+      var encoded: [UInt8] = []
+      for row in rows[start..<end] {
+        for value in row { RowCodec.append(value, to: &encoded) }
+      }
+      return (end - start, encoded)
+    }
+  }
+}

@@ -1,0 +1,141 @@
+import SQLTypes
+
+/// Finds the links of a query: a table's row matters only if its value in a column is among those of another table's column.
+///
+/// Each link holds whatever rows the tables have. So tables can be narrowed one after another, in any order, each by what is
+/// left of the others.
+struct JoinLinks {
+  /// A column of a table in the range table.
+  struct Column: Hashable {
+    var relation: Int
+    var index: Int
+  }
+  struct Link: Hashable {
+    var column: Column
+    var source: Column
+  }
+
+  private(set) var links: [Link] = []
+  private let rangeTable: RangeTable
+  /// Entries of WITH that are not recursive, and how often each is named.
+  private var commonTables: [Int: (query: Query, uses: Int)] = [:]
+
+  init(rangeTable: RangeTable, query: Query, filters: [PredicateCollector.Filter]) {
+    self.rangeTable = rangeTable
+    var (queries, uses) = ([Int: Query](), [Int: Int]())
+    var walker = QueryWalker(rangeTable: rangeTable)
+    walker.onQuery = { for table in $0.commonTables where !table.isRecursive { queries[table.id] = table.query } }
+    walker.onRelation = { if case .commonTable(let id) = rangeTable[$0].source { uses[id, default: 0] += 1 } }
+    walker.walk(query)
+    for (id, query) in queries { commonTables[id] = (query, uses[id] ?? 0) }
+    for filter in filters { collect(filter.condition, filter.relations) }
+  }
+
+  /// - Parameter relations: those whose rows are lost if the condition is not true for them.
+  private mutating func collect(_ condition: TypedExpression, _ relations: Set<Int>) {
+    switch condition {
+    case .call(let call) where call.signature.isNativeEquality && call.arguments.count == 2:
+      for (side, other) in zip(call.arguments, call.arguments.reversed()) {
+        add(narrowed(side, among: relations), source(of: other))
+      }
+    case .subquery(let subquery):
+      switch subquery.kind {
+      case .compare(let tests, let operators, isAll: false) where operators.allSatisfy(\.isNativeEquality):
+        for (place, test) in tests.enumerated() where test.type.comparesLike(subquery.query.columns[place].type) {
+          add(narrowed(test, among: relations), source(ofColumn: place, of: subquery.query))
+          add(narrowed(column: place, of: subquery.query), source(of: test))
+        }
+      case .exists:
+        // An aggregate makes a row even if none matches.
+        guard case .select(let select) = subquery.query.body, !select.isGrouped else { return }
+        for inner in select.condition?.conjuncts ?? [] { collect(inner, relations) }
+      default: break
+      }
+    default: break
+    }
+  }
+
+  private mutating func add(_ columns: [Column], _ source: Column?) {
+    guard let source else { return }
+    for column in columns where column.relation != source.relation && type(column).comparesLike(type(source)) {
+      let link = Link(column: column, source: source)
+      if !links.contains(link) { links.append(link) }
+    }
+  }
+
+  private func type(_ column: Column) -> SQLType { rangeTable[column.relation].columns[column.index].type }
+
+  /// The column that the expression is, if it also compares as that column does.
+  private func column(_ expression: TypedExpression) -> Column? {
+    guard case .column(let relation, let index, let type) = expression.unwrapped, type.comparesLike(expression.type)
+    else { return nil }
+    // Tablets know the hidden columns only as slots.
+    if case .table(let table) = rangeTable[relation].source, index >= table.columns.count { return nil }
+    return Column(relation: relation, index: index)
+  }
+
+  // MARK: Where values come from
+
+  /// A table's column that has all values of the expression, except NULL.
+  private func source(of expression: TypedExpression) -> Column? {
+    if case .subquery(let subquery) = expression, subquery.kind == .scalar {
+      return source(ofColumn: 0, of: subquery.query)
+    }
+    guard let column = column(expression) else { return nil }
+    switch rangeTable[column.relation].source {
+    case .table: return column
+    case .subquery(let query): return source(ofColumn: column.index, of: query)
+    case .commonTable(let id): return commonTables[id].flatMap { source(ofColumn: column.index, of: $0.query) }
+    default: return nil
+    }
+  }
+
+  private func source(ofColumn index: Int, of query: Query) -> Column? {
+    guard case .select(let select) = query.body, index < select.targets.count else { return nil }
+    return source(of: select.targets[index])
+  }
+
+  // MARK: What can be narrowed
+
+  /// The tables' columns by which rows can be left out, if only some values of the expression matter.
+  private func narrowed(_ expression: TypedExpression, among relations: Set<Int>) -> [Column] {
+    guard let column = column(expression), relations.contains(column.relation) else { return [] }
+    switch rangeTable[column.relation].source {
+    case .table: return [column]
+    case .subquery(let query): return narrowed(column: column.index, of: query)
+    case .commonTable(let id):
+      guard let (query, uses) = commonTables[id], uses == 1 else { return [] }
+      return narrowed(column: column.index, of: query)
+    default: return []
+    }
+  }
+
+  private func narrowed(column index: Int, of query: Query) -> [Column] {
+    guard query.limit == nil, query.offset == nil else { return [] }
+    switch query.body {
+    case .select(let select):
+      if case .on = select.distinct { return [] }
+      guard index < select.targets.count, !select.hasWindows,
+        !select.isGrouped || select.groupBy.contains(select.targets[index])
+      else { return [] }
+      return narrowed(select.targets[index], among: select.from.filterable)
+    case .setOperation(_, _, let left, let right):
+      let parts = [left, right]
+      guard parts.allSatisfy({ $0.columns[index].type.comparesLike(query.columns[index].type) }) else { return [] }
+      return parts.flatMap { narrowed(column: index, of: $0) }
+    case .values: return []
+    }
+  }
+}
+
+extension FunctionSignature {
+  var isNativeEquality: Bool { name == "=" && isNativeComparison }
+}
+
+extension SQLType {
+  /// Whether values of both types are stored in one form, and are equal by one rule that a list of keys can express.
+  fileprivate func comparesLike(_ other: SQLType) -> Bool {
+    sqliteColumnType == other.sqliteColumnType && equalityCollation == other.equalityCollation
+      && sqliteColumnType != "REAL" && sqliteKeyFunction == nil && other.sqliteKeyFunction == nil
+  }
+}

@@ -1,0 +1,44 @@
+/// Tier 3: inputs are loaded into tables of the compute node's in-memory SQLite, and the statement runs there.
+package struct LocalPlan: Sendable {
+  package var inputs: [LocalInput]
+  package var sql: String
+  package var parameters: [PlanParameter]
+  package init(inputs: [LocalInput], sql: String, parameters: [PlanParameter]) {
+    self.inputs = inputs
+    self.sql = sql
+    self.parameters = parameters
+  }
+}
+
+/// A table that is created and filled in the compute node's SQLite before the statement runs.
+package struct LocalInput: Sendable {
+  package enum Source: Sendable {
+    /// The same SQL on each tablet of `QueryPlan.relations[relation]` that remains after pruning.
+    case tablets(relation: Int, SQLTemplate)
+    /// A relation of the system catalog; `columns` are the indexes of the needed columns, in the table's order.
+    case virtual(VirtualRelation, columns: [Int], key: VirtualKey?)
+  }
+  /// Unquoted name of the table, such as `i0`.
+  package var table: String
+  /// `CREATE TEMP TABLE …`.
+  package var createSQL: String
+  package var columnCount: Int
+  package var source: Source
+  var narrowing = Narrowing()
+}
+
+/// An input of tier 3 with its fragments.
+package struct BoundInput: Sendable {
+  package enum Source: Sendable {
+    case fragments([Fragment])
+    case virtual(VirtualRelation, columns: [Int], key: VirtualKey?)
+  }
+  package var table: String
+  package var createSQL: String
+  package var columnCount: Int
+  package var source: Source
+  var narrowing: Narrowing
+
+  /// Those that fetch all rows that meet the table's own conditions; nil for a relation of the catalog.
+  package var fragments: [Fragment]? { if case .fragments(let all) = source { all } else { nil } }
+}
