@@ -1,9 +1,13 @@
-"""Generated joins over tables that are large enough for the compute node to choose what it fetches first."""
+"""Generated joins over tables that are large enough for the compute node to choose what it fetches first.
+
+Each query runs twice: with all rules of the planner, and with one switched off. Statistics come after half of the queries.
+"""
 
 import random
 import time
 from collections.abc import Iterator
 
+from .comparison import compare
 from .sessions import Outcome, Sessions
 
 # Names and numbers of rows.
@@ -42,11 +46,23 @@ class Joins:
             indexes = self.chance.sample(["near", "far", "wide", "word", "price", "token", "near, far"], 3)
             setup += [f"CREATE INDEX ON {name} ({columns})" for columns in indexes]
         yield from (outcome for sql in setup if (outcome := self.sessions.run(sql)).difference)
+        rules = self.sessions.kunlog.run("SELECT name FROM pg_settings WHERE name LIKE 'kunlog.enable%' ORDER BY 1")[0].rows
+        halfway = (time.monotonic() + deadline) / 2
+        is_analyzed = False
         while self.ran < count and time.monotonic() < deadline:
+            if not is_analyzed and (self.ran >= count / 2 or time.monotonic() > halfway):
+                is_analyzed = not self.sessions.run("ANALYZE").difference
             self.ran += 1
             self.aliases = 0
-            if (outcome := self.sessions.run(self.query())).difference:
+            outcome = self.sessions.run(self.query())
+            if outcome.difference or (outcome := self.without(str(rules[self.ran % len(rules)][0]), outcome)).difference:
                 yield outcome
+
+    def without(self, rule: str, outcome: Outcome) -> Outcome:
+        self.sessions.kunlog.run(f"SET {rule} = off")
+        found = self.sessions.kunlog.run(outcome.sql)
+        self.sessions.kunlog.run(f"RESET {rule}")
+        return Outcome(f"SET {rule} = off; {outcome.sql}", outcome.expected, found, compare(outcome.expected, found, outcome.sql, False))
 
     def query(self) -> str:
         source, aliases = self.source(self.chance.choice([1, 2, 2, 3]), depth=0)
@@ -54,6 +70,8 @@ class Joins:
         keys = [f"{alias}.id" for alias in aliases]
         shown = keys + [self.value(aliases) for _ in range(self.chance.randint(0, 1))]
         choice = self.chance.random()
+        if choice < 0.25:
+            return self.groups(source, aliases, where)
         if choice < 0.5:
             sums = ", ".join(f"sum({value})" for value in shown)
             return f"select count(*), {sums} from {source}{where}"
@@ -65,6 +83,20 @@ class Joins:
             groups = ", ".join(leading + [f"{first}.id"])
             return f"select {first}.id, count(*), sum({keys[-1]}) from {source}{where} group by {groups} order by {order} {limit}"
         return f"select {', '.join(shown)} from {source}{where} order by {order}, {', '.join(shown)} {limit}"
+
+    def groups(self, source: str, aliases: list[str], where: str) -> str:
+        forms = [
+            "count(*)", "count(#.far)", "sum(#.wide)", "sum(coalesce(#.near, 1))", "round(avg(#.price), 4)", "min(#.word)",
+            "round(max(#.price), 1)", "count(distinct #.near)", "count(distinct #.price::text)", "bool_and(#.far > 9)",
+            "count(*) filter (where #.far is null)"]
+        summed = self.chance.choice([aliases, [self.chance.choice(aliases)], [self.chance.choice(aliases)]])
+        values = [form.replace("#", self.chance.choice(summed)) for form in self.chance.sample(forms, self.chance.randint(1, 3))]
+        columns = ["#.near", "#.id", "#.far % 5", "scale(#.price)", "coalesce(#.near, 0)"]
+        keys = [self.chance.choice(columns).replace("#", self.chance.choice(aliases)) for _ in range(self.chance.randint(0, 2))]
+        listed = ", ".join(keys)
+        grouping = self.chance.choice([listed] * 4 + [f"rollup({listed})"])
+        having = self.chance.choice(["", "", " having count(*) > 1"])
+        return f"select {', '.join(keys + values)} from {source}{where}{f' group by {grouping}' if keys else ''}{having}"
 
     def direction(self) -> str:
         return self.chance.choice(["", "", " desc", " nulls first", " desc nulls last"])
@@ -100,6 +132,9 @@ class Joins:
                 f"with c as ({rows}) select * from c",
                 f"with c as ({rows}) select c.* from c join c d on d.id = c.near",
                 f"select far, min(id) id, count(*)::int near, max(wide) wide, {texts} from {table} group by far",
+                f"select id, max(near) near, sum(far)::int far, min(wide) wide, {texts} from {table} group by id having id > 9",
+                f"select far, min(id) id, near, max(wide) wide, {texts} from {table} where id < 300 group by rollup(far, near)",
+                f"select distinct * from {table}",
                 f"select distinct on (near) * from {table} order by near, id",
                 f"select id, near, rank() over (order by far)::int far, wide, word, code, price, token from {table}",
             ]
@@ -109,6 +144,8 @@ class Joins:
     def pair(self, left: str, right: str) -> tuple[str, str]:
         family = self.chance.choices(FAMILIES, [8, 1, 1, 1])[0]
         columns = [self.chance.choice(family), self.chance.choice(family)]
+        if self.chance.random() < 0.25:
+            columns = ["id", "id"]
         # That would join each row to dozens.
         if columns == ["near", "near"]:
             columns[0] = "id"
@@ -120,6 +157,7 @@ class Joins:
     def filter(self, alias: str) -> str:
         number = self.chance.randint(1, 60)
         forms = ["id = #", "id < #", "id > #", "near = #", "near in (#, 3)", "far % 9 < # % 9", "wide is null", "price > # * 5"]
+        forms += ["price::text like '%.50'", "far is not null", "id + (random() / 4)::int < #"]
         return f"{alias}.{self.chance.choice(forms).replace('#', str(number))}"
 
     def where(self, aliases: list[str], depth: int) -> str:
@@ -128,6 +166,10 @@ class Joins:
 
     def condition(self, aliases: list[str], depth: int) -> str:
         outer = self.chance.choice(aliases)
+        if self.chance.random() < 0.1:
+            common = self.chance.choice(["true", self.filter(outer)])
+            pairs = [f"{common} and {self.filter(outer)} and {self.filter(self.chance.choice(aliases))}" for _ in range(3)]
+            return f"({' or '.join(pairs)})"
         if depth > 0 or self.chance.random() < 0.55:
             return self.filter(outer)
         source, inner = self.source(self.chance.choice([1, 1, 2]), depth + 2)
@@ -137,6 +179,7 @@ class Joins:
             [
                 f"{own} in (select {other} from {source} where {where})",
                 f"{own} in (select {other} from {source} where {where} order by 1 limit 20)",
+                f"{own} in (select {other} from {source} group by 1 having count(*) > 1)",
                 f"{own} not in (select {other} from {source} where {where})",
                 f"({own} in (select {other} from {source} where {where})) is null",
                 f"{own} = (select {other} from {source} where {where} order by 1 limit 1)",
@@ -150,4 +193,4 @@ class Joins:
         """A number that a correlated subquery computes."""
         source, (inner,) = self.source(1, depth=2)
         result = self.chance.choice(["count(*)", f"max({inner}.id)"])
-        return f"(select {result} from {source} where {inner}.id = {self.chance.choice(aliases)}.far)"
+        return f"(select {result} from {source} where {inner}.{self.chance.choice(['id', 'far'])} = {self.chance.choice(aliases)}.far)"

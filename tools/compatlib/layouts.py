@@ -51,9 +51,11 @@ class Spread(Layout):
 class Partitioned(Layout):
     """Tables of four hash partitions, which lie on both shards, wherever their keys allow it."""
 
+    options = ""
+
     def create_table(self, sql: str, name: str, first: str, run: Run) -> list[Answer]:
         key = KEY.search(sql)
-        answers = run(f"{sql} PARTITION BY HASH ({key.group(1) if key else first})")
+        answers = run(f"{sql} PARTITION BY HASH ({key.group(1) if key else first}){self.options}")
         if any(answer.sqlstate for answer in answers):
             return run(sql)
         for remainder in range(PARTITIONS):
@@ -62,4 +64,13 @@ class Partitioned(Layout):
         return answers
 
 
-LAYOUTS: dict[str, Callable[[], Layout]] = {"plain": Layout, "shards": Spread, "partitions": Partitioned}
+class Grouped(Partitioned):
+    """The same in one table group, so that shards join them. A table named `small` is a mirror table."""
+
+    options = " WITH (tablegroup = compat)"
+
+    def create_table(self, sql: str, name: str, first: str, run: Run) -> list[Answer]:
+        return run(f"{sql} WITH (shard = all)") if name == "small" else super().create_table(sql, name, first, run)
+
+
+LAYOUTS: dict[str, Callable[[], Layout]] = {"plain": Layout, "shards": Spread, "partitions": Partitioned, "group": Grouped}

@@ -152,6 +152,7 @@ package final class ComputeNode {
     guard !isStopped else { return }
     server.health.set("", .serving)
     server.health.set(Self.startedService, .serving)
+    services.statistics.dialect = .postgres
     departure = LoopTimer(afterMilliseconds: Self.departureMilliseconds, repeatMilliseconds: Self.departureMilliseconds)
     {
       [weak self] in
@@ -279,6 +280,7 @@ package final class ComputeNode {
     server.health.set("", .notServing)
     listener?.close()
     for keeper in services.viewKeepers.values { keeper.stop() }
+    services.statistics.stop()
     let deadline = Loop.now + UInt64(max(0, graceMilliseconds)) * 1_000_000
     while let listener, listener.connectionCount > 0, Loop.now < deadline {
       try? await loopSleep(milliseconds: 10)

@@ -174,6 +174,9 @@ package final class MySQLBackend {
           verb, "status", "OK",
         ])
       }
+      if verb == "analyze" || verb == "optimize" {
+        try await AnalyzeCommand(session: session).analyze(names.compactMap { try? session.catalog.table($0).id })
+      }
       try await send(["Table", "Op", "Msg_type", "Msg_text"], rows.map { $0.map(StoredValue.text) })
     case .definition(let definition):
       (kind, warnings) = (.definition, [])

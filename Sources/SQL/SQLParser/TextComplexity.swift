@@ -9,6 +9,11 @@ struct TextComplexity {
   /// A token needs up to 150 bytes of JSON.
   private static let maximumTokens = 4_000_000
 
+  /// With these, one tree can go on beyond an AND or an OR.
+  private static let spanningWords: [StaticString] = [
+    "between", "case", "when", "then", "else", "end", "join", "union", "intersect", "except",
+  ]
+
   var hasNUL = false
   private(set) var isExcessive = false
 
@@ -32,7 +37,14 @@ struct TextComplexity {
       case UInt8(ascii: ","), UInt8(ascii: ";"):
         levels[levels.count - 1].endItem()
       default:
-        levels[levels.count - 1].chain += 1
+        if scanner.matches(token, "or") || scanner.matches(token, "and") {
+          levels[levels.count - 1].endTerm()
+        } else {
+          levels[levels.count - 1].chain += 1
+          if Self.spanningWords.contains(where: { scanner.matches(token, $0) }) {
+            levels[levels.count - 1].termStart = nil
+          }
+        }
       }
     }
     // Unclosed parentheses are a syntax error, and their tree is never written; their chains are counted anyway.
@@ -46,13 +58,22 @@ struct TextComplexity {
     var chain = 0
     /// The deepest item enclosed in the current one.
     var deepestInner = 0
+    var deepestTerm = 0
     /// The deepest item so far.
     var longest = 0
 
+    /// `chain` after the last AND or OR, if only a plain term has followed.
+    var termStart: Int?
+
+    /// The grammar makes one list of the terms of AND and OR, so they do not add up.
+    mutating func endTerm() {
+      if let termStart { (deepestTerm, chain) = (max(deepestTerm, chain - termStart), termStart) }
+      termStart = chain
+    }
+
     mutating func endItem() {
-      longest = max(longest, chain + deepestInner)
-      chain = 0
-      deepestInner = 0
+      longest = max(longest, chain + deepestInner + deepestTerm)
+      (chain, deepestInner, deepestTerm, termStart) = (0, 0, 0, nil)
     }
   }
 }

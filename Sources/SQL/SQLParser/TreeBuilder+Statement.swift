@@ -147,7 +147,12 @@ extension TreeBuilder {
     case "CheckPointStmt": return .maintenance("CHECKPOINT")
     case "LoadStmt" where ["auto_explain", "pg_stat_statements"].contains(body.string("filename")):
       return .maintenance("LOAD")
-    case "VacuumStmt": return .maintenance(body.flag("is_vacuumcmd") ? "VACUUM" : "ANALYZE")
+    case "VacuumStmt":
+      let tables = body.list("rels").compactMap { $0["VacuumRelation"]?["relation"] }.map(relationName)
+      guard body.flag("is_vacuumcmd") else { return .maintenance("ANALYZE", analyzes: tables) }
+      let off: [DefinitionOption.Value] = [.boolean(false), .integer(0), .string("false"), .string("off")]
+      let analyzes = options(body.list("options")).contains { $0.name == "analyze" && !off.contains($0.value) }
+      return .maintenance("VACUUM", analyzes: analyzes ? tables : nil)
     default: return nil
     }
   }

@@ -60,8 +60,8 @@ package indirect enum Statement: Sendable, Hashable {
   /// LOCK TABLE; the mode as PostgreSQL numbers them, from 1 (ACCESS SHARE) to 8 (ACCESS EXCLUSIVE).
   case lockTables([RelationName], mode: Int, isNoWait: Bool)
   case reorganize(ReorganizeStatement)
-  /// VACUUM or ANALYZE (rows are stored in SQLite): accepted without effect; the command tag.
-  case maintenance(String)
+  /// VACUUM, ANALYZE, CHECKPOINT or LOAD, by the command tag. Only analysing has an effect; no names stand for all tables.
+  case maintenance(String, analyzes: [RelationName]? = nil)
   /// An unsupported statement: its PostgreSQL name ("ALTER TABLE"), for SQLSTATE 0A000.
   case unsupported(String, location: SourceLocation)
 }

@@ -100,6 +100,9 @@ package final class MemoryBudget {
     limitLengths()
   }
 
+  /// Whether so much more would leave half of its room.
+  func canSpare(_ bytes: Int) -> Bool { bytes <= roomBytes / 2 }
+
   /// Checks that the statement could take this much more.
   /// - Throws: 53200.
   func require(_ bytes: Int) throws(SQLError) {

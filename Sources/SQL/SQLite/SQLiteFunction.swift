@@ -26,6 +26,11 @@ package struct SQLiteArguments {
   /// An argument, converted to text.
   package func text(_ index: Int) -> String { StoredValue.text(values![index]!) }
 
+  /// nil for NULL and for what is no small numeric.
+  func smallDecimal(_ index: Int) -> SmallDecimal? {
+    sqlite3_value_type(values![index]) == SQLITE_TEXT ? SmallDecimal(utf8(index)) : nil
+  }
+
   /// The bytes of an argument's text.
   func utf8(_ index: Int) -> UnsafeRawBufferPointer {
     let text = sqlite3_value_text(values![index])
@@ -54,6 +59,10 @@ package final class ScalarFunction: Sendable {
   /// Computes the result, with the context of the connection's session.
   package typealias Body = @Sendable (SQLiteArguments, SessionContext) throws(SQLError) -> StoredValue
 
+  /// Sets the result for usual arguments without allocating; false leaves the call to the body.
+  typealias Shortcut =
+    @convention(c) (_ context: OpaquePointer?, _ arguments: UnsafeMutablePointer<OpaquePointer?>?) -> Bool
+
   /// Its name in SQLite's SQL.
   package let name: String
   /// How many arguments it takes; -1 for any number.
@@ -67,6 +76,7 @@ package final class ScalarFunction: Sendable {
   package let body: Body
   /// Whether brief work may call it.
   let isBrief: Bool
+  let shortcut: Shortcut?
 
   /// Creates a function, by default strict and deterministic.
   package init(
@@ -78,6 +88,13 @@ package final class ScalarFunction: Sendable {
     self.isDeterministic = isDeterministic
     self.body = body
     isBrief = Self.briefPrefixes.contains(where: name.hasPrefix)
+    shortcut = nil
+  }
+
+  init(_ function: ScalarFunction, shortcut: Shortcut) {
+    (name, argumentCount, isStrict) = (function.name, function.argumentCount, function.isStrict)
+    (isDeterministic, body, isBrief) = (function.isDeterministic, function.body, function.isBrief)
+    self.shortcut = shortcut
   }
 
   /// With smaller arguments, no function computes for long.
@@ -177,7 +194,12 @@ extension SQLiteDatabase {
     let result = sqlite3_create_function_v2(
       handle.pointer, function.name, Int32(function.argumentCount), flags, registered.toOpaque(),
       { context, count, values in
-        let registered = Registered<ScalarFunction>.from(sqlite3_user_data(context))
+        let data = sqlite3_user_data(context)
+        let shortcut = Unmanaged<Registered<ScalarFunction>>.fromOpaque(data!)._withUnsafeGuaranteedRef {
+          $0.function.shortcut
+        }
+        if shortcut?(context, values) == true { return }
+        let registered = Registered<ScalarFunction>.from(data)
         let arguments = SQLiteArguments(values: values, count: Int(count))
         if registered.function.isStrict, arguments.hasNull { return sqlite3_result_null(context) }
         if registered.context.isBrief, !registered.function.isBrief {

@@ -97,17 +97,14 @@ final class SampleCluster {
       }
       try database.register(function, context: SessionContext())
     }
-    func load(_ rows: [[StoredValue]], into input: BoundInput) throws {
-      let places = Array(repeating: "?", count: input.columnCount).joined(separator: ", ")
-      for row in rows { try database.run("INSERT INTO \(input.table) VALUES (\(places))", row) }
-    }
+    let tables = inputs.map { InputRows(columnCount: $0.columnCount) }
     var loaded: [Int: [[StoredValue]]] = [:]
     for (index, input) in inputs.enumerated() {
-      try database.execute(input.createSQL)
+      try database.addInput(input.table, declaration: input.createSQL, tables[index])
       guard case .virtual(let relation, let columns, let key) = input.source else { continue }
       loaded[index] = view.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }.rows(
         of: relation, columns: columns)
-      try load(loaded[index]!, into: input)
+      try tables[index].append(loaded[index]!.flatMap(RowCodec.encode), rowCount: loaded[index]!.count)
     }
     var schedule = FetchSchedule(inputs)
     while true {
@@ -119,13 +116,12 @@ final class SampleCluster {
           ready.append(try schedule.receive(rows.flatMap(RowCodec.encode), count: rows.count, ofFetch: place))
         }
         for rows in try ready.compactMap(\.self) + schedule.endRound() {
-          let input = inputs[rows.input]
-          try load(RowCodec.decodeRows(rows.values, columnCount: input.columnCount), into: input)
+          try tables[rows.input].append(rows.values, rowCount: rows.count)
         }
       }
       let rows = try database.query(sql, parameters.map { try value($0) })
       if rows.count >= schedule.requiredRows ?? 0 { return rows }
-      for input in schedule.widen() { try database.execute("DELETE FROM \(inputs[input].table)") }
+      for input in schedule.widen() { tables[input].removeAll() }
     }
   }
 

@@ -67,8 +67,8 @@ import Testing
       return
     }
     #expect(
-      sql == "SELECT i.c1 AS c1, pg_combine_count(i.c2) AS c2, pg_sum_numeric(i.c3) AS c3 FROM i0 AS i "
-        + "GROUP BY i.c1 ORDER BY pg_combine_count(i.c2) DESC NULLS FIRST")
+      sql == "SELECT r1.c1 AS c1, pg_combine_count(r1.c2) AS c2, pg_sum_numeric(r1.c3) AS c3 FROM i0 AS r1 "
+        + "GROUP BY r1.c1 ORDER BY 2 DESC NULLS FIRST")
     guard case .fragments(let fragments) = inputs[0].source else {
       Issue.record("no fragments")
       return
@@ -90,18 +90,17 @@ import Testing
     }
     #expect(
       inputs.map(\.createSQL) == [
-        #"CREATE TEMP TABLE i0 ("id" INTEGER, "name" TEXT, "region" TEXT)"#,
-        #"CREATE TEMP TABLE i1 ("id" INTEGER, "price" TEXT COLLATE PG_NUMERIC, "flag" INTEGER)"#,
+        #"CREATE TABLE i0 ("id" INTEGER, "name" TEXT)"#,
+        #"CREATE TABLE i1 ("id" INTEGER, "price" TEXT COLLATE PG_NUMERIC)"#,
       ])
     #expect(
-      sql == #"SELECT r0."name" AS c1, r1."price" AS c2 FROM i0 AS r0 JOIN i1 AS r1 ON (r1."id" = r0."id") "#
-        + #"WHERE ((r0."region" = ?1) AND r1."flag")"#)
+      sql == #"SELECT r0."name" AS c1, r1."price" AS c2 FROM i0 AS r0 JOIN i1 AS r1 ON (r1."id" = r0."id")"#)
     guard case .fragments(let fragments) = inputs[0].source else {
       Issue.record("no fragments")
       return
     }
     #expect(
-      fragments.map(\.sql) == [#"SELECT r0."id", r0."name", r0."region" FROM "t2" AS r0 WHERE (r0."region" = ?1)"#])
+      fragments.map(\.sql) == [#"SELECT r0."id", r0."name" FROM "t2" AS r0 WHERE (r0."region" = ?1)"#])
   }
 
   @Test func aConstantOnOneSideOfAnEqualityPrunesTheOther() throws {

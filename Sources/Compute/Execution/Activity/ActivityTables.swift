@@ -5,7 +5,7 @@ import ProtocolOperations
 import SQLPlan
 import SQLTypes
 
-/// `pg_stat_activity`, `pg_stat_statements`, `pg_stat_database` and `pg_stat_user_tables`, over all compute nodes.
+/// `pg_stat_activity`, `pg_stat_statements`, `pg_stat_database` and `pg_stat_user_tables`, over all compute nodes; `pg_stats`.
 @LoopActor
 struct ActivityTables {
   private typealias Row = [String: StoredValue]
@@ -19,6 +19,7 @@ struct ActivityTables {
     case "pg_stat_activity": rows = await sessions()
     case "pg_stat_statements": rows = await statements()
     case "pg_stat_user_tables", "pg_stat_all_tables": rows = await tables()
+    case "pg_stats": rows = columns()
     case "pg_stat_database": rows = await databases()
     default: return nil
     }
@@ -97,6 +98,29 @@ struct ActivityTables {
     }
   }
 
+  /// As in PostgreSQL, only for tables whose rows the role may see.
+  private func columns() -> [Row] {
+    let image = session.image
+    return image.tables.values.sorted { $0.id < $1.id }.flatMap { table -> [Row] in
+      guard let schema = image.schemas[table.schemaID], let statistics = image.statistics(of: table.id),
+        statistics.rowCount > 0, (try? session.catalog.check(.select, on: table.id)) != nil,
+        image.option(OptionName.rowSecurity, of: table.id) == nil || image.acts(session.roleID, as: table.ownerID)
+      else { return [] }
+      let rows = Double(statistics.rowCount)
+      return statistics.columns.filter { table.columnNumber($0.name) != nil }.map { column in
+        // A negative number is a share of the rows.
+        let distinct = Double(column.distinctCount)
+        return [
+          "schemaname": .text(schema.name), "tablename": .text(table.name), "attname": .text(column.name),
+          "inherited": .boolean(table.partitioning != nil),
+          "null_frac": .real(Double(Float(Double(column.nullCount) / rows))),
+          "avg_width": .integer(Int64(column.widthBytes)),
+          "n_distinct": .real(Double(Float(distinct > rows / 10 ? -distinct / rows : distinct))),
+        ]
+      }
+    }
+  }
+
   private func tables() async -> [Row] {
     let all = await session.services.activity.all(withStatements: true).map(\.activity.tables)
     let image = session.image
@@ -105,7 +129,11 @@ struct ActivityTables {
       func sum(_ count: (NodeActivity.Table) -> UInt64) -> StoredValue {
         .integer(Int64(all.compactMap { $0[table.id.rawValue] }.map(count).reduce(0, +)))
       }
+      let statistics = image.statistics(of: table.id)
       return [
+        "n_live_tup": .integer(Int64(statistics?.rowCount ?? 0)),
+        statistics?.isAutomatic == true ? "last_autoanalyze" : "last_analyze":
+          statistics.map { .integer(Int64($0.timeMicroseconds)) } ?? .null,
         "relid": oid(table.id), "schemaname": .text(schema.name), "relname": .text(table.name),
         "n_tup_ins": sum(\.inserted),
         "n_tup_upd": sum(\.updated), "n_tup_del": sum(\.deleted), "n_dead_tup": .integer(0),

@@ -56,7 +56,8 @@ extension ComputeSession {
       }
     command.tally = tally
     tally.add(milliseconds: milliseconds, rows: outcome.rowCount)
-    guard let table = tally.table?.rawValue else { return }
+    guard let id = tally.table, case let table = id.rawValue else { return }
+    services.statistics.count(outcome, in: id)
     switch outcome {
     case .updated(let rows), .merged(let rows): tallies.tables[table, default: .init()].updated += UInt64(rows)
     case .deleted(let rows): tallies.tables[table, default: .init()].deleted += UInt64(rows)

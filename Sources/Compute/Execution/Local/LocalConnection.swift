@@ -29,9 +29,9 @@ final class LocalConnection {
   private let current = CurrentContext()
   /// A batch of rows ends when it has this size.
   private static let batchBytes = 4 << 20
-  /// So much of the tables stays in memory. A connection that has loaded more is closed, which frees its file.
-  private static let tableBytes = 32 << 20
-  private var loadedBytes = 0
+  /// A larger sort goes to a file.
+  private static let sortBytes = 16 << 20
+  private var inputs: [String: InputRows] = [:]
   private var cursor: SQLiteStatement?
   private var cursorColumns = 0
   /// The thread belongs to the connection, so it has the budget from `enter` to `leave`.
@@ -41,7 +41,7 @@ final class LocalConnection {
     self.interruptFlag = interruptFlag
     do {
       database = try SQLiteDatabase(.memory)
-      try database.execute("PRAGMA temp_store = FILE; PRAGMA temp.cache_size = \(-Self.tableBytes / 1024)")
+      try database.execute("PRAGMA temp_store = FILE; PRAGMA cache_size = \(-Self.sortBytes / 1024)")
       session = SessionContext()
       session.version = "PostgreSQL \(SettingTable.serverVersion) (Kunlog)"
       current.connection = self
@@ -88,17 +88,12 @@ final class LocalConnection {
   func leave() -> Bool {
     cursor?.reset()
     cursor = nil
-    let isClean = loadedBytes <= Self.tableBytes && (try? dropTables()) != nil
-    loadedBytes = 0
+    for name in inputs.keys { database.removeInput(name) }
+    inputs = [:]
     current.context = nil
     budget = nil
     session.onSetConfig = nil
-    return isClean
-  }
-
-  /// The tables were made in one transaction. An error may have ended it.
-  private func dropTables() throws(SQLiteError) {
-    if database.isInTransaction { try database.execute("ROLLBACK") }
+    return !database.isInTransaction
   }
 
   func evaluate(_ scalar: LocalScalar) throws(SQLError) -> StoredValue {
@@ -125,39 +120,16 @@ final class LocalConnection {
     }
   }
 
-  func create(_ sql: String) throws(SQLError) {
-    do {
-      if !database.isInTransaction { try database.execute("BEGIN") }
-      try database.execute(sql)
-    } catch {
-      throw error.sqlError
-    }
+  func create(_ table: String, sql: String, columnCount: Int) throws(SQLError) {
+    let rows = InputRows(columnCount: columnCount)
+    do { try database.addInput(table, declaration: sql, rows) } catch { throw error.sqlError }
+    inputs[table] = rows
   }
 
-  func clear(_ table: String) throws(SQLError) {
-    do { try database.execute("DELETE FROM temp.\(quoted(table))") } catch { throw error.sqlError }
-  }
+  func clear(_ table: String) { inputs[table]?.removeAll() }
 
-  func load(_ table: String, columnCount: Int, rowCount: Int, values: [UInt8]) throws(SQLError) {
-    loadedBytes += values.count
-    do {
-      let places = (1...max(1, columnCount)).map { "?\($0)" }.joined(separator: ",")
-      let sql =
-        columnCount == 0
-        ? "INSERT INTO temp.\(quoted(table)) DEFAULT VALUES" : "INSERT INTO temp.\(quoted(table)) VALUES (\(places))"
-      let statement = try database.prepare(sql)
-      var reader = RowReader(values)
-      for _ in 0..<rowCount {
-        statement.reset()
-        for column in 0..<columnCount { try statement.bind(try reader.next(), at: column + 1) }
-        while try statement.step() {}
-      }
-      statement.reset()
-    } catch let error as SQLiteError {
-      throw error.sqlError
-    } catch {
-      throw SQLError(.dataCorrupted, "rows of a shard cannot be read: \(error)")
-    }
+  func load(_ table: String, rowCount: Int, values: [UInt8]) throws(SQLError) {
+    try inputs[table]?.append(values, rowCount: rowCount)
   }
 
   func query(_ sql: String, _ values: [StoredValue], columnCount: Int) throws(SQLError) {
@@ -195,8 +167,6 @@ final class LocalConnection {
     rows.areLast = cursor == nil
     return rows
   }
-
-  private func quoted(_ name: String) -> String { name.quoted(with: "\"") }
 
   // MARK: Functions
 

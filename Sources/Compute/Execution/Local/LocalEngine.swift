@@ -82,12 +82,12 @@ package struct LocalContext: Sendable {
 /// stopped.
 @LoopActor
 package protocol LocalRun: AnyObject {
-  /// Creates the table of an input with `CREATE TEMP TABLE …`.
-  func create(_ sql: String)
+  /// Creates the table of an input, with the columns of `CREATE TABLE …`.
+  func create(_ table: String, sql: String, columnCount: Int)
   /// Deletes a table's rows.
   func clear(_ table: String)
   /// Appends rows (as `RowCodec` encodes them) to a table.
-  func load(_ table: String, columnCount: Int, rowCount: Int, values: [UInt8]) async throws(SQLError)
+  func load(_ table: String, rowCount: Int, values: [UInt8]) async throws(SQLError)
   /// Runs other work on the statement's own thread instead of the loop.
   func compute<Result: Sendable>(_ body: @escaping @Sendable () -> Result) async throws(SQLError) -> Result
   /// Starts the query.

@@ -296,8 +296,8 @@ private final class LocalSlot {
 /// One query in the local SQLite.
 @LoopActor
 private final class SQLiteLocalRun: LocalRun, StatementResource {
-  /// Each visit to the connection's thread takes as long as loading some dozen rows.
-  private static let waitingBytes = 128 << 10
+  /// Rows wait for a visit to the connection's thread until they have this size.
+  private static let waitingBytes = 1 << 20
 
   private let engine: SQLiteLocalEngine
   private let scope: StatementScope
@@ -341,12 +341,14 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
     }
   }
 
-  func create(_ sql: String) { waiting.append { try $0.create(sql) } }
+  func create(_ table: String, sql: String, columnCount: Int) {
+    waiting.append { try $0.create(table, sql: sql, columnCount: columnCount) }
+  }
 
-  func clear(_ table: String) { waiting.append { try $0.clear(table) } }
+  func clear(_ table: String) { waiting.append { $0.clear(table) } }
 
-  func load(_ table: String, columnCount: Int, rowCount: Int, values: [UInt8]) async throws(SQLError) {
-    waiting.append { try $0.load(table, columnCount: columnCount, rowCount: rowCount, values: values) }
+  func load(_ table: String, rowCount: Int, values: [UInt8]) async throws(SQLError) {
+    waiting.append { try $0.load(table, rowCount: rowCount, values: values) }
     waitingBytes += values.count
     if waitingBytes >= Self.waitingBytes { try await run { _ in } }
   }

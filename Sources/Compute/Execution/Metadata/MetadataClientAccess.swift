@@ -93,6 +93,8 @@ extension Event {
       .schemaDropped:
       false
     case .schemaAltered, .indexAltered, .commentChanged, .databaseAltered, .databaseDropped, .type: false
+    case .attachment(.set(let attachment)) where attachment.option != nil && attachment.name == OptionName.statistics:
+      false
     case .tableAltered(_, let changesTablets): changesTablets
     case .migration(.routed), .transaction(.definitionsAdded): true
     default: family == .catalog || family == .placement

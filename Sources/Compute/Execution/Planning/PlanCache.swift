@@ -19,6 +19,7 @@ package final class PlanCache {
     var formats: ValueFormats
     var variables: RoutineVariables?
     var ignoresPolicies = false
+    var disabledRules: [Rule] = []
   }
   struct Entry {
     var tree: Statement

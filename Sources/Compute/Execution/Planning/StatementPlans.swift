@@ -231,7 +231,8 @@ package struct StatementPlans {
     PlanCache.Key(
       text: text, declaredTypes: declaredTypes, user: session.user,
       database: session.database, searchPath: session.info.searchPath, timeZone: session.info.timeZone,
-      formats: session.formats, variables: session.routines.statement?.variables, ignoresPolicies: session.isAltering)
+      formats: session.formats, variables: session.routines.statement?.variables, ignoresPolicies: session.isAltering,
+      disabledRules: session.statementSettings.disabledRules)
   }
 
   // MARK: Threads

@@ -20,7 +20,7 @@ struct LocalQuery {
     let snapshot = try await snapshot(for: schedule)
     let run = session.services.local.open(context: session.localContext, scope: scope)
     do throws(AttemptFailure) {
-      for input in inputs { run.create(input.createSQL) }
+      for input in inputs { run.create(input.table, sql: input.createSQL, columnCount: input.columnCount) }
       try await fetch(&schedule, at: snapshot, into: run)
       let values = try await failingAsync { () throws(SQLError) in
         var loaded: [Int: [[StoredValue]]] = [:]
@@ -65,8 +65,7 @@ struct LocalQuery {
     _ schedule: inout FetchSchedule, at snapshot: ClusterSnapshot?, into run: (any LocalRun)?
   ) async throws(AttemptFailure) {
     func load(_ rows: FetchSchedule.Rows) async throws(SQLError) {
-      let input = inputs[rows.input]
-      try await run?.load(input.table, columnCount: input.columnCount, rowCount: rows.count, values: rows.values)
+      try await run?.load(inputs[rows.input].table, rowCount: rows.count, values: rows.values)
     }
     while let fetches = schedule.beginRound() {
       let byShard = Dictionary(grouping: fetches.indices) { fetches[$0].fragment.shardID }
@@ -127,7 +126,7 @@ struct LocalQuery {
       }
     }
     for piece in pieces {
-      try await run.load(table, columnCount: columns.count, rowCount: piece.rowCount, values: piece.values)
+      try await run.load(table, rowCount: piece.rowCount, values: piece.values)
     }
     return few
   }

@@ -30,10 +30,12 @@ extension QueryExecution {
       }
     }
     let source = try await query.openLocking(plan, parameters, scope)
-    guard analyzed.dependencies.runsRoutines else { return source }
+    let hasNoColumns = analyzed.columns.isEmpty && analyzed.command == .select
+    guard analyzed.dependencies.runsRoutines || hasNoColumns else { return source }
     defer { source.close() }
     return try await failingAsync { () throws(SQLError) in
-      StaticSource(try await drain(source, plan.rowLocks?.visibleColumns ?? plan.columnCount, scope))
+      let rows = try await drain(source, plan.rowLocks?.visibleColumns ?? plan.columnCount, scope)
+      return StaticSource(hasNoColumns ? RowBatch(columnCount: 0, rowCount: rows.rowCount, values: []) : rows)
     }
   }
 
@@ -82,7 +84,7 @@ extension QueryExecution {
     if plan.locks == nil, let transaction = session.transaction, transaction.mayLockGaps {
       let watched = session.services.deadlocks.begin(transaction.id, scope, of: session)
       defer { session.services.deadlocks.end(watched) }
-      try await lockGaps(of: plan.bind(parameters, reading: .first), scope)
+      try await lockGaps(of: plan.bind(parameters, reading: .first, locksGaps: true), scope)
     }
     return try await openLocking(plan, parameters, scope)
   }

@@ -27,7 +27,7 @@ extension ComputeSession {
       transaction?.readsAlone ?? (!settings.belongToTransaction && statementSettings.isolation != "serializable"),
       let analyzed = plans.valid(command), case .query(let plan) = analyzed.plan,
       plan.pushdown != nil, plan.locks == nil, analyzed.subqueryLocks.isEmpty, plan.rowLocks == nil,
-      plan.rowCounts.isEmpty
+      plan.rowCounts.isEmpty, !columns.isEmpty
     else { return false }
     let now = services.now
     guard

@@ -243,13 +243,20 @@ package struct QueryExecution {
   package func rows(
     ofOwn sql: String, _ values: [StoredValue], _ scope: StatementScope
   ) async throws(SQLError) -> RowBatch {
+    let (source, columnCount) = try await open(own: sql, values, scope)
+    return try await drain(source, columnCount, scope)
+  }
+
+  /// Starts such a query.
+  func open(
+    own sql: String, _ values: [StoredValue], _ scope: StatementScope
+  ) async throws(SQLError) -> (source: any BatchSource, columnCount: Int) {
     try await session.withReplanning(scope) { () throws(AttemptFailure) in
       let analyzed = try await failingAsync { () throws(SQLError) in try await session.plans.own(sql) }
       guard case .query(let plan) = analyzed.plan else {
         throw .failed(SQLError(.internalError, "the statement is no query"))
       }
-      let source = try await open(plan, values, scope)
-      return try await failingAsync { () throws(SQLError) in try await drain(source, plan.columnCount, scope) }
+      return (try await open(plan, values, scope), plan.columnCount)
     }
   }
 

@@ -1,3 +1,4 @@
+import SQLPlan
 import SQLTypes
 
 /// The session's settings. SET LOCAL lasts until the end of the transaction; a rollback undoes SET (PostgreSQL 15
@@ -198,9 +199,11 @@ struct StatementSettings {
   let isolation: String
   let isReadOnly: Bool
   let workMemoryBytes: Int
+  let disabledRules: [Rule]
 
   init(_ settings: SessionSettings) {
     workMemoryBytes = settings.bytes("work_mem")
+    disabledRules = Rule.allCases.filter { !settings.flag($0.settingName) }
     timeoutMilliseconds = settings.milliseconds("statement_timeout")
     lockTimeoutMilliseconds = settings.milliseconds("lock_timeout")
     deadlockNanoseconds = UInt64(settings.milliseconds("deadlock_timeout")) * 1_000_000

@@ -1,3 +1,5 @@
+import SQLPlan
+
 /// All session settings: those that affect Kunlog, and those of PostgreSQL that drivers and dumps set but that have no
 /// effect here.
 enum SettingTable {
@@ -14,7 +16,11 @@ enum SettingTable {
   /// The PostgreSQL release whose behaviour Kunlog follows. Drivers parse it.
   static let serverVersion = "15.8"
 
-  private static let all: [SettingDefinition] = reported + effective + accepted + shown
+  private static let all: [SettingDefinition] = reported + effective + rules + accepted + shown
+
+  private static let rules = Rule.allCases.map {
+    SettingDefinition(name: $0.settingName, kind: .boolean, standard: "on", summary: $0.summary)
+  }
 
   static let isolationLevels = ["serializable", "repeatable read", "read committed", "read uncommitted"]
   private static let messageLevels = [

@@ -38,16 +38,18 @@ extension ComputeSession {
   package func withReplanning<Result>(
     _ scope: StatementScope, _ attempt: () async throws(AttemptFailure) -> Result
   ) async throws(SQLError) -> Result {
-    for _ in 1...Self.maximumAttempts {
+    for number in 1...Self.maximumAttempts {
       do {
         try scope.check()
       }
-      let effects = routines.effects
+      let (effects, known) = (routines.effects, image.index)
       do {
         return try await attempt()
       } catch {
         switch error {
         case .failed(let error): throw error
+        // The shard knows no newer route, but has not yet made its tablet ready.
+        case .replan(let index) where index <= known && number > 1: try? await loopSleep(milliseconds: number * number)
         case .replan(let index): try await waitForMetadata(index)
         case .snapshotLost: break
         }

@@ -289,10 +289,11 @@ package final class ComputeSession: SessionBackend {
       let mode = TableLock.Mode(rawValue: mode) ?? .accessExclusive
       try await lockCommands.lockTables(names, mode: mode, isNoWait: isNoWait, text: command.text)
       return .done(.command("LOCK TABLE"))
-    case .maintenance(let name):
+    case .maintenance(let name, let tables):
       if isInBlock, name == "VACUUM" {
         throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block")
       }
+      if let tables { try await AnalyzeCommand(session: self).run(tables, text: command.text) }
       return .done(.command(name))
     case .unsupported(let name, let location):
       throw SQLError(

@@ -23,6 +23,7 @@ package final class ExecutionServices {
   package var databaseSessions: [ObjectID: Int] = [:]
   package var viewKeepers: [ObjectID: ViewKeeper] = [:]
   let tallies = StatementTallies()
+  package private(set) lazy var statistics = StatisticsKeeper(self)
   private(set) lazy var briefExpressions = BriefExpressions()
   package private(set) lazy var activity = ClusterActivity(self)
   package private(set) lazy var tableLocks = NodeTableLocks(self)

@@ -97,6 +97,8 @@ package enum OptionName {
   package static let columnDefault = "default "
   /// Followed by the name of a table's check that was added as NOT VALID, and has not been validated since.
   package static let notValid = "not valid "
+  /// `TableStatistics`.
+  package static let statistics = "statistics"
 }
 
 /// Both the command and its event (attachment.proto).

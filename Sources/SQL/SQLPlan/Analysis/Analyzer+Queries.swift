@@ -9,7 +9,7 @@ extension Analyzer {
   ) throws(SQLError) -> Query {
     let outer = (clause, hasAggregates, hasWindows, setReturningRelations, mysql)
     defer { (clause, hasAggregates, hasWindows, setReturningRelations, mysql) = outer }
-    mysql = statement.mysql
+    (mysql, parent.subqueryClause) = (statement.mysql, clause)
     (hasAggregates, hasWindows, setReturningRelations) = (false, false, [])
     let scope = Scope(parent: parent)
     var tables: [CommonTableQuery] = []
@@ -41,7 +41,8 @@ extension Analyzer {
     clause = kind
     let typed = try analyze(expression, scope)
     let place = location(expression)
-    guard typed.relations.isEmpty || typed.hasSubquery else {
+    let own = Set(scope.items.flatMap { $0.columns.flatMap { $0.expression.relations } })
+    guard typed.relations.isDisjoint(with: own) || typed.hasSubquery else {
       throw failure(
         .invalidColumnReference, "argument of \(kind.name) must not contain variables", at: place)
     }

@@ -10,7 +10,7 @@ extension Analyzer {
     let locks = try tabletLocks(clauses, query)
     var locking = query
     let rows = locks == nil ? nil : try rowLocks(clauses, &locking)
-    let queryPlanner = QueryPlanner(rangeTable: rangeTable, image: planner.image, query: locking)
+    let queryPlanner = QueryPlanner(rangeTable: rangeTable, planner: planner, query: locking)
     var plan = try queryPlanner.plan()
     (plan.locks, plan.rowLocks) = (locks, rows?.placed(by: queryPlanner))
     // Without a condition, all rows are examined.

@@ -12,7 +12,7 @@ extension Analyzer {
     let scope = Scope(parent: outer)
     scope.windows = core.windows
     let from = try analyzeFrom(core.from, scope, outer: outer)
-    clause = .select
+    (clause, scope.takesAggregates) = (.select, true)
     columnLocations = [:]
     var (targets, columns) = try selectTargets(core.targets, scope)
     let targetLocations = columnLocations
@@ -55,6 +55,7 @@ extension Analyzer {
         .groupingError, "aggregate functions are not allowed in GROUP BY",
         at: core.groupBy.first.map { location($0) } ?? -1)
     }
+    if !scope.aggregates.isEmpty { hasAggregates = true }
     // In MySQL's dialect HAVING alone makes no group.
     if mysql != nil, core.groupBy.isEmpty, !hasAggregates, let filter = having {
       (condition, having) = (conjunction((condition?.conjuncts ?? []) + [filter]), nil)
@@ -81,11 +82,14 @@ extension Analyzer {
     selectScope = scope
     var query = Query(body: .select(select), columns: columns, outputRelation: -1)
     query.orderBy = orderBy
+    guard scope.aggregates.isEmpty || sets.count <= 1 && functions.isEmpty else {
+      throw unsupported("an aggregate of an outer query that has grouping sets or set-returning functions")
+    }
     if sets.count > 1 {
       guard functions.isEmpty else { throw unsupported("a set-returning function with several grouping sets") }
       return try combined(query, select, sets)
     }
-    return isExpandedLate ? expandingLate(query, select, functions: functions) : query
+    return isExpandedLate ? expandingLate(query, select, functions: functions) : lifted(query, scope)
   }
 
   /// The keys of each grouping set; those of GROUP BY alone are one.

@@ -100,7 +100,7 @@ extension TypedExpression {
 
 extension RangeTable.SetFunction {
   /// The same with other arguments: any that are not constants refer to another entry of FROM.
-  fileprivate func mapArguments(_ body: (TypedExpression) -> TypedExpression) -> RangeTable.SetFunction {
+  func mapArguments(_ body: (TypedExpression) -> TypedExpression) -> RangeTable.SetFunction {
     var copy = self
     switch kind {
     case .series(let start, let stop, let step, let next):

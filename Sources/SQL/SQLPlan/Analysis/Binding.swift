@@ -68,23 +68,29 @@ extension QueryPlan {
   /// The fragments to send for these values of $1, $2 …
   ///
   /// - Parameter route: where to read a tablet, if not on its present shard.
+  /// - Parameter locksGaps: whether the fragments decide which inserts must wait.
   package func bind(
     _ parameters: [StoredValue], reading choice: CopyChoice = .nearest(0),
-    route: ((TabletTarget) -> TabletTarget)? = nil
+    route: ((TabletTarget) -> TabletTarget)? = nil, locksGaps: Bool = false
   ) -> BoundQuery {
-    var remaining = choice.chosen(of: relations.map { $0.remaining(parameters) })
-    if let route { remaining = remaining.map { $0.map(route) } }
-    if let pushdown, let tablets = onePerRelation(remaining) {
-      return .pushdown(locking(pushdown.fragment(tablets, parameters)))
+    let tablets = BoundTablets(relations, parameters, choice, route)
+    if let pushdown, let all = tablets.onOneShard { return .pushdown(locking(pushdown.fragment(all, parameters))) }
+    for plan in distributed.suffix(locksGaps ? 1 : distributed.count) {
+      if let bound = bind(plan, tablets) { return bound }
     }
-    switch distributed {
+    preconditionFailure("the last plan needs no tablets together")
+  }
+
+  private func bind(_ plan: DistributedPlan, _ tablets: BoundTablets) -> BoundQuery? {
+    let parameters = tablets.parameters
+    switch plan {
     case .merge(var plan):
-      plan.limit = plan.limit?.bound(parameters)
-      plan.offset = plan.offset?.bound(parameters)
-      let fragments = remaining[plan.relation].map { locking(plan.template.fragment([$0], parameters)) }
-      return .merge(fragments, plan)
+      guard let places = tablets.places(plan.placement) else { return nil }
+      (plan.limit, plan.offset) = (plan.limit?.bound(parameters), plan.offset?.bound(parameters))
+      return .merge(places.map { locking(plan.template.fragment($0, parameters)) }, plan)
     case .local(let plan):
-      let inputs = plan.inputs.map { $0.bind(remaining, parameters) }
+      let inputs = plan.inputs.compactMap { $0.bind(tablets) }
+      guard inputs.count == plan.inputs.count else { return nil }
       return .local(inputs, sql: plan.sql, parameters: plan.parameters.map { $0.bound(parameters) })
     }
   }
@@ -98,30 +104,23 @@ extension QueryPlan {
     }
     return fragment
   }
-
-  /// One tablet for each relation, all on one shard; nil if there are more tablets or shards.
-  private func onePerRelation(_ remaining: [[TabletTarget]]) -> [TabletTarget]? {
-    var tablets: [TabletTarget] = []
-    for candidates in remaining {
-      guard candidates.count == 1, candidates[0].shardID == (tablets.first ?? candidates[0]).shardID else { return nil }
-      tablets.append(candidates[0])
-    }
-    return tablets.isEmpty ? nil : tablets
-  }
 }
 
 extension LocalInput {
-  fileprivate func bind(_ remaining: [[TabletTarget]], _ parameters: [StoredValue]) -> BoundInput {
-    let source: BoundInput.Source
-    switch self.source {
-    case .tablets(let relation, let template):
-      source = .fragments(remaining[relation].map { template.fragment([$0], parameters) })
-    case .virtual(let relation, let columns, let key):
-      source = .virtual(relation, columns: columns, key: key?.bound(parameters))
-    }
-    return BoundInput(
-      table: table, createSQL: createSQL, columnCount: columnCount, source: source,
+  fileprivate func bind(_ tablets: BoundTablets) -> BoundInput? {
+    let parameters = tablets.parameters
+    var bound = BoundInput(
+      table: table, createSQL: createSQL, columnCount: columnCount, source: .fragments([]),
       narrowing: narrowing.bound(parameters))
+    switch source {
+    case .tablets(let placement, let template):
+      guard let places = tablets.places(placement) else { return nil }
+      bound.source = .fragments(places.map { template.fragment($0, parameters) })
+      bound.origin = (placement, template, parameters)
+    case .virtual(let relation, let columns, let key):
+      bound.source = .virtual(relation, columns: columns, key: key?.bound(parameters))
+    }
+    return bound
   }
 }
 

@@ -8,6 +8,7 @@ struct QueryWalker {
   var onQuery: (Query) -> Void = { _ in }
   /// Called for each entry of a FROM.
   var onRelation: (Int) -> Void = { _ in }
+  var entersIslands = true
 
   func walk(_ query: Query) {
     onQuery(query)
@@ -50,10 +51,10 @@ struct QueryWalker {
     return named.subtracting(own)
   }
 
-  private func walk(relation id: Int) {
+  func walk(relation id: Int) {
     onRelation(id)
     switch rangeTable[id].source {
-    case .subquery(let query): walk(query)
+    case .subquery(let query): if entersIslands || !rangeTable[id].isIsland { walk(query) }
     case .setFunction(let function): for argument in function.arguments { walk(argument) }
     case .lockstep(let functions): for argument in functions.flatMap(\.arguments) { walk(argument) }
     case .single(let values): for value in values { walk(value) }

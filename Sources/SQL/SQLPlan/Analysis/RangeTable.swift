@@ -28,6 +28,8 @@ struct RangeTable {
     var source: Source
     /// Whether a subquery uses columns of its neighbours in FROM.
     var isLateral = false
+    /// Whether shards run the subquery, so that it is an input of the compute node.
+    var isIsland = false
     /// For a table: its indexes that conditions must be written for.
     var indexes = TableIndexes()
   }
@@ -63,11 +65,11 @@ struct RangeTable {
   }
 
   /// Adds a query, with its columns.
-  mutating func add(_ query: Query, name: String, isLateral: Bool = false) -> Int {
+  mutating func add(_ query: Query, name: String, isLateral: Bool = false, isIsland: Bool = false) -> Int {
     add(
       Entry(
         name: name, columns: query.columns.map { Column(name: $0.name, type: $0.type) }, source: .subquery(query),
-        isLateral: isLateral))
+        isLateral: isLateral, isIsland: isIsland))
   }
 
   /// Adds one row of values that are computed anew for each row of the entries before it; see `FromNode.followed`.

@@ -37,6 +37,16 @@ final class Scope {
   var windows: [WindowDefinition] = []
   /// The select list, whose names MySQL's dialect finds in HAVING and within expressions of GROUP BY and ORDER BY.
   var outputs: [Column] = []
+  /// The set-returning calls of the select list, which other clauses may repeat.
+  var setCalls: [(name: QualifiedName, arguments: [TypedExpression], column: TypedExpression)] = []
+  /// Whether it belongs to a SELECT whose FROM is analysed, and the clause whose subquery is being analysed.
+  var takesAggregates = false
+  var subqueryClause: ClauseKind?
+  /// Its aggregates that stand in subqueries, and the relation whose first columns they become.
+  var aggregates: [TypedExpression] = []
+  var aggregatesRelation: Int?
+
+  var hasOuterItems: Bool { parent.map { !$0.items.isEmpty || $0.hasOuterItems } ?? false }
 
   init(parent: Scope?) { self.parent = parent }
 

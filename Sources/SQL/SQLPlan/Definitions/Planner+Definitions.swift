@@ -149,7 +149,7 @@ extension Planner {
       }
       columns.append(ViewDefinition.Column(name: name, type: column.type))
     }
-    _ = try QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query).plan()
+    _ = try QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query).plan()
     return columns
   }
 

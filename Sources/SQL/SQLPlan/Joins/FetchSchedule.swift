@@ -1,9 +1,10 @@
+import Metadata
 import SQLTypes
 
 /// Decides in which rounds the compute node fetches the inputs of a query, and which of their rows.
 ///
-/// It knows no statistics. It first tries the inputs that seem small, with a limit, and asks for the others by the keys that
-/// it has found. All rounds must read one snapshot.
+/// It first tries the inputs that seem small, with a limit, and asks for the others by the keys that it has found. Statistics
+/// only choose what is tried: an input that has far more rows than estimated is put off. All rounds must read one snapshot.
 package struct FetchSchedule {
   /// A fragment and the input that its rows are for.
   package struct Fetch {
@@ -29,7 +30,9 @@ package struct FetchSchedule {
   }
 
   /// The order in which inputs are fetched.
-  private enum Rank: Comparable { case tiny, indexed, filtered, prefix, unknown, largeButNarrowed, large }
+  private enum Rank: Comparable { case tiny, indexed, filtered, few, prefix, many, unknown, largeButNarrowed, large }
+
+  private typealias Keys = (link: Narrowing.Link, keys: KeySet)
 
   private struct State {
     var isFetched = false
@@ -98,11 +101,12 @@ package struct FetchSchedule {
       }
       let best = useful.compactMap { ranks[$0] }.min()
       chosen = useful.filter { ranks[$0] == best }
-      if best == .largeButNarrowed || !takesChances { chosen = [start(among: chosen)] }
+      if [.few, .many, .largeButNarrowed].contains(best) || !takesChances { chosen = [start(among: chosen)] }
     }
     var fetches: [Fetch] = []
     for input in chosen {
-      let isTrial = certain.isEmpty && takesChances && ranks[input] ?? .large <= .unknown
+      let isTrial =
+        certain.isEmpty && takesChances && ranks[input] ?? .large <= .unknown && !inputs[input].narrowing.isIsland
       fetches += begin(input, isTrial: isTrial).map { Fetch(input: input, fragment: $0) }
     }
     round = fetches.map { ($0.input, 0) } + chosen.map { ($0, 0) }
@@ -118,73 +122,136 @@ package struct FetchSchedule {
     if narrowing.prefix != nil, prefixRows != nil { return .prefix }
     let isNarrowed = narrowing.filter != nil || !usable.isEmpty
     if states[input].linksWhenLarge == usable.count { return isNarrowed ? .largeButNarrowed : .large }
-    if narrowing.filter == .indexed || few.contains(where: { $0.link.access == .indexed }) { return .indexed }
+    if let (rows, _) = estimate(input) {
+      guard isSelective(input, usable) || narrowsOthers(input, rows: rows) else { return .large }
+      return rows <= Double(Self.fewRows) && prefixRows != nil ? .few : .many
+    }
+    if narrowing.isIsland { return isNarrowed ? .largeButNarrowed : .large }
+    if narrowing.filter == .indexed || few.contains(where: { $0.link.access <= .indexed }) { return .indexed }
     return isNarrowed ? .filtered : .unknown
   }
 
-  /// A table that others refer to by its key tends to be the smaller one, and so to narrow them. Without trials it is better
-  /// to look its rows up.
+  private func isSelective(_ input: Int, _ usable: [Keys]) -> Bool {
+    let narrowing = inputs[input].narrowing
+    return narrowing.filter != nil
+      || usable.contains { states[$0.link.source].isSelective || narrowing.estimate != nil && Self.share($0) < 0.5 }
+  }
+
+  /// Whether even all its rows have far fewer keys than an input that waits.
+  private func narrowsOthers(_ input: Int, rows: Double) -> Bool {
+    rows <= Double(Self.fewRows)
+      && inputs.indices.contains { other in
+        !states[other].isFetched
+          && inputs[other].narrowing.links.contains {
+            $0.source == input && (inputs[other].narrowing.estimate == nil || rows < $0.distinctValues / 2)
+          }
+      }
+  }
+
+  /// The rows that an input has with the keys that are known, and the work to find them. nil without statistics.
+  private func estimate(_ input: Int) -> (rows: Double, cost: Double)? {
+    guard let own = inputs[input].narrowing.estimate else { return nil }
+    let usable = usableLinks(input)
+    // Links of one column leave about the same rows.
+    let shares = Dictionary(usable.map { ($0.link.sql, Self.share($0)) }, uniquingKeysWith: min).values.sorted()
+    let searches = usable.filter { $0.link.access <= .indexed }.map { Self.share($0) * $0.link.access.cost }
+    return (shares.reduce(own.rows, *), searches.map { $0 * own.tableRows }.reduce(own.cost, min))
+  }
+
+  private static func share(_ keys: Keys) -> Double { min(1, Double(keys.keys.count) / keys.link.distinctValues) }
+
+  /// Without statistics, a table that others refer to by its key tends to be the smaller one, and so to narrow them. Without
+  /// trials it is better to look its rows up.
   private func start(among candidates: [Int]) -> Int {
+    let costs = candidates.compactMap { estimate($0)?.cost }
+    if costs.count == candidates.count, let best = costs.min().flatMap(costs.firstIndex) { return candidates[best] }
     let isReferred = { (input: Int) in self.inputs[input].narrowing.links.contains { $0.access == .unique } }
     return candidates.first { isReferred($0) == takesChances } ?? candidates[0]
   }
 
   /// The links whose keys are known and worth sending, the best first.
-  private func usableLinks(_ input: Int) -> [(link: Narrowing.Link, keys: KeySet)] {
-    let copies = inputs[input].fragments?.count ?? 0
-    var sizeBytes = 0
-    return inputs[input].narrowing.links.compactMap { link -> (link: Narrowing.Link, keys: KeySet)? in
+  private func usableLinks(_ input: Int) -> [Keys] {
+    let (copies, narrowing) = (inputs[input].fragments?.count ?? 0, inputs[input].narrowing)
+    let known = narrowing.links.compactMap { link -> Keys? in
       let source = states[link.source]
-      guard source.isFetched, let keys = source.keys[link.sourceColumn],
-        keys.count <= Self.fewRows || source.isSelective, sizeBytes + keys.sizeBytes * copies <= KeySet.maximumBytes
-      else { return nil }
-      sizeBytes += keys.sizeBytes * copies
-      return (link, keys)
-    }.sorted {
-      ($0.link.access == .scanned ? 1 : 0, $0.keys.count) < ($1.link.access == .scanned ? 1 : 0, $1.keys.count)
+      guard source.isFetched, let keys = source.keys[link.sourceColumn] else { return nil }
+      return keys.count <= Self.fewRows || source.isSelective ? (link, keys) : nil
+    }
+    func order(_ keys: Keys) -> (Int, Double) {
+      let work = narrowing.estimate == nil ? Double(keys.keys.count) : Self.share(keys) * keys.link.access.cost
+      return (keys.link.access <= .indexed ? 0 : 1, work)
+    }
+    var (sizeBytes, columns) = (0, Set<String>())
+    return known.sorted { order($0) < order($1) }.filter { link, keys in
+      let bytes = keys.sizeBytes * (link.isRouted ? 1 : copies)
+      guard sizeBytes + bytes <= KeySet.maximumBytes, columns.insert(link.sql).inserted else { return false }
+      sizeBytes += bytes
+      return true
     }
   }
 
   // MARK: Asking
 
+  /// Whether SQLite may use an index for each of the links. It would take any keys for better than other conditions, and it
+  /// searches an index once for each combination of keys.
+  private func searched(_ usable: [Keys], _ narrowing: Narrowing) -> [Bool] {
+    guard let best = usable.first, best.link.access <= .indexed,
+      narrowing.filter == nil || states[best.link.source].isSelective || narrowing.estimate != nil,
+      narrowing.estimate == nil || best.keys.count <= 100 || Self.share(best) * best.link.access.cost <= 1.5
+    else { return usable.map { _ in false } }
+    var searches = best.keys.count
+    return [true]
+      + usable.dropFirst().map { link, keys in
+        guard link.access == .following, searches * keys.count <= 5 * Self.fewRows else { return false }
+        searches *= keys.count
+        return true
+      }
+  }
+
   private mutating func begin(_ input: Int, isTrial: Bool) -> [Fragment] {
     let (narrowing, usable) = (inputs[input].narrowing, usableLinks(input))
-    var fragments = inputs[input].fragments ?? []
     var state = State(linksWhenLarge: usable.count)
-    state.isSelective = narrowing.filter != nil || usable.contains { states[$0.link.source].isSelective }
+    state.isSelective = isSelective(input, usable)
     state.dependsOnPrefix = usable.contains { states[$0.link.source].dependsOnPrefix }
     for link in inputs.flatMap(\.narrowing.links) where link.source == input {
       state.keys[link.sourceColumn] = KeySet()
     }
-    var (sql, values, searches) = ("", [PlanParameter](), 1)
-    let count = fragments.first?.parameters.count ?? 0
-    for (link, keys) in usable {
-      fragments = link.remaining(fragments, keys)
-      // SQLite searches an index for each combination of keys, and would prefer any keys to a better condition.
-      let isSearched =
-        searches * keys.count <= KeySet.maximumCount && (narrowing.filter == nil || states[link.source].isSelective)
-      if isSearched { searches *= keys.count }
-      sql += narrowing.filter == nil && values.isEmpty ? " WHERE " : " AND "
-      values.append(.constant(.text(keys.json)))
-      sql += link.condition(parameter: count + values.count, isSearched: isSearched)
-    }
+    var tail = ""
     if let prefix = narrowing.prefix, let prefixRows {
-      (state.extent, sql) = (.prefix(prefixRows), sql + prefix.sql)
+      (state.extent, tail) = (.prefix(prefixRows), prefix.sql)
     } else if isTrial {
-      state.extent = .trial(max(Self.fewRows / max(1, fragments.count), 50) + 1)
+      let expected = estimate(input).map { Int(min($0.rows, Double(KeySet.maximumCount))) * Self.growth } ?? 0
+      let rows = prefixRows == nil ? max(Self.fewRows, min(expected, 2 * KeySet.maximumCount)) : Self.fewRows
+      state.extent = .trial(max(rows / max(1, inputs[input].fragments?.count ?? 0), 50) + 1)
     }
-    switch state.extent {
-    case .whole: break
-    case .trial(let rows), .prefix(let rows):
-      values.append(.constant(.integer(Int64(rows))))
-      sql += " LIMIT ?\(count + values.count)"
-    }
+    let fragments = narrowed(inputs[input], by: usable)
     states[input] = state
-    for place in fragments.indices {
-      fragments[place].sql += sql
-      fragments[place].parameters += values
+    switch state.extent {
+    case .whole: return fragments
+    case .trial(let rows), .prefix(let rows):
+      return fragments.map { given in
+        var fragment = given
+        fragment.parameters.append(.constant(.integer(Int64(rows))))
+        fragment.sql += tail + " LIMIT ?\(fragment.parameters.count)"
+        return fragment
+      }
     }
-    return fragments
+  }
+
+  /// The fragments whose tablets can have keys of each link, with these as conditions.
+  private func narrowed(_ input: BoundInput, by usable: [Keys]) -> [Fragment] {
+    guard !usable.isEmpty, let origin = input.origin else { return input.fragments ?? [] }
+    let (lists, searched) = (usable.map { $0.link.lists(of: $0.keys) }, searched(usable, input.narrowing))
+    return (input.fragments ?? []).compactMap { given in
+      var (fragment, conditions) = (given, [String]())
+      for (place, (link, _)) in usable.enumerated() {
+        guard let list = lists[place](fragment) else { return nil }
+        fragment.parameters.append(.constant(.text(list)))
+        conditions.append(link.condition(parameter: fragment.parameters.count, isSearched: searched[place]))
+      }
+      fragment.sql = origin.template.sql(fragment.tablets, origin.values, keys: conditions)
+      return fragment
+    }
   }
 
   // MARK: Answers
@@ -254,14 +321,30 @@ package struct FetchSchedule {
 }
 
 extension Narrowing.Link {
-  /// The fragments whose tablets can have one of the keys.
-  fileprivate func remaining(_ fragments: [Fragment], _ keys: KeySet) -> [Fragment] {
-    guard keys.count > 0 else { return [] }
-    guard let (tree, column) = partitioning, keys.count <= FetchSchedule.fewRows else { return fragments }
-    let condition = PartitionPruning.Condition(column: column, test: .among(keys.values.map { .constant($0) }))
-    let leaves = PartitionPruning(tree: tree, alternatives: [[condition]]).leaves(parameters: [])
-    let tablets = Set(leaves.map { tree.leaves[$0].tabletID })
-    return fragments.filter { tablets.contains($0.tablets[0].tabletID) }
+  /// Whether each key goes to one partition only.
+  fileprivate var isRouted: Bool {
+    guard let (tree, column) = partitioning else { return false }
+    return tree.root.keyColumns == [column] && tree.root.children.allSatisfy { $0.node.leaf != nil }
+  }
+
+  /// The keys for a fragment, as JSON; nil if its tablets can have none.
+  fileprivate func lists(of keys: KeySet) -> (Fragment) -> String? {
+    guard keys.count > 0 else { return { _ in nil } }
+    var lists: [TabletID: String] = [:]
+    if let (tree, _) = partitioning, isRouted {
+      for (child, part) in keys.split(by: { tree.root.child(forKey: [$0]) }) {
+        if let leaf = tree.root.children[child].node.leaf { lists[tree.leaves[leaf].tabletID] = part.json }
+      }
+    } else if let (tree, column) = partitioning, keys.count <= FetchSchedule.fewRows {
+      let condition = PartitionPruning.Condition(column: column, test: .among(keys.values.map { .constant($0) }))
+      let json = keys.json
+      for leaf in PartitionPruning(tree: tree, alternatives: [[condition]]).leaves(parameters: []) {
+        lists[tree.leaves[leaf].tabletID] = json
+      }
+    } else {
+      return { [json = keys.json] _ in json }
+    }
+    return { fragment in fragment.tablets.lazy.compactMap { lists[$0.tabletID] }.first }
   }
 
   /// - Parameter isSearched: whether SQLite may use an index for it.

@@ -5,7 +5,7 @@ import SQLTypes
 /// Each link holds whatever rows the tables have. So tables can be narrowed one after another, in any order, each by what is
 /// left of the others.
 struct JoinLinks {
-  /// A column of a table in the range table.
+  /// A column of a table in the range table; as a source also one of an island.
   struct Column: Hashable {
     var relation: Int
     var index: Int
@@ -14,6 +14,9 @@ struct JoinLinks {
     var column: Column
     var source: Column
   }
+
+  /// Beyond this, no more links are derived from others.
+  private static let maximumLinks = 100
 
   private(set) var links: [Link] = []
   private let rangeTable: RangeTable
@@ -29,6 +32,12 @@ struct JoinLinks {
     walker.walk(query)
     for (id, query) in queries { commonTables[id] = (query, uses[id] ?? 0) }
     for filter in filters { collect(filter.condition, filter.relations) }
+    // What narrows a column also narrows those that it narrows.
+    var next = 0
+    while next < min(links.count, Self.maximumLinks) {
+      for later in links where later.column == links[next].source { add([links[next].column], later.source) }
+      next += 1
+    }
   }
 
   /// - Parameter relations: those whose rows are lost if the condition is not true for them.
@@ -83,6 +92,7 @@ struct JoinLinks {
     }
     guard let column = column(expression) else { return nil }
     switch rangeTable[column.relation].source {
+    case .subquery where rangeTable[column.relation].isIsland: return column
     case .table: return column
     case .subquery(let query): return source(ofColumn: column.index, of: query)
     case .commonTable(let id): return commonTables[id].flatMap { source(ofColumn: column.index, of: $0.query) }
@@ -134,7 +144,7 @@ extension FunctionSignature {
 
 extension SQLType {
   /// Whether values of both types are stored in one form, and are equal by one rule that a list of keys can express.
-  fileprivate func comparesLike(_ other: SQLType) -> Bool {
+  func comparesLike(_ other: SQLType) -> Bool {
     sqliteColumnType == other.sqliteColumnType && equalityCollation == other.equalityCollation
       && sqliteColumnType != "REAL" && sqliteKeyFunction == nil && other.sqliteKeyFunction == nil
   }

@@ -33,6 +33,20 @@ struct KeySet {
     integers.map { .integer($0) } + others.flatMap { (try? RowCodec.decode($0)) ?? [] }
   }
 
+  /// Leaves out the keys without a part.
+  func split(by part: (StoredValue) -> Int?) -> [Int: KeySet] {
+    var parts: [Int: KeySet] = [:]
+    for integer in integers {
+      if let place = part(.integer(integer)) { parts[place, default: KeySet()].integers.insert(integer) }
+    }
+    for other in others {
+      if let place = (try? RowCodec.decode(other))?.first.flatMap(part) {
+        parts[place, default: KeySet()].others.insert(other)
+      }
+    }
+    return parts
+  }
+
   /// A JSON array. Blobs are texts in the form that `bytea` reads. The same keys give the same text.
   var json: String {
     var bytes = [UInt8(ascii: "[")]

@@ -1,9 +1,20 @@
 import SQLTypes
 
-/// How an input of the compute node can do with a part of its table's rows. `FetchSchedule` decides what is used.
+/// How an input of the compute node can do with a part of its rows. `FetchSchedule` decides what is used.
 package struct Narrowing: Sendable {
   /// How well a condition finds rows; the best is first.
-  enum Access: Sendable, Comparable { case unique, indexed, scanned }
+  enum Access: Sendable, Comparable {
+    case unique
+    /// By the first column of the key in whose order the rows are stored.
+    case clustered
+    case indexed
+    /// By a later column of an index, if other links give the earlier ones.
+    case following
+    case scanned
+
+    /// The work for a row, in rows of a scan.
+    var cost: Double { self == .clustered ? 1 : 4 }
+  }
 
   /// Only rows whose value in a column is among those of another input matter.
   struct Link: Sendable {
@@ -15,6 +26,8 @@ package struct Narrowing: Sendable {
     var name: String
     var isBlob: Bool
     var access: Access
+    /// The different values in the column.
+    var distinctValues: Double
     /// Set if the column is a partition key.
     var partitioning: (tree: PartitionTree, column: Int)?
   }
@@ -28,14 +41,27 @@ package struct Narrowing: Sendable {
     var offset: PlanParameter?
   }
 
-  /// For the table's own conditions; nil if it has none.
+  /// From statistics, for the input's own conditions.
+  struct Estimate: Sendable {
+    var tableRows: Double
+    /// The rows that meet them, and the work to find those.
+    var rows: Double
+    var cost: Double
+  }
+
+  /// For the input's own conditions; nil if it has none.
   var filter: Access?
+  var estimate: Estimate?
+  /// An island does all its work before its first row, so a trial would not be cheap.
+  var isIsland = false
   var links: [Link] = []
   var prefix: Prefix?
 
   func bound(_ values: [StoredValue]) -> Narrowing {
     guard var prefix else { return self }
     (prefix.limit, prefix.offset) = (prefix.limit.bound(values), prefix.offset?.bound(values))
-    return Narrowing(filter: filter, links: links, prefix: prefix)
+    var bound = self
+    bound.prefix = prefix
+    return bound
   }
 }

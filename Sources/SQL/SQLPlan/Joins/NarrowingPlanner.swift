@@ -1,85 +1,103 @@
 import Metadata
 import SQLTypes
 
-/// Plans how the tables of a query that the compute node finishes can narrow each other.
+/// Plans how the inputs of a query that the compute node finishes can narrow each other.
 struct NarrowingPlanner {
-  let rangeTable: RangeTable
-  let image: Image
-  let query: Query
-  let predicates: [Int: [TypedExpression]]
-  let links: [JoinLinks.Link]
-  /// The tables in the order of their inputs, with the columns that are fetched.
-  let inputs: [(relation: Int, columns: [Int])]
+  struct Input {
+    /// A table or an island, and the columns that are fetched.
+    var relation: Int
+    var columns: [Int]
+    /// The tables to which its SQL can get further conditions.
+    var tables: [Int]
+  }
 
-  /// - Parameter isRepeatable: the query may run again, with more rows.
-  func plan(isRepeatable: Bool) throws(SQLError) -> [Narrowing] {
+  let shards: ShardQueries
+  let query: Query
+  let links: [JoinLinks.Link]
+  var inputs: [Input] = []
+  private var rangeTable: RangeTable { shards.rangeTable }
+
+  func plan(fetchesPrefix: Bool) throws(SQLError) -> [Narrowing] {
     var all: [Narrowing] = []
-    for (id, _) in inputs {
-      var narrowing = Narrowing(filter: filter(of: id))
-      for link in links where link.column.relation == id {
+    for input in inputs {
+      var narrowing = own(input)
+      for link in links where input.tables.contains(link.column.relation) && link.source.relation != input.relation {
         if let planned = try plan(link) { narrowing.links.append(planned) }
       }
       all.append(narrowing)
     }
-    guard isRepeatable, let (place, prefix) = prefix() else { return all }
+    guard fetchesPrefix, let (place, prefix) = prefix() else { return all }
     all[place].prefix = prefix
     return all
   }
 
-  private func table(_ id: Int) -> TableDefinition? {
-    if case .table(let table) = rangeTable[id].source { table } else { nil }
-  }
-
-  private func indexes(_ id: Int) -> [IndexDefinition] {
-    table(id).map { image.indexes(of: $0.id).filter(\.servesAllRows) } ?? []
-  }
+  private func estimates(_ id: Int) -> TableEstimates? { TableEstimates(id, rangeTable, shards.image) }
 
   /// The columns that the table's own conditions give one value, or one of a list.
-  private func fixedColumns(_ id: Int) -> Set<Int> {
-    var fixed: Set<Int> = []
-    for condition in predicates[id] ?? [] {
-      var pairs: [(TypedExpression, [TypedExpression])] = []
-      switch condition {
-      case .call(let call) where call.signature.isNativeEquality:
-        pairs = zip(call.arguments, call.arguments.reversed()).map { ($0, [$1]) }
-      case .inList(let value, let items, false): pairs = [(value, items)]
-      default: break
-      }
-      for (value, others) in pairs where others.allSatisfy(\.relations.isEmpty) {
-        if case .column(_, let index, _) = value.unwrapped { fixed.insert(index) }
-      }
+  private func fixedColumns(_ id: Int, _ estimates: TableEstimates) -> Set<Int> {
+    Set((shards.predicates[id] ?? []).compactMap { estimates.fixedColumn($0)?.column })
+  }
+
+  /// What the input's own conditions do.
+  private func own(_ input: Input) -> Narrowing {
+    let tables = input.tables.compactMap(own)
+    var narrowing = Narrowing(filter: tables.compactMap(\.filter).min())
+    if tables.allSatisfy({ $0.estimate != nil }) {
+      narrowing.estimate = tables.compactMap(\.estimate).max { $0.tableRows < $1.tableRows }
     }
-    return fixed
+    guard case .subquery(let island) = rangeTable[input.relation].source, case .select(let select) = island.body
+    else { return narrowing }
+    narrowing.isIsland = true
+    let isCut = select.having != nil || island.limit != nil || select.isGrouped && select.groupBy.isEmpty
+    if isCut || tables.count > 1 && narrowing.filter != nil { narrowing.filter = .scanned }
+    return narrowing
   }
 
-  private func hasUniqueKey(_ id: Int, within columns: Set<Int>) -> Bool {
-    indexes(id).contains { $0.isAlwaysUnique && $0.parts.allSatisfy { columns.contains($0.column - 1) } }
+  private func own(_ id: Int) -> Narrowing? {
+    guard let estimates = estimates(id) else { return nil }
+    let (conditions, fixed) = (shards.predicates[id] ?? [], fixedColumns(id, estimates))
+    let leading = Set(estimates.indexes.map { $0.parts[0].column - 1 })
+    let searched = conditions.filter { estimates.fixedColumn($0).map { leading.contains($0.column) } == true }
+    let access: Narrowing.Access =
+      estimates.hasUniqueKey(within: fixed) ? .unique : searched.isEmpty ? .scanned : .indexed
+    var narrowing = Narrowing(filter: conditions.isEmpty ? nil : access)
+    guard estimates.isAnalyzed else { return narrowing }
+    let read = searched.map { estimates.share([$0]) * access.cost }.reduce(1, min)
+    narrowing.estimate = Narrowing.Estimate(
+      tableRows: estimates.rows, rows: estimates.rows * estimates.share(conditions), cost: estimates.rows * read)
+    return narrowing
   }
 
-  private func filter(of id: Int) -> Narrowing.Access? {
-    guard predicates[id]?.isEmpty == false else { return nil }
-    let fixed = fixedColumns(id)
-    if hasUniqueKey(id, within: fixed) { return .unique }
-    return indexes(id).contains { fixed.contains($0.parts[0].column - 1) } ? .indexed : .scanned
+  private func access(_ index: Int, of id: Int, _ estimates: TableEstimates) -> Narrowing.Access {
+    let fixed = fixedColumns(id, estimates)
+    func serves(_ definition: IndexDefinition, _ known: Set<Int>) -> Bool {
+      definition.parts.prefix { known.contains($0.column - 1) }.contains { $0.column - 1 == index }
+    }
+    if estimates.hasUniqueKey(within: fixed.union([index])),
+      estimates.indexes.contains(where: { serves($0, fixed.union([index])) })
+    {
+      return .unique
+    }
+    if let key = estimates.rowKey, serves(key, fixed.union([index])) { return .clustered }
+    if estimates.indexes.contains(where: { serves($0, fixed.union([index])) }) { return .indexed }
+    let linked = fixed.union(links.filter { $0.column.relation == id }.map(\.column.index))
+    return estimates.indexes.contains { serves($0, linked) } ? .following : .scanned
   }
 
   private func plan(_ link: JoinLinks.Link) throws(SQLError) -> Narrowing.Link? {
     let (id, index) = (link.column.relation, link.column.index)
-    guard let table = table(id), let source = inputs.firstIndex(where: { $0.relation == link.source.relation }),
+    guard case .table(let table) = rangeTable[id].source, let estimates = estimates(id),
+      let source = inputs.firstIndex(where: { $0.relation == link.source.relation }),
       let sourceColumn = inputs[source].columns.firstIndex(of: link.source.index)
     else { return nil }
-    let (column, fixed) = (rangeTable[id].columns[index], fixedColumns(id))
-    let known = fixed.union(links.filter { $0.column.relation == id }.map(\.column.index))
-    let isIndexed = indexes(id).contains {
-      $0.parts.prefix { known.contains($0.column - 1) }.contains { $0.column - 1 == index }
-    }
+    let column = rangeTable[id].columns[index]
     let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
     var planned = Narrowing.Link(
       source: source, sourceColumn: sourceColumn, sql: writer.key(try writer.column(id, index), column.type).plain,
-      name: column.name, isBlob: column.type.sqliteColumnType == "BLOB",
-      access: hasUniqueKey(id, within: fixed.union([index])) ? .unique : isIndexed ? .indexed : .scanned)
+      name: column.name, isBlob: column.type.sqliteColumnType == "BLOB", access: access(index, of: id, estimates),
+      distinctValues: estimates.distinctValues(index))
     guard table.partitioning != nil else { return planned }
-    let tree = PartitionTree(table.id, image: image)
+    let tree = PartitionTree(table.id, image: shards.image)
     let value = TypedExpression.parameter(1, rangeTable[link.source.relation].columns[link.source.index].type)
     let condition = TypedExpression.inList(.column(relation: id, index: index, column.type), [value], isNegated: false)
     if PruningBuilder(relation: id, tree: tree).alternatives([condition]) != nil {
@@ -99,7 +117,9 @@ struct NarrowingPlanner {
     if case .on = select.distinct { return nil }
     let keys = query.orderBy.filter { !$0.expression.isRowIndependent }
     let preserved = select.from.filterable
-    for (place, (id, columns)) in inputs.enumerated() where preserved.contains(id) {
+    for (place, input) in inputs.enumerated() where preserved.contains(input.relation) {
+      let (id, columns) = (input.relation, input.columns)
+      guard !rangeTable[id].isIsland else { continue }
       let own = keys.prefix { Self.column($0.expression, of: id) != nil }
       let sorted = own.compactMap { Self.column($0.expression, of: id) }
       let grouped = select.groupBy.compactMap { Self.column($0, of: id) }
@@ -122,9 +142,8 @@ struct NarrowingPlanner {
   }
 
   private func identifiesRow(_ columns: [Int], _ id: Int) -> Bool {
-    hasUniqueKey(id, within: Set(columns.filter { rangeTable[id].columns[$0].isNotNull }))
+    estimates(id)?.hasUniqueKey(within: Set(columns.filter { rangeTable[id].columns[$0].isNotNull })) == true
   }
-
 }
 
 extension SQLType {

@@ -217,7 +217,7 @@ struct ModifyPlanner {
     query.commonTables = commonTables
     if !from.isEmpty, limit != nil { throw analyzer.unsupported("LIMIT in a change over several tables") }
     if from.isEmpty { (query.orderBy, query.limit) = (orderBy, limit) }
-    let planner = QueryPlanner(rangeTable: analyzer.rangeTable, image: analyzer.planner.image, query: query)
+    let planner = QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query)
     var plan = try planner.plan()
     if analyzer.planner.image.featureLevel >= FeatureLevel.rowLocks {
       plan.rowLocks = RowLocks(targets: locks, wait: .block, visibleColumns: query.columns.count).placed(by: planner)

@@ -69,17 +69,14 @@ package struct Planner: Sendable {
       (plan, columns) = (.write(.rowwise(rowwise)), returning)
     case .call(let call):
       let query = try analyzer.query(of: call)
-      plan = .query(try QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query).plan())
+      plan = .query(try QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query).plan())
       columns = query.columns.filter { $0.type != .void }
     case .select(let select):
       var plain = select
       plain.locking = []
       let query = try analyzer.analyzeQuery(plain, parent: Scope(parent: nil))
       try analyzer.checkParameters()
-      if query.columns.isEmpty, case .select(let inner) = query.body, !inner.from.isEmpty {
-        throw SQLError(.featureNotSupported, "a query of rows without columns is not supported")
-      }
-      plan = .query(try analyzer.plan(query, locking: select.locking))
+      plan = .query(try analyzer.plan(query.withColumn, locking: select.locking))
       isVolatile = query.isVolatile(analyzer.rangeTable)
       columns = query.columns
     case .insert(let insert):
@@ -137,6 +134,17 @@ package struct Planner: Sendable {
       }
     }
     return (plan, outputs, analyzer.dependencies)
+  }
+}
+
+extension Query {
+  /// The same with one column if it has none, because rows are counted by their values.
+  fileprivate var withColumn: Query {
+    guard columns.isEmpty, case .select(var select) = body else { return self }
+    select.targets = [.constant(.null, .int4)]
+    var query = with(select)
+    query.columns = [Column(name: "", type: .int4)]
+    return query
   }
 }
 

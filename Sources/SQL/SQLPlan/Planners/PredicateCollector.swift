@@ -21,12 +21,28 @@ struct PredicateCollector {
     var sourceColumn: Int
   }
 
-  init(rangeTable: RangeTable, query: Query) {
-    self.rangeTable = rangeTable
-    var selects: [Select] = []
+  private let rules: Set<Rule>
+  /// Entries of WITH that are named once.
+  private var commonTables: [Int: Query] = [:]
+  /// Relations of several SELECTs, as grouping sets have them. What holds for one of these need not hold for the others.
+  private var shared: Set<Int> = []
+
+  init(rangeTable: RangeTable, query: Query, rules: Set<Rule>) {
+    (self.rangeTable, self.rules) = (rangeTable, rules)
+    var (selects, tables, uses) = ([Select](), [CommonTableQuery](), [Int: Int]())
+    var (seen, shared) = (Set<Int>(), Set<Int>())
     var walker = QueryWalker(rangeTable: rangeTable)
-    walker.onQuery = { if case .select(let select) = $0.body { selects.append(select) } }
+    walker.onQuery = {
+      tables += $0.commonTables
+      if case .select(let select) = $0.body { selects.append(select) }
+    }
+    walker.onRelation = { id in
+      if !seen.insert(id).inserted { shared.insert(id) }
+      if case .commonTable(let common) = rangeTable[id].source { uses[common, default: 0] += 1 }
+    }
     walker.walk(query)
+    self.shared = shared
+    for table in tables where uses[table.id] == 1 && !table.isRecursive { commonTables[table.id] = table.query }
     for select in selects { collect(select) }
   }
 
@@ -87,16 +103,46 @@ struct PredicateCollector {
 
   private mutating func push(_ conjunct: TypedExpression, to relations: Set<Int>) {
     link(conjunct, relations)
-    guard conjunct.relations.count == 1, let id = conjunct.relations.first, relations.contains(id), conjunct.isPushable
-    else { return }
+    guard rules.contains(.pushConditions) else { return }
+    let named = conjunct.relations
+    if named.count > 1, case .or(let branches) = conjunct, rules.contains(.implyFromOr) {
+      for id in named.intersection(relations).sorted() {
+        let own = branches.compactMap {
+          TypedExpression.all($0.conjuncts.filter { $0.relations == [id] && $0.isPushable })
+        }
+        if own.count == branches.count { push(.or(own), to: relations) }
+      }
+    }
+    guard named.count == 1, let id = named.first, relations.contains(id), conjunct.isPushable else { return }
     switch rangeTable[id].source {
     case .table, .virtual: predicates[id, default: []].append(conjunct)
-    case .subquery(let query):
-      // Also through views and subqueries that only filter and project.
-      guard case .select(let select) = query.body, !select.isGrouped, !select.hasWindows, select.distinct == .no,
-        query.limit == nil, query.offset == nil
+    case .subquery(let query): push(conjunct, on: id, into: query)
+    case .commonTable(let common):
+      if let query = commonTables[common], !query.isVolatile(rangeTable) { push(conjunct, on: id, into: query) }
+    default: return
+    }
+  }
+
+  /// Passes a condition on the columns of a view or subquery to its tables.
+  private mutating func push(_ conjunct: TypedExpression, on id: Int, into query: Query) {
+    guard query.limit == nil, query.offset == nil else { return }
+    var columns: Set<Int> = []
+    conjunct.visit { if case .column(_, let index, _) = $0 { columns.insert(index) } }
+    // Of equal values only one is kept, and the condition might tell them apart.
+    let mayMerge = columns.allSatisfy { $0 < query.columns.count && query.columns[$0].type.isEqualOnlyToItself }
+    switch query.body {
+    case .select(let select):
+      var keys = select.isGrouped ? select.groupBy : select.targets
+      if case .on(let distinct) = select.distinct { keys = keys.filter(distinct.contains) }
+      let isPlain = !select.isGrouped && select.distinct == .no
+      guard !select.hasWindows, isPlain || mayMerge && columns.allSatisfy({ keys.contains(select.targets[$0]) }),
+        shared.contains(id) && isPlain || shared.isDisjoint(with: query.ownRelations)
       else { return }
       push(conjunct.substituting(id, select.targets), to: select.from.filterable)
+    case .setOperation(let operation, let isAll, let left, let right) where operation == .union && isAll || mayMerge:
+      for part in [left, right] where columns.allSatisfy({ part.columns[$0].type == query.columns[$0].type }) {
+        push(conjunct, on: id, into: part)
+      }
     default: return
     }
   }

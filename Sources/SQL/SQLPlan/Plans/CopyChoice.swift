@@ -27,6 +27,12 @@ package enum CopyChoice: Sendable, Hashable {
       }
     }
   }
+
+  /// The tablets with those copies that lie on the others' shard; nil if no shard has all.
+  func together(_ tablets: [TabletTarget]) -> [TabletTarget]? {
+    let chosen = chosen(of: tablets.map { [$0] }).flatMap(\.self)
+    return chosen.allSatisfy { $0.shardID == chosen[0].shardID } ? chosen : nil
+  }
 }
 
 extension TabletTarget {

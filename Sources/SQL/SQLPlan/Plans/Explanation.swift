@@ -102,7 +102,7 @@ private struct Builder {
         title: "\(type)  (tier 2: merged on the compute node)", type: type, properties: [("Tier", .number(2))])
       if let limit = merge.limit { node.details.append(("Limit", text(limit))) }
       if let offset = merge.offset { node.details.append(("Offset", text(offset))) }
-      let relation = plan.relations[merge.relation]
+      let relation = plan.relations[merge.placement.relations[0]]
       node.details += [relation].compactMap(partitions)
       node.children = scans(fragments, relation)
       return node
@@ -110,8 +110,7 @@ private struct Builder {
       var node = Explanation.Node(
         title: "Local Query  (\(inputs.isEmpty ? "no tables" : "tier 3: on the compute node"))", type: "Local Query",
         properties: inputs.isEmpty ? [] : [("Tier", .number(3))], details: [("Local SQL", sql)])
-      guard case .local(let local) = plan.distributed else { return node }
-      node.children = zip(inputs, local.inputs).compactMap { input($0, $1, plan) }
+      node.children = inputs.compactMap { input($0, plan) }
       if node.children.count == 1 {
         node.properties += node.children[0].properties.filter { $0.name == "Relation Name" }
       }
@@ -119,10 +118,10 @@ private struct Builder {
     }
   }
 
-  private func input(_ input: BoundInput, _ source: LocalInput, _ plan: QueryPlan) -> Explanation.Node? {
-    switch (input.source, source.source) {
-    case (.fragments(let fragments), .tablets(let index, _)):
-      let relation = plan.relations[index]
+  private func input(_ input: BoundInput, _ plan: QueryPlan) -> Explanation.Node? {
+    switch (input.source, input.origin) {
+    case (.fragments(let fragments), let origin?):
+      let relation = plan.relations[origin.placement.relations[0]]
       return Explanation.Node(
         title: "Remote Scan on \(relation.name) as \(input.table)", type: "Remote Scan",
         properties: [("Relation Name", .text(relation.name)), ("Alias", .text(input.table))],
@@ -208,7 +207,7 @@ private struct Builder {
       case .tabletID: "tablet id"
       case .tableOID: "table oid"
       case .keyTable: "key table"
-      case .begin, .end: ""
+      case .begin, .end, .keys: ""
       }
     }.joined()
   }

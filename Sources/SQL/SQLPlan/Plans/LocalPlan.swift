@@ -13,14 +13,14 @@ package struct LocalPlan: Sendable {
 /// A table that is created and filled in the compute node's SQLite before the statement runs.
 package struct LocalInput: Sendable {
   package enum Source: Sendable {
-    /// The same SQL on each tablet of `QueryPlan.relations[relation]` that remains after pruning.
-    case tablets(relation: Int, SQLTemplate)
+    /// The same SQL on each partition that remains after pruning.
+    case tablets(Placement, SQLTemplate)
     /// A relation of the system catalog; `columns` are the indexes of the needed columns, in the table's order.
     case virtual(VirtualRelation, columns: [Int], key: VirtualKey?)
   }
   /// Unquoted name of the table, such as `i0`.
   package var table: String
-  /// `CREATE TEMP TABLE …`.
+  /// `CREATE TABLE …`.
   package var createSQL: String
   package var columnCount: Int
   package var source: Source
@@ -38,6 +38,8 @@ package struct BoundInput: Sendable {
   package var columnCount: Int
   package var source: Source
   var narrowing: Narrowing
+  /// What the fragments were made from.
+  var origin: (placement: Placement, template: SQLTemplate, values: [StoredValue])?
 
   /// Those that fetch all rows that meet the table's own conditions; nil for a relation of the catalog.
   package var fragments: [Fragment]? { if case .fragments(let all) = source { all } else { nil } }

@@ -133,6 +133,8 @@ package struct SQLTemplate: Sendable, Hashable {
     /// The parts up to `end` depend on a parameter's value.
     case begin(Choice)
     case end
+    /// The end of FROM or WHERE in an input, where `FetchSchedule` adds conditions.
+    case keys(hasCondition: Bool)
   }
   /// How a parameter's value changes the SQL, so that SQLite sees which index can serve it.
   package enum Choice: Sendable, Hashable {
@@ -155,7 +157,7 @@ package struct SQLTemplate: Sendable, Hashable {
   }
 
   /// The text for these tablets and values of $1, $2 …
-  package func sql(_ tablets: [TabletTarget], _ values: [StoredValue] = []) -> String {
+  package func sql(_ tablets: [TabletTarget], _ values: [StoredValue] = [], keys: [String] = []) -> String {
     var text = ""
     var isSkipped = false
     for part in parts where !isSkipped || part == .end {
@@ -165,6 +167,8 @@ package struct SQLTemplate: Sendable, Hashable {
         text += instead ?? ""
         isSkipped = instead != nil
       case .end: isSkipped = false
+      case .keys(let hasCondition):
+        if !keys.isEmpty { text += (hasCondition ? " AND " : " WHERE ") + keys.joined(separator: " AND ") }
       case .keyTable(let slot, let part, let indexes):
         let index = indexes[tablets[slot].tableID] ?? ObjectID(rawValue: 0)
         text += "\"\(KeyTable.prefix(index))\(part)\""
@@ -219,8 +223,8 @@ package struct QueryPlan: Sendable {
   /// Tier 1: the whole statement, used if each relation is one tablet and all are on one shard; nil if the query must
   /// run on the compute node.
   package var pushdown: SQLTemplate?
-  /// For all other cases.
-  package var distributed: DistributedPlan
+  /// For all other cases, the best first. In the last one each fragment reads one tablet, and leaves out rows by conditions only.
+  package var distributed: [DistributedPlan]
   /// Columns of the result.
   package var columnCount: Int
   /// LIMIT and OFFSET values that the executor must check before it runs the query.
@@ -232,7 +236,7 @@ package struct QueryPlan: Sendable {
   /// For MySQL's locking queries with groups or DISTINCT: the query, if any, that locks the rows which they are made from.
   package var examinedRows: [QueryPlan] = []
   package init(
-    relations: [RelationAccess], pushdown: SQLTemplate?, distributed: DistributedPlan, columnCount: Int,
+    relations: [RelationAccess], pushdown: SQLTemplate?, distributed: [DistributedPlan], columnCount: Int,
     rowCounts: [RowCountCheck] = []
   ) {
     self.relations = relations
@@ -278,15 +282,14 @@ package struct RelationAccess: Sendable {
 
 /// Tiers 2 and 3.
 package indirect enum DistributedPlan: Sendable {
-  /// Rows of all tablets of one relation, merged in order on the compute node.
+  /// Rows of all partitions, merged in order on the compute node.
   case merge(MergePlan)
   case local(LocalPlan)
 }
 
 /// Tier 2: the same SQL on each tablet; rows are merged as they arrive.
 package struct MergePlan: Sendable {
-  /// Index into `QueryPlan.relations`.
-  package var relation: Int
+  package var placement: Placement
   package var template: SQLTemplate
   /// If empty, rows are returned in the order they arrive.
   package var order: [MergeKey]
@@ -295,17 +298,6 @@ package struct MergePlan: Sendable {
   package var offset: PlanParameter?
   /// The number of leading columns that belong to the result; the others are merge keys.
   package var visibleColumns: Int
-  package init(
-    relation: Int, template: SQLTemplate, order: [MergeKey] = [], limit: PlanParameter? = nil,
-    offset: PlanParameter? = nil, visibleColumns: Int
-  ) {
-    self.relation = relation
-    self.template = template
-    self.order = order
-    self.limit = limit
-    self.offset = offset
-    self.visibleColumns = visibleColumns
-  }
 }
 
 /// A column by which sorted rows are merged.

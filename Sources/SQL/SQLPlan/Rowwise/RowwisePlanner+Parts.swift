@@ -28,7 +28,7 @@ extension RowwisePlanner {
     var query = Query(
       Select(targets: [identity, [number], row, new, others].flatMap { $0 }, from: from, condition: condition))
     (query.commonTables, query.orderBy, query.limit) = (commonTables, order, limit)
-    let planner = QueryPlanner(rangeTable: analyzer.rangeTable, image: image, query: query)
+    let planner = QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query)
     var plan = try planner.plan()
     var rowLocks: RowLocks?
     if !target.isView {
@@ -133,7 +133,7 @@ extension RowwisePlanner {
       target.relation, .virtual(VirtualRelation(given: RowwisePlan.givenName, rangeTable[target.relation].columns)))
     var query = Query(Select(targets: values, from: [.relation(target.relation)], condition: condition))
     query.commonTables = commonTables
-    return try QueryPlanner(rangeTable: rangeTable, image: image, query: query).plan()
+    return try QueryPlanner(rangeTable: rangeTable, planner: analyzer.planner, query: query).plan()
   }
 
   /// UPDATE or DELETE of one row, if it is as it was found.

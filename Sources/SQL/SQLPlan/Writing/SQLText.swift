@@ -94,8 +94,44 @@ extension Sequence<SQLText> {
 
 extension FunctionImplementation {
   /// The call; see `pieces`.
-  func sql(arguments: [SQLText], types: [SQLType]) -> SQLText {
-    pieces(arguments: arguments, types: types, text: SQLText.init(trusted:)).joined(separator: "")
+  func sql(arguments: [SQLText], types: [SQLType], isStored: Bool = false) -> SQLText {
+    switch self {
+    case .sqlite(let name): .call(name, arguments, isStored: isStored)
+    case .sqliteTyped(let name):
+      .call(name, zip(types, arguments).flatMap { [SQLText(trusted: $0.argument), $1] }, isStored: isStored)
+    case .inline: pieces(arguments: arguments, types: types, text: SQLText.init(trusted:)).joined(separator: "")
+    }
+  }
+}
+
+// SQLite's functions take at most 127 arguments.
+extension SQLText {
+  private static let maximumArguments = 127
+
+  /// A call of one of PostgreSQL's functions. Beyond the limit, the arguments travel as one packed row.
+  ///
+  /// - Parameter isStored: tablets keep the SQL. It is then not packed, because older storage nodes must be able to read it.
+  static func call(_ name: String, _ arguments: [SQLText], isStored: Bool = false) -> SQLText {
+    guard arguments.count > maximumArguments, !isStored else {
+      return "\(trusted: name)(\(arguments.joined(separator: ", ")))"
+    }
+    return "pg_apply('\(trusted: name)', \(packed(arguments)))"
+  }
+
+  /// One text for all values, from which `pg_row_value` takes them.
+  static func packed(_ values: [SQLText]) -> SQLText {
+    guard values.count > maximumArguments else { return call("pg_row_pack", values) }
+    return "(" + groups(values).map(packed).joined(separator: " || ") + ")"
+  }
+
+  static func coalesce(_ values: [SQLText]) -> SQLText {
+    guard values.count <= maximumArguments else { return coalesce(groups(values).map(coalesce)) }
+    return values.count == 1 ? values[0] : call("coalesce", values)
+  }
+
+  private static func groups(_ values: [SQLText]) -> [[SQLText]] {
+    let size = max(maximumArguments, values.count / maximumArguments + 1)
+    return stride(from: 0, to: values.count, by: size).map { Array(values[$0...].prefix(size)) }
   }
 }
 

@@ -7,7 +7,7 @@ extension SQLWriter {
     switch rangeTable[relation].source {
     case .subquery: rangeTable[relation].isLateral
     case .single(let values): rangeTable[relation].isLateral || values.contains { !$0.relations.isEmpty }
-    case .setFunction(let function): function.isLateral && function.repeatsVolatileArguments
+    case .setFunction(let function): function.isLateral && (function.repeatsVolatileArguments || !function.isIndexed)
     default: false
     }
   }
@@ -19,13 +19,13 @@ extension SQLWriter {
     defer { isRepeated = wasRepeated }
     // LIMIT makes SQLite keep the order of the subquery.
     let limit: SQLText = query.orderBy.isEmpty || query.limit != nil || query.offset != nil ? "" : " LIMIT -1"
-    return "json_each((SELECT json_group_array(pg_row_pack(\(outputList(query.columns)))) "
+    return "json_each((SELECT json_group_array(\(SQLText.packed(query.columns.indices.map { "c\($0 + 1)" }))) "
       + "FROM (\(try self.query(query))\(limit)))) AS r\(id)"
   }
 
   /// A function that returns one row.
   mutating func packed(_ values: [TypedExpression], _ id: Int) throws(SQLError) -> SQLText {
-    "json_each(json_array(pg_row_pack(\(try list(values).joined(separator: ", "))))) AS r\(id)"
+    "json_each(json_array(\(SQLText.packed(try list(values))))) AS r\(id)"
   }
 
   func packedColumn(_ relation: Int, _ index: Int) -> SQLText { "pg_row_value(r\(relation).value, \(index))" }

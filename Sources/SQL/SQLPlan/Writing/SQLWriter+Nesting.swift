@@ -1,41 +1,51 @@
 import SQLTypes
 
-// SQLite's parser allows 100 open symbols: thirty nested calls, or a sum of thirty columns. Deeper expressions are
-// split: parts become common tables of one row, which later parts refer to.
+// SQLite's parser allows 100 open symbols: thirty nested calls, a sum of thirty columns, or five scalar subqueries. What is
+// deeper is split. Its parts become entries of WITH, whose names SQLite resolves where they are used.
 extension SQLWriter {
-  /// The maximum weight of one piece. The rest of the parser's stack is for the enclosing queries.
-  private static let maximumWeight = 40
+  /// The maximum weight of one piece of an expression, and of a query within another.
+  fileprivate static let maximumWeight = 40
+  /// The open symbols of a query around its expressions.
+  static let queryWeight = 8
 
   /// A whole expression, in pieces if deeply nested.
   mutating func expression(_ whole: TypedExpression) throws(SQLError) -> SQLText {
     guard !isNested, !inlinesConstants, !isReturning else { return try plainExpression(whole) }
+    let (outerWeight, weight) = (exchange(&heaviest, with: 0), whole.weight)
     isNested = true
-    defer { isNested = false }
-    guard whole.weight > Self.maximumWeight, !whole.hasAggregate, !whole.hasWindow else {
-      return try plainExpression(whole)
-    }
-    let outer = replacements
-    defer { replacements = outer }
-    var tables: [SQLText] = []
-    _ = try cut(whole, &tables, isWhole: true)
+    defer { (isNested, heaviest) = (false, max(outerWeight, heaviest + min(weight, Self.maximumWeight))) }
+    guard weight > Self.maximumWeight, !whole.hasAggregate, !whole.hasWindow else { return try plainExpression(whole) }
+    let (outer, outerTables) = (replacements, exchange(&hoisted, with: []))
+    defer { (replacements, hoisted) = (outer, outerTables) }
+    _ = try cut(whole, isWhole: true)
     let text = try plainExpression(whole)
-    return tables.isEmpty ? text : "(WITH \(tables.joined(separator: ", ")) SELECT \(text))"
+    guard let tables = hoisted, !tables.isEmpty else { return text }
+    return "(WITH \(tables.joined(separator: ", ")) SELECT \(text))"
+  }
+
+  /// The SQL of a query that was just written, or a short one that reads it from the nearest WITH.
+  mutating func shallow(_ text: SQLText) -> SQLText {
+    guard heaviest > Self.maximumWeight, hoisted != nil else { return text }
+    let name: SQLText = "x\(nestedTables)"
+    nestedTables += 1
+    hoisted?.append("\(name) AS NOT MATERIALIZED (\(text))")
+    heaviest = Self.queryWeight
+    return "SELECT * FROM \(name)"
   }
 
   /// Turns parts that are too heavy into common tables; returns the weight of the rest.
-  private mutating func cut(
-    _ part: TypedExpression, _ tables: inout [SQLText], isWhole: Bool = false
-  ) throws(SQLError) -> Int {
-    var heaviest = 0
-    for child in part.children { heaviest = max(heaviest, try cut(child, &tables)) }
-    let weight = part.ownWeight + heaviest
+  private mutating func cut(_ part: TypedExpression, isWhole: Bool = false) throws(SQLError) -> Int {
+    var deepest = 0
+    for child in part.children { deepest = max(deepest, try cut(child)) }
+    let weight = part.ownWeight + deepest
     if case .row = part { return weight }
     guard weight > Self.maximumWeight, !isWhole else { return weight }
     // SQLite computes a subquery that names no outer column once for all rows.
     if part.isVolatile, part.relations.isEmpty, !rangeTable.entries.isEmpty { return weight }
     let name: SQLText = "x\(nestedTables)"
     nestedTables += 1
-    tables.append("\(name)(v) AS (SELECT \(try plainExpression(part)))")
+    let value = try plainExpression(part)
+    hoisted?.append("\(name)(v) AS (SELECT \(value))")
     replacements[part] = "(SELECT v FROM \(name))"
     return 4
   }
@@ -54,7 +64,10 @@ extension TypedExpression {
 
   fileprivate var weight: Int { ownWeight + (children.map(\.weight).max() ?? 0) }
 
-  fileprivate var hasWindow: Bool {
+  /// Whether SQLite cannot parse it as a whole.
+  var needsPieces: Bool { weight > SQLWriter.maximumWeight + 20 }
+
+  var hasWindow: Bool {
     contains(intoQueries: false) { if case .window = $0 { true } else { false } }
   }
 }

@@ -5,34 +5,43 @@ import SQLTypes
 extension SQLWriter {
   /// The query with columns `c1`, `c2` ….
   mutating func query(_ query: Query) throws(SQLError) -> SQLText {
+    let outerWeight = exchange(&heaviest, with: 0)
+    defer { heaviest = max(outerWeight, heaviest) }
+    let text = try queryInPlace(query)
+    heaviest += Self.queryWeight
+    return shallow(text)
+  }
+
+  /// The same where it must not move to WITH, as the parts of a recursive query.
+  mutating func queryInPlace(_ query: Query) throws(SQLError) -> SQLText {
     let outer = (isNested, keptPlaces, isRepeated)
     (isNested, keptPlaces, isRepeated) = (false, nil, isRepeated || isNested)
     defer { (isNested, keptPlaces, isRepeated) = outer }
-    var text = try with(query)
-    switch query.body {
-    case .select(let select): text += try self.select(select, query)
-    case .values(let rows): text += try values(rows, query)
-    case .setOperation(let operation, let isAll, let left, let right):
-      let compound = try setOperation(operation, isAll, left, right, columns: query.columns)
-      if query.orderBy.isEmpty, query.limit == nil, query.offset == nil {
-        text += compound
-      } else {
-        text += "SELECT \(outputList(query.columns)) FROM (\(compound))" + (try tail(query))
-      }
+    guard hoisted == nil || !query.commonTables.isEmpty else { return try body(of: query) }
+    let outerTables = exchange(&hoisted, with: [])
+    defer { hoisted = outerTables }
+    for table in query.commonTables {
+      let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
+      let definition = try definition(of: table, in: query)
+      hoisted?.append("q\(table.id)(\(columns)) AS \(definition)")
     }
-    return text
+    let text = try body(of: query)
+    guard let tables = hoisted, !tables.isEmpty else { return text }
+    let keyword: SQLText = query.commonTables.contains(where: \.isRecursive) ? "WITH RECURSIVE " : "WITH "
+    return keyword + tables.joined(separator: ", ") + " " + text
   }
 
-  private mutating func with(_ query: Query) throws(SQLError) -> SQLText {
-    let tables = query.commonTables
-    guard !tables.isEmpty else { return "" }
-    var items: [SQLText] = []
-    for table in tables {
-      let columns: SQLText = (0..<max(1, table.query.columns.count)).map { "c\($0 + 1)" }.joined(separator: ", ")
-      items.append("q\(table.id)(\(columns)) AS \(try definition(of: table, in: query))")
+  private mutating func body(of query: Query) throws(SQLError) -> SQLText {
+    if query.countsByOuterRow(rangeTable) { return try numberedRows(query) }
+    switch query.body {
+    case .select(let select): return try self.select(select, query)
+    case .values(let rows): return try values(rows, query)
+    case .setOperation(let operation, let isAll, let left, let right):
+      let compound = try setOperation(operation, isAll, left, right, columns: query.columns)
+      if query.orderBy.isEmpty, query.limit == nil, query.offset == nil { return compound }
+      heaviest += Self.queryWeight
+      return "SELECT \(outputList(query.columns)) FROM (\(compound))" + (try tail(query))
     }
-    let keyword: SQLText = tables.contains(where: \.isRecursive) ? "WITH RECURSIVE " : "WITH "
-    return keyword + items.joined(separator: ", ") + " "
   }
 
   func outputList(_ columns: [Query.Column]) -> SQLText {
@@ -46,13 +55,18 @@ extension SQLWriter {
       let (select, query) = shared.rewrite(select, query, relation: rangeTable.add(perRow: shared.values))
       return try self.select(select, query)
     }
-    for node in select.from { nullable.formUnion(node.nullableRelations) }
-    for id in nullable { replace(lookups[id], id, isKnown: false) }
+    notePadding(of: select)
     if let text = try selectWithLateTargets(select, query) { return text }
     if let text = try aggregationByOrder(select, query) { return text }
     if let order = select.aggregateOrder(query), !order.isEmpty { return try orderedAggregation(select, query, order) }
     if case .on(let keys) = select.distinct { return try distinctOn(keys, select, query) }
     return try plainSelect(select, query, from: nil)
+  }
+
+  /// Must come before the expressions of a SELECT are written.
+  mutating func notePadding(of select: Select) {
+    for node in select.from { nullable.formUnion(node.nullableRelations) }
+    for id in nullable { replace(lookups[id], id, isKnown: false) }
   }
 
   /// A query whose FROM and WHERE are already written.
@@ -97,9 +111,16 @@ extension SQLWriter {
       text += " FROM " + items.joined(separator: ", ")
     }
     if source == nil, let condition = select.condition { text += " WHERE \(try filter(condition))" }
+    if source == nil, let narrowedRelation, select.from.flatMap(\.relations).contains(narrowedRelation) {
+      text += SQLText(slot: .keys(hasCondition: select.condition != nil))
+    }
     if !select.groupBy.isEmpty {
       var keys: [SQLText] = []
-      for item in select.groupBy { keys.append(key(try expression(item), item.type)) }
+      for item in select.groupBy {
+        let isSorted =
+          if case .column(let id, let index, _) = item { sortedColumns[id]?.contains(index) == true } else { false }
+        keys.append(key((isSorted ? "+" : "") + (try expression(item)), item.type))
+      }
       text += " GROUP BY " + keys.joined(separator: ", ")
     }
     if let having = select.having {
@@ -223,6 +244,11 @@ extension SQLWriter {
       }
       guard let lookup = lookups[id] else { return "\(table) AS r\(id)" }
       return "(\(try self.lookup(lookup, id, table))) AS r\(id)"
+    case .subquery where rangeTable[id].isIsland:
+      guard case .local(let name)? = tables[id] else {
+        throw SQLError(.internalError, "an island has no place in the plan")
+      }
+      return "\(trusted: name) AS r\(id)"
     case .subquery(let query) where isPacked(id): return try packed(query, id)
     case .subquery(let query): return "(\(try source(query))) AS r\(id)"
     case .commonTable(let common): return "q\(common) AS r\(id)"
@@ -285,9 +311,9 @@ extension SQLWriter {
     let isCollated = isLeft && query.columns.contains { $0.type.equalityCollation != nil }
     if !hasTail, !isCollated {
       if case .select(let select) = query.body, !select.from.contains(where: \.hasRightOrFullJoin) {
-        if case .on = select.distinct {} else { return try self.query(query) }
+        if case .on = select.distinct {} else { return try queryInPlace(query) }
       }
-      if case .setOperation = query.body, isLeft { return try self.query(query) }
+      if case .setOperation = query.body, isLeft { return try queryInPlace(query) }
     }
     let list: [SQLText] = query.columns.enumerated().map { index, column in
       column.type.equalityCollation == nil ? "c\(index + 1)" : "\(key("c\(index + 1)", column.type)) AS c\(index + 1)"
@@ -302,6 +328,19 @@ extension SQLWriter {
     var text: SQLText = " LIMIT \(try rowCount(query.limit, "LIMIT", "2201W", missing: "-1"))"
     if let offset = query.offset { text += " OFFSET \(try rowCount(offset, "OFFSET", "2201X", missing: "0"))" }
     return text
+  }
+
+  /// SQLite's LIMIT and OFFSET cannot name columns, so the rows are numbered instead.
+  private mutating func numberedRows(_ query: Query) throws(SQLError) -> SQLText {
+    var all = query
+    (all.commonTables, all.limit, all.offset) = ([], nil, nil)
+    let rows = try self.query(all.orderBy.isEmpty ? all : all.fenced)
+    let limit = try rowCount(query.limit, "LIMIT", "2201W", missing: "-1")
+    let offset = try rowCount(query.offset, "OFFSET", "2201X", missing: "0")
+    heaviest += Self.queryWeight
+    return
+      "SELECT \(query.columns.isEmpty ? "c1" : outputList(query.columns)) FROM (SELECT *, row_number() OVER () AS n "
+      + "FROM (\(rows))) WHERE n > \(offset) AND (\(limit) < 0 OR n - \(offset) <= \(limit))"
   }
 
   private mutating func rowCount(
@@ -336,6 +375,10 @@ extension FromNode {
 }
 
 extension Query {
+  fileprivate func countsByOuterRow(_ rangeTable: RangeTable) -> Bool {
+    [limit, offset].contains { $0.map { !QueryWalker.outerRelations(of: $0, rangeTable).isEmpty } == true }
+  }
+
   /// Whether it returns at most one row; a scalar subquery then needs no check.
   var hasOneRowAtMost: Bool {
     if case .constant(.integer(let count), _)? = limit, count <= 1 { return true }

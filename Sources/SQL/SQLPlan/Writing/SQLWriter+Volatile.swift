@@ -37,7 +37,8 @@ extension SQLWriter {
   /// What follows AS in WITH. A volatile query runs once, also if a subquery reads it for each outer row.
   mutating func definition(of table: CommonTableQuery, in query: Query) throws(SQLError) -> SQLText {
     guard !table.isRecursive, table.query.isVolatile(rangeTable) else {
-      return "(\(try self.query(isRepeated ? table.query : table.countingRecursion)))"
+      let query = isRepeated ? table.query : table.countingRecursion
+      return "(\(try table.isRecursive ? queryInPlace(query) : self.query(query)))"
     }
     // SQLite stores a table that is named twice. One that only the main FROM names is read as far as it is needed.
     if case .select(let select) = query.body {

@@ -37,6 +37,11 @@ struct SQLWriter {
   private static let maximumParameters = 30_000
   /// Tables that are read through a subquery: see `UnindexedLookups`.
   var lookups: [Int: Lookup] = [:]
+  /// How likely conditions are, and by relation the columns whose groups must come from a sort: see `ShardQueries`.
+  var likelihoods: [TypedExpression: Double] = [:]
+  var sortedColumns: [Int: Set<Int>] = [:]
+  /// The SELECT that reads this relation gets `SQLTemplate.Part.keys`.
+  var narrowedRelation: Int?
   /// Inside an expression of RETURNING: see `returning`.
   private(set) var isReturning = false
   /// Inside an expression whose weight is known; see `expression`.
@@ -46,8 +51,12 @@ struct SQLWriter {
   var keptCount = 0
   /// Inside a query that may run once for each row of another. The rows of its recursions must not add up.
   var isRepeated = false
-  /// The number of expression parts that became common tables.
+  /// The number of expression parts and queries that became common tables.
   var nestedTables = 0
+  /// Those of the nearest WITH; nil outside of queries.
+  var hoisted: [SQLText]?
+  /// The open symbols of SQLite's parser in the deepest part of what is being written.
+  var heaviest = 0
   /// The relation whose `Lookup` is being written.
   var lookupRelation: Int?
   /// Whether an index of one of the tables has an expression or a condition.
@@ -134,7 +143,8 @@ struct SQLWriter {
     case .column(let relation, let index, _): return try columnValue(relation, index)
     case .call(let call):
       if let like = try likeWithRange(call) { return like }
-      return try self.call(call)
+      guard let likelihood = likelihoods.isEmpty ? nil : likelihoods[expression] else { return try self.call(call) }
+      return "likelihood(\(try self.call(call)), \(SQLText(value: .real(likelihood))))"
     case .aggregate(let call): return try aggregate(call)
     case .window(let call): return try window(call)
     case .and(let items): return try chain(items[...], " AND ")
@@ -148,8 +158,7 @@ struct SQLWriter {
     case .nullIf(let left, let right, let equality): return try nullIf(left, right, equality)
     case .caseWhen(let branches, let otherwise, _): return try caseWhen(branches, otherwise)
     case .coalesce(let items, _):
-      let values = try list(items)
-      return values.count == 1 ? values[0] : "coalesce(\(values.joined(separator: ", ")))"
+      return SQLText.coalesce(try list(items))
     case .extreme(let isGreatest, let items, let type): return try extreme(isGreatest, items, type)
     case .inList(let value, let items, let isNegated): return try inList(value, items, isNegated)
     case .quantified(let signature, let isAll, let value, let array):
@@ -161,7 +170,7 @@ struct SQLWriter {
         return "pg_in(\(type.stored.oid), '{' || \(try list(items).joined(separator: " || ',' || ")) || '}', -1)"
       }
       let element = items[0].type.isArray ? type.stored.oid : type.elementType?.stored.oid ?? 0
-      return "pg_array_build(\(element), \(try list(items).joined(separator: ", ")))"
+      return SQLText.call("pg_array_build", ["\(element)"] + (try list(items)), isStored: inlinesConstants)
     case .element(let array, let index, let type):
       return "pg_in(\(type.stored.oid), pg_array_get(\(try self.expression(array)), \(try self.expression(index))), -1)"
     case .row(let items): return try record(items)
@@ -234,7 +243,8 @@ struct SQLWriter {
       return parameter(.expression(try localExpression(.call(call), isStable: call.signature.volatility != .volatile)))
     }
     let arguments = try arguments(call.arguments, of: call.signature)
-    return call.signature.implementation.sql(arguments: arguments, types: call.argumentTypes)
+    return call.signature.implementation.sql(
+      arguments: arguments, types: call.argumentTypes, isStored: inlinesConstants)
   }
 
   /// The expression for the compute node to evaluate; it must not depend on rows.
@@ -321,7 +331,8 @@ struct SQLWriter {
       items.contains(where: \.hasAggregate) || values.count <= limit
         || items.contains(where: \.isVolatile) && values.count <= 2 * limit
     else {
-      let rows: SQLText = values.map { "SELECT \($0) AS v" }.joined(separator: " UNION ALL ")
+      let rows: SQLText =
+        "SELECT \(values[0]) AS v UNION ALL VALUES " + values.dropFirst().map { "(\($0))" }.joined(separator: ", ")
       if type.oid == SQLType.interval.oid { return "(SELECT pg_\(name)_interval(v) FROM (\(rows)))" }
       return "(SELECT \(name)(\(sortKey("v", type))) FROM (\(rows)))"
     }
@@ -349,6 +360,8 @@ struct SQLWriter {
   }
 
   private mutating func subquery(_ subquery: TypedSubquery) throws(SQLError) -> SQLText {
+    let outerWeight = exchange(&heaviest, with: 0)
+    defer { heaviest = max(outerWeight, heaviest + subquery.wrapperWeight) }
     switch subquery.kind {
     case .exists: return try exists(subquery.query)
     case .scalar:
@@ -392,7 +405,7 @@ struct SQLWriter {
     return threeValued("SELECT \(joined) AS t FROM (\(try self.query(query))) AS s", isAll: isAll)
   }
 
-  // MARK: - Aggregates and windows
+  // MARK: - Aggregates
 
   private mutating func aggregate(_ call: TypedExpression.AggregateCall) throws(SQLError) -> SQLText {
     try aggregate(call, call.signature.implementation)
@@ -424,48 +437,6 @@ struct SQLWriter {
     }
     if let filter = call.filter { text += " FILTER (WHERE \(try expression(filter)))" }
     return text
-  }
-
-  private mutating func window(_ call: TypedExpression.WindowCall) throws(SQLError) -> SQLText {
-    var text = call.signature.implementation.sql(
-      arguments: try arguments(call.arguments, of: call.signature), types: call.arguments.map(\.type))
-    if let filter = call.filter { text += " FILTER (WHERE \(try expression(filter)))" }
-    var pieces: [SQLText] = []
-    if !call.partitionBy.isEmpty {
-      var keys: [SQLText] = []
-      for item in call.partitionBy { keys.append(key(try expression(item), item.type)) }
-      pieces.append("PARTITION BY " + keys.joined(separator: ", "))
-    }
-    if !call.orderBy.isEmpty { pieces.append("ORDER BY " + (try sortList(call.orderBy))) }
-    if let frame = call.frame { pieces.append(try frameText(frame)) }
-    return "\(text) OVER (\(pieces.joined(separator: " ")))"
-  }
-
-  private mutating func frameText(_ frame: TypedFrame) throws(SQLError) -> SQLText {
-    let unit: SQLText
-    switch frame.unit {
-    case .rows: unit = "ROWS"
-    case .range: unit = "RANGE"
-    case .groups: unit = "GROUPS"
-    }
-    var text: SQLText = "\(unit) BETWEEN \(try bound(frame.start)) AND \(try bound(frame.end))"
-    switch frame.exclusion {
-    case .none: break
-    case .currentRow: text += " EXCLUDE CURRENT ROW"
-    case .group: text += " EXCLUDE GROUP"
-    case .ties: text += " EXCLUDE TIES"
-    }
-    return text
-  }
-
-  private mutating func bound(_ bound: TypedFrame.Bound) throws(SQLError) -> SQLText {
-    switch bound {
-    case .unboundedPreceding: return "UNBOUNDED PRECEDING"
-    case .currentRow: return "CURRENT ROW"
-    case .unboundedFollowing: return "UNBOUNDED FOLLOWING"
-    case .preceding(let value): return "\(try expression(value)) PRECEDING"
-    case .following(let value): return "\(try expression(value)) FOLLOWING"
-    }
   }
 
   // MARK: - ORDER BY
@@ -502,6 +473,19 @@ struct SQLWriter {
   var orderedSources = 0
   /// Relations on the nullable side of an outer join: their NOT NULL columns may be null.
   var nullable: Set<Int> = []
+}
+
+extension TypedSubquery {
+  /// The open symbols of the queries that are written around it.
+  fileprivate var wrapperWeight: Int {
+    switch kind {
+    case .exists: 0
+    case .scalar: query.hasOneRowAtMost ? 0 : 2 * SQLWriter.queryWeight
+    case .array: SQLWriter.queryWeight
+    case .compare(_, let operators, let isAll):
+      operators.allSatisfy { $0.isNativeComparison && $0.name == (isAll ? "<>" : "=") } ? 0 : 2 * SQLWriter.queryWeight
+    }
+  }
 }
 
 extension BooleanTest {

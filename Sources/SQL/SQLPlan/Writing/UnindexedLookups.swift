@@ -13,7 +13,7 @@ struct UnindexedLookups {
 
   private let rangeTable: RangeTable
   private let image: Image
-  /// Whether the statement runs on the compute node's copies, which have row ids and no indexes.
+  /// Whether the statement runs on the compute node's copies, which find rows by the hash of any columns.
   private let isLocal: Bool
 
   init(rangeTable: RangeTable, image: Image, query: Query, isLocal: Bool) {
@@ -21,7 +21,7 @@ struct UnindexedLookups {
     self.image = image
     self.isLocal = isLocal
     var selects: [Select] = []
-    var walker = QueryWalker(rangeTable: rangeTable)
+    var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
     walker.onQuery = { if case .select(let select) = $0.body { selects.append(select) } }
     walker.walk(query)
     for select in selects where !select.from.isEmpty { collect(select) }
@@ -119,9 +119,14 @@ struct UnindexedLookups {
     let columns = Set(known.compactMap(\.column))
     var hasRowIDs = true
     switch rangeTable[relation].source {
-    case .table(let table): hasRowIDs = isLocal || image.rowKey(of: table.id) == nil
+    case .table(let table): hasRowIDs = image.rowKey(of: table.id) == nil
     case .virtual: break
     default: return true
+    }
+    if isLocal {
+      return known.contains {
+        $0.column != nil && $0.expression.type.equalityCollation == $0.expression.type.sqliteCollation
+      }
     }
     if hasRowIDs, !isCorrelated, !columns.isEmpty { return true }
     let fixed = fixedColumns(relation, keys)

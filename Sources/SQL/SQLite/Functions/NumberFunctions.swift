@@ -1,3 +1,4 @@
+import CSQLite
 import SQLTypes
 
 /// Arithmetic of integers and numerics.
@@ -85,12 +86,32 @@ enum NumberFunctions {
     }
   }
 
+  /// A `ScalarFunction.Shortcut` for two small numerics.
+  @inline(__always)
+  private static func small(
+    _ context: OpaquePointer?, _ values: UnsafeMutablePointer<OpaquePointer?>?,
+    _ operation: (SmallDecimal, SmallDecimal) -> SmallDecimal?
+  ) -> Bool {
+    let arguments = SQLiteArguments(values: values, count: 2)
+    guard let left = arguments.smallDecimal(0), let right = arguments.smallDecimal(1),
+      let result = operation(left, right)
+    else { return false }
+    result.setResult(of: context)
+    return true
+  }
+
   private static let ten = NumericValue(10)
 
   private static let numerics: [ScalarFunction] = [
-    numeric2("add") { a, b throws(SQLError) in try a.adding(b) },
-    numeric2("sub") { a, b throws(SQLError) in try a.subtracting(b) },
-    numeric2("mul") { a, b throws(SQLError) in try a.multiplied(by: b) },
+    ScalarFunction(numeric2("add") { a, b throws(SQLError) in try a.adding(b) }) { context, values in
+      NumberFunctions.small(context, values) { $0.adding($1, sign: 1) }
+    },
+    ScalarFunction(numeric2("sub") { a, b throws(SQLError) in try a.subtracting(b) }) { context, values in
+      NumberFunctions.small(context, values) { $0.adding($1, sign: -1) }
+    },
+    ScalarFunction(numeric2("mul") { a, b throws(SQLError) in try a.multiplied(by: b) }) { context, values in
+      NumberFunctions.small(context, values) { $0.multiplied(by: $1) }
+    },
     numeric2("div") { a, b throws(SQLError) in try a.divided(by: b) },
     numeric2("mod") { a, b throws(SQLError) in try a.remainder(dividingBy: b) },
     numeric2("div_trunc") { a, b throws(SQLError) in try a.dividedTruncating(by: b) },
@@ -182,7 +203,12 @@ enum NumberFunctions {
   }
 
   private static let casts: [ScalarFunction] = [
-    ScalarFunction("pg_int_to_numeric", 1) { a, _ throws(SQLError) in .numeric(try a.numeric(0)) },
+    ScalarFunction(ScalarFunction("pg_int_to_numeric", 1) { a, _ throws(SQLError) in .numeric(try a.numeric(0)) }) {
+      context, values in
+      guard sqlite3_value_type(values![0]) == SQLITE_INTEGER else { return false }
+      SmallDecimal(sqlite3_value_int64(values![0])).setResult(of: context)
+      return true
+    },
     ScalarFunction("pg_float8_to_numeric", 1) { a, _ throws(SQLError) in .numeric(NumericValue(rounding: a.double(0)))
     },
     ScalarFunction("pg_float4_to_numeric", 1) { a, _ throws(SQLError) in

@@ -1,3 +1,4 @@
+import CSQLite
 import SQLTypes
 
 /// Whole rows as texts, so that SQLite's `json_each` can return them: hexadecimal digits of `RowCodec`'s bytes.
@@ -23,5 +24,49 @@ enum RowFunctions {
       }
       return value
     },
+    // (name, packed row): a call with more arguments than SQLite allows.
+    ScalarFunction("pg_apply", 2) { a, context throws(SQLError) in
+      let name = a.text(0)
+      guard let function = variadic[name], let connection = context.connection else {
+        throw SQLError(.tooManyArguments, "cannot pass more than 127 arguments to this function")
+      }
+      var values: [OpaquePointer?] = []
+      defer { for value in values { sqlite3_value_free(value) } }
+      try unpack(try ByteaText.parseHexadecimal(Array(a.utf8(1))[...]), into: &values, connection)
+      let pointer = UnsafeMutablePointer<OpaquePointer?>.allocate(capacity: values.count)
+      defer { pointer.deallocate() }
+      pointer.initialize(from: values, count: values.count)
+      let arguments = SQLiteArguments(values: pointer, count: values.count)
+      return function.isStrict && arguments.hasNull ? .null : try function.body(arguments, context)
+    },
   ]
+
+  private static let variadic = Dictionary(
+    (PostgresFunctions.scalars + TranslationFunctions.scalars).filter { $0.argumentCount < 0 && $0.isDeterministic }.map
+    {
+      ($0.name, $0)
+    }, uniquingKeysWith: { first, _ in first })
+
+  /// Only a statement can make SQLite's values. The caller frees them.
+  private static func unpack(_ packed: [UInt8], into values: inout [OpaquePointer?], _ connection: SQLiteDatabase)
+    throws(SQLError)
+  {
+    do throws(SQLiteError) {
+      let echo = try connection.prepare("SELECT ?1")
+      var offset = 0
+      while let length = packed.withUnsafeBytes({ echo.bind($0, at: offset, to: 1) }), try echo.step() {
+        guard let value = sqlite3_value_dup(sqlite3_column_value(echo.handle, 0)) else {
+          throw SQLiteError(extendedCode: SQLITE_NOMEM, message: "out of memory")
+        }
+        values.append(value)
+        echo.reset()
+        offset += length
+      }
+      guard offset == packed.count else {
+        throw SQLiteError(extendedCode: SQLITE_ERROR, message: "a packed row is damaged")
+      }
+    } catch {
+      throw error.sqlError
+    }
+  }
 }

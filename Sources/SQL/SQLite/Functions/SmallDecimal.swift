@@ -1,6 +1,7 @@
+import CSQLite
 import SQLTypes
 
-/// A stored numeric of at most 18 digits, which most are. Sums and comparisons of these need no allocation.
+/// A stored numeric of at most 18 digits, which most are. Arithmetic and comparisons of these need no allocation.
 struct SmallDecimal {
   static let maximumDigits = 18
   /// The value is `units` / 10^`scale`.
@@ -22,6 +23,49 @@ struct SmallDecimal {
       }
     }
     if isNegative { units = -units }
+  }
+
+  init(_ integer: Int64) { units = integer }
+
+  init?(text: String) {
+    var text = text
+    guard let value = text.withUTF8({ SmallDecimal(UnsafeRawBufferPointer($0)) }) else { return nil }
+    self = value
+  }
+
+  /// nil if it has too many digits.
+  private init?(units: Int128, scale: Int) {
+    guard let small = Int64(exactly: units), scale <= Self.maximumDigits else { return nil }
+    (self.units, self.scale) = (small, scale)
+  }
+
+  func adding(_ other: SmallDecimal, sign: Int128) -> SmallDecimal? {
+    let common = max(scale, other.scale)
+    return SmallDecimal(units: units(atScale: common) &+ sign &* other.units(atScale: common), scale: common)
+  }
+
+  func multiplied(by other: SmallDecimal) -> SmallDecimal? {
+    SmallDecimal(units: Int128(units) &* Int128(other.units), scale: scale + other.scale)
+  }
+
+  /// Makes its stored text the result of a function's call.
+  func setResult(of context: OpaquePointer?) {
+    withUnsafeTemporaryAllocation(of: CChar.self, capacity: 24) { buffer in
+      var (start, rest, written) = (buffer.count, units.magnitude, 0)
+      func prepend(_ byte: UInt8) {
+        start -= 1
+        buffer[start] = CChar(bitPattern: byte)
+      }
+      // With its end, SQLite need not copy it again for the next function.
+      prepend(0)
+      while rest > 0 || written <= scale {
+        if written == scale, scale > 0 { prepend(UInt8(ascii: ".")) }
+        prepend(UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: rest % 10))
+        (rest, written) = (rest / 10, written + 1)
+      }
+      if units < 0 { prepend(UInt8(ascii: "-")) }
+      sqlite3_result_text(context, buffer.baseAddress! + start, -1, sqliteTransient)
+    }
   }
 
   /// The units at a scale that is not smaller than its own.

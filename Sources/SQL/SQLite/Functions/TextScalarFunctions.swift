@@ -88,7 +88,7 @@ enum TextScalarFunctions {
       ScalarFunction("pg_overlay", 4) { a, _ throws(SQLError) in
         .text(try TextFunctions.overlay(a.text(0), a.text(1), from: a.integer(2), count: a.integer(3)))
       },
-      ScalarFunction("pg_like", 2) { a, _ throws(SQLError) in .boolean(try LikePattern(a.text(1)).matches(a.text(0))) },
+      LikeFunction.function,
       ScalarFunction("pg_ilike", 2) { a, _ throws(SQLError) in
         .boolean(try LikePattern(a.text(1), ignoresCase: true).matches(a.text(0)))
       },

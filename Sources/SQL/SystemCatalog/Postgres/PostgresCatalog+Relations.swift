@@ -76,6 +76,7 @@ extension PostgresCatalog {
       oid: table.id.rawValue, name: table.name, schema: table.schemaID.rawValue, owner: table.ownerID.rawValue,
       kind: materialized != nil ? "m" : isPartitioned ? "p" : "r", columns: table.attributeCount)
     row["relispopulated"] = .boolean(materialized?.isPopulated ?? true)
+    if let statistics = image.statistics(of: table.id) { row["reltuples"] = .real(Double(Float(statistics.rowCount))) }
     row["relhasrules"] = .boolean(materialized != nil)
     row["relam"] = .oid(isPartitioned ? 0 : CatalogOID.heap)
     row["relhasindex"] = .boolean(!(image.indexesOfTable[table.id] ?? []).isEmpty)

@@ -18,6 +18,9 @@ package struct TimeZoneRule: Sendable, Hashable {
   let following: [LocalTime]
   let tail: PosixTimeZone?
 
+  /// Whether its clocks have never changed.
+  package var isFixed: Bool { following.allSatisfy { $0.offsetSeconds == first.offsetSeconds } }
+
   /// Universal time.
   package static let utc = TimeZoneRule(name: "UTC", offsetSeconds: 0, abbreviation: "UTC")
 

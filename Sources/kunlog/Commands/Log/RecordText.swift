@@ -121,6 +121,9 @@ enum EventText {
 
   /// An option's value; a time as the log's other times.
   private static func value(of part: Attachment) -> String {
+    if part.name == OptionName.statistics, let statistics = part.option.flatMap(TableStatistics.init(text:)) {
+      return "\(statistics.rowCount) rows"
+    }
     guard part.name == OptionName.validUntil, let time = part.option.flatMap({ Int64($0) }) else {
       return part.option ?? ""
     }

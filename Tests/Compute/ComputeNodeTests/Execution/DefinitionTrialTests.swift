@@ -7,13 +7,13 @@ import Testing
 /// Definitions that a tablet's SQLite would refuse, with the real planner.
 @Suite(.stopsClusters) @LoopActor struct DefinitionTrialTests {
   /// More arguments than SQLite takes, which ends at 127.
-  private let many = "coalesce(\(Array(repeating: "a", count: 200).joined(separator: ", ")))"
+  private let many = "num_nulls(\(Array(repeating: "a", count: 200).joined(separator: ", ")))"
   private let manyTexts = "length(concat(\(Array(repeating: "current_user", count: 200).joined(separator: ", "))))"
 
-  private func check(_ error: SQLError?, _ relation: String, function: String = "coalesce") {
+  private func check(_ error: SQLError?, _ relation: String) {
     #expect(error?.sqlState == .featureNotSupported)
     #expect(error?.message == "the definition of relation \"\(relation)\" is not supported")
-    #expect(error?.detail == "statement is too complex: too many arguments on function \(function)")
+    #expect(error?.detail == "statement is too complex: too many arguments on function pg_num_nulls")
   }
 
   @Test func `A check too large for the tablets is refused, of a table and of a partition, and nothing is left behind`()
@@ -36,12 +36,12 @@ import Testing
     #expect(await cluster.failure("insert into t values (0, 1.5)")?.sqlState == .checkViolation)
   }
 
-  @Test func `A default that this node could not evaluate is refused; one that fails for its values is not`()
+  @Test func `A default may have many arguments, and may fail for its values`()
     async throws
   {
     let cluster = try await SQLCluster()
-    check(await cluster.failure("create table t (a int, b int default \(manyTexts))"), "t", function: "pg_concat")
-    #expect(cluster.metadata.image.tables.isEmpty)
+    try await cluster.run("create table wide (a int, b int default \(manyTexts) check (b = 600))")
+    try await cluster.run("insert into wide (a) values (1)")
     try await cluster.run("create table t (a int, b int default 1 / 0, c timestamptz default now())")
     #expect(await cluster.failure("insert into t (a) values (1)")?.sqlState == .divisionByZero)
   }

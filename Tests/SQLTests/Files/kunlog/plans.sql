@@ -39,7 +39,7 @@ EXPLAIN SELECT * FROM split ORDER BY amount LIMIT 3;
 EXPLAIN SELECT sum(amount) FROM split;
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
---> "  Local SQL: SELECT pg_sum_int(i.c1) AS c1 FROM i0 AS i"
+--> "  Local SQL: SELECT pg_sum_int(r1.c1) AS c1 FROM i0 AS r1"
 --> "  ->  Remote Scan on split as i0"
 --> "        Partitions: 2 of 2 of split"
 --> "        ->  Remote Scan on split_low  (shard 1)"

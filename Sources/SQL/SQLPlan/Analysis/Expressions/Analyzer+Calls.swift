@@ -12,6 +12,9 @@ extension Analyzer {
     if call.name.count == 2, call.name[0] == "mysql" { return try enclosedMySQL(call, scope) }
     if call.name == Self.assignmentFunction, let value = try assigned(call, scope) { return value }
     let mayReturnSet = call.name.count > 1 || routines(named: call.name).contains(where: \.returnsSet)
+    if [.groupBy, .orderBy, .distinctOn].contains(clause), let known = try repeatedSetCall(call, scope) {
+      return known
+    }
     if clause == .select, mayReturnSet, let relation = try setReturning(call, scope) { return relation }
     if let routine = try routine(call, scope) { return try value(of: routine, at: call.location) }
     guard let name = call.name.last, call.name.count == 1 || call.name[call.name.count - 2] == "pg_catalog" else {
@@ -125,8 +128,25 @@ extension Analyzer {
     return .nextValue(sequenceID: id)
   }
 
+  /// The column of a set-returning call that the select list has too.
+  private func repeatedSetCall(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    let named = scope.setCalls.filter { $0.name == call.name }
+    guard !named.isEmpty else { return nil }
+    let arguments = try all(call.arguments, scope)
+    return named.first { $0.arguments == arguments }?.column
+  }
+
   /// A set-returning call in a select list becomes an entry of FROM.
   private func setReturning(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    guard let column = try addSetCall(call, scope) else { return nil }
+    // As GROUP BY would read them, so that calls in the arguments are not added again.
+    let outer = exchange(&clause, with: .groupBy)
+    defer { clause = outer }
+    if let arguments = try? all(call.arguments, scope) { scope.setCalls.append((call.name, arguments, column)) }
+    return column
+  }
+
+  private func addSetCall(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
     if call.name.last == "pg_partition_ancestors" {
       let id = try partitionAncestors(call, scope)
       setReturningRelations.append(id)
@@ -166,16 +186,14 @@ extension Analyzer {
   private func aggregate(
     _ name: String, _ signatures: [FunctionSignature], _ call: FunctionCall, _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
-    if call.over == nil {
-      if clause == .aggregateArgument {
-        throw failure(.groupingError, "aggregate function calls cannot be nested", at: call.location)
-      }
-      guard clause.allowsAggregates else {
-        throw failure(
-          .groupingError, "aggregate functions are not allowed in \(clause.name)", at: call.location)
-      }
-    }
     let outerClause = clause
+    let misplaced =
+      outerClause == .aggregateArgument
+      ? "aggregate function calls cannot be nested" : "aggregate functions are not allowed in \(outerClause.name)"
+    // In a subquery, its arguments tell to which query it belongs.
+    if call.over == nil, !outerClause.allowsAggregates, !scope.hasOuterItems {
+      throw failure(.groupingError, misplaced, at: call.location)
+    }
     clause = call.over == nil ? .aggregateArgument : .windowArgument
     defer { clause = outerClause }
     let arguments = try all(call.arguments, scope)
@@ -204,22 +222,24 @@ extension Analyzer {
       clause = outerClause
       return try window(typed, isStar: call.isStar, filter: filter, over, call, scope)
     }
-    hasAggregates = true
-    let isOuter = (arguments + [filter].compactMap { $0 }).flatMap(\.relations)
-    let own = Set(scope.items.flatMap { $0.columns.flatMap { $0.expression.relations } })
-    if !isOuter.isEmpty, isOuter.allSatisfy({ !own.contains($0) }), scope.parent != nil {
-      throw unsupported("an aggregate over columns of an outer query", at: call.location)
-    }
     if call.isDistinct, orderBy.contains(where: { !written.contains($0.expression) }) {
       throw failure(
         .invalidColumnReference,
         "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list",
         at: call.orderBy.first.map { location($0.expression, $0.location) } ?? -1)
     }
-    return .aggregate(
+    let aggregate = TypedExpression.aggregate(
       TypedExpression.AggregateCall(
         signature: typed.signature, arguments: typed.arguments, isStar: call.isStar, isDistinct: call.isDistinct,
         orderBy: orderBy, filter: filter, type: typed.type))
+    if scope.hasOuterItems,
+      let owner = owner(ofAggregateOver: QueryWalker.outerRelations(of: aggregate, rangeTable), scope)
+    {
+      return try column(for: aggregate, of: owner, at: call.location)
+    }
+    guard outerClause.allowsAggregates else { throw failure(.groupingError, misplaced, at: call.location) }
+    hasAggregates = true
+    return aggregate
   }
 
   // MARK: - Windows
@@ -266,15 +286,13 @@ extension Analyzer {
     clause = .windowDefinition
     defer { clause = outerClause }
     let partitionBy = try all(definition.partitionBy, scope).map { item throws(SQLError) in try resolveUnknown(item) }
-    let orderBy = try sortKeys(definition.orderBy, scope)
+    var orderBy = try sortKeys(definition.orderBy, scope)
+    var frame: TypedFrame?
+    if let written = definition.frame { frame = try typedFrame(written, &orderBy, scope, at: definition.location) }
     return .window(
       TypedExpression.WindowCall(
         signature: typed.signature, arguments: typed.arguments, isStar: isStar, filter: filter,
-        partitionBy: partitionBy, orderBy: orderBy,
-        frame: try definition.frame.map { frame throws(SQLError) in
-          try typedFrame(frame, orderBy, scope, at: definition.location)
-        },
-        type: typed.type))
+        partitionBy: partitionBy, orderBy: orderBy, frame: frame, type: typed.type))
   }
 
   /// `OVER w` and `OVER (w …)`, completed from the named window.
@@ -302,48 +320,6 @@ extension Analyzer {
     }
     if let frame = over.frame { definition.frame = frame }
     return definition
-  }
-
-  private func typedFrame(
-    _ frame: WindowFrame, _ orderBy: [SortKey], _ scope: Scope, at location: SourceLocation
-  ) throws(SQLError) -> TypedFrame {
-    func bound(_ bound: WindowFrame.Bound) throws(SQLError) -> TypedFrame.Bound {
-      switch bound {
-      case .unboundedPreceding: return .unboundedPreceding
-      case .currentRow: return .currentRow
-      case .unboundedFollowing: return .unboundedFollowing
-      case .preceding(let offset): return .preceding(try frameOffset(offset, frame.unit, orderBy, scope))
-      case .following(let offset): return .following(try frameOffset(offset, frame.unit, orderBy, scope))
-      }
-    }
-    let typed = TypedFrame(
-      unit: frame.unit, start: try bound(frame.start), end: try bound(frame.end), exclusion: frame.exclusion)
-    if frame.unit == .range, !typed.offsets.isEmpty, orderBy.count != 1 {
-      throw failure(
-        .windowingError, "RANGE with offset PRECEDING/FOLLOWING requires exactly one ORDER BY column", at: location)
-    }
-    if frame.unit == .groups, orderBy.isEmpty {
-      throw failure(.windowingError, "GROUPS mode requires an ORDER BY clause", at: location)
-    }
-    return typed
-  }
-
-  private func frameOffset(
-    _ offset: Expression, _ unit: WindowFrame.Unit, _ orderBy: [SortKey], _ scope: Scope
-  ) throws(SQLError) -> TypedExpression {
-    let typed = try analyze(offset, scope)
-    let place = location(offset)
-    guard typed.relations.isEmpty else {
-      throw failure(
-        .invalidColumnReference, "argument of \(unit == .rows ? "ROWS" : "RANGE") must not contain variables",
-        at: place)
-    }
-    guard unit == .range else { return try coerce(typed, to: .int8, .assignment, at: place) }
-    let integers = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
-    guard let type = orderBy.first?.expression.type, integers.contains(type.oid) else {
-      throw unsupported("RANGE with an offset over a column that is no integer", at: place)
-    }
-    return try coerce(typed, to: .int8, .assignment, at: place)
   }
 
   /// ORDER BY of an aggregate or a window.

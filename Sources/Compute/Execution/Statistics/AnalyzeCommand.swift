@@ -1,0 +1,136 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTree
+import SQLTypes
+import SessionModel
+
+/// ANALYZE: samples the rows of tables and records their statistics in the metadata log. They take effect at once, also in a
+/// transaction block.
+@LoopActor
+package struct AnalyzeCommand {
+  private static let sampleRows = 30_000
+  /// A sample has fewer rows if they have many columns.
+  private static let sampleValues = 600_000
+  private static let maximumColumns = 200
+  /// Longer texts count as equal if they begin alike.
+  private static let maximumCharacters = 1000
+  private static let tablesPerRecord = 50
+
+  let session: ComputeSession
+
+  package init(session: ComputeSession) { self.session = session }
+
+  /// - Parameter names: none stands for all tables of the database that the role owns.
+  func run(_ names: [RelationName], text: String) async throws(SQLError) {
+    let image = session.image
+    var tables: [ObjectID] = []
+    for name in names {
+      // The catalog's relations have no statistics.
+      guard name.schema != "pg_catalog",
+        try session.catalog.optionalRelation(name) != nil || !name.name.hasPrefix("pg_")
+      else { continue }
+      guard case .table(let table) = try session.catalog.relation(name, text: text) else {
+        session.report(
+          .warning(.warning, "skipping \"\(name.name)\" --- cannot analyze non-tables or special system tables"))
+        continue
+      }
+      if owns(table) {
+        tables += Self.family(of: table.id, image)
+      } else {
+        session.report(.warning(.warning, "skipping \"\(name.name)\" --- only table or database owner can analyze it"))
+      }
+    }
+    if names.isEmpty {
+      tables = image.tables.values.filter { table in
+        image.schemas[table.schemaID].map { $0.session == nil || $0.session == session.reference } == true
+          && owns(table)
+      }.map(\.id).sorted()
+    }
+    try await analyze(tables)
+  }
+
+  private func owns(_ table: TableDefinition) -> Bool {
+    (try? session.catalog.checkOwner(of: .table(table))) != nil
+      || session.image.databases[session.databaseID].map { session.image.acts(session.roleID, as: $0.ownerID) } == true
+  }
+
+  static func family(of table: ObjectID, _ image: Image) -> [ObjectID] {
+    [table] + image.partitions(of: table).flatMap { family(of: $0.id, image) }
+  }
+
+  /// The caller has checked the role's rights.
+  ///
+  /// - Parameter isAutomatic: statistics that have hardly changed are then not recorded.
+  package func analyze(_ tables: [ObjectID], isAutomatic: Bool = false) async throws(SQLError) {
+    guard session.image.featureLevel >= FeatureLevel.routines else { return }
+    session.transactions.beginImplicitly()
+    var commands: [Command] = []
+    for (place, id) in tables.enumerated() {
+      if let statistics = try await sample(id, isAutomatic: isAutomatic),
+        !isAutomatic || session.image.statistics(of: id)?.differMuch(from: statistics) != false
+      {
+        commands += session.image.setting(OptionName.statistics, of: id, to: statistics.text)
+      }
+      guard !commands.isEmpty, commands.count == Self.tablesPerRecord || place == tables.count - 1 else { continue }
+      try await record(exchange(&commands, with: []))
+    }
+  }
+
+  private func record(_ commands: [Command]) async throws(SQLError) {
+    do { try await session.appendAtOnce(commands) } catch {
+      // A table is dropped meanwhile, or an open transaction has created or altered it. It gets its statistics later.
+      guard error.sqlState == .undefinedObject || error.cause == .openDefinitions else { throw error }
+      if commands.count > 1 {
+        for command in commands { try await record([command]) }
+      } else if case .attachment(let change)? = commands.first {
+        session.services.statistics.request(change.parentID)
+      }
+    }
+  }
+
+  /// nil if the table is gone, or cannot be read.
+  private func sample(_ id: ObjectID, isAutomatic: Bool) async throws(SQLError) -> TableStatistics? {
+    guard let table = session.image.tables[id], let schema = session.image.schemas[table.schemaID],
+      session.image.materializedViews[id]?.isPopulated != false
+    else { return nil }
+    let name = "\(schema.name.quoted(with: "\"")).\(table.name.quoted(with: "\""))"
+    let columns = table.columns.prefix(Self.maximumColumns)
+    let list = columns.map { column in
+      let name = column.name.quoted(with: "\"")
+      let isLong = column.type.sqliteColumnType == "TEXT" || column.type.oid == SQLType.bytea.oid
+      return isLong ? "pg_catalog.left(\(name)::pg_catalog.text, \(Self.maximumCharacters))" : name
+    }
+    var (rowCount, samples) = (0, columns.map { _ in ColumnSample() })
+    do {
+      try await read("SELECT pg_catalog.count(*) FROM \(name)", []) { rowCount = Int($0[0].first?.integerValue ?? 0) }
+      let share = Double(min(Self.sampleRows, Self.sampleValues / columns.count)) / Double(max(1, rowCount))
+      try await read(
+        "SELECT \(list.joined(separator: ", ")) FROM \(name) WHERE pg_catalog.random() < $1", [.real(share)]
+      ) {
+        for (place, value) in $0.values.enumerated() { samples[place % columns.count].add(value) }
+      }
+    } catch {
+      guard session.image.tables[id]?.version != table.version else { throw error }
+      return nil
+    }
+    session.services.statistics.forget(id)
+    return TableStatistics(
+      rowCount: rowCount, timeMicroseconds: Int(session.services.now), isAutomatic: isAutomatic,
+      columns: zip(samples, columns).map { $0.statistics(of: $1, tableRows: rowCount) })
+  }
+
+  private func read(_ sql: String, _ values: [StoredValue], _ take: (RowBatch) -> Void) async throws(SQLError) {
+    try await session.inScope { (scope) throws(SQLError) in
+      // Others need not wait for a table until all tables are analysed.
+      let mark = session.tableLocks.mark
+      let source = try await session.queries.open(own: sql, values, scope).source
+      defer { source.close() }
+      while let batch = try await source.next() {
+        try scope.check()
+        take(batch)
+      }
+      if !session.isInBlock { await session.tableLocks.release(to: mark) }
+    }
+  }
+}

@@ -1,0 +1,116 @@
+import SQLTypes
+
+// Copies of queries with their parts replaced.
+extension Query {
+  /// The entries of its FROM.
+  var ownRelations: [Int] { if case .select(let select) = body { select.from.flatMap(\.relations) } else { [] } }
+
+  func with(_ select: Select) -> Query {
+    var query = self
+    query.body = .select(select)
+    return query
+  }
+
+  /// Replaces each of `ownExpressions`.
+  func mapExpressions(_ change: (TypedExpression) -> TypedExpression) -> Query {
+    var query = self
+    switch body {
+    case .select(var select):
+      select.targets = select.targets.map(change)
+      if case .on(let keys) = select.distinct { select.distinct = .on(keys.map(change)) }
+      select.from = select.from.map { $0.mapConditions { condition, _ in change(condition) } }
+      (select.condition, select.having) = (select.condition.map(change), select.having.map(change))
+      select.groupBy = select.groupBy.map(change)
+      query.body = .select(select)
+    case .values(let rows): query.body = .values(rows.map { $0.map(change) })
+    case .setOperation: break
+    }
+    for place in orderBy.indices { query.orderBy[place].expression = change(orderBy[place].expression) }
+    (query.limit, query.offset) = (limit.map(change), offset.map(change))
+    return query
+  }
+
+  /// Replaces the entries of WITH and the operands of a set operation.
+  func mapParts(_ change: (Query) -> Query) -> Query {
+    var query = self
+    for place in commonTables.indices { query.commonTables[place].query = change(commonTables[place].query) }
+    if case .setOperation(let operation, let isAll, let left, let right) = body {
+      query.body = .setOperation(operation, isAll: isAll, left: change(left), right: change(right))
+    }
+    return query
+  }
+}
+
+extension FromNode {
+  /// - Parameter change: also gets the entries whose rows are of no use if they fail the condition.
+  func mapConditions(_ change: (TypedExpression, _ filtered: [FromNode]) -> TypedExpression?) -> FromNode {
+    guard case .join(let kind, let left, let right, let condition) = self else { return self }
+    let filtered = kind == .inner ? [left, right] : kind == .left ? [right] : kind == .right ? [left] : []
+    return .join(
+      kind, left.mapConditions(change), right.mapConditions(change),
+      condition: condition.flatMap { change($0, filtered) })
+  }
+
+  func replacing(_ relation: Int, by node: FromNode) -> FromNode {
+    switch self {
+    case .relation(let id): id == relation ? node : self
+    case .join(let kind, let left, let right, let condition):
+      .join(kind, left.replacing(relation, by: node), right.replacing(relation, by: node), condition: condition)
+    }
+  }
+}
+
+extension TypedExpression {
+  /// nil if there is no condition.
+  static func all(_ conditions: [TypedExpression]) -> TypedExpression? {
+    conditions.count > 1 ? .and(conditions) : conditions.first
+  }
+
+  /// Replaces the queries of its subqueries, but not those within them.
+  func mapQueries(_ change: (Query) -> Query) -> TypedExpression {
+    let mapped = mapChildren { $0.mapQueries(change) }
+    guard case .subquery(var subquery) = mapped else { return mapped }
+    subquery.query = change(subquery.query)
+    return .subquery(subquery)
+  }
+
+  /// Replaces its largest parts that have a replacement, but not within subqueries.
+  func replacing(_ parts: [TypedExpression: TypedExpression]) -> TypedExpression {
+    parts[self] ?? mapChildren { $0.replacing(parts) }
+  }
+
+  /// The aggregates of its own query.
+  var aggregates: [AggregateCall] {
+    if case .aggregate(let call) = self { [call] } else { children.flatMap(\.aggregates) }
+  }
+}
+
+extension RangeTable {
+  /// Replaces parts of an expression also within its subqueries and their entries of FROM.
+  ///
+  /// - Parameter change: nil keeps a part, and looks into it.
+  mutating func replace(in expression: TypedExpression, _ change: (TypedExpression) -> TypedExpression?)
+    -> TypedExpression
+  {
+    func part(_ expression: TypedExpression) -> TypedExpression {
+      if let changed = change(expression) { return changed }
+      let mapped = expression.mapChildren(part)
+      guard case .subquery(var subquery) = mapped else { return mapped }
+      subquery.query = nested(subquery.query)
+      return .subquery(subquery)
+    }
+    func nested(_ query: Query) -> Query {
+      for id in query.ownRelations {
+        switch self[id].source {
+        case .subquery(let inner): replace(id, .subquery(nested(inner)))
+        case .setFunction(let function): replace(id, .setFunction(function.mapArguments(part)))
+        case .lockstep(let all): replace(id, .lockstep(all.map { $0.mapArguments(part) }))
+        case .single(let values): replace(id, .single(values.map(part)))
+        default: break
+        }
+      }
+      return query.mapParts(nested).mapExpressions(part)
+    }
+    return part(expression)
+  }
+}

@@ -1,0 +1,87 @@
+import Metadata
+import SQLTypes
+
+/// Guesses how many rows of a table meet conditions, from its statistics and indexes. Values play no part, so one plan serves
+/// all parameters.
+struct TableEstimates {
+  /// For a table that was never analysed.
+  private static let usualRows = 1000.0
+
+  private let id: Int
+  private let columns: [RangeTable.Column]
+  private let statistics: TableStatistics?
+  let indexes: [IndexDefinition]
+  /// The key in whose order the rows are stored.
+  let rowKey: IndexDefinition?
+
+  init?(_ id: Int, _ rangeTable: RangeTable, _ image: Image) {
+    guard case .table(let table) = rangeTable[id].source else { return nil }
+    (self.id, columns, statistics) = (id, rangeTable[id].columns, image.statistics(of: table.id))
+    (indexes, rowKey) = (image.indexes(of: table.id).filter(\.servesAllRows), image.rowKey(of: table.id))
+  }
+
+  /// A table that was empty has probably been filled since.
+  var isAnalyzed: Bool { statistics?.rowCount ?? 0 > 0 }
+  var rows: Double { isAnalyzed ? Double(statistics?.rowCount ?? 0) : Self.usualRows }
+
+  private func measured(_ column: Int) -> TableStatistics.Column? {
+    isAnalyzed ? statistics?.columns.first { $0.name == columns[column].name } : nil
+  }
+
+  func hasUniqueKey(within columns: Set<Int>) -> Bool {
+    indexes.contains { $0.isAlwaysUnique && $0.parts.allSatisfy { columns.contains($0.column - 1) } }
+  }
+
+  func distinctValues(_ column: Int) -> Double {
+    hasUniqueKey(within: [column]) ? rows : measured(column).map { max(1, Double($0.distinctCount)) } ?? min(rows, 200)
+  }
+
+  func widthBytes(_ column: Int) -> Int? { measured(column)?.widthBytes }
+
+  /// The index of the table's column that the expression is.
+  func column(_ expression: TypedExpression) -> Int? {
+    if case .column(id, let index, _) = expression.unwrapped { index } else { nil }
+  }
+
+  /// Whether grouping by these keys at least halves the rows. Without statistics, one column that is not unique does.
+  func hasFewGroups(_ keys: [TypedExpression]) -> Bool {
+    let used = keys.compactMap(column)
+    guard used.count == keys.count, !hasUniqueKey(within: Set(used)) else { return false }
+    return isAnalyzed ? used.map(distinctValues).reduce(1, *) <= rows / 2 : used.count == 1
+  }
+
+  /// The column that a condition gives one value, or one of a list, and the number of values.
+  func fixedColumn(_ condition: TypedExpression) -> (column: Int, values: Int)? {
+    var pairs: [(TypedExpression, [TypedExpression])] = []
+    switch condition {
+    case .call(let call) where call.signature.isNativeEquality:
+      pairs = zip(call.arguments, call.arguments.reversed()).map { ($0, [$1]) }
+    case .inList(let value, let items, false): pairs = [(value, items)]
+    default: break
+    }
+    for (value, others) in pairs where others.allSatisfy(\.relations.isEmpty) {
+      if let column = column(value) { return (column, others.count) }
+    }
+    return nil
+  }
+
+  /// The share of the rows that meet all conditions, taken as independent.
+  func share(_ conditions: [TypedExpression]) -> Double { conditions.map(share).reduce(1, *) }
+
+  private func share(_ condition: TypedExpression) -> Double {
+    if let (column, values) = fixedColumn(condition) { return min(1, Double(values) / distinctValues(column)) }
+    switch condition {
+    case .and(let items): return share(items)
+    case .or(let items): return 1 - items.map { 1 - share($0) }.reduce(1, *)
+    case .not(let value): return 1 - share(value)
+    case .isNull(let value, let isNegated):
+      let nulls = column(value).flatMap(measured).map { min(1, Double($0.nullCount) / rows) } ?? 0.005
+      return isNegated ? 1 - nulls : nulls
+    case .inList(_, _, true): return 0.9
+    case .call(let call) where call.signature.kind == .infixOperator:
+      if ["<", "<=", ">", ">="].contains(call.signature.name) { return 1 / 3 }
+      return call.signature.name == "<>" || call.signature.name.hasPrefix("!") ? 0.9 : 0.05
+    default: return 0.5
+    }
+  }
+}

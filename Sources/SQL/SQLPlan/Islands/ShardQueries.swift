@@ -1,0 +1,72 @@
+import Metadata
+import SQLTypes
+
+/// Writes the SQL that shards run, in the form for which SQLite finds a good plan.
+struct ShardQueries {
+  /// A smaller table is read quickly in any order.
+  private static let largeRows = 10_000.0
+  /// SQLite would scan the table for a more likely condition, also if the value is a rare one.
+  private static let greatestLikelihood = 0.02
+
+  let rangeTable: RangeTable
+  let image: Image
+  /// See `PredicateCollector`.
+  let predicates: [Int: [TypedExpression]]
+  /// The tables in the order of `QueryPlan.relations`.
+  let planned: [Int]
+
+  func placement(_ colocation: Colocation) -> Placement {
+    Placement(
+      relations: colocation.tables.compactMap(planned.firstIndex),
+      drivers: colocation.drivers.compactMap(planned.firstIndex))
+  }
+
+  /// - Parameter tables: in the order of their slots.
+  func writer(for query: Query, tables: [Int]) -> SQLWriter {
+    let slots = Dictionary(uniqueKeysWithValues: tables.enumerated().map { ($1, SQLWriter.TableName.slot($0)) })
+    var writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: slots)
+    let used = QueryParts(of: query, rangeTable).usedColumns
+    var lookups: [Int: SQLWriter.Lookup] = [:]
+    for (id, expressions) in UnindexedLookups(rangeTable: rangeTable, image: image, query: query, isLocal: false).tables
+    {
+      let columns = (used[id] ?? []).sorted()
+      // Hidden columns are written as slots, which work only on the table itself.
+      if case .table(let table) = rangeTable[id].source, columns.contains(where: { $0 >= table.columns.count }) {
+        continue
+      }
+      lookups[id] = SQLWriter.Lookup(columns: columns, expressions: expressions, conditions: predicates[id] ?? [])
+    }
+    writer.use(lookups)
+    for id in tables {
+      guard let estimates = TableEstimates(id, rangeTable, image), estimates.isAnalyzed else { continue }
+      writer.likelihoods.merge(likelihoods(id, estimates)) { first, _ in first }
+      if query.limit == nil, estimates.rows >= Self.largeRows {
+        writer.sortedColumns[id] = scatteredColumns(estimates, used: used[id] ?? [])
+      }
+    }
+    return writer
+  }
+
+  /// SQLite has no statistics, and takes each index for equally good. These tell it which is better.
+  private func likelihoods(_ id: Int, _ estimates: TableEstimates) -> [TypedExpression: Double] {
+    let unique = Set(estimates.indexes.filter(\.isAlwaysUnique).flatMap(\.parts).map { $0.column - 1 })
+    let leading = Set(estimates.indexes.map { $0.parts[0].column - 1 }).subtracting(unique)
+    var likelihoods: [TypedExpression: Double] = [:]
+    for condition in predicates[id] ?? [] {
+      guard case .call = condition, let (column, _) = estimates.fixedColumn(condition), leading.contains(column) else {
+        continue
+      }
+      let share = 1 / estimates.distinctValues(column)
+      likelihoods[condition] = share * Self.greatestLikelihood / (share + Self.greatestLikelihood)
+    }
+    return likelihoods
+  }
+
+  /// Columns for which SQLite would follow an index to get groups in order, and look up each row. A sort is faster.
+  private func scatteredColumns(_ estimates: TableEstimates, used: Set<Int>) -> Set<Int> {
+    let key = estimates.rowKey?.parts.map { $0.column - 1 } ?? []
+    let covering = estimates.indexes.filter { used.isSubset(of: key + $0.parts.map { $0.column - 1 }) }
+    return Set(estimates.indexes.map { $0.parts[0].column - 1 })
+      .subtracting(covering.map { $0.parts[0].column - 1 } + key.prefix(1))
+  }
+}

@@ -1,0 +1,127 @@
+import Metadata
+import SQLTypes
+import TabletSQL
+
+/// Plans a query that the compute node finishes. Its inputs are its islands, its other tables, and relations of the catalog.
+struct LocalPlanner {
+  private let query: Query
+  private let rewriter: Rewriter
+  private let shards: ShardQueries
+  private let catalogLinks: [PredicateCollector.Link]
+  private let links: [JoinLinks.Link]
+  private let parts: QueryParts
+  private var rangeTable: RangeTable { rewriter.rangeTable }
+
+  init(_ cut: Query, _ rewriter: Rewriter, shards: ShardQueries, catalogLinks: [PredicateCollector.Link]) {
+    (self.rewriter, self.shards, self.catalogLinks) = (rewriter, shards, catalogLinks)
+    if shards.planned.count > 1, rewriter.rules.contains(.fetchByKeys) {
+      let filters = PredicateCollector(rangeTable: rewriter.rangeTable, query: cut, rules: []).filters
+      links = JoinLinks(rangeTable: rewriter.rangeTable, query: cut, filters: filters).links
+    } else {
+      links = []
+    }
+    query = rewriter.rewrite(cut) { query, _ in Self.withoutPushedConditions(query, shards) }
+    parts = QueryParts(of: query, rewriter.rangeTable)
+  }
+
+  /// The columns of such conditions then need not be fetched.
+  private static func withoutPushedConditions(_ query: Query, _ shards: ShardQueries) -> Query? {
+    guard case .select(var select) = query.body else { return nil }
+    func rest(_ condition: TypedExpression, _ filtered: [FromNode]) -> TypedExpression? {
+      let pushed = filtered.filterable.filter(shards.planned.contains).flatMap { shards.predicates[$0] ?? [] }
+      return pushed.isEmpty ? condition : .all(condition.conjuncts.filter { !pushed.contains($0) })
+    }
+    select.condition = select.condition.flatMap { rest($0, select.from) }
+    select.from = select.from.map { $0.mapConditions(rest) }
+    return query.with(select)
+  }
+
+  /// - Parameter isRepeatable: the query may run again, with more rows.
+  func plan(isRepeatable: Bool) throws(SQLError) -> LocalPlan {
+    let fetched = parts.tables + parts.islands
+    var inputs: [LocalInput] = []
+    var narrowing = NarrowingPlanner(shards: shards, query: query, links: links)
+    for id in fetched {
+      let (input, narrowed) =
+        try rangeTable[id].isIsland ? island(id, "i\(inputs.count)") : table(id, "i\(inputs.count)")
+      inputs.append(input)
+      narrowing.inputs.append(narrowed)
+    }
+    let narrowings = try narrowing.plan(fetchesPrefix: isRepeatable && rewriter.rules.contains(.fetchFirstRows))
+    for place in inputs.indices { inputs[place].narrowing = narrowings[place] }
+    let keys = CatalogKeys(rangeTable, parts.virtuals, shards.predicates, catalogLinks)
+    let order = fetched + keys.order
+    for id in keys.order {
+      guard case .virtual(let relation) = rangeTable[id].source else { continue }
+      let (name, shown) = ("i\(inputs.count)", usedColumns(id))
+      var key = keys.keys[id]
+      if case .input(let source, let column)? = key?.source, let place = order.firstIndex(of: source),
+        let index = usedColumns(source).firstIndex(of: column)
+      {
+        key?.source = .input(place, column: index)
+      }
+      inputs.append(
+        LocalInput(
+          table: name, createSQL: createTable(name, id, shown), columnCount: shown.count,
+          source: .virtual(relation, columns: shown, key: key)))
+    }
+    let tables = Dictionary(uniqueKeysWithValues: zip(order, inputs.map { SQLWriter.TableName.local($0.table) }))
+    var writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: tables)
+    let unindexed = UnindexedLookups(rangeTable: rangeTable, image: shards.image, query: query, isLocal: true).tables
+    writer.use(
+      Dictionary(
+        uniqueKeysWithValues: unindexed.map {
+          ($0, SQLWriter.Lookup(columns: usedColumns($0), expressions: $1, conditions: []))
+        }))
+    let text = try writer.query(query)
+    return LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
+  }
+
+  /// If no column of a relation is used, its rows still count.
+  private func usedColumns(_ id: Int) -> [Int] {
+    parts.usedColumns[id]?.sorted() ?? Array(rangeTable[id].columns.indices.prefix(1))
+  }
+
+  private func createTable(_ name: String, _ id: Int, _ columns: [Int]) -> String {
+    let list = columns.map { index in
+      let column = rangeTable[id].columns[index]
+      let collation = column.type.sqliteCollation.map { " COLLATE \($0)" } ?? ""
+      let name = rangeTable[id].isIsland ? "c\(index + 1)" : TabletSchema.quoted(column.name)
+      return "\(name) \(column.type.sqliteColumnType)\(collation)"
+    }
+    return "CREATE TABLE \(name) (\(list.joined(separator: ", ")))"
+  }
+
+  private func table(_ id: Int, _ name: String) throws(SQLError) -> (LocalInput, NarrowingPlanner.Input) {
+    let (columns, conditions) = (usedColumns(id), shards.predicates[id] ?? [])
+    var writer = shards.writer(for: Query(Select(targets: [])), tables: [id])
+    var targets: [SQLText] = []
+    for index in columns { targets.append(try writer.column(id, index)) }
+    var text: SQLText = "SELECT \(targets.joined(separator: ", ")) FROM \(slot: .table(0)) AS r\(id)"
+    if !conditions.isEmpty { text += " WHERE " + (try writer.filter(all: conditions)) }
+    text += SQLText(slot: .keys(hasCondition: !conditions.isEmpty))
+    let placement = shards.placement(Colocation(tables: [id], drivers: [id]))
+    let input = LocalInput(
+      table: name, createSQL: createTable(name, id, columns), columnCount: columns.count,
+      source: .tablets(placement, writer.template(text, columnCount: columns.count)))
+    return (input, NarrowingPlanner.Input(relation: id, columns: columns, tables: [id]))
+  }
+
+  private func island(_ id: Int, _ name: String) throws(SQLError) -> (LocalInput, NarrowingPlanner.Input) {
+    guard case .subquery(let island) = rangeTable[id].source, case .select(var select) = island.body,
+      let colocation = rewriter.colocation(of: island)
+    else { throw SQLError(.internalError, "an island cannot run on shards") }
+    let tables = colocation.tables.filter(select.from.filterable.contains)
+    let conjuncts = select.condition?.conjuncts ?? []
+    let pushed = tables.flatMap { shards.predicates[$0] ?? [] }.filter { !conjuncts.contains($0) }
+    select.condition = .all(conjuncts + pushed)
+    var writer = shards.writer(for: island.with(select), tables: colocation.tables)
+    writer.narrowedRelation = tables.first
+    let text = try writer.query(island.with(select))
+    let columns = Array(island.columns.indices)
+    let input = LocalInput(
+      table: name, createSQL: createTable(name, id, columns), columnCount: columns.count,
+      source: .tablets(shards.placement(colocation), writer.template(text, columnCount: columns.count)))
+    return (input, NarrowingPlanner.Input(relation: id, columns: columns, tables: tables))
+  }
+}

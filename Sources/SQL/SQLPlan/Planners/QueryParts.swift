@@ -1,0 +1,39 @@
+import SQLTypes
+
+/// What a query reads, without looking into its islands. Relations are ids in the range table, in order of reference.
+struct QueryParts {
+  private(set) var tables: [Int] = []
+  private(set) var islands: [Int] = []
+  private(set) var virtuals: [Int] = []
+  private(set) var usedColumns: [Int: Set<Int>] = [:]
+  private(set) var mustStayLocal = false
+  private(set) var isVolatile = false
+
+  init(of query: Query, _ rangeTable: RangeTable) {
+    var parts = self
+    var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
+    walker.onRelation = { id in
+      switch rangeTable[id].source {
+      case .table: if !parts.tables.contains(id) { parts.tables.append(id) }
+      case .virtual: if !parts.virtuals.contains(id) { parts.virtuals.append(id) }
+      default: if rangeTable[id].isIsland, !parts.islands.contains(id) { parts.islands.append(id) }
+      }
+    }
+    walker.onExpression = { expression in
+      if expression.mustStayLocal { parts.mustStayLocal = true }
+      if expression.isVolatile { parts.isVolatile = true }
+      expression.visit(intoQueries: false) {
+        if case .column(let relation, let index, _) = $0 { parts.usedColumns[relation, default: []].insert(index) }
+      }
+    }
+    walker.walk(query)
+    self = parts
+  }
+
+  /// Whether it asks for the tablets of rows, to lock or to change them.
+  func identifiesRows(_ rangeTable: RangeTable) -> Bool {
+    tables.contains { id in
+      usedColumns[id]?.contains { rangeTable[id].columns[$0].name == ModifyPlanner.tabletColumn } == true
+    }
+  }
+}

@@ -1,0 +1,22 @@
+/// A subquery that returns fewer rows than it reads becomes an island, if shards can compute all of it.
+struct PushSubqueries {
+  let rewriter: Rewriter
+
+  func apply(to query: Query) -> Query? {
+    guard case .select(let select) = query.body, select.isGrouped || select.distinct != .no || query.limit != nil,
+      !query.columns.isEmpty, !query.isVolatile(rewriter.rangeTable), let colocation = rewriter.colocation(of: query),
+      colocation.drivers.isEmpty || keepsGroupsWhole(select, query, colocation)
+    else { return nil }
+    let (node, columns) = rewriter.addIsland(query)
+    return Query(body: .select(Select(targets: columns, from: [node])), columns: query.columns, outputRelation: -1)
+  }
+
+  /// Whether each group lies within one partition, and nothing looks beyond a group.
+  private func keepsGroupsWhole(_ select: Select, _ query: Query, _ colocation: Colocation) -> Bool {
+    guard !select.hasWindows, select.distinct == .no, query.orderBy.isEmpty, query.limit == nil, query.offset == nil
+    else { return false }
+    return colocation.drivers.contains { id in
+      PartitionKeys(of: id, rewriter)?.columns.allSatisfy(select.groupBy.contains) == true
+    }
+  }
+}

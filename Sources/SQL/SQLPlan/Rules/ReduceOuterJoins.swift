@@ -1,0 +1,43 @@
+import SQLTree
+
+/// `a LEFT JOIN b … WHERE b.x = 1` drops the rows that the join pads with NULL. As an inner join, `b` can narrow `a`.
+struct ReduceOuterJoins {
+  let rewriter: Rewriter
+
+  func apply(to query: Query) -> Query? {
+    guard case .select(var select) = query.body, let condition = select.condition,
+      select.from.contains(where: { !$0.nullableRelations.isEmpty })
+    else { return nil }
+    select.from = select.from.map { reduced($0, Self.required(by: condition)) }
+    return query.with(select)
+  }
+
+  /// - Parameter required: relations without which a row is dropped later.
+  private func reduced(_ node: FromNode, _ required: Set<Int>) -> FromNode {
+    // Lateral entries must keep their place.
+    guard case .join(let kind, let left, let right, let condition) = node,
+      !node.relations.contains(where: { rewriter.rangeTable[$0].isLateral })
+    else { return node }
+    let padsRight = (kind == .left || kind == .full) && required.isDisjoint(with: right.relations)
+    let padsLeft = (kind == .right || kind == .full) && required.isDisjoint(with: left.relations)
+    let reducedKind: JoinedTable.Kind = padsRight ? (padsLeft ? .full : .left) : padsLeft ? .right : .inner
+    let below = reducedKind == .inner ? required.union(condition.map(Self.required) ?? []) : required
+    return .join(reducedKind, reduced(left, below), reduced(right, below), condition: condition)
+  }
+
+  /// The relations for which the condition is not true if all their columns are NULL.
+  private static func required(by condition: TypedExpression) -> Set<Int> {
+    func relation(_ value: TypedExpression) -> Set<Int> {
+      if case .column(let relation, _, _) = value.unwrapped { [relation] } else { [] }
+    }
+    switch condition {
+    case .and(let items): return Set(items.flatMap(required))
+    case .or(let items): return items.map(required).reduce(nil) { $0?.intersection($1) ?? $1 } ?? []
+    case .call(let call)
+    where call.signature.isNativeComparison && ["=", "<>", "<", "<=", ">", ">="].contains(call.signature.name):
+      return Set(call.arguments.flatMap(relation))
+    case .inList(let value, _, _), .isNull(let value, isNegated: true), .not(let value): return relation(value)
+    default: return relation(condition)
+    }
+  }
+}

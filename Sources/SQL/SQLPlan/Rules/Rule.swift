@@ -1,0 +1,37 @@
+/// The planner's optional steps. None changes an answer, which tests check by switching each off.
+package enum Rule: String, CaseIterable, Sendable {
+  case factorOr = "factor_or"
+  case compareDates = "compare_dates"
+  case reduceOuterJoins = "reduce_outer_joins"
+  case pushConditions = "push_conditions"
+  case implyFromOr = "imply_from_or"
+  case pushSubqueries = "push_subqueries"
+  case splitAggregates = "split_aggregates"
+  case splitLimit = "split_limit"
+  case colocateJoins = "colocate_joins"
+  case fetchByKeys = "fetch_by_keys"
+  case fetchFirstRows = "fetch_first_rows"
+
+  package var settingName: String { "kunlog.enable_" + rawValue }
+
+  package var summary: String {
+    switch self {
+    case .factorOr: "Takes conditions that all branches of an OR share out of it."
+    case .compareDates: "Compares a date column with a date instead of a timestamp, so that an index serves it."
+    case .reduceOuterJoins: "Makes an outer join an inner one if a condition drops its padded rows."
+    case .pushConditions: "Lets shards filter each table by the conditions that concern only it."
+    case .implyFromOr: "Finds conditions for single tables in an OR over several."
+    case .pushSubqueries: "Runs a subquery with groups, DISTINCT or LIMIT on the shards that have its tables."
+    case .splitAggregates: "Lets shards group their rows, also below a join."
+    case .splitLimit: "Lets each partition apply the LIMIT of a subquery."
+    case .colocateJoins: "Joins tables on the shards, partition by partition."
+    case .fetchByKeys: "Fetches a table's rows by the keys that another table has."
+    case .fetchFirstRows: "Fetches only the first rows of the table that decides the order of a query with LIMIT."
+    }
+  }
+}
+
+extension SessionInfo {
+  /// The rules that the session has not switched off.
+  var rules: Set<Rule> { Set(Rule.allCases.filter { settings[$0.settingName] != "off" }) }
+}

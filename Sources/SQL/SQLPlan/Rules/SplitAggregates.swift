@@ -1,0 +1,171 @@
+import SQLTypes
+
+/// Shards group their rows and compute a part of each aggregate; the compute node combines the parts.
+///
+/// If not all tables can run together, one is grouped below the join, by all its columns that the rest of the query uses. A
+/// group then joins with the same rows as each of its members would (Yan and Larson, Eager Aggregation and Lazy Aggregation,
+/// 1995).
+struct SplitAggregates {
+  let rewriter: Rewriter
+  private var rangeTable: RangeTable { rewriter.rangeTable }
+
+  func apply(to query: Query) -> Query? {
+    guard case .select(var select) = query.body, !select.from.isEmpty, SharedValues(select, query) == nil else {
+      return nil
+    }
+    if select.distinct == .all, !select.isGrouped, !select.hasWindows, !select.targets.contains(where: \.isVolatile) {
+      (select.groupBy, select.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
+    }
+    let grouped = query.with(select)
+    let aggregates = grouped.ownExpressions.flatMap(\.aggregates).withoutRepeats
+    guard select.isGrouped, aggregates.allSatisfy({ $0.isDistinct || $0.signature.parts != nil && !$0.dependsOnOrder })
+    else { return nil }
+    if let whole = splitWhole(grouped, select, aggregates) { return whole }
+    guard query.ownRelations.count > 1, aggregates.contains(where: { !$0.isDistinct }), !query.isVolatile(rangeTable)
+    else { return nil }
+    return query.ownRelations.lazy.compactMap { splitTable($0, grouped, select, aggregates) }.first
+  }
+
+  /// All of FROM becomes the island.
+  private func splitWhole(_ query: Query, _ select: Select, _ aggregates: [TypedExpression.AggregateCall]) -> Query? {
+    let (own, conjuncts) = (Set(query.ownRelations), select.condition?.conjuncts ?? [])
+    let possible = conjuncts.filter {
+      !$0.mustStayLocal && QueryWalker.outerRelations(of: $0, rangeTable).isSubset(of: own)
+    }
+    for inside in [possible, possible.filter { !$0.hasSubquery }].withoutRepeats {
+      var outer = select
+      (outer.from, outer.condition) = (
+        [.relation(query.ownRelations[0])], .all(conjuncts.filter { !inside.contains($0) })
+      )
+      let inner = Select(targets: [], from: select.from, condition: .all(inside))
+      if let split = split(inner, from: query.with(outer), aggregates, isWorthIt: { _ in true }) { return split }
+    }
+    return nil
+  }
+
+  /// One table of a join becomes the island.
+  private func splitTable(
+    _ id: Int, _ query: Query, _ select: Select, _ aggregates: [TypedExpression.AggregateCall]
+  ) -> Query? {
+    guard case .table = rangeTable[id].source else { return nil }
+    let isPadded = !select.from.filterable.contains(id)
+    // A padded row has NULL for each part, so it must not count for the aggregate either.
+    for call in aggregates where isPadded && !call.isDistinct {
+      guard call.filter == nil, case .column(id, _, _)? = call.arguments.first?.unwrapped else { return nil }
+    }
+    var inside: [TypedExpression] = []
+    func rest(_ condition: TypedExpression, _ filtered: [FromNode]) -> TypedExpression? {
+      let own =
+        filtered.filterable.contains(id) ? condition.conjuncts.filter { $0.relations == [id] && $0.isPushable } : []
+      inside += own
+      return .all(condition.conjuncts.filter { !own.contains($0) })
+    }
+    var outer = select
+    outer.condition = select.condition.flatMap { rest($0, select.from) }
+    outer.from = select.from.map { $0.mapConditions(rest) }
+    let estimates = TableEstimates(id, rangeTable, rewriter.image)
+    let inner = Select(targets: [], from: [.relation(id)], condition: .all(inside))
+    return split(inner, from: query.with(outer), aggregates) { !$0.isEmpty && estimates?.hasFewGroups($0) == true }
+  }
+
+  /// - Parameters:
+  ///   - rows: FROM and WHERE of the island.
+  ///   - query: the rest, in which the first relation of `rows` stands for all of them.
+  private func split(
+    _ rows: Select, from query: Query, _ aggregates: [TypedExpression.AggregateCall],
+    isWorthIt: (_ keys: [TypedExpression]) -> Bool
+  ) -> Query? {
+    let relations = rows.from.flatMap(\.relations)
+    guard case .select(var outer) = query.body, let keys = keys(of: Set(relations), query, outer, aggregates),
+      isWorthIt(keys), !keys.isEmpty || outer.groupBy.isEmpty
+    else { return nil }
+    let parts = aggregates.filter { !$0.isDistinct }
+    var inner = rows
+    (inner.groupBy, inner.hasAggregates) = (keys, !parts.isEmpty)
+    inner.targets = keys + parts.map { .aggregate($0.partial) }
+    guard !inner.targets.isEmpty, rewriter.colocation(of: Query(inner)) != nil else { return nil }
+    let (node, columns) = rewriter.addIsland(Query(inner))
+    var replacements = Dictionary(uniqueKeysWithValues: zip(keys, columns))
+    for (call, column) in zip(parts, columns.dropFirst(keys.count)) {
+      replacements[.aggregate(call)] = .aggregate(call.combining(column))
+    }
+    outer.from = outer.from.map { $0.replacing(relations[0], by: node) }
+    var result = query.with(outer).mapExpressions { $0.replacing(replacements) }
+    (result.limit, result.offset) = (query.limit, query.offset)
+    return result
+  }
+
+  /// What the island must group by; nil if the rest of the query could tell its groups from their rows.
+  private func keys(
+    of relations: Set<Int>, _ query: Query, _ outer: Select, _ aggregates: [TypedExpression.AggregateCall]
+  ) -> [TypedExpression]? {
+    let conditions = outer.from.flatMap(\.conditions) + [outer.condition].compactMap(\.self)
+    guard !conditions.contains(where: \.isVolatile), !isUsedInSubqueries(relations, query) else { return nil }
+    let values = outer.groupBy + aggregates.filter(\.isDistinct).flatMap { TypedExpression.aggregate($0).children }
+    var keys = values.filter { !$0.relations.isEmpty && $0.relations.isSubset(of: relations) && $0.isPushable }
+    func columns(in part: TypedExpression, except known: [TypedExpression]) -> [TypedExpression] {
+      if known.contains(part) { return [] }
+      if case .column(let relation, _, _) = part { return relations.contains(relation) ? [part] : [] }
+      if case .aggregate(let call) = part, !call.isDistinct { return [] }
+      return part.children.flatMap { columns(in: $0, except: known) }
+    }
+    let exact = (conditions + values.filter { !keys.contains($0) }).flatMap { columns(in: $0, except: []) }
+    guard exact.allSatisfy(\.type.isEqualOnlyToItself), !values.contains(where: \.isVolatile) else { return nil }
+    keys += exact
+    // Any other column is the same for all rows of a group.
+    keys += query.ownExpressions.flatMap { columns(in: $0, except: keys) }
+    return keys.withoutRepeats
+  }
+
+  private func isUsedInSubqueries(_ relations: Set<Int>, _ query: Query) -> Bool {
+    var isUsed = false
+    var walker = QueryWalker(rangeTable: rangeTable)
+    walker.onExpression = { expression in
+      expression.visit(intoQueries: false) {
+        if case .column(let relation, _, _) = $0, relations.contains(relation) { isUsed = true }
+      }
+    }
+    for id in query.ownRelations where !relations.contains(id) { walker.walk(relation: id) }
+    for expression in query.ownExpressions {
+      expression.visit(intoQueries: false) { if case .subquery(let subquery) = $0 { walker.walk(subquery.query) } }
+    }
+    return isUsed
+  }
+}
+
+extension TypedExpression.AggregateCall {
+  fileprivate var partial: Self {
+    var call = self
+    (call.signature, call.orderBy) = (signature.implemented(by: signature.parts?.partial), [])
+    return call
+  }
+
+  fileprivate func combining(_ part: TypedExpression) -> Self {
+    Self(
+      signature: signature.implemented(by: signature.parts?.combine), arguments: [part], isStar: false,
+      isDistinct: false, orderBy: [], type: type)
+  }
+}
+
+extension FunctionSignature {
+  fileprivate func implemented(by other: FunctionImplementation?) -> FunctionSignature {
+    FunctionSignature(
+      kind: kind, name: name, argumentTypes: argumentTypes, resultType: resultType,
+      implementation: other ?? implementation)
+  }
+}
+
+extension SQLType {
+  /// False if different values can be equal, as 1.0 and 1.00 are.
+  var isEqualOnlyToItself: Bool {
+    equalityCollation == nil && sqliteKeyFunction == nil && sqliteColumnType != "REAL"
+  }
+}
+
+extension Array where Element: Hashable {
+  /// The first of equal elements, in their order.
+  var withoutRepeats: [Element] {
+    var seen: Set<Element> = []
+    return filter { seen.insert($0).inserted }
+  }
+}

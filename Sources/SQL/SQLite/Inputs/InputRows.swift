@@ -1,0 +1,69 @@
+import Glibc
+import SQLTypes
+
+/// The rows of one input of a query, as `RowCodec` has them. SQLite reads them in place: see `SQLiteDatabase.addInput`.
+package final class InputRows {
+  let columnCount: Int
+  package private(set) var count = 0
+  private var bytes = SpillBuffer()
+  /// The offset of each row.
+  private var offsets = SpillBuffer()
+  /// For each column, a bit for each tag of `RowCodec` that it has.
+  private(set) var tags: [UInt8]
+  private var knownDistinct: [Int: Double] = [:]
+  /// Each set of columns by which SQLite may search.
+  var indexes: [InputIndex] = []
+
+  package init(columnCount: Int) { (self.columnCount, tags) = (columnCount, Array(repeating: 0, count: columnCount)) }
+
+  /// No statement may be reading.
+  package func removeAll() {
+    (count, bytes, offsets, knownDistinct) = (0, SpillBuffer(), SpillBuffer(), [:])
+    for index in indexes { index.forget() }
+  }
+
+  /// No statement may be reading.
+  package func append(_ values: [UInt8], rowCount: Int) throws(SQLError) {
+    guard count + rowCount < UInt32.max else {
+      throw SQLError(.programLimitExceeded, "a compute node cannot fetch more than \(UInt32.max) rows of a table")
+    }
+    let first = bytes.count
+    let target = try bytes.extend(by: values.count)
+    target.copyMemory(from: values, byteCount: values.count)
+    let starts = try offsets.extend(by: rowCount * MemoryLayout<Int>.size).assumingMemoryBound(to: Int.self)
+    let added = UnsafeRawBufferPointer(start: target, count: values.count)
+    var offset = 0
+    for row in 0..<rowCount {
+      starts[row] = first + offset
+      for column in 0..<columnCount {
+        guard let length = RowCodec.length(at: offset, in: added) else {
+          throw SQLError(.dataCorrupted, "rows of a shard cannot be read")
+        }
+        tags[column] |= 1 << added[offset]
+        offset += length
+      }
+    }
+    count += rowCount
+  }
+
+  func value(_ row: Int, _ column: Int) -> InputValue {
+    var value = InputValue(start: bytes.start! + offsets.start!.assumingMemoryBound(to: Int.self)[row])
+    for _ in 0..<column { value = value.next }
+    return value
+  }
+
+  /// An estimate by linear counting (Whang, Vander-Zanden and Taylor, 1990).
+  func distinctValues(_ column: Int) -> Double {
+    if let known = knownDistinct[column] { return known }
+    var words = [UInt64](repeating: 0, count: min(count / 32 + 1, 1 << 20))
+    let bitCount = UInt64(words.count * 64)
+    for row in 0..<count {
+      let bit = value(row, column).hash(collation: nil).multipliedFullWidth(by: bitCount).high
+      words[Int(bit / 64)] |= 1 << (bit % 64)
+    }
+    let empty = words.reduce(1) { $0 + 64 - $1.nonzeroBitCount }
+    let estimate = -Double(bitCount) * log(Double(empty) / Double(bitCount + 1))
+    knownDistinct[column] = max(1, min(estimate, Double(count)))
+    return distinctValues(column)
+  }
+}

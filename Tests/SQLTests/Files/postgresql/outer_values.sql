@@ -1,0 +1,76 @@
+-- Subqueries that use more of the outer query than its columns in a condition.
+CREATE TABLE queue (id int PRIMARY KEY, slots int, opens date, closes date, tags text[]);
+--> CREATE TABLE
+CREATE TABLE job (id int PRIMARY KEY, queue int, cost numeric);
+--> CREATE TABLE
+INSERT INTO queue VALUES (1, 1, '2025-05-01', '2025-05-03', '{a,b}'), (2, 2, '2025-05-02', '2025-05-01', '{a}'), (3, NULL, NULL,
+  NULL, NULL);
+--> INSERT 0 3
+INSERT INTO job VALUES (1, 1, 1.5), (2, 1, 2), (3, 2, 3), (4, 2, 4), (5, 2, 5), (6, 3, 6), (7, 3, NULL);
+--> INSERT 0 7
+-- LIMIT and OFFSET.
+SELECT q.id, j.id FROM queue q, LATERAL (SELECT id FROM job WHERE queue = q.id ORDER BY id DESC LIMIT q.slots) j ORDER BY 1, 2;
+--> [id int4 | id int4]
+--> 1 | 2
+--> 2 | 4
+--> 2 | 5
+--> 3 | 6
+--> 3 | 7
+SELECT id, (SELECT id FROM job ORDER BY cost DESC LIMIT 1 OFFSET q.slots) FROM queue q ORDER BY 1;
+--> [id int4 | id int4]
+--> 1 | 6
+--> 2 | 5
+--> 3 | 7
+SELECT id, ARRAY(SELECT id FROM job UNION SELECT 0 ORDER BY 1 LIMIT q.slots OFFSET q.id) FROM queue q ORDER BY 1;
+--> [id int4 | array int4[]]
+--> 1 | {1}
+--> 2 | {2,3}
+--> 3 | {3,4,5,6,7}
+SELECT ARRAY(SELECT id FROM job LIMIT -q.id) FROM queue q;
+--> ERROR 2201W: LIMIT must not be negative
+SELECT id FROM job LIMIT queue;
+--> ERROR 42P10: argument of LIMIT must not contain variables
+-- Aggregates belong to the query whose columns they name.
+SELECT queue FROM job GROUP BY queue HAVING EXISTS (SELECT FROM queue q WHERE q.id = job.queue AND q.slots < count(job.id));
+--> [queue int4]
+--> 1
+--> 2
+SELECT (SELECT max(job.id) + count(*) FROM queue) FROM job;
+--> [?column? int8]
+--> 10
+SELECT queue, (SELECT count(*) FROM (SELECT FROM queue q WHERE q.id <= min(job.cost)) s), rank() OVER (ORDER BY sum(cost)) FROM
+  job GROUP BY queue ORDER BY 1;
+--> [queue int4 | count int8 | rank int8]
+--> 1 | 1 | 1
+--> 2 | 3 | 3
+--> 3 | 3 | 2
+SELECT id, (SELECT max(job.cost)) FROM job;
+--> ERROR 42803: column "job.id" must appear in the GROUP BY clause or be used in an aggregate function
+SELECT id FROM job WHERE EXISTS (SELECT FROM queue WHERE slots = max(job.id));
+--> ERROR 42803: aggregate functions are not allowed in WHERE
+SELECT id FROM job WHERE EXISTS (SELECT FROM queue WHERE max(slots) = job.id);
+--> ERROR 42803: aggregate functions are not allowed in WHERE
+-- Functions that return rows.
+SELECT id, day::date, n FROM queue, generate_series(opens, closes, interval '1 day') WITH ORDINALITY d (day, n) ORDER BY 1, 2;
+--> [id int4 | day date | n int8]
+--> 1 | 2025-05-01 | 1
+--> 1 | 2025-05-02 | 2
+--> 1 | 2025-05-03 | 3
+SELECT id, generate_series(cost, 3, 0.5) FROM job ORDER BY 1, 2;
+--> [id int4 | generate_series numeric]
+--> 1 | 1.5
+--> 1 | 2.0
+--> 1 | 2.5
+--> 1 | 3.0
+--> 2 | 2
+--> 2 | 2.5
+--> 2 | 3.0
+--> 3 | 3
+SELECT unnest(tags), count(*) FROM queue GROUP BY unnest(tags) ORDER BY unnest(tags);
+--> [unnest text | count int8]
+--> a | 2
+--> b | 1
+SELECT DISTINCT ON (unnest(tags)) unnest(tags), id FROM queue ORDER BY unnest(tags), id DESC;
+--> [unnest text | id int4]
+--> a | 2
+--> b | 1

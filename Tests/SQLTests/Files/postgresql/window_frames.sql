@@ -1,0 +1,81 @@
+-- The arguments of window functions, and RANGE over keys that are no integers.
+CREATE TABLE sale (id int PRIMARY KEY, day date, at timestamptz, price numeric, weight float8, step int);
+--> CREATE TABLE
+INSERT INTO sale VALUES (1, '2025-05-01', '2025-05-01 10:00+00', 0.1, 0.5, 1), (2, '2025-05-08', '2025-05-01 10:30+00', 0.3, 1,
+  -1), (3, '2025-05-09', '2025-05-02 10:30+00', 0.30001, 'NaN', NULL), (4, NULL, NULL, NULL, NULL, 0), (5, 'infinity',
+  '2025-05-03 00:00+00', -7, 2, -3);
+--> INSERT 0 5
+SELECT id, sum(id) OVER (ORDER BY day RANGE '7 days' PRECEDING), sum(id) OVER (ORDER BY day DESC RANGE BETWEEN CURRENT ROW AND
+  interval '36 hours' FOLLOWING) FROM sale;
+--> [id int4 | sum int8 | sum int8]
+--> 1 | 1 | 1
+--> 2 | 3 | 2
+--> 3 | 5 | 5
+--> 4 | 4 | 4
+--> 5 | 5 | 5
+SET TimeZone = 'UTC';
+--> SET
+SELECT id, count(*) OVER (ORDER BY at RANGE BETWEEN '30 minutes' PRECEDING AND '1 day' FOLLOWING) FROM sale;
+--> [id int4 | count int8]
+--> 1 | 2
+--> 2 | 3
+--> 3 | 2
+--> 4 | 1
+--> 5 | 1
+SELECT id, sum(id) OVER (ORDER BY price RANGE 0.2 PRECEDING), sum(id) OVER (ORDER BY weight RANGE 0.5 PRECEDING) FROM sale;
+--> [id int4 | sum int8 | sum int8]
+--> 1 | 1 | 1
+--> 2 | 3 | 3
+--> 3 | 5 | 3
+--> 4 | 4 | 4
+--> 5 | 5 | 5
+SELECT id, sum(id) OVER (ORDER BY id ROWS 1 + 1 PRECEDING) FROM sale;
+--> [id int4 | sum int8]
+--> 1 | 1
+--> 2 | 3
+--> 3 | 6
+--> 4 | 9
+--> 5 | 12
+SELECT id, lag(id, step) OVER w, lead(id, step, 0) OVER w, nth_value(id, NULL) OVER w, ntile(NULL) OVER w, ntile(2) OVER w FROM
+  sale WINDOW w AS (ORDER BY id);
+--> [id int4 | lag int4 | lead int4 | nth_value int4 | ntile int4 | ntile int4]
+--> 1 | NULL | 2 | NULL | NULL | 1
+--> 2 | 3 | 1 | NULL | NULL | 1
+--> 3 | NULL | NULL | NULL | NULL | 1
+--> 4 | 4 | 4 | NULL | NULL | 2
+--> 5 | NULL | 2 | NULL | NULL | 2
+SELECT ntile(0) OVER (ORDER BY id) FROM sale;
+--> ERROR 22014: argument of ntile must be greater than zero
+SELECT nth_value(id, step) OVER (ORDER BY id) FROM sale;
+--> ERROR 22016: argument of nth_value must be greater than zero
+SELECT sum(id) OVER (ORDER BY id ROWS -1 PRECEDING) FROM sale;
+--> ERROR 22013: frame starting offset must not be negative
+SELECT sum(id) OVER (ORDER BY id ROWS NULL PRECEDING) FROM sale;
+--> ERROR 22004: frame starting offset must not be null
+SELECT sum(id) OVER (ORDER BY day RANGE '-1 day' PRECEDING) FROM sale;
+--> ERROR 22013: invalid preceding or following size in window function
+SELECT sum(id) OVER (ORDER BY id::text RANGE 1 PRECEDING) FROM sale;
+--> ERROR 0A000: RANGE with offset PRECEDING/FOLLOWING is not supported for column type text
+SELECT id, sum(id) OVER (ORDER BY day RANGE '1 month' PRECEDING) FROM sale;
+--> [id int4 | sum int8]
+--> 1 | 1
+--> 2 | 3
+--> 3 | 6
+--> 4 | 4
+--> 5 | 5
+-- differs: months have no fixed length, and SQLite measures RANGE in numbers
+--< ERROR 0A000: RANGE with an offset of months or years is not supported
+-- A date is compared with a timestamp as a date.
+SELECT id FROM sale WHERE day < timestamp '2025-05-08 00:00' OR timestamp '2025-05-08 00:01' <= day AND day <
+  'infinity'::timestamp;
+--> [id int4]
+--> 1
+--> 3
+SELECT id FROM sale WHERE day <= date '2025-05-09' - interval '1 second' AND day > timestamp '2025-05-01 00:00';
+--> [id int4]
+--> 2
+SELECT id FROM sale WHERE day >= timestamp 'infinity' OR NOT day >= timestamp '2025-05-01 00:01' OR day <= timestamp
+  '-infinity';
+--> [id int4]
+--> 1
+--> 5
