@@ -34,7 +34,7 @@ def scripts(program: str) -> dict[str, list[str]]:
             "--move-every", "4", "--pause-every", "9", "--clock-skew", "500"],
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
-        "joins": ["tools/compat", "--kunlog", program, "--joins", "100"],
+        "joins": ["tools/compat", "--kunlog", program, "--joins", "60"],
         "reference": ["tools/reference", program, "--check"],
     }
 

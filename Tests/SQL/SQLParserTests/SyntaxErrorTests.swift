@@ -51,9 +51,13 @@ import Testing
     "select " + String(repeating: "1+", count: 15_000) + "1",
     "select " + String(repeating: "f(", count: 2_000) + "1" + String(repeating: ")", count: 2_000),
     String(repeating: "explain ", count: 2) + "select a" + String(repeating: "[1]", count: 100_000),
+    "select " + String(repeating: "case when a or b or c then 1 end + ", count: 60_000) + "1",
+    "select a" + String(repeating: " between 1 and 2 is true", count: 60_000),
+    "select a or " + String(repeating: "1+", count: 300_000) + "1 or b",
+    "select * from a" + String(repeating: " join a on b and c and d", count: 50_000),
   ]
 
-  @Test(arguments: 0..<11)
+  @Test(arguments: 0..<15)
   func `Text that nests too deeply is refused and nothing overflows`(index: Int) {
     let state = failure(of: Self.deepTexts[index])?.sqlState
     #expect(state == .statementTooComplex || state == .syntaxError)
@@ -62,7 +66,7 @@ import Testing
   @Test func `Long lists are not deep`() throws {
     let values = (0..<50_000).map { "(\($0), 'x')" }.joined(separator: ",")
     #expect(try SQLParser.parse("insert into t values \(values)").count == 1)
-    let conditions = (0..<2_000).map { "a = \($0)" }.joined(separator: " or ")
+    let conditions = (0..<10_000).map { "a = \($0)" }.joined(separator: " or ")
     #expect(try SQLParser.parse("select 1 from t where \(conditions)").count == 1)
   }
 

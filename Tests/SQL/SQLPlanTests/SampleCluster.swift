@@ -11,8 +11,6 @@ final class SampleCluster {
   let catalog: SampleCatalog
   private let shards: [ShardID: SQLiteDatabase]
   private var sequenceValue: Int64 = 0
-  /// How many rows the compute node has fetched for its own SQLite.
-  var fetchedRows = 0
 
   init(_ catalog: SampleCatalog = .standard) throws {
     self.catalog = catalog
@@ -112,7 +110,6 @@ final class SampleCluster {
         var ready: [FetchSchedule.Rows?] = []
         for (place, fetch) in fetches.enumerated() {
           let rows = try fragment(fetch.fragment)
-          fetchedRows += rows.count
           ready.append(try schedule.receive(rows.flatMap(RowCodec.encode), count: rows.count, ofFetch: place))
         }
         for rows in try ready.compactMap(\.self) + schedule.endRound() {

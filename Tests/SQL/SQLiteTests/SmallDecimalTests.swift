@@ -32,6 +32,15 @@ struct SmallDecimalTests {
       try database.run("INSERT INTO t VALUES (?1)", [.text(value.text)])
       values.append(value)
     }
+    for (left, right) in zip(values, values.reversed()) {
+      let results = try [
+        left.adding(right), left.subtracting(right), left.multiplied(by: right), left.subtracting(left),
+      ]
+      #expect(
+        try database.query(
+          "SELECT pg_numeric_add(?1, ?2), pg_numeric_sub(?1, ?2), pg_numeric_mul(?1, ?2), pg_numeric_sub(?1, ?1)",
+          [.text(left.text), .text(right.text)]) == [results.map { .text($0.text) }])
+    }
     let sum = try values.reduce(NumericValue.zero) { try $0.adding($1) }
     let squares = try values.reduce(NumericValue.zero) { try $0.adding($1.multiplied(by: $1)) }
     #expect(

@@ -70,12 +70,16 @@ struct LocalQuery {
     while let fetches = schedule.beginRound() {
       let byShard = Dictionary(grouping: fetches.indices) { fetches[$0].fragment.shardID }
       let groups = byShard.keys.sorted().compactMap { byShard[$0] }
+      var meter =
+        scope.shardWork == nil ? nil : RoundMeter(fetches.map { $0.fragment.name(in: inputs[$0.input].table) })
+      defer { meter?.end(in: scope) }
       let readers = try await reading.readers(groups.map { $0.map { fetches[$0].fragment } }, at: snapshot, scope)
       defer { for reader in readers { reader.close() } }
       do throws(SQLError) {
         for (reader, group) in zip(readers, groups) {
           while let rows = try await reader.next() {
             try scope.check()
+            meter?.count(rows, ofFetch: group[rows.fragment])
             let ready = try schedule.receive(rows.values, count: rows.rowCount, ofFetch: group[rows.fragment])
             if let ready { try await load(ready) }
           }
@@ -143,6 +147,33 @@ struct LocalQuery {
         for value in row { RowCodec.append(value, to: &encoded) }
       }
       return (end - start, encoded)
+    }
+  }
+}
+
+/// Measures the fetches of one round, for EXPLAIN ANALYZE.
+@LoopActor
+private struct RoundMeter {
+  private let names: [String]
+  private let start = Loop.now
+  private var work: [Explanation.Work]
+
+  init(_ names: [String]) { (self.names, work) = (names, names.map { _ in Explanation.Work() }) }
+
+  private var microseconds: Int { Int(Loop.now - start) / 1000 }
+
+  mutating func count(_ rows: ShardReader.Rows, ofFetch fetch: Int) {
+    if work[fetch].rows == 0 { work[fetch].firstMicroseconds = microseconds }
+    work[fetch].rows += rows.rowCount
+    work[fetch].sizeBytes += rows.values.count
+    work[fetch].lastMicroseconds = microseconds
+  }
+
+  func end(in scope: StatementScope) {
+    for (name, var part) in zip(names, work) {
+      part.loops = 1
+      if part.rows == 0 { (part.firstMicroseconds, part.lastMicroseconds) = (microseconds, microseconds) }
+      scope.fragmentWork[name, default: Explanation.Work()].add(part)
     }
   }
 }

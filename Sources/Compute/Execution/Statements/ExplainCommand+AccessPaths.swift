@@ -2,12 +2,12 @@ import Metadata
 import SQLPlan
 import SQLTypes
 
-/// EXPLAIN VERBOSE: how the tablets find rows, which only their engine knows.
+/// EXPLAIN: how the tablets find rows, which only their engine knows.
 extension ExplainCommand {
-  /// A line for each step of SQLite's plan, for one tablet of each table.
+  /// The steps of SQLite's plan for the first fragment of each input, with that fragment's SQL.
   func accessPaths(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
-  ) async throws(SQLError) -> [String] {
+  ) async throws(SQLError) -> [(sql: String, lines: [(text: String, isNested: Bool)])] {
     session.transactions.beginImplicitly()
     let fragments: [Fragment]
     switch plan.bind(parameters) {
@@ -16,20 +16,23 @@ extension ExplainCommand {
     case .local(let inputs, _, _):
       fragments = inputs.compactMap { $0.fragments?.first }
     }
-    var lines: [String] = []
+    var paths: [(sql: String, lines: [(text: String, isNested: Bool)])] = []
     for var fragment in fragments {
+      let sql = fragment.sql
       fragment.sql = "EXPLAIN QUERY PLAN " + fragment.sql
-      fragment.columnCount = 4
+      (fragment.columnCount, fragment.rowLocks, fragment.lockWait) = (4, [], .block)
       let explained = fragment
       let steps = try await session.withReplanning(scope) { () throws(AttemptFailure) in
+        try await session.transactions.takeSnapshot(scope)
         let source = try await session.queries.read([explained], columnCount: 4, scope)
         return try await failingAsync { () throws(SQLError) in
           try await session.queries.drain(source, 4, scope)
         }
       }
-      for row in 0..<steps.rowCount { lines.append("Tablet: " + named(steps[row].last?.textValue ?? "")) }
+      let rows = (0..<steps.rowCount).map { Array(steps[$0]) }
+      paths.append((sql, rows.map { (named($0[3].textValue ?? ""), $0[1] != .integer(0)) }))
     }
-    return lines
+    return paths
   }
 
   /// The step with the names of indexes instead of their ids: `i123`, and `k123_1` for the keys of a GIN index.

@@ -30,21 +30,25 @@ struct ExplainCommand {
     _ inner: Statement, _ options: [DefinitionOption], _ command: PreparedCommand, _ parameters: [StoredValue],
     _ scope: StatementScope
   ) async throws(SQLError) -> StatementResult {
-    var isAnalyze = false
-    var isVerbose = false
-    var format = Explanation.Format.text
+    var (isAnalyze, isVerbose, hasSummary) = (false, false, Bool?.none)
+    var (format, findings) = (Explanation.Format.text, Explanation.Findings())
+    findings.showsCosts = true
     for option in options {
       switch option.name {
       case "analyze": isAnalyze = try flag(option)
       case "format": format = try self.format(option, text: command.text)
       case "verbose": isVerbose = try flag(option)
-      case "costs", "settings", "buffers", "wal", "timing", "summary": break
+      case "costs": findings.showsCosts = try flag(option)
+      case "timing": findings.showsTimes = try flag(option)
+      case "summary": hasSummary = try flag(option)
+      case "settings", "buffers", "wal": break
       default:
         throw SQLError(
           .syntaxError, "unrecognized EXPLAIN option \"\(option.name)\"",
           position: command.text.characterPosition(of: option.location))
       }
     }
+    let start = Loop.now
     let analyzed: AnalyzedStatement
     switch inner {
     case .select, .insert, .update, .delete, .merge:
@@ -56,20 +60,33 @@ struct ExplainCommand {
       return .rows(explanation([format.utilityStatement], format, scope))
     }
     try session.admit(analyzed.dependencies)
-    var explanation = session.planner().explain(analyzed, parameters: parameters)
-    let run = isAnalyze ? try await analyzeRun(analyzed, parameters, scope) : nil
-    guard format != .text else {
-      var lines = explanation.lines
-      if isVerbose, case .query(let plan) = analyzed.plan { lines += try await accessPaths(plan, parameters, scope) }
-      lines += (scope.shardWork ?? [:]).sorted { $0.key < $1.key }.map {
-        "Shard \($0): requests=\($1.requests) rows=\($1.rows) time=\(Double($1.nanoseconds / 1000) / 1000) ms"
-      }
-      if let run { lines += ["Rows: \(run.rowCount)", "Execution Time: \(run.milliseconds) ms"] }
-      return .rows(self.explanation(lines, .text, scope))
+    var summary = [(name: "Planning Time", value: Self.milliseconds(Int(Loop.now - start) / 1000))]
+    var paths: [(sql: String, lines: [(text: String, isNested: Bool)])] = []
+    if case .query(let plan) = analyzed.plan { paths = try await accessPaths(plan, parameters, scope) }
+    for path in paths { findings.steps[path.sql] = TabletSteps(path.lines) }
+    if isAnalyze {
+      let work = try await analyzeRun(analyzed, parameters, scope)
+      (findings.work, findings.fragmentWork) = (work, scope.fragmentWork)
+      summary.append(("Execution Time", Self.milliseconds(work.lastMicroseconds)))
     }
-    if let run { explanation.measured(rows: run.rowCount, milliseconds: run.milliseconds) }
-    let measured = run.map { [("Actual Rows", "\($0.rowCount)"), ("Execution Time", $0.milliseconds)] } ?? []
-    return .rows(self.explanation([explanation.text(format, measured)], format, scope))
+    if !(hasSummary ?? isAnalyze) { summary = [] }
+    let explanation = Explanation(analyzed, parameters: parameters, findings)
+    guard format == .text else {
+      let rows = findings.work.map { [(name: "Actual Rows", value: "\($0.rows)")] } ?? []
+      return .rows(self.explanation([explanation.text(format, rows + summary)], format, scope))
+    }
+    var lines = explanation.lines + (isVerbose ? paths.flatMap(\.lines).map { "Tablet: " + $0.text } : [])
+    if let work = findings.work, !summary.isEmpty {
+      lines += (scope.shardWork ?? [:]).sorted { $0.key < $1.key }.map {
+        "Shard \($0): requests=\($1.requests) rows=\($1.rows) time=\(Self.milliseconds(Int($1.nanoseconds / 1000))) ms"
+      }
+      lines.append("Rows: \(work.rows)")
+    }
+    return .rows(self.explanation(lines + summary.map { "\($0.name): \($0.value) ms" }, .text, scope))
+  }
+
+  private static func milliseconds(_ microseconds: Int) -> String {
+    "\(microseconds / 1000).\(String(microseconds % 1000 + 1000).dropFirst())"
   }
 
   private func format(_ option: DefinitionOption, text: String) throws(SQLError) -> Explanation.Format {
@@ -93,11 +110,12 @@ struct ExplainCommand {
 
   private func analyzeRun(
     _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope
-  ) async throws(SQLError) -> (rowCount: Int, milliseconds: String) {
+  ) async throws(SQLError) -> Explanation.Work {
     session.transactions.beginImplicitly()
     let start = Loop.now
     scope.shardWork = [:]
-    var rowCount = 0
+    var work = Explanation.Work()
+    let elapsed = { Int(Loop.now - start) / 1000 }
     switch analyzed.plan {
     case .query(let plan):
       let source = try await session.withReplanning(scope) { () throws(AttemptFailure) in
@@ -105,16 +123,17 @@ struct ExplainCommand {
       }
       while let batch = try await source.next() {
         try scope.check()
-        rowCount += batch.rowCount
+        if work.rows == 0 { work.firstMicroseconds = elapsed() }
+        work.rows += batch.rowCount
       }
     case .write(let plan):
-      rowCount = try await session.withReplanning(scope) { () throws(AttemptFailure) in
+      work.rows = try await session.withReplanning(scope) { () throws(AttemptFailure) in
         try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false).affected
       }
     }
-    let microseconds = (Loop.now - start) / 1000
-    let fraction = String(microseconds % 1000 + 1000).dropFirst()
-    return (rowCount, "\(microseconds / 1000).\(fraction)")
+    (work.loops, work.lastMicroseconds) = (1, elapsed())
+    if work.firstMicroseconds == 0 { work.firstMicroseconds = work.lastMicroseconds }
+    return work
   }
 
   private func explanation(

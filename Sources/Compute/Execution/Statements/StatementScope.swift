@@ -1,6 +1,7 @@
 import Metadata
 import EventLoop
 import SQLRoutines
+import SQLPlan
 import SQLTypes
 
 /// Something that a statement holds and must release, such as a request to a shard or a connection.
@@ -33,6 +34,8 @@ package final class StatementScope {
   var run: StatementRun?
   /// What each shard has done, if EXPLAIN ANALYZE asks.
   var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
+  /// Then also what each fragment of an input has done, by `Fragment.name`.
+  var fragmentWork: [String: Explanation.Work] = [:]
   /// State of the local engine for this statement; only the engine uses it.
   var localShare: LocalShare {
     get { parent?.scope.localShare ?? ownShare }

@@ -8,7 +8,7 @@ struct TableEstimates {
   private static let usualRows = 1000.0
 
   private let id: Int
-  private let columns: [RangeTable.Column]
+  private let columns: [ColumnDefinition]
   private let statistics: TableStatistics?
   let indexes: [IndexDefinition]
   /// The key in whose order the rows are stored.
@@ -16,7 +16,11 @@ struct TableEstimates {
 
   init?(_ id: Int, _ rangeTable: RangeTable, _ image: Image) {
     guard case .table(let table) = rangeTable[id].source else { return nil }
-    (self.id, columns, statistics) = (id, rangeTable[id].columns, image.statistics(of: table.id))
+    self.init(table, id, image)
+  }
+
+  init(_ table: TableDefinition, _ id: Int, _ image: Image) {
+    (self.id, columns, statistics) = (id, table.columns, image.statistics(of: table.id))
     (indexes, rowKey) = (image.indexes(of: table.id).filter(\.servesAllRows), image.rowKey(of: table.id))
   }
 
@@ -25,7 +29,7 @@ struct TableEstimates {
   var rows: Double { isAnalyzed ? Double(statistics?.rowCount ?? 0) : Self.usualRows }
 
   private func measured(_ column: Int) -> TableStatistics.Column? {
-    isAnalyzed ? statistics?.columns.first { $0.name == columns[column].name } : nil
+    isAnalyzed && column < columns.count ? statistics?.columns.first { $0.name == columns[column].name } : nil
   }
 
   func hasUniqueKey(within columns: Set<Int>) -> Bool {
@@ -63,6 +67,22 @@ struct TableEstimates {
       if let column = column(value) { return (column, others.count) }
     }
     return nil
+  }
+
+  /// The rows that meet the conditions, and the work to find them.
+  func estimate(_ conditions: [TypedExpression]) -> RowEstimate {
+    if hasUniqueKey(within: Set(conditions.compactMap(fixedColumn).filter { $0.values == 1 }.map(\.column))) {
+      return RowEstimate(rows: 1, work: Narrowing.Access.unique.cost)
+    }
+    let read = searched(conditions).map { share($0) * Narrowing.Access.indexed.cost }.reduce(1, min)
+    return RowEstimate(rows: max(1, rows * share(conditions)), work: rows * read)
+  }
+
+  /// The conditions for which an index has the rows.
+  func searched(_ conditions: [TypedExpression]) -> [TypedExpression] {
+    conditions.filter { condition in
+      fixedColumn(condition).map { fixed in indexes.contains { $0.parts[0].column - 1 == fixed.column } } == true
+    }
   }
 
   /// The share of the rows that meet all conditions, taken as independent.

@@ -10,6 +10,7 @@ struct ShardQueries {
 
   let rangeTable: RangeTable
   let image: Image
+  let rules: Set<Rule>
   /// See `PredicateCollector`.
   let predicates: [Int: [TypedExpression]]
   /// The tables in the order of `QueryPlan.relations`.
@@ -19,6 +20,11 @@ struct ShardQueries {
     Placement(
       relations: colocation.tables.compactMap(planned.firstIndex),
       drivers: colocation.drivers.compactMap(planned.firstIndex))
+  }
+
+  /// For a query that is the whole of a fragment.
+  func ordered(_ query: Query) -> Query {
+    rules.contains(.orderJoins) ? OrderJoins(shards: self).apply(to: query) ?? query : query
   }
 
   /// - Parameter tables: in the order of their slots.
@@ -43,6 +49,10 @@ struct ShardQueries {
       if query.limit == nil, estimates.rows >= Self.largeRows {
         writer.sortedColumns[id] = scatteredColumns(estimates, used: used[id] ?? [])
       }
+    }
+    if case .select(let select) = query.body, select.isOrdered, let first = query.ownRelations.first {
+      let indexed = TableEstimates(first, rangeTable, image)?.indexes.flatMap(\.parts).map { $0.column - 1 } ?? []
+      writer.unindexedColumn = used[first]?.subtracting(indexed).min().map { (first, $0) }
     }
     return writer
   }

@@ -213,8 +213,9 @@ package struct FetchSchedule {
     var state = State(linksWhenLarge: usable.count)
     state.isSelective = isSelective(input, usable)
     state.dependsOnPrefix = usable.contains { states[$0.link.source].dependsOnPrefix }
-    for link in inputs.flatMap(\.narrowing.links) where link.source == input {
-      state.keys[link.sourceColumn] = KeySet()
+    // After `widen`, inputs are fetched again.
+    for other in inputs.indices where !states[other].isFetched || prefixRows != nil {
+      for link in inputs[other].narrowing.links where link.source == input { state.keys[link.sourceColumn] = KeySet() }
     }
     var tail = ""
     if let prefix = narrowing.prefix, let prefixRows {

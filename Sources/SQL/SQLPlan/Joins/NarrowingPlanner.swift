@@ -56,15 +56,12 @@ struct NarrowingPlanner {
   private func own(_ id: Int) -> Narrowing? {
     guard let estimates = estimates(id) else { return nil }
     let (conditions, fixed) = (shards.predicates[id] ?? [], fixedColumns(id, estimates))
-    let leading = Set(estimates.indexes.map { $0.parts[0].column - 1 })
-    let searched = conditions.filter { estimates.fixedColumn($0).map { leading.contains($0.column) } == true }
-    let access: Narrowing.Access =
-      estimates.hasUniqueKey(within: fixed) ? .unique : searched.isEmpty ? .scanned : .indexed
+    let isScanned = estimates.searched(conditions).isEmpty
+    let access: Narrowing.Access = estimates.hasUniqueKey(within: fixed) ? .unique : isScanned ? .scanned : .indexed
     var narrowing = Narrowing(filter: conditions.isEmpty ? nil : access)
     guard estimates.isAnalyzed else { return narrowing }
-    let read = searched.map { estimates.share([$0]) * access.cost }.reduce(1, min)
-    narrowing.estimate = Narrowing.Estimate(
-      tableRows: estimates.rows, rows: estimates.rows * estimates.share(conditions), cost: estimates.rows * read)
+    let own = estimates.estimate(conditions)
+    narrowing.estimate = Narrowing.Estimate(tableRows: estimates.rows, rows: own.rows, cost: own.work)
     return narrowing
   }
 

@@ -45,6 +45,8 @@ struct LocalPlanner {
       let (input, narrowed) =
         try rangeTable[id].isIsland ? island(id, "i\(inputs.count)") : table(id, "i\(inputs.count)")
       inputs.append(input)
+      inputs[inputs.count - 1].estimate = QueryEstimates(shards: shards).estimate(
+        relation: id, columns: narrowed.columns)
       narrowing.inputs.append(narrowed)
     }
     let narrowings = try narrowing.plan(fetchesPrefix: isRepeatable && rewriter.rules.contains(.fetchFirstRows))
@@ -115,9 +117,14 @@ struct LocalPlanner {
     let conjuncts = select.condition?.conjuncts ?? []
     let pushed = tables.flatMap { shards.predicates[$0] ?? [] }.filter { !conjuncts.contains($0) }
     select.condition = .all(conjuncts + pushed)
-    var writer = shards.writer(for: island.with(select), tables: colocation.tables)
+    // Keys may make another table the best start.
+    let getsKeys = links.contains {
+      tables.contains($0.column.relation) && !colocation.tables.contains($0.source.relation)
+    }
+    let written = getsKeys ? island.with(select) : shards.ordered(island.with(select))
+    var writer = shards.writer(for: written, tables: colocation.tables)
     writer.narrowedRelation = tables.first
-    let text = try writer.query(island.with(select))
+    let text = try writer.query(written)
     let columns = Array(island.columns.indices)
     let input = LocalInput(
       table: name, createSQL: createTable(name, id, columns), columnCount: columns.count,

@@ -4,6 +4,7 @@ import SQLTypes
 struct QueryParts {
   private(set) var tables: [Int] = []
   private(set) var islands: [Int] = []
+  private(set) var subqueries: [Int] = []
   private(set) var virtuals: [Int] = []
   private(set) var usedColumns: [Int: Set<Int>] = [:]
   private(set) var mustStayLocal = false
@@ -16,7 +17,9 @@ struct QueryParts {
       switch rangeTable[id].source {
       case .table: if !parts.tables.contains(id) { parts.tables.append(id) }
       case .virtual: if !parts.virtuals.contains(id) { parts.virtuals.append(id) }
-      default: if rangeTable[id].isIsland, !parts.islands.contains(id) { parts.islands.append(id) }
+      case .subquery where rangeTable[id].isIsland: if !parts.islands.contains(id) { parts.islands.append(id) }
+      case .subquery: if !parts.subqueries.contains(id) { parts.subqueries.append(id) }
+      default: break
       }
     }
     walker.onExpression = { expression in

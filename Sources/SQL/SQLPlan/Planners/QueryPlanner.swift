@@ -15,6 +15,7 @@ struct QueryPlanner {
     (image, rules) = (planner.image, planner.session.rules)
     let rewriter = Rewriter(rangeTable: written, image: image, rules: rules)
     var query = given.withoutUnusedTables(written)
+    if rules.contains(.trimColumns) { query = TrimColumns(rewriter: rewriter).apply(to: query) }
     if rules.contains(.factorOr) { query = rewriter.rewrite(query) { query, _ in FactorOr.apply(to: query) } }
     if rules.contains(.compareDates) {
       query = rewriter.rewrite(query) { query, _ in CompareDates.apply(to: query, planner.functions) }
@@ -34,20 +35,24 @@ struct QueryPlanner {
     let relations = parts.tables.map(access)
     var pushdown: SQLTemplate?
     if !parts.tables.isEmpty, parts.virtuals.isEmpty, !parts.mustStayLocal {
-      var writer = shards(rangeTable).writer(for: query, tables: parts.tables)
-      let text = try writer.query(query)
+      let ordered = shards(rangeTable).ordered(query)
+      var writer = shards(rangeTable).writer(for: ordered, tables: parts.tables)
+      let text = try writer.query(ordered)
       pushdown = writer.template(text, columnCount: query.columns.count)
     }
     // Such a table is on one shard, whatever happens to it.
     let isCertain =
       pushdown != nil && relations.count == 1 && relations[0].tablets.count == 1 && relations[0].pruning == nil
-    return QueryPlan(
+    var plan = QueryPlan(
       relations: relations, pushdown: pushdown, distributed: isCertain ? [] : try distributed(relations),
       columnCount: query.columns.count, rowCounts: rowCounts)
+    plan.estimate = QueryEstimates(shards: shards(rangeTable)).estimate(query)
+    return plan
   }
 
   private func shards(_ rangeTable: RangeTable) -> ShardQueries {
-    ShardQueries(rangeTable: rangeTable, image: image, predicates: collector.predicates, planned: parts.tables)
+    ShardQueries(
+      rangeTable: rangeTable, image: image, rules: rules, predicates: collector.predicates, planned: parts.tables)
   }
 
   /// LIMIT and OFFSET given by parameters.
@@ -80,7 +85,9 @@ struct QueryPlanner {
   private func distributed(by rules: Set<Rule>) throws(SQLError) -> (plan: DistributedPlan, isPlain: Bool) {
     let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
     if let colocation = rewriter.colocation(of: query),
-      let merge = try MergePlanner(shards: shards(rangeTable), query: query, colocation: colocation).plan()
+      let merge = try MergePlanner(
+        shards: shards(rangeTable), query: shards(rangeTable).ordered(query), colocation: colocation
+      ).plan()
     {
       return (.merge(merge), colocation.tables.count == 1)
     }
@@ -112,5 +119,7 @@ extension RelationAccess {
     }
     self.init(
       tableID: table.id, name: table.name, tablets: tree.leaves, tabletNames: tree.leafNames, pruning: pruning)
+    let estimates = TableEstimates(table, relation, image)
+    (rangeID, keyName, estimate) = (relation, estimates.rowKey?.name, estimates.estimate(conditions))
   }
 }

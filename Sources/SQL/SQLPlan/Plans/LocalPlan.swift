@@ -25,6 +25,8 @@ package struct LocalInput: Sendable {
   package var columnCount: Int
   package var source: Source
   var narrowing = Narrowing()
+  /// Without keys of other inputs.
+  var estimate = RowEstimate()
 }
 
 /// An input of tier 3 with its fragments.
@@ -38,6 +40,7 @@ package struct BoundInput: Sendable {
   package var columnCount: Int
   package var source: Source
   var narrowing: Narrowing
+  var estimate: RowEstimate
   /// What the fragments were made from.
   var origin: (placement: Placement, template: SQLTemplate, values: [StoredValue])?
 

@@ -235,6 +235,7 @@ package struct QueryPlan: Sendable {
   package var rowLocks: RowLocks?
   /// For MySQL's locking queries with groups or DISTINCT: the query, if any, that locks the rows which they are made from.
   package var examinedRows: [QueryPlan] = []
+  var estimate = RowEstimate()
   package init(
     relations: [RelationAccess], pushdown: SQLTemplate?, distributed: [DistributedPlan], columnCount: Int,
     rowCounts: [RowCountCheck] = []
@@ -269,6 +270,10 @@ package struct RelationAccess: Sendable {
   package var tabletNames: [String]
   /// nil if nothing can be pruned.
   package var pruning: PartitionPruning?
+  /// For EXPLAIN: its id in the range table, the name of its primary key, and the rows that meet its conditions.
+  var rangeID = 0
+  var keyName: String?
+  var estimate = RowEstimate()
   package init(
     tableID: ObjectID, name: String, tablets: [TabletTarget], tabletNames: [String], pruning: PartitionPruning? = nil
   ) {

@@ -8,7 +8,10 @@ struct PushSubqueries {
       colocation.drivers.isEmpty || keepsGroupsWhole(select, query, colocation)
     else { return nil }
     let (node, columns) = rewriter.addIsland(query)
-    return Query(body: .select(Select(targets: columns, from: [node])), columns: query.columns, outputRelation: -1)
+    var result = Query(
+      body: .select(Select(targets: columns, from: [node])), columns: query.columns, outputRelation: -1)
+    if query.hasOneRowAtMost { result.limit = .constant(.integer(1), .int8) }
+    return result
   }
 
   /// Whether each group lies within one partition, and nothing looks beyond a group.

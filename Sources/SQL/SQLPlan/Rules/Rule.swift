@@ -1,5 +1,6 @@
 /// The planner's optional steps. None changes an answer, which tests check by switching each off.
 package enum Rule: String, CaseIterable, Sendable {
+  case trimColumns = "trim_columns"
   case factorOr = "factor_or"
   case compareDates = "compare_dates"
   case reduceOuterJoins = "reduce_outer_joins"
@@ -9,6 +10,7 @@ package enum Rule: String, CaseIterable, Sendable {
   case splitAggregates = "split_aggregates"
   case splitLimit = "split_limit"
   case colocateJoins = "colocate_joins"
+  case orderJoins = "order_joins"
   case fetchByKeys = "fetch_by_keys"
   case fetchFirstRows = "fetch_first_rows"
 
@@ -16,6 +18,7 @@ package enum Rule: String, CaseIterable, Sendable {
 
   package var summary: String {
     switch self {
+    case .trimColumns: "Leaves out the columns of views and subqueries that nothing uses."
     case .factorOr: "Takes conditions that all branches of an OR share out of it."
     case .compareDates: "Compares a date column with a date instead of a timestamp, so that an index serves it."
     case .reduceOuterJoins: "Makes an outer join an inner one if a condition drops its padded rows."
@@ -25,6 +28,7 @@ package enum Rule: String, CaseIterable, Sendable {
     case .splitAggregates: "Lets shards group their rows, also below a join."
     case .splitLimit: "Lets each partition apply the LIMIT of a subquery."
     case .colocateJoins: "Joins tables on the shards, partition by partition."
+    case .orderJoins: "Orders the tables of a join on a shard by their statistics."
     case .fetchByKeys: "Fetches a table's rows by the keys that another table has."
     case .fetchFirstRows: "Fetches only the first rows of the table that decides the order of a query with LIMIT."
     }

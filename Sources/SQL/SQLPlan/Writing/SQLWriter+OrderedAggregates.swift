@@ -20,7 +20,7 @@ extension SQLWriter {
     for (index, column) in used.enumerated() { columns.append("\(try expression(column)) AS x\(index + 1)") }
     if columns.isEmpty { columns = ["1 AS x1"] }
     var inner = Select(targets: [], from: select.from)
-    inner.condition = select.condition
+    (inner.condition, inner.isOrdered) = (select.condition, select.isOrdered)
     let text: SQLText =
       "(SELECT \(columns.joined(separator: ", "))\(try clauses(inner)) ORDER BY \(try sortList(order)) LIMIT -1) AS \(source)"
     let outer = (replacements, aggregateOrder)

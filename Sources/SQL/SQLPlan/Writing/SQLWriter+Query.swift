@@ -108,9 +108,16 @@ extension SQLWriter {
         let isOpen = !node.hasRightOrFullJoin && node.relations.contains(where: isPacked)
         items.append(try from(node, isNested: index > 0 && !isOpen))
       }
-      text += " FROM " + items.joined(separator: ", ")
+      text += " FROM " + items.joined(separator: select.isOrdered ? " CROSS JOIN " : ", ")
     }
-    if source == nil, let condition = select.condition { text += " WHERE \(try filter(condition))" }
+    if source == nil, let condition = select.condition {
+      text += " WHERE "
+      // If an index has all columns of the first conditions, SQLite scans that and looks up each row, at ten times the cost.
+      if let (id, index) = unindexedColumn, select.from.first == .relation(id) {
+        text += "(\(try column(id, index)) IS NULL OR 1) AND "
+      }
+      text += try filter(condition)
+    }
     if source == nil, let narrowedRelation, select.from.flatMap(\.relations).contains(narrowedRelation) {
       text += SQLText(slot: .keys(hasCondition: select.condition != nil))
     }

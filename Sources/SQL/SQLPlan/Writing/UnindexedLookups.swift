@@ -71,7 +71,7 @@ struct UnindexedLookups {
     // Whether the next table is searched for more than one row.
     var isRepeated = isCorrelated
     while !pending.isEmpty {
-      let ready = pending.filter { earlier[$0, default: []].isSubset(of: seen) }
+      let ready = select.isOrdered ? [pending[0]] : pending.filter { earlier[$0, default: []].isSubset(of: seen) }
       let next: Int
       if let single = ready.first(where: { isSingle($0, keys) }) {
         next = single

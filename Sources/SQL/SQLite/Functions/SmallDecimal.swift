@@ -34,7 +34,7 @@ struct SmallDecimal {
   }
 
   /// nil if it has too many digits.
-  private init?(units: Int128, scale: Int) {
+  init?(units: Int128, scale: Int) {
     guard let small = Int64(exactly: units), scale <= Self.maximumDigits else { return nil }
     (self.units, self.scale) = (small, scale)
   }
@@ -48,15 +48,15 @@ struct SmallDecimal {
     SmallDecimal(units: Int128(units) &* Int128(other.units), scale: scale + other.scale)
   }
 
-  /// Makes its stored text the result of a function's call.
-  func setResult(of context: OpaquePointer?) {
-    withUnsafeTemporaryAllocation(of: CChar.self, capacity: 24) { buffer in
+  /// Gives its stored text to the body. A zero byte follows it.
+  @inline(__always)
+  private func withText<Result>(_ body: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
+    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 24) { buffer in
       var (start, rest, written) = (buffer.count, units.magnitude, 0)
       func prepend(_ byte: UInt8) {
         start -= 1
-        buffer[start] = CChar(bitPattern: byte)
+        buffer[start] = byte
       }
-      // With its end, SQLite need not copy it again for the next function.
       prepend(0)
       while rest > 0 || written <= scale {
         if written == scale, scale > 0 { prepend(UInt8(ascii: ".")) }
@@ -64,7 +64,17 @@ struct SmallDecimal {
         (rest, written) = (rest / 10, written + 1)
       }
       if units < 0 { prepend(UInt8(ascii: "-")) }
-      sqlite3_result_text(context, buffer.baseAddress! + start, -1, sqliteTransient)
+      return body(UnsafeBufferPointer(rebasing: buffer[start..<(buffer.count - 1)]))
+    }
+  }
+
+  var text: String { withText { String(decoding: $0, as: UTF8.self) } }
+
+  /// Makes it the result of a function's call. With the zero byte, SQLite need not copy it again for the next function.
+  func setResult(of context: OpaquePointer?) {
+    withText {
+      sqlite3_result_text(
+        context, UnsafeRawPointer($0.baseAddress)?.assumingMemoryBound(to: CChar.self), -1, sqliteTransient)
     }
   }
 

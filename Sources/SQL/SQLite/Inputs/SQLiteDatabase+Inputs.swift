@@ -63,6 +63,9 @@ private func allocated<Value, Base>(_ value: Value) -> UnsafeMutablePointer<Base
   return UnsafeMutableRawPointer(pointer).assumingMemoryBound(to: Base.self)
 }
 
+/// In a larger table, a search misses the processor's cache at each row.
+private let cachedRows = 20_000
+
 /// Offers a search by all columns that equal a known value.
 private func plan(_ request: UnsafeMutablePointer<sqlite3_index_info>, _ rows: InputRows) {
   var (keys, found) = ([InputIndex.Key](), Double(rows.count))
@@ -87,7 +90,7 @@ private func plan(_ request: UnsafeMutablePointer<sqlite3_index_info>, _ rows: I
   }
   request.pointee.estimatedRows = Int64(max(1, found.rounded()))
   // Without a search, a table is read again for each outer row, of which there may be more than SQLite expects.
-  request.pointee.estimatedCost = keys.isEmpty ? found + 20 : found + 2
+  request.pointee.estimatedCost = keys.isEmpty ? found + 20 : found * (rows.count > cachedRows ? 8 : 1) + 2
 }
 
 nonisolated(unsafe) private let module: UnsafeMutablePointer<sqlite3_module> = {

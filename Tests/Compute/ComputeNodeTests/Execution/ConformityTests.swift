@@ -20,8 +20,24 @@ import Testing
                 "Node Type": "Remote Query",
                 "Shard": 2,
                 "Tier": 1,
+                "Startup Cost": 0.00,
+                "Total Cost": 0.05,
+                "Plan Rows": 1,
+                "Plan Width": 16,
                 "Remote SQL": "SELECT r0.\"a\" AS c1, 1 AS c2, r0.\"a\" AS c3 FROM \"t1\" AS r0 WHERE (r0.\"a\" = ?1)",
-                "Row Locks": "FOR UPDATE on t"
+                "Row Locks": "FOR UPDATE on t",
+                "Plans": [
+                  {
+                    "Node Type": "Index Scan",
+                    "Relation Name": "t",
+                    "Index Name": "t_pkey",
+                    "Startup Cost": 0.00,
+                    "Total Cost": 0.05,
+                    "Plan Rows": 1,
+                    "Plan Width": 0,
+                    "Index Cond": "(a=?)"
+                  }
+                ]
               }
             }
           ]

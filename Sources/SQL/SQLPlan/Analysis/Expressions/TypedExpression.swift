@@ -173,6 +173,8 @@ struct Select: Hashable {
   var having: TypedExpression?
   var hasAggregates = false
   var hasWindows = false
+  /// Whether SQLite must join FROM in its order.
+  var isOrdered = false
 
   /// Whether rows are grouped, possibly into a single group.
   var isGrouped: Bool { hasAggregates || !groupBy.isEmpty || having != nil }

@@ -42,6 +42,8 @@ struct NumericTotal {
 
   /// The part of the sum that came from small values, in units of 10^-scale; nil if none has.
   private var small: (units: Int128, scale: Int)?
+  /// Whether anything else has been added.
+  private var hasLarge = false
 
   /// Adds the first argument, which is not NULL.
   mutating func add(_ arguments: SQLiteArguments, sign: Int) throws(SQLError) {
@@ -54,7 +56,7 @@ struct NumericTotal {
   mutating func add(units: Int128, scale: Int, sign: Int) throws(SQLError) {
     if let present = small, present.scale != scale || present.units.magnitude >> 126 != 0 {
       sum = try finite
-      small = nil
+      (small, hasLarge) = (nil, true)
     }
     count += sign
     small = ((small?.units ?? 0) + (sign > 0 ? units : -units), scale)
@@ -72,12 +74,22 @@ struct NumericTotal {
   }
 
   mutating func add(_ value: NumericValue, sign: Int) throws(SQLError) {
-    count += sign
+    (count, hasLarge) = (count + sign, true)
     switch value.kind {
     case .notANumber: nans += sign
     case .positiveInfinity: infinities += sign
     case .negativeInfinity: negativeInfinities += sign
     case .finite: sum = sign > 0 ? try sum.adding(value) : try sum.subtracting(value)
+    }
+  }
+
+  /// The total in stored form.
+  var text: String {
+    get throws(SQLError) {
+      guard !hasLarge, let small, let value = SmallDecimal(units: small.units, scale: small.scale) else {
+        return try total.text
+      }
+      return value.text
     }
   }
 
@@ -101,7 +113,7 @@ final class NumericSum: AggregateState {
     if !arguments.isNull(0) { try state.add(arguments, sign: -1) }
   }
 
-  func value() throws(SQLError) -> StoredValue { state.count == 0 ? .null : .numeric(try state.total) }
+  func value() throws(SQLError) -> StoredValue { state.count == 0 ? .null : .text(try state.text) }
 }
 
 /// `sum` of floats, added in order like PostgreSQL. Once a row leaves a window frame, an exact expansion is used

@@ -14,6 +14,36 @@ package struct Explanation: Sendable {
     /// Lines below the title in the text format, properties of the same names in JSON.
     var details: [(name: String, value: String)] = []
     var children: [Node] = []
+    /// nil: what its children expect together.
+    var estimate: RowEstimate?
+    var actual: Work?
+  }
+  /// What EXPLAIN ANALYZE has measured for a step, over all its runs.
+  package struct Work: Sendable {
+    package var (loops, rows, sizeBytes) = (0, 0, 0)
+    /// Until its first rows, and until its last.
+    package var (firstMicroseconds, lastMicroseconds) = (0, 0)
+
+    package init() {}
+
+    package mutating func add(_ other: Work) {
+      (loops, rows, sizeBytes) = (loops + other.loops, rows + other.rows, sizeBytes + other.sizeBytes)
+      firstMicroseconds += other.firstMicroseconds
+      lastMicroseconds += other.lastMicroseconds
+    }
+  }
+  /// What is known beyond the plan.
+  package struct Findings: Sendable {
+    package var showsCosts = false
+    package var showsTimes = true
+    /// By a fragment's SQL.
+    package var steps: [String: TabletSteps] = [:]
+    /// For the whole statement; nil if it has not run.
+    package var work: Work?
+    /// By `Fragment.name`.
+    package var fragmentWork: [String: Work] = [:]
+
+    package init() {}
   }
   enum Value: Sendable {
     case text(String)
@@ -23,15 +53,10 @@ package struct Explanation: Sendable {
 
   package var root: Node
 
-  package init(_ statement: AnalyzedStatement, parameters: [StoredValue]) {
-    root = Builder(parameters: parameters).node(statement)
-  }
-
-  /// Adds what EXPLAIN ANALYZE has measured to the first node, where tools look for it.
-  package mutating func measured(rows: Int, milliseconds: String) {
-    root.properties += [
-      ("Actual Total Time", .decimal(milliseconds)), ("Actual Rows", .number(rows)), ("Actual Loops", .number(1)),
-    ]
+  package init(_ statement: AnalyzedStatement, parameters: [StoredValue], _ findings: Findings = Findings()) {
+    root = Builder(parameters: parameters, findings: findings).node(statement)
+    root.actual = findings.work
+    root.addFigures(findings)
   }
 
   /// The text format, line by line.
@@ -50,8 +75,52 @@ package struct Explanation: Sendable {
   }
 }
 
+extension Explanation.Node {
+  /// Appends estimates and measurements where PostgreSQL has them. Those of several runs are averages, as there.
+  fileprivate mutating func addFigures(_ findings: Explanation.Findings) {
+    for place in children.indices { children[place].addFigures(findings) }
+    let parts = children.compactMap(\.estimate)
+    let expected =
+      estimate
+      ?? RowEstimate(
+        rows: type == "ModifyTable" ? 0 : parts.map(\.rows).max() ?? 1,
+        widthBytes: type == "ModifyTable" ? 0 : parts.first?.widthBytes ?? 0,
+        work: parts.map { $0.work + $0.rows }.reduce(0, +))
+    estimate = expected
+    if findings.showsCosts {
+      let cost = Self.decimal(Int(min(expected.cost, 1e15) * 100), places: 2)
+      let rows = Int(min(expected.rows, 1e18).rounded(expected.rows < 1 ? .up : .toNearestOrEven))
+      title += "  (cost=0.00..\(cost) rows=\(rows) width=\(expected.widthBytes))"
+      properties =
+        properties.filter { $0.name != "Plan Rows" } + [
+          ("Startup Cost", .decimal("0.00")), ("Total Cost", .decimal(cost)), ("Plan Rows", .number(rows)),
+          ("Plan Width", .number(expected.widthBytes)),
+        ]
+    }
+    guard let actual else { return }
+    let loops = max(1, actual.loops)
+    let (first, last) = (
+      Self.decimal(actual.firstMicroseconds / loops, places: 3),
+      Self.decimal(actual.lastMicroseconds / loops, places: 3)
+    )
+    let time = findings.showsTimes ? "time=\(first)..\(last) " : ""
+    title += actual.loops == 0 ? " (never executed)" : " (actual \(time)rows=\(actual.rows / loops) loops=\(loops))"
+    if findings.showsTimes {
+      properties += [("Actual Startup Time", .decimal(first)), ("Actual Total Time", .decimal(last))]
+    }
+    properties += [("Actual Rows", .number(actual.rows / loops)), ("Actual Loops", .number(actual.loops))]
+    if actual.sizeBytes > 0 { details.append(("Received", "\(actual.sizeBytes) bytes")) }
+  }
+
+  private static func decimal(_ units: Int, places: Int) -> String {
+    let digits = String(repeating: "0", count: max(0, places + 1 - String(units).count)) + String(units)
+    return "\(digits.dropLast(places)).\(digits.suffix(places))"
+  }
+}
+
 private struct Builder {
   let parameters: [StoredValue]
+  let findings: Explanation.Findings
 
   func node(_ statement: AnalyzedStatement) -> Explanation.Node {
     switch statement.plan {
@@ -89,22 +158,29 @@ private struct Builder {
   // MARK: - Queries
 
   private func query(_ plan: QueryPlan) -> Explanation.Node {
+    var node = tier(plan)
+    node.estimate = plan.estimate
+    return node
+  }
+
+  private func tier(_ plan: QueryPlan) -> Explanation.Node {
     // Without parameter values, the plan is shown as if they pruned nothing.
     switch plan.bind(parameters) {
     case .pushdown(let fragment):
       return Explanation.Node(
         title: "Remote Query on shard \(fragment.shardID)  (tier 1: whole statement)", type: "Remote Query",
         properties: [("Shard", .number(Int(fragment.shardID.rawValue))), ("Tier", .number(1))],
-        details: plan.relations.compactMap(partitions) + [("Remote SQL", fragment.sql)])
+        details: plan.relations.compactMap(partitions) + [("Remote SQL", fragment.sql)],
+        children: findings.steps[fragment.sql]?.nodes(plan.relations, plan.estimate) ?? [])
     case .merge(let fragments, let merge):
       let type = merge.order.isEmpty ? "Append" : "Merge Append"
       var node = Explanation.Node(
         title: "\(type)  (tier 2: merged on the compute node)", type: type, properties: [("Tier", .number(2))])
       if let limit = merge.limit { node.details.append(("Limit", text(limit))) }
       if let offset = merge.offset { node.details.append(("Offset", text(offset))) }
-      let relation = plan.relations[merge.placement.relations[0]]
-      node.details += [relation].compactMap(partitions)
-      node.children = scans(fragments, relation)
+      let relations = merge.placement.relations.map { plan.relations[$0] }
+      node.details += relations.compactMap(partitions)
+      node.children = scans(fragments, relations, plan.estimate)
       return node
     case .local(let inputs, let sql, _):
       var node = Explanation.Node(
@@ -121,11 +197,23 @@ private struct Builder {
   private func input(_ input: BoundInput, _ plan: QueryPlan) -> Explanation.Node? {
     switch (input.source, input.origin) {
     case (.fragments(let fragments), let origin?):
-      let relation = plan.relations[origin.placement.relations[0]]
-      return Explanation.Node(
-        title: "Remote Scan on \(relation.name) as \(input.table)", type: "Remote Scan",
-        properties: [("Relation Name", .text(relation.name)), ("Alias", .text(input.table))],
-        details: [relation].compactMap(partitions) + narrowing(input.narrowing), children: scans(fragments, relation))
+      let relations = origin.placement.relations.map { plan.relations[$0] }
+      var node = Explanation.Node(
+        title: "Remote Scan on \(relations.map(\.name).joined(separator: ", ")) as \(input.table)", type: "Remote Scan",
+        properties: [("Relation Name", .text(relations[0].name)), ("Alias", .text(input.table))],
+        details: relations.compactMap(partitions) + narrowing(input.narrowing),
+        children: scans(fragments, relations, input.estimate, input: input.table), estimate: input.estimate)
+      // With keys or a limit, its shards take other steps.
+      if !input.narrowing.links.isEmpty || input.narrowing.prefix != nil, !node.children.isEmpty {
+        node.children[0].children = []
+      }
+      guard findings.work != nil else { return node }
+      // Its fragments run side by side.
+      let parts = node.children.compactMap(\.actual)
+      var work = parts.max { $0.lastMicroseconds < $1.lastMicroseconds } ?? Explanation.Work()
+      (work.rows, work.sizeBytes) = (parts.map(\.rows).reduce(0, +), parts.map(\.sizeBytes).reduce(0, +))
+      node.actual = work
+      return node
     case (.virtual(let relation, _, _), _):
       return Explanation.Node(
         title: "Catalog Scan on \(relation.schema).\(relation.name) as \(input.table)", type: "Catalog Scan",
@@ -149,16 +237,22 @@ private struct Builder {
   }
 
   private func scans(
-    _ fragments: [Fragment], _ access: RelationAccess, verb: String = "Scan"
+    _ fragments: [Fragment], _ relations: [RelationAccess], _ estimate: RowEstimate, verb: String = "Scan",
+    input: String? = nil
   ) -> [Explanation.Node] {
-    fragments.compactMap { fragment in
-      guard let tablet = fragment.tablets.first else { return nil }
-      let name =
+    fragments.map { fragment in
+      let names = zip(relations, fragment.tablets).map { access, tablet in
         access.tablets.firstIndex { $0.tabletID == tablet.tabletID }.map { access.tabletNames[$0] } ?? access.name
+      }
       return Explanation.Node(
-        title: "Remote \(verb) on \(name)  (shard \(fragment.shardID))", type: "Remote \(verb)",
-        properties: [("Relation Name", .text(name)), ("Shard", .number(Int(fragment.shardID.rawValue)))],
-        details: [("Remote SQL", fragment.sql)])
+        title: "Remote \(verb) on \(names.joined(separator: ", "))  (shard \(fragment.shardID))",
+        type: "Remote \(verb)",
+        properties: [("Relation Name", .text(names[0])), ("Shard", .number(Int(fragment.shardID.rawValue)))],
+        details: [("Remote SQL", fragment.sql)],
+        children: findings.steps[fragment.sql]?.nodes(relations, estimate.part(of: fragments.count)) ?? [],
+        estimate: estimate.part(of: fragments.count),
+        actual: findings.work == nil
+          ? nil : input.map { findings.fragmentWork[fragment.name(in: $0)] ?? Explanation.Work() })
     }
   }
 
@@ -177,7 +271,8 @@ private struct Builder {
     case .values(let rows):
       node.children = [
         Explanation.Node(
-          title: "Values  (rows=\(rows.count))", type: "Values Scan", properties: [("Plan Rows", .number(rows.count))])
+          title: "Values  (rows=\(rows.count))", type: "Values Scan", properties: [("Plan Rows", .number(rows.count))],
+          estimate: RowEstimate(rows: Double(rows.count)))
       ]
     case .query(let query, _): node.children = [self.query(query)]
     case .rows: node.children = [Explanation.Node(title: "Copy", type: "Copy")]
@@ -195,7 +290,7 @@ private struct Builder {
     let word = command == .delete ? "Delete" : "Update"
     var node = write(word, plan.relation.name)
     node.details = [plan.relation].compactMap(partitions)
-    node.children = scans(plan.bind(parameters), plan.relation, verb: word)
+    node.children = scans(plan.bind(parameters), [plan.relation], plan.relation.estimate, verb: word)
     return node
   }
 
@@ -223,6 +318,11 @@ private struct Builder {
     case .patternBound(let number, _): "$\(number)"
     }
   }
+}
+
+extension Fragment {
+  /// Tells the fragments of a query's inputs apart, whatever keys they get.
+  package func name(in input: String) -> String { ([input] + tablets.map { "\($0.tabletID)" }).joined(separator: " ") }
 }
 
 extension Planner {

@@ -1,0 +1,48 @@
+import Metadata
+
+/// SQLite's plan for a fragment (sqlite.org/eqp.html), as PostgreSQL's nodes. What has no such node is left out.
+package struct TabletSteps: Sendable {
+  /// Each with the names of its indexes, and whether it belongs to a subquery.
+  var lines: [(text: String, isNested: Bool)]
+
+  package init(_ lines: [(text: String, isNested: Bool)]) { self.lines = lines }
+
+  /// - Parameter estimate: that of the fragment.
+  func nodes(_ relations: [RelationAccess], _ estimate: RowEstimate) -> [Explanation.Node] {
+    var nodes = lines.filter { !$0.isNested }.compactMap { scan($0.text, relations, estimate.widthBytes) }
+    func wrap(_ type: String) {
+      nodes = [Explanation.Node(title: type, type: type, children: nodes, estimate: estimate)]
+    }
+    if nodes.count > 1 { wrap("Nested Loop") }
+    for (text, isNested) in lines where !isNested && !nodes.isEmpty && text.hasPrefix("USE TEMP B-TREE FOR") {
+      wrap(text.hasSuffix("DISTINCT") ? "Unique" : "Sort")
+      if text.hasSuffix("GROUP BY") { wrap("Group") }
+    }
+    return nodes + lines.filter(\.isNested).compactMap { scan($0.text, relations, estimate.widthBytes) }
+  }
+
+  /// From `SCAN r0`, or `SEARCH r0 USING COVERING INDEX name (a=? AND b>?)`.
+  private func scan(_ text: String, _ relations: [RelationAccess], _ widthBytes: Int) -> Explanation.Node? {
+    let words = text.split(separator: " ").map(String.init)
+    guard words.count > 1, words[0] == "SCAN" || words[0] == "SEARCH",
+      let relation = relations.first(where: { "r\($0.rangeID)" == words[1] })
+    else { return nil }
+    var index: String?
+    if let place = words.firstIndex(where: { $0 == "INDEX" }), place + 1 < words.count,
+      !words.contains(where: { $0 == "AUTOMATIC" })
+    {
+      index = words[place + 1]
+    } else if words.contains(where: { $0 == "PRIMARY" }) {
+      index = relation.keyName
+    }
+    let type = index == nil ? "Seq Scan" : words.contains { $0 == "COVERING" } ? "Index Only Scan" : "Index Scan"
+    var node = Explanation.Node(
+      title: "\(type)\(index.map { " using \($0)" } ?? "") on \(relation.name)", type: type,
+      properties: [("Relation Name", .text(relation.name))] + (index.map { [("Index Name", .text($0))] } ?? []))
+    node.estimate = relation.estimate.part(of: relation.tablets.count)
+    node.estimate?.widthBytes = widthBytes
+    let condition = words.drop { !$0.hasPrefix("(") }.filter { $0 != "LEFT-JOIN" }.joined(separator: " ")
+    if index != nil, !condition.isEmpty { node.details = [("Index Cond", condition)] }
+    return node
+  }
+}

@@ -1,0 +1,82 @@
+import SQLTypes
+
+/// Orders an inner join on a shard by the sizes of its tables, which SQLite does not know.
+///
+/// It does so only if no condition can use an index, so that one table must be scanned. Otherwise SQLite begins with the
+/// index, and what the condition leaves is hard to estimate.
+struct OrderJoins {
+  /// The work for a search in an index, and for a row that is put into a temporary one, in rows of a scan.
+  private static let searchCost = 6.0
+  private static let indexingCost = 5.0
+
+  let shards: ShardQueries
+
+  private struct Equality {
+    var (table, column): (Int, Int)
+    var other: Int
+  }
+
+  func apply(to query: Query) -> Query? {
+    guard case .select(var select) = query.body, query.ownRelations.count > 1, query.limit == nil || select.isGrouped,
+      select.from.allSatisfy(\.nullableRelations.isEmpty)
+    else { return nil }
+    let conjuncts = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
+    var tables: [Int: TableEstimates] = [:]
+    for id in query.ownRelations {
+      let indexes = shards.rangeTable[id].indexes
+      guard let estimates = TableEstimates(id, shards.rangeTable, shards.image), estimates.isAnalyzed,
+        indexes.keys.isEmpty, indexes.expressions.isEmpty, indexes.conditions.isEmpty
+      else { return nil }
+      tables[id] = estimates
+    }
+    let equalities = conjuncts.flatMap(Self.equalities)
+    guard !conjuncts.contains(where: { Self.equalities($0).isEmpty && mayUseIndex($0, tables) }),
+      let best = query.ownRelations.compactMap({ order(from: $0, tables, equalities) }).min(by: { $0.cost < $1.cost })
+    else { return nil }
+    (select.from, select.condition, select.isOrdered) = (best.order.map { .relation($0) }, .all(conjuncts), true)
+    return query.with(select)
+  }
+
+  private static func equalities(_ conjunct: TypedExpression) -> [Equality] {
+    guard case .call(let call) = conjunct, call.signature.isNativeEquality,
+      case .column(let left, let leftColumn, _) = call.arguments[0].unwrapped,
+      case .column(let right, let rightColumn, _) = call.arguments[1].unwrapped, left != right
+    else { return [] }
+    return [
+      Equality(table: left, column: leftColumn, other: right), Equality(table: right, column: rightColumn, other: left),
+    ]
+  }
+
+  private func mayUseIndex(_ conjunct: TypedExpression, _ tables: [Int: TableEstimates]) -> Bool {
+    conjunct.contains(intoQueries: false) { part in
+      guard case .column(let id, let index, _) = part else { return false }
+      return tables[id]?.indexes.contains { $0.parts[0].column - 1 == index } != false
+    }
+  }
+
+  /// Adds the table that is cheapest to reach until all are joined. nil if one has no equality with the others.
+  private func order(from first: Int, _ tables: [Int: TableEstimates], _ equalities: [Equality])
+    -> (order: [Int], cost: Double)?
+  {
+    func share(_ id: Int) -> Double { tables[id]?.share(shards.predicates[id] ?? []) ?? 1 }
+    var (order, cost) = ([first], tables[first]?.rows ?? 0)
+    var rows = cost * share(first)
+    while order.count < tables.count {
+      var steps: [(id: Int, cost: Double, rows: Double)] = []
+      for (id, table) in tables.sorted(by: { $0.key < $1.key }) where !order.contains(id) {
+        let columns = Set(equalities.filter { $0.table == id && order.contains($0.other) }.map(\.column))
+        guard !columns.isEmpty else { continue }
+        let matches = rows * max(1, columns.sorted().map(table.distinctValues).reduce(table.rows, /))
+        let leading = table.indexes.filter { columns.contains($0.parts[0].column - 1) }
+        let access: Narrowing.Access = leading.contains { $0.id == table.rowKey?.id } ? .clustered : .indexed
+        let work = leading.isEmpty ? table.rows * (1 + share(id) * Self.indexingCost) : matches * access.cost
+        steps.append((id, rows * Self.searchCost + work, matches * share(id)))
+      }
+      guard let next = steps.min(by: { $0.cost + $0.rows * Self.searchCost < $1.cost + $1.rows * Self.searchCost })
+      else { return nil }
+      (cost, rows) = (cost + next.cost, next.rows)
+      order.append(next.id)
+    }
+    return (order, cost)
+  }
+}

@@ -1,0 +1,71 @@
+import SQLTypes
+import SQLite
+import Testing
+
+@Suite("The inputs of a compute node's query")
+struct InputRowsTests {
+  private static let columns = "(n INTEGER, x REAL, word TEXT, price TEXT COLLATE PG_NUMERIC, bytes BLOB)"
+  private static let values: [[StoredValue]] = [
+    [.null, .integer(0), .integer(1), .integer(-1), .integer(2), .integer(.min)],
+    [.null, .real(0), .real(-0.0), .real(1), .real(1.5), .text("NaN")],
+    [.null, .text(""), .text("1"), .text("a"), .text("A"), .text("é\0x")],
+    [.null, .text("1"), .text("1.0"), .text("1.00"), .text("-2.5"), .text("NaN")],
+    [.null, .blob([]), .blob([0]), .blob([49])],
+  ]
+
+  private func database() throws -> SQLiteDatabase {
+    let database = try SQLiteDatabase(.memory)
+    try PostgresFunctions.register(on: database, context: SessionContext())
+    return database
+  }
+
+  @Test("Joins with them give what joins with tables give", arguments: 1...5 as ClosedRange<UInt64>)
+  func likeTables(seed: UInt64) throws {
+    var chance = Chance(state: seed)
+    let (inputs, tables) = (try database(), try database())
+    for name in ["a", "b"] {
+      let rows = (0..<40).map { _ in Self.values.map { chance.one(of: $0) } }
+      let input = InputRows(columnCount: 5)
+      for part in [rows[..<7], rows[7...]] { try input.append(part.flatMap(RowCodec.encode), rowCount: part.count) }
+      try inputs.addInput(name, declaration: "CREATE TABLE \(name) \(Self.columns)", input)
+      try tables.execute("CREATE TABLE \(name) \(Self.columns)")
+      for row in rows { try tables.run("INSERT INTO \(name) VALUES (?, ?, ?, ?, ?)", row) }
+    }
+    let conditions = [
+      "a.n = b.n", "a.n = b.x", "a.x = b.x", "a.x IS b.x", "a.word = b.word", "a.word = b.n", "a.price = b.price",
+      "a.price COLLATE BINARY = b.price", "a.bytes = b.bytes", "a.n IN (b.n, 2)", "(a.n = b.n OR a.word = b.word)",
+    ]
+    for _ in 0..<60 {
+      let condition = (0...chance.one(of: [0, 1])).map { _ in chance.one(of: conditions) }.joined(separator: " AND ")
+      let join = chance.one(of: ["JOIN", "LEFT JOIN", "FULL JOIN"])
+      for sql in [
+        "SELECT count(*), count(a.n), total(length(b.word)) FROM a \(join) b ON \(condition)",
+        "SELECT (SELECT count(*) FROM b WHERE \(condition)) FROM a",
+      ] {
+        #expect(try inputs.query(sql) == tables.query(sql), "\(sql)")
+      }
+    }
+  }
+
+  @Test("Rows beyond the budget go to a file, and are found there")
+  func spills() throws {
+    let budget = MemoryBudget(workMemoryBytes: 0)
+    MemoryBudget.current = budget
+    defer { withExtendedLifetime(budget) { MemoryBudget.current = nil } }
+    let (database, input) = (try database(), InputRows(columnCount: 2))
+    let filler = StoredValue.blob(Array(repeating: 7, count: 1 << 20))
+    for number in 0..<300 { try input.append(RowCodec.encode([.integer(Int64(number)), filler]), rowCount: 1) }
+    try database.addInput("a", declaration: "CREATE TABLE a (n INTEGER, filler BLOB)", input)
+    let sql =
+      "SELECT count(*), sum(length(b.filler)), min(hex(substr(b.filler, -1))) FROM a JOIN a b ON b.n = a.n + 290"
+    #expect(try database.query(sql) == [[.integer(10), .integer(10 << 20), .text("07")]])
+  }
+
+  @Test("Damaged rows are refused")
+  func damaged() {
+    let error = #expect(throws: SQLError.self) {
+      try InputRows(columnCount: 1).append([3, 9, 0, 0, 0, 65], rowCount: 1)
+    }
+    #expect(error?.sqlState == .dataCorrupted)
+  }
+}

@@ -1,0 +1,229 @@
+-- What each rule of the planner does to a plan. tools/compat --joins compares the answers.
+CREATE TABLE author (id int PRIMARY KEY, town text, bio text) WITH (shard = 1);
+--> CREATE TABLE
+CREATE TABLE shelf (id int PRIMARY KEY, author int, size int) WITH (shard = 1);
+--> CREATE TABLE
+CREATE TABLE book (id int PRIMARY KEY, author int, pages int, sold date) WITH (shard = 2);
+--> CREATE TABLE
+CREATE TABLE sale (id int PRIMARY KEY, kind int) PARTITION BY HASH (id) WITH (tablegroup = sales);
+--> CREATE TABLE
+CREATE TABLE line (sale int, amount int) PARTITION BY HASH (sale) WITH (tablegroup = sales);
+--> CREATE TABLE
+CREATE TABLE sale_0 PARTITION OF sale FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+--> CREATE TABLE
+CREATE TABLE sale_1 PARTITION OF sale FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+--> CREATE TABLE
+CREATE TABLE line_0 PARTITION OF line FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+--> CREATE TABLE
+CREATE TABLE line_1 PARTITION OF line FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+--> CREATE TABLE
+CREATE TABLE kind (id int PRIMARY KEY, name text) WITH (shard = all);
+--> CREATE TABLE
+CREATE INDEX ON book (author);
+--> CREATE INDEX
+CREATE INDEX ON book (sold);
+--> CREATE INDEX
+CREATE INDEX ON shelf (author);
+--> CREATE INDEX
+INSERT INTO author SELECT g, 'town' || g % 5, 'bio' FROM generate_series(1, 200) g;
+--> INSERT 0 200
+INSERT INTO shelf SELECT g, 1 + g % 200, g FROM generate_series(1, 2000) g;
+--> INSERT 0 2000
+INSERT INTO book SELECT g, 1 + g % 200, g % 9, date '2026-01-01' + g % 2 FROM generate_series(1, 2000) g;
+--> INSERT 0 2000
+-- trim_columns; fetch_by_keys brings ten of the books.
+EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT a.town FROM (SELECT * FROM author) a
+  WHERE a.id = 7 AND EXISTS (SELECT * FROM book WHERE author = a.id);
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node) (actual rows=1 loops=1)
+--> "  Local SQL: SELECT r1.c2 AS c1 FROM (SELECT r0.\"id\" AS c1, r0.\"town\" AS c2, NULL AS c3 FROM i1 AS r0) AS r1 WHERE ((r1.c1 = ?1) AND EXISTS (SELECT NULL AS c1, NULL AS c2, NULL AS c3, NULL AS c4 FROM i0 AS r2 WHERE (r2.\"author\" = r1.c1)))"
+--> "  ->  Remote Scan on book as i0 (actual rows=10 loops=1)"
+--> "        Keys: author from i1"
+--> "        Received: 90 bytes"
+--> "        ->  Remote Scan on book  (shard 2) (actual rows=10 loops=1)"
+--> "              Remote SQL: SELECT r2.\"author\" FROM \"t3\" AS r2"
+--> "              Received: 90 bytes"
+--> "              ->  Index Only Scan using book_author_idx on book"
+--> "  ->  Remote Scan on author as i1 (actual rows=1 loops=1)"
+--> "        Keys: id from i0"
+--> "        Received: 19 bytes"
+--> "        ->  Remote Scan on author  (shard 1) (actual rows=1 loops=1)"
+--> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
+--> "              Received: 19 bytes"
+--> "              ->  Index Scan using author_pkey on author"
+--> "                    Index Cond: (id=?)"
+--> EXPLAIN
+-- factor_or, imply_from_or.
+EXPLAIN (COSTS off) SELECT 1 FROM author a, book b
+  WHERE a.id = b.author AND town = 'town1' AND pages = 1 OR a.id = b.author AND town = 'town2' AND pages = 2;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT ?1 AS c1 FROM i0 AS r0, i1 AS r1 WHERE ((r0.\"id\" = r1.\"author\") AND (((r0.\"town\" = ?2) AND (r1.\"pages\" = ?1)) OR ((r0.\"town\" = ?3) AND (r1.\"pages\" = ?4))))"
+--> "  ->  Remote Scan on author as i0"
+--> "        Keys: id from i1"
+--> "        ->  Remote Scan on author  (shard 1)"
+--> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE ((r0.\"town\" = ?1) OR (r0.\"town\" = ?2))"
+--> "              ->  Seq Scan on author"
+--> "  ->  Remote Scan on book as i1"
+--> "        Keys: author from i0"
+--> "        ->  Remote Scan on book  (shard 2)"
+--> "              Remote SQL: SELECT r1.\"author\", r1.\"pages\" FROM \"t3\" AS r1 WHERE ((r1.\"pages\" = ?1) OR (r1.\"pages\" = ?2))"
+--> "              ->  Seq Scan on book"
+--> EXPLAIN
+-- reduce_outer_joins, compare_dates.
+EXPLAIN (COSTS off) SELECT 1 FROM author a LEFT JOIN book b ON a.id = b.author WHERE sold > timestamp '2026-01-01 12:00';
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT ?1 AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r0.\"id\" = r1.\"author\")"
+--> "  ->  Remote Scan on author as i0"
+--> "        Keys: id from i1"
+--> "        ->  Remote Scan on author  (shard 1)"
+--> "              Remote SQL: SELECT r0.\"id\" FROM \"t1\" AS r0"
+--> "              ->  Seq Scan on author"
+--> "  ->  Remote Scan on book as i1"
+--> "        Keys: author from i0"
+--> "        ->  Remote Scan on book  (shard 2)"
+--> "              Remote SQL: SELECT r1.\"author\" FROM \"t3\" AS r1 WHERE (r1.\"sold\" > pg_timestamp_to_date(?1))"
+--> "              ->  Index Scan using book_sold_idx on book"
+--> "                    Index Cond: (sold>?)"
+--> EXPLAIN
+-- push_conditions through groups and UNION; push_subqueries.
+EXPLAIN (COSTS off) SELECT * FROM (SELECT author, count(*) FROM book GROUP BY 1 UNION SELECT id, 0 FROM author) u WHERE author = 3;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT r3.c1 AS c1, r3.c2 AS c2 FROM (SELECT r4.c1 AS c1, r4.c2 AS c2 FROM i1 AS r4 UNION SELECT r1.\"id\" AS c1, ?1 AS c2 FROM i0 AS r1) AS r3 WHERE (r3.c1 = ?2)"
+--> "  ->  Remote Scan on author as i0"
+--> "        ->  Remote Scan on author  (shard 1)"
+--> "              Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1 WHERE (r1.\"id\" = ?1)"
+--> "              ->  Index Scan using author_pkey on author"
+--> "                    Index Cond: (id=?)"
+--> "  ->  Remote Scan on book as i1"
+--> "        ->  Remote Scan on book  (shard 2)"
+--> "              Remote SQL: SELECT r0.\"author\" AS c1, count(*) AS c2 FROM \"t3\" AS r0 WHERE (r0.\"author\" = ?1) GROUP BY r0.\"author\""
+--> "              ->  Index Only Scan using book_author_idx on book"
+--> "                    Index Cond: (author=?)"
+--> EXPLAIN
+-- split_aggregates below a join.
+EXPLAIN (COSTS off) SELECT town, sum(pages) FROM author a JOIN book b ON a.id = b.author GROUP BY 1;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT r0.\"town\" AS c1, pg_sum_int(r3.c2) AS c2 FROM i0 AS r0 JOIN i1 AS r3 ON (r0.\"id\" = r3.c1) GROUP BY r0.\"town\""
+--> "  ->  Remote Scan on author as i0"
+--> "        Keys: id from i1"
+--> "        ->  Remote Scan on author  (shard 1)"
+--> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0"
+--> "              ->  Seq Scan on author"
+--> "  ->  Remote Scan on book as i1"
+--> "        Keys: author from i0"
+--> "        ->  Remote Scan on book  (shard 2)"
+--> "              Remote SQL: SELECT r1.\"author\" AS c1, pg_sum_int(r1.\"pages\") AS c2 FROM \"t3\" AS r1 GROUP BY r1.\"author\""
+--> "              ->  Index Scan using book_author_idx on book"
+--> EXPLAIN
+-- colocate_joins, with a mirror table; not by other columns than the partition keys.
+EXPLAIN (COSTS off) SELECT name, sum(amount) FROM sale JOIN line ON sale.id = line.sale JOIN kind ON kind.id = sale.kind GROUP BY 1;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT r3.c1 AS c1, pg_sum_int(r3.c2) AS c2 FROM i0 AS r3 GROUP BY r3.c1"
+--> "  ->  Remote Scan on sale, line, kind as i0"
+--> "        Partitions: 2 of 2 of sale"
+--> "        Partitions: 2 of 2 of line"
+--> "        ->  Remote Scan on sale_0, line_0, kind  (shard 2)"
+--> "              Remote SQL: SELECT r2.\"name\" AS c1, pg_sum_int(r1.\"amount\") AS c2 FROM \"t4\" AS r0 JOIN \"t6\" AS r1 ON (r0.\"id\" = r1.\"sale\") JOIN \"t8\" AS r2 ON (r2.\"id\" = r0.\"kind\") GROUP BY r2.\"name\""
+--> "              ->  Group"
+--> "                    ->  Sort"
+--> "                          ->  Nested Loop"
+--> "                                ->  Seq Scan on line"
+--> "                                ->  Index Scan using sale_pkey on sale"
+--> "                                      Index Cond: (id=?)"
+--> "                                ->  Index Scan using kind_pkey on kind"
+--> "                                      Index Cond: (id=?)"
+--> "        ->  Remote Scan on sale_1, line_1, kind  (shard 1)"
+--> "              Remote SQL: SELECT r2.\"name\" AS c1, pg_sum_int(r1.\"amount\") AS c2 FROM \"t5\" AS r0 JOIN \"t7\" AS r1 ON (r0.\"id\" = r1.\"sale\") JOIN \"t8\" AS r2 ON (r2.\"id\" = r0.\"kind\") GROUP BY r2.\"name\""
+--> EXPLAIN
+EXPLAIN (COSTS off) SELECT amount FROM sale JOIN line ON sale.id = line.amount;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT r1.\"amount\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r0.\"id\" = r1.\"amount\")"
+--> "  ->  Remote Scan on sale as i0"
+--> "        Partitions: 2 of 2 of sale"
+--> "        Keys: id from i1"
+--> "        ->  Remote Scan on sale_0  (shard 2)"
+--> "              Remote SQL: SELECT r0.\"id\" FROM \"t4\" AS r0"
+--> "              ->  Seq Scan on sale"
+--> "        ->  Remote Scan on sale_1  (shard 1)"
+--> "              Remote SQL: SELECT r0.\"id\" FROM \"t5\" AS r0"
+--> "  ->  Remote Scan on line as i1"
+--> "        Partitions: 2 of 2 of line"
+--> "        Keys: amount from i0"
+--> "        ->  Remote Scan on line_0  (shard 2)"
+--> "              Remote SQL: SELECT r1.\"amount\" FROM \"t6\" AS r1"
+--> "              ->  Seq Scan on line"
+--> "        ->  Remote Scan on line_1  (shard 1)"
+--> "              Remote SQL: SELECT r1.\"amount\" FROM \"t7\" AS r1"
+--> EXPLAIN
+-- split_limit.
+EXPLAIN (COSTS off) SELECT count(*) FROM (SELECT id FROM sale ORDER BY kind LIMIT 5) s;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT count(*) AS c1 FROM (SELECT r2.c1 AS c1 FROM i0 AS r2 ORDER BY r2.c2 NULLS LAST LIMIT ?1) AS r1"
+--> "  ->  Remote Scan on sale as i0"
+--> "        Partitions: 2 of 2 of sale"
+--> "        ->  Remote Scan on sale_0  (shard 2)"
+--> "              Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2 FROM \"t4\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
+--> "              ->  Sort"
+--> "                    ->  Seq Scan on sale"
+--> "        ->  Remote Scan on sale_1  (shard 1)"
+--> "              Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2 FROM \"t5\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
+--> EXPLAIN
+-- fetch_first_rows: the first rows are too few, so more are fetched.
+EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT b.id FROM book b JOIN author a ON a.id = b.author
+  WHERE b.id + a.id > 60 ORDER BY b.id LIMIT 3;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node) (actual rows=3 loops=1)
+--> "  Local SQL: SELECT r0.\"id\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r1.\"id\" = r0.\"author\") WHERE (pg_int4_add(r0.\"id\", r1.\"id\") > ?1) ORDER BY 1 LIMIT ?2"
+--> "  ->  Remote Scan on book as i0 (actual rows=58 loops=2)"
+--> "        Keys: author from i1"
+--> "        First Rows For Limit: 3"
+--> "        Received: 2106 bytes"
+--> "        ->  Remote Scan on book  (shard 2) (actual rows=58 loops=2)"
+--> "              Remote SQL: SELECT r0.\"id\", r0.\"author\" FROM \"t3\" AS r0"
+--> "              Received: 2106 bytes"
+--> "              ->  Index Only Scan using book_author_idx on book"
+--> "  ->  Remote Scan on author as i1 (actual rows=58 loops=2)"
+--> "        Keys: id from i0"
+--> "        Received: 1053 bytes"
+--> "        ->  Remote Scan on author  (shard 1) (actual rows=58 loops=2)"
+--> "              Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
+--> "              Received: 1053 bytes"
+--> "              ->  Seq Scan on author"
+--> EXPLAIN
+ANALYZE author, shelf, book;
+--> ANALYZE
+-- order_joins; the likelihood of each condition chooses the index.
+EXPLAIN SELECT size FROM shelf s JOIN author a ON a.id = s.author WHERE town = 'town1';
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)  (cost=0.00..26.00 rows=400 width=4)
+--> "  Remote SQL: SELECT r0.\"size\" AS c1 FROM \"t1\" AS r1 CROSS JOIN \"t2\" AS r0 WHERE (r1.\"town\" IS NULL OR 1) AND ((r1.\"id\" = r0.\"author\") AND (r1.\"town\" = ?1))"
+--> "  ->  Nested Loop  (cost=0.00..62.40 rows=2000 width=0)"
+--> "        ->  Seq Scan on author  (cost=0.00..2.40 rows=40 width=0)"
+--> "        ->  Index Scan using shelf_author_idx on shelf  (cost=0.00..40.00 rows=2000 width=0)"
+--> "              Index Cond: (author=?)"
+--> EXPLAIN
+EXPLAIN SELECT id FROM book WHERE author = 3 AND sold = '2026-01-01';
+--> [QUERY PLAN text]
+--> Remote Query on shard 2  (tier 1: whole statement)  (cost=0.00..0.45 rows=5 width=4)
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t3\" AS r0 WHERE (likelihood((r0.\"author\" = ?1), 0.004) AND likelihood((r0.\"sold\" = ?2), 0.019230769230769232))"
+--> "  ->  Index Scan using book_author_idx on book  (cost=0.00..0.45 rows=5 width=0)"
+--> "        Index Cond: (author=?)"
+--> EXPLAIN
+SET kunlog.enable_order_joins = off;
+--> SET
+EXPLAIN (COSTS off) SELECT size FROM shelf s JOIN author a ON a.id = s.author WHERE town = 'town1';
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"size\" AS c1 FROM \"t2\" AS r0 JOIN \"t1\" AS r1 ON (r1.\"id\" = r0.\"author\") WHERE (r1.\"town\" = ?1)"
+--> "  ->  Nested Loop"
+--> "        ->  Seq Scan on author"
+--> "        ->  Index Scan using shelf_author_idx on shelf"
+--> "              Index Cond: (author=?)"
+--> EXPLAIN
