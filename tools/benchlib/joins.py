@@ -140,7 +140,8 @@ def measure(ports: list[int], schema: str, suite: Suite, arguments: argparse.Nam
         for name, sql in suite.queries.items():
             if name not in (arguments.names or [name]):
                 continue
-            ours, theirs, problem = [], [], ""
+            ours: list[float] = []
+            theirs, problem = [], ""
             while len(ours) < arguments.rounds and not problem:
                 (expected, their_time), (found, our_time) = timed(peer, sql), timed(kunlog, sql)
                 ours.append(our_time)
@@ -166,5 +167,6 @@ def table(name: str, rows: list[dict]) -> str:
     ratios = [row["kunlog_ms"] / row["postgresql_ms"] for row in rows]
     lines = [f"| {name} | Kunlog ms | PostgreSQL ms | Ratio |", "|---|--:|--:|--:|"]
     for row, ratio in zip(rows, ratios):
-        lines.append(f"| {row['query']} | {row['kunlog_ms']:,.1f} | {row['postgresql_ms']:,.1f} | {row['problem'] or f'{ratio:.1f}'} |")
+        verdict = row["problem"] or f"{ratio:.1f}"
+        lines.append(f"| {row['query']} | {row['kunlog_ms']:,.1f} | {row['postgresql_ms']:,.1f} | {verdict} |")
     return "\n".join([*lines, f"| geometric mean | | | {statistics.geometric_mean(ratios):.1f} |"])

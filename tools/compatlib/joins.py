@@ -46,7 +46,8 @@ class Joins:
             indexes = self.chance.sample(["near", "far", "wide", "word", "price", "token", "near, far"], 3)
             setup += [f"CREATE INDEX ON {name} ({columns})" for columns in indexes]
         yield from (outcome for sql in setup if (outcome := self.sessions.run(sql)).difference)
-        rules = self.sessions.kunlog.run("SELECT name FROM pg_settings WHERE name LIKE 'kunlog.enable%' ORDER BY 1")[0].rows
+        (names,) = self.sessions.kunlog.run("SELECT name FROM pg_settings WHERE name LIKE 'kunlog.enable%' ORDER BY 1")
+        rules = [str(name) for (name,) in names.rows or []]
         halfway = (time.monotonic() + deadline) / 2
         is_analyzed = False
         while self.ran < count and time.monotonic() < deadline:
@@ -55,14 +56,15 @@ class Joins:
             self.ran += 1
             self.aliases = 0
             outcome = self.sessions.run(self.query())
-            if outcome.difference or (outcome := self.without(str(rules[self.ran % len(rules)][0]), outcome)).difference:
+            if outcome.difference or (outcome := self.without(rules[self.ran % len(rules)], outcome)).difference:
                 yield outcome
 
     def without(self, rule: str, outcome: Outcome) -> Outcome:
         self.sessions.kunlog.run(f"SET {rule} = off")
         found = self.sessions.kunlog.run(outcome.sql)
         self.sessions.kunlog.run(f"RESET {rule}")
-        return Outcome(f"SET {rule} = off; {outcome.sql}", outcome.expected, found, compare(outcome.expected, found, outcome.sql, False))
+        difference = compare(outcome.expected, found, outcome.sql, False)
+        return Outcome(f"SET {rule} = off; {outcome.sql}", outcome.expected, found, difference)
 
     def query(self) -> str:
         source, aliases = self.source(self.chance.choice([1, 2, 2, 3]), depth=0)
@@ -122,10 +124,13 @@ class Joins:
             return f"{table} {alias}", alias
         rows = f"select * from {table} x where {self.filter('x')}"
         more = f"select * from {self.chance.choice(list(TABLES))} x where {self.filter('x')}"
+        join = self.chance.choice(["join", "left join"])
         texts = "min(word) word, min(code) code, round(min(price), 1) price, min(token::text)::uuid token"
         query = self.chance.choice(
             [
                 rows,
+                f"select id, 7 near, coalesce(far, 3) far, wide + 1 wide, word, code, price, token from {table}",
+                f"select x.id, y.near, x.far, y.wide, x.word, y.code, y.price, x.token from {table} x {join} middle y using (id)",
                 f"{rows} order by id desc limit 100",
                 f"{rows} union all {more}",
                 f"{rows} except {more}",
@@ -193,4 +198,5 @@ class Joins:
         """A number that a correlated subquery computes."""
         source, (inner,) = self.source(1, depth=2)
         result = self.chance.choice(["count(*)", f"max({inner}.id)"])
-        return f"(select {result} from {source} where {inner}.{self.chance.choice(['id', 'far'])} = {self.chance.choice(aliases)}.far)"
+        column = self.chance.choice(["id", "far"])
+        return f"(select {result} from {source} where {inner}.{column} = {self.chance.choice(aliases)}.far)"

@@ -175,7 +175,10 @@ package final class MySQLBackend {
         ])
       }
       if verb == "analyze" || verb == "optimize" {
-        try await AnalyzeCommand(session: session).analyze(names.compactMap { try? session.catalog.table($0).id })
+        let tables = names.compactMap { try? session.catalog.table($0).id }
+        try await asStatement(usesTables: false) { () throws(SQLError) in
+          try await AnalyzeCommand(session: session).analyze(tables)
+        }
       }
       try await send(["Table", "Op", "Msg_type", "Msg_text"], rows.map { $0.map(StoredValue.text) })
     case .definition(let definition):

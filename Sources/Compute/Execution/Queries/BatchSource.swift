@@ -64,7 +64,7 @@ final class FragmentSource: BatchSource {
 @LoopActor
 final class MergeSource: BatchSource {
   private struct Input {
-    let reader: ShardReader
+    let source: any BatchSource
     var batch: RowBatch
     var row = 0
     var current: [StoredValue] { Array(batch[row]) }
@@ -73,8 +73,7 @@ final class MergeSource: BatchSource {
   private static let batchRows = 256
 
   private var inputs: [Input] = []
-  private let readers: [ShardReader]
-  private let columnCount: Int
+  private let sources: [any BatchSource]
   private let visibleColumns: Int
   private let isOrderedBefore: @Sendable ([StoredValue], [StoredValue]) -> Bool
   private var offset: Int64
@@ -83,13 +82,12 @@ final class MergeSource: BatchSource {
 
   /// - Parameters:
   ///   - remaining: maximum number of rows to return after `offset`.
-  ///   - readers: one per fragment.
+  ///   - sources: one per fragment.
   init(
-    _ readers: [ShardReader], columnCount: Int, visibleColumns: Int, offset: Int64, remaining: Int64,
+    _ sources: [any BatchSource], visibleColumns: Int, offset: Int64, remaining: Int64,
     isOrderedBefore: @escaping @Sendable ([StoredValue], [StoredValue]) -> Bool
   ) {
-    self.readers = readers
-    self.columnCount = columnCount
+    self.sources = sources
     self.visibleColumns = visibleColumns
     self.offset = offset
     self.remaining = remaining
@@ -99,9 +97,8 @@ final class MergeSource: BatchSource {
   func next() async throws(SQLError) -> RowBatch? {
     if !isStarted {
       isStarted = true
-      for reader in readers {
-        guard let rows = try await reader.next() else { continue }
-        inputs.append(Input(reader: reader, batch: try rows.batch(columnCount: columnCount)))
+      for source in sources {
+        if let batch = try await source.next() { inputs.append(Input(source: source, batch: batch)) }
       }
     }
     var output = RowBatch(columnCount: visibleColumns)
@@ -134,8 +131,8 @@ final class MergeSource: BatchSource {
   private func advance(_ index: Int) async throws(SQLError) {
     inputs[index].row += 1
     guard inputs[index].row == inputs[index].batch.rowCount else { return }
-    if let rows = try await inputs[index].reader.next() {
-      inputs[index].batch = try rows.batch(columnCount: columnCount)
+    if let batch = try await inputs[index].source.next() {
+      inputs[index].batch = batch
       inputs[index].row = 0
     } else {
       inputs.remove(at: index)
@@ -144,7 +141,7 @@ final class MergeSource: BatchSource {
 
   func close() {
     inputs = []
-    for reader in readers { reader.close() }
+    for source in sources { source.close() }
   }
 }
 

@@ -94,23 +94,18 @@ package struct QueryExecution {
       return offset > 0 || limit < .max ? LimitSource(source, offset: offset, remaining: limit) : source
     }
     // A transaction sends one request at a time to each shard. So its fragments cannot be read in parallel.
-    let isJoined = fragments.contains { mustJoin($0.shardID) || !$0.rowLocks.isEmpty }
-    guard isJoined else {
-      let readers = try await readers(fragments.map { [$0] }, scope)
-      return MergeSource(
-        readers, columnCount: columnCount, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
-        isOrderedBefore: { plan.order.isOrderedBefore($0, $1) })
+    let sources: [any BatchSource]
+    if fragments.contains(where: { mustJoin($0.shardID) || !$0.rowLocks.isEmpty }) {
+      let readers = try await readers(grouped(fragments), scope)
+      sources = try await failingAsync { () throws(SQLError) in
+        try await SpooledSource.readingEach(readers, columnCount: columnCount, session.services.spoolThread, scope)
+      }
+    } else {
+      sources = try await readers(fragments.map { [$0] }, scope).map { FragmentSource([$0], columnCount: columnCount) }
     }
-    let readers = try await readers(grouped(fragments), scope)
-    return try await failingAsync { () throws(SQLError) in
-      var rows: [[StoredValue]] = []
-      let all = try await self.drain(FragmentSource(readers, columnCount: columnCount), columnCount, scope)
-      for row in 0..<all.rowCount { rows.append(Array(all[row])) }
-      rows.sort { plan.order.isOrderedBefore($0, $1) }
-      let kept = rows.dropFirst(Int(clamping: offset)).prefix(Int(clamping: limit))
-      return StaticSource(
-        RowBatch(columnCount: plan.visibleColumns, rows: kept.map { Array($0.prefix(plan.visibleColumns)) }))
-    }
+    return MergeSource(
+      sources, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
+      isOrderedBefore: { plan.order.isOrderedBefore($0, $1) })
   }
 
   private func mustJoin(_ shard: ShardID) -> Bool {

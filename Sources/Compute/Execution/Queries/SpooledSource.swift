@@ -6,55 +6,100 @@ import SessionModel
 /// them. Many rows wait in a temporary file.
 @LoopActor
 final class SpooledSource: BatchSource {
-  private static let memoryBytes = 8 << 20
-
   private let columnCount: Int
-  private let thread: WorkerThread
-  private var file: TemporaryFile?
-  /// The batches in the file that are still to be read.
-  private var batches: ArraySlice<(rowCount: Int, place: Range<Int>)> = []
+  private let spool: Spool
+  /// Those that are still to be read.
+  private var batches: ArraySlice<Spool.Batch>
 
-  private init(columnCount: Int, _ thread: WorkerThread) { (self.columnCount, self.thread) = (columnCount, thread) }
+  private init(_ batches: [Spool.Batch], of spool: Spool, columnCount: Int) {
+    (self.batches, self.spool, self.columnCount) = (batches[...], spool, columnCount)
+  }
 
   /// Reads all rows, and closes the readers.
   static func reading(
     _ readers: [ShardReader], columnCount: Int, _ thread: WorkerThread, _ scope: StatementScope
   ) async throws(SQLError) -> any BatchSource {
+    let spool = Spool(thread)
+    let batches = try await spool.read(readers, scope).flatMap(\.self)
+    guard spool.isInMemory else { return SpooledSource(batches, of: spool, columnCount: columnCount) }
+    let all = ShardReader.Rows(
+      fragment: 0, rowCount: batches.map(\.rowCount).reduce(0, +), values: batches.flatMap(\.values))
+    return StaticSource(try all.batch(columnCount: columnCount))
+  }
+
+  /// The same with a source for each fragment that has rows. Closing one closes all.
+  static func readingEach(
+    _ readers: [ShardReader], columnCount: Int, _ thread: WorkerThread, _ scope: StatementScope
+  ) async throws(SQLError) -> [any BatchSource] {
+    let spool = Spool(thread)
+    return try await spool.read(readers, scope).map { SpooledSource($0, of: spool, columnCount: columnCount) }
+  }
+
+  func next() async throws(SQLError) -> RowBatch? {
+    guard let batch = batches.popFirst(), let values = try await spool.values(of: batch) else { return nil }
+    return try ShardReader.Rows(fragment: 0, rowCount: batch.rowCount, values: values).batch(columnCount: columnCount)
+  }
+
+  func close() { spool.close() }
+}
+
+/// Keeps the first rows in memory, and the others in a file.
+@LoopActor
+private final class Spool {
+  struct Batch {
+    var rowCount: Int
+    /// Its values are here, or at this place of the file.
+    var values: [UInt8] = []
+    var place: Range<Int>?
+  }
+
+  private let thread: WorkerThread
+  private var file: TemporaryFile?
+  private var (roomBytes, fileBytes) = (8 << 20, 0)
+
+  init(_ thread: WorkerThread) { self.thread = thread }
+
+  var isInMemory: Bool { fileBytes == 0 }
+
+  /// The batches of each fragment.
+  func read(_ readers: [ShardReader], _ scope: StatementScope) async throws(SQLError) -> [[Batch]] {
     defer { for reader in readers { reader.close() } }
-    let spool = SpooledSource(columnCount: columnCount, thread)
-    var kept = ShardReader.Rows(fragment: 0, rowCount: 0, values: [])
+    var fragments: [[Batch]] = []
     do throws(SQLError) {
       for reader in readers {
+        var current: Int?
         while let rows = try await reader.next() {
           try scope.check()
-          kept.rowCount += rows.rowCount
-          kept.values += rows.values
-          guard spool.file != nil || kept.values.count > memoryBytes else { continue }
-          try await spool.append(kept)
-          (kept.rowCount, kept.values) = (0, [])
+          guard rows.rowCount > 0 else { continue }
+          if exchange(&current, with: rows.fragment) != rows.fragment { fragments.append([]) }
+          let batch = try await keep(rows)
+          fragments[fragments.count - 1].append(batch)
         }
       }
     } catch {
-      spool.close()
+      close()
       throw error
     }
-    return spool.file == nil ? StaticSource(try kept.batch(columnCount: columnCount)) : spool
+    return fragments
   }
 
-  private func append(_ rows: ShardReader.Rows) async throws(SQLError) {
+  private func keep(_ rows: ShardReader.Rows) async throws(SQLError) -> Batch {
+    roomBytes -= rows.values.count
+    guard roomBytes < 0 else { return Batch(rowCount: rows.rowCount, values: rows.values) }
     file = try await onThread { [file, bytes = rows.values] in
       let file = try file ?? TemporaryFile()
       try file.append(bytes)
       return file
     }
-    let start = batches.last?.place.upperBound ?? 0
-    batches.append((rows.rowCount, start..<(start + rows.values.count)))
+    fileBytes += rows.values.count
+    return Batch(rowCount: rows.rowCount, place: (fileBytes - rows.values.count)..<fileBytes)
   }
 
-  func next() async throws(SQLError) -> RowBatch? {
-    guard let file, let (rowCount, place) = batches.popFirst() else { return nil }
-    let values = try await onThread { try file.read(place) }
-    return try ShardReader.Rows(fragment: 0, rowCount: rowCount, values: values).batch(columnCount: columnCount)
+  /// nil once the file is closed.
+  func values(of batch: Batch) async throws(SQLError) -> [UInt8]? {
+    guard let place = batch.place else { return batch.values }
+    guard let file else { return nil }
+    return try await onThread { try file.read(place) }
   }
 
   func close() {

@@ -113,4 +113,10 @@ extension RangeTable {
     }
     return part(expression)
   }
+
+  /// The same for all of a query.
+  mutating func replace(in query: Query, _ change: (TypedExpression) -> TypedExpression?) -> Query {
+    let whole = replace(in: .subquery(TypedSubquery(kind: .exists, query: query)), change)
+    return if case .subquery(let subquery) = whole { subquery.query } else { query }
+  }
 }

@@ -25,7 +25,7 @@ struct PredicateCollector {
   /// Entries of WITH that are named once.
   private var commonTables: [Int: Query] = [:]
   /// Relations of several SELECTs, as grouping sets have them. What holds for one of these need not hold for the others.
-  private var shared: Set<Int> = []
+  private(set) var shared: Set<Int> = []
 
   init(rangeTable: RangeTable, query: Query, rules: Set<Rule>) {
     (self.rangeTable, self.rules) = (rangeTable, rules)

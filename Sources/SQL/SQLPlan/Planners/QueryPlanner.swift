@@ -72,7 +72,9 @@ struct QueryPlanner {
   private func distributed(_ relations: [RelationAccess]) throws(SQLError) -> [DistributedPlan] {
     let plain = rules.subtracting([.pushSubqueries, .splitLimit, .colocateJoins])
     // Rows are locked by the columns that identify them, and islands would hide those.
-    if parts.identifiesRows(rangeTable) { return [try distributed(by: plain.subtracting([.splitAggregates])).plan] }
+    if parts.identifiesRows(rangeTable) {
+      return [try distributed(by: plain.subtracting([.splitAggregates, .mergeSubqueries])).plan]
+    }
     let tablets = relations.flatMap(\.tablets)
     let isPushedDown =
       !parts.mustStayLocal && parts.virtuals.isEmpty && relations.count <= Colocation.maximumTablets
@@ -84,9 +86,16 @@ struct QueryPlanner {
   /// - Returns: also whether it can be the last of `QueryPlan.distributed`.
   private func distributed(by rules: Set<Rule>) throws(SQLError) -> (plan: DistributedPlan, isPlain: Bool) {
     let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
+    var query = query
+    if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty {
+      query = rewriter.rewrite(query) { query, _ in
+        MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
+      }
+    }
+    let merged = shards(rewriter.rangeTable)
     if let colocation = rewriter.colocation(of: query),
       let merge = try MergePlanner(
-        shards: shards(rangeTable), query: shards(rangeTable).ordered(query), colocation: colocation
+        shards: merged, query: merged.ordered(query), colocation: colocation
       ).plan()
     {
       return (.merge(merge), colocation.tables.count == 1)

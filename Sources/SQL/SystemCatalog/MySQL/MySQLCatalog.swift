@@ -91,6 +91,7 @@ struct MySQLCatalog: CatalogPart {
       "table_collation": .text(seen.collation.name),
       "create_options": .text(seen.table.partitioning == nil ? "" : "partitioned"),
       "table_comment": .text(image.comment(on: seen.table.id) ?? ""), "temporary": .text("N"),
+      "table_rows": image.statistics(of: seen.table.id).map { .integer(Int64($0.rowCount)) } ?? .null,
     ]
     row["auto_increment"] = seen.autoIncrement.map { .integer($0.sequence.nextUnreserved) }
     return row

@@ -36,22 +36,19 @@ EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT a.town FROM (SELECT
   WHERE a.id = 7 AND EXISTS (SELECT * FROM book WHERE author = a.id);
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node) (actual rows=1 loops=1)
---> "  Local SQL: SELECT r1.c2 AS c1 FROM (SELECT r0.\"id\" AS c1, r0.\"town\" AS c2, NULL AS c3 FROM i1 AS r0) AS r1 WHERE ((r1.c1 = ?1) AND EXISTS (SELECT NULL AS c1, NULL AS c2, NULL AS c3, NULL AS c4 FROM i0 AS r2 WHERE (r2.\"author\" = r1.c1)))"
+--> "  Local SQL: SELECT r0.\"town\" AS c1 FROM i1 AS r0 WHERE EXISTS (SELECT NULL AS c1, NULL AS c2, NULL AS c3, NULL AS c4 FROM i0 AS r2 WHERE (r2.\"author\" = r0.\"id\"))"
 --> "  ->  Remote Scan on book as i0 (actual rows=10 loops=1)"
 --> "        Keys: author from i1"
 --> "        Received: 90 bytes"
 --> "        ->  Remote Scan on book  (shard 2) (actual rows=10 loops=1)"
 --> "              Remote SQL: SELECT r2.\"author\" FROM \"t3\" AS r2"
 --> "              Received: 90 bytes"
---> "              ->  Index Only Scan using book_author_idx on book"
 --> "  ->  Remote Scan on author as i1 (actual rows=1 loops=1)"
 --> "        Keys: id from i0"
 --> "        Received: 19 bytes"
 --> "        ->  Remote Scan on author  (shard 1) (actual rows=1 loops=1)"
 --> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?1)"
 --> "              Received: 19 bytes"
---> "              ->  Index Scan using author_pkey on author"
---> "                    Index Cond: (id=?)"
 --> EXPLAIN
 -- factor_or, imply_from_or.
 EXPLAIN (COSTS off) SELECT 1 FROM author a, book b
@@ -63,12 +60,10 @@ EXPLAIN (COSTS off) SELECT 1 FROM author a, book b
 --> "        Keys: id from i1"
 --> "        ->  Remote Scan on author  (shard 1)"
 --> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE ((r0.\"town\" = ?1) OR (r0.\"town\" = ?2))"
---> "              ->  Seq Scan on author"
 --> "  ->  Remote Scan on book as i1"
 --> "        Keys: author from i0"
 --> "        ->  Remote Scan on book  (shard 2)"
 --> "              Remote SQL: SELECT r1.\"author\", r1.\"pages\" FROM \"t3\" AS r1 WHERE ((r1.\"pages\" = ?1) OR (r1.\"pages\" = ?2))"
---> "              ->  Seq Scan on book"
 --> EXPLAIN
 -- reduce_outer_joins, compare_dates.
 EXPLAIN (COSTS off) SELECT 1 FROM author a LEFT JOIN book b ON a.id = b.author WHERE sold > timestamp '2026-01-01 12:00';
@@ -79,13 +74,10 @@ EXPLAIN (COSTS off) SELECT 1 FROM author a LEFT JOIN book b ON a.id = b.author W
 --> "        Keys: id from i1"
 --> "        ->  Remote Scan on author  (shard 1)"
 --> "              Remote SQL: SELECT r0.\"id\" FROM \"t1\" AS r0"
---> "              ->  Seq Scan on author"
 --> "  ->  Remote Scan on book as i1"
 --> "        Keys: author from i0"
 --> "        ->  Remote Scan on book  (shard 2)"
 --> "              Remote SQL: SELECT r1.\"author\" FROM \"t3\" AS r1 WHERE (r1.\"sold\" > pg_timestamp_to_date(?1))"
---> "              ->  Index Scan using book_sold_idx on book"
---> "                    Index Cond: (sold>?)"
 --> EXPLAIN
 -- push_conditions through groups and UNION; push_subqueries.
 EXPLAIN (COSTS off) SELECT * FROM (SELECT author, count(*) FROM book GROUP BY 1 UNION SELECT id, 0 FROM author) u WHERE author = 3;
@@ -112,12 +104,10 @@ EXPLAIN (COSTS off) SELECT town, sum(pages) FROM author a JOIN book b ON a.id = 
 --> "        Keys: id from i1"
 --> "        ->  Remote Scan on author  (shard 1)"
 --> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0"
---> "              ->  Seq Scan on author"
 --> "  ->  Remote Scan on book as i1"
 --> "        Keys: author from i0"
 --> "        ->  Remote Scan on book  (shard 2)"
 --> "              Remote SQL: SELECT r1.\"author\" AS c1, pg_sum_int(r1.\"pages\") AS c2 FROM \"t3\" AS r1 GROUP BY r1.\"author\""
---> "              ->  Index Scan using book_author_idx on book"
 --> EXPLAIN
 -- colocate_joins, with a mirror table; not by other columns than the partition keys.
 EXPLAIN (COSTS off) SELECT name, sum(amount) FROM sale JOIN line ON sale.id = line.sale JOIN kind ON kind.id = sale.kind GROUP BY 1;
@@ -149,7 +139,6 @@ EXPLAIN (COSTS off) SELECT amount FROM sale JOIN line ON sale.id = line.amount;
 --> "        Keys: id from i1"
 --> "        ->  Remote Scan on sale_0  (shard 2)"
 --> "              Remote SQL: SELECT r0.\"id\" FROM \"t4\" AS r0"
---> "              ->  Seq Scan on sale"
 --> "        ->  Remote Scan on sale_1  (shard 1)"
 --> "              Remote SQL: SELECT r0.\"id\" FROM \"t5\" AS r0"
 --> "  ->  Remote Scan on line as i1"
@@ -157,9 +146,21 @@ EXPLAIN (COSTS off) SELECT amount FROM sale JOIN line ON sale.id = line.amount;
 --> "        Keys: amount from i0"
 --> "        ->  Remote Scan on line_0  (shard 2)"
 --> "              Remote SQL: SELECT r1.\"amount\" FROM \"t6\" AS r1"
---> "              ->  Seq Scan on line"
 --> "        ->  Remote Scan on line_1  (shard 1)"
 --> "              Remote SQL: SELECT r1.\"amount\" FROM \"t7\" AS r1"
+--> EXPLAIN
+-- merge_subqueries.
+EXPLAIN (COSTS off) SELECT sum(twice) FROM (SELECT kind * 2 AS twice FROM sale WHERE kind > 1) s;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT pg_sum_int(r2.c1) AS c1 FROM i0 AS r2"
+--> "  ->  Remote Scan on sale as i0"
+--> "        Partitions: 2 of 2 of sale"
+--> "        ->  Remote Scan on sale_0  (shard 2)"
+--> "              Remote SQL: SELECT pg_sum_int(pg_int4_mul(r0.\"kind\", ?1)) AS c1 FROM \"t4\" AS r0 WHERE (r0.\"kind\" > ?2)"
+--> "              ->  Seq Scan on sale"
+--> "        ->  Remote Scan on sale_1  (shard 1)"
+--> "              Remote SQL: SELECT pg_sum_int(pg_int4_mul(r0.\"kind\", ?1)) AS c1 FROM \"t5\" AS r0 WHERE (r0.\"kind\" > ?2)"
 --> EXPLAIN
 -- split_limit.
 EXPLAIN (COSTS off) SELECT count(*) FROM (SELECT id FROM sale ORDER BY kind LIMIT 5) s;
@@ -188,14 +189,12 @@ EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT b.id FROM book b JO
 --> "        ->  Remote Scan on book  (shard 2) (actual rows=58 loops=2)"
 --> "              Remote SQL: SELECT r0.\"id\", r0.\"author\" FROM \"t3\" AS r0"
 --> "              Received: 2106 bytes"
---> "              ->  Index Only Scan using book_author_idx on book"
 --> "  ->  Remote Scan on author as i1 (actual rows=58 loops=2)"
 --> "        Keys: id from i0"
 --> "        Received: 1053 bytes"
 --> "        ->  Remote Scan on author  (shard 1) (actual rows=58 loops=2)"
 --> "              Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
 --> "              Received: 1053 bytes"
---> "              ->  Seq Scan on author"
 --> EXPLAIN
 ANALYZE author, shelf, book;
 --> ANALYZE
@@ -204,16 +203,16 @@ EXPLAIN SELECT size FROM shelf s JOIN author a ON a.id = s.author WHERE town = '
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)  (cost=0.00..26.00 rows=400 width=4)
 --> "  Remote SQL: SELECT r0.\"size\" AS c1 FROM \"t1\" AS r1 CROSS JOIN \"t2\" AS r0 WHERE (r1.\"town\" IS NULL OR 1) AND ((r1.\"id\" = r0.\"author\") AND (r1.\"town\" = ?1))"
---> "  ->  Nested Loop  (cost=0.00..62.40 rows=2000 width=0)"
---> "        ->  Seq Scan on author  (cost=0.00..2.40 rows=40 width=0)"
---> "        ->  Index Scan using shelf_author_idx on shelf  (cost=0.00..40.00 rows=2000 width=0)"
+--> "  ->  Nested Loop  (cost=0.00..26.00 rows=400 width=4)"
+--> "        ->  Seq Scan on author  (cost=0.00..2.40 rows=40 width=4)"
+--> "        ->  Index Scan using shelf_author_idx on shelf  (cost=0.00..40.00 rows=2000 width=4)"
 --> "              Index Cond: (author=?)"
 --> EXPLAIN
 EXPLAIN SELECT id FROM book WHERE author = 3 AND sold = '2026-01-01';
 --> [QUERY PLAN text]
 --> Remote Query on shard 2  (tier 1: whole statement)  (cost=0.00..0.45 rows=5 width=4)
 --> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t3\" AS r0 WHERE (likelihood((r0.\"author\" = ?1), 0.004) AND likelihood((r0.\"sold\" = ?2), 0.019230769230769232))"
---> "  ->  Index Scan using book_author_idx on book  (cost=0.00..0.45 rows=5 width=0)"
+--> "  ->  Index Scan using book_author_idx on book  (cost=0.00..0.45 rows=5 width=4)"
 --> "        Index Cond: (author=?)"
 --> EXPLAIN
 SET kunlog.enable_order_joins = off;

@@ -149,7 +149,7 @@ EXPLAIN SELECT * FROM t;
 --< [QUERY PLAN text]
 --< Remote Query on shard 1  (tier 1: whole statement)  (cost=0.00..20.00 rows=1000 width=36)
 --< "  Remote SQL: SELECT r0.\"id\" AS c1, r0.\"name\" AS c2 FROM \"t1\" AS r0"
---< "  ->  Seq Scan on t  (cost=0.00..20.00 rows=1000 width=0)"
+--< "  ->  Seq Scan on t  (cost=0.00..20.00 rows=1000 width=36)"
 SET GLOBAL max_connections = 100;
 --> OK
 -- differs: not supported

@@ -107,5 +107,9 @@ INSERT INTO page SELECT id + 20000, body FROM page;
 SELECT count(*), sum(id), sum(length(body)) FROM page;
 --> [count int8 | sum int8 | sum int8]
 --> 40000 | 800020000 | 20000000
+SELECT id, body = '' FROM page ORDER BY body, id DESC OFFSET 39998;
+--> [id int4 | ?column? bool]
+--> 2 | f
+--> 1 | f
 ROLLBACK;
 --> ROLLBACK

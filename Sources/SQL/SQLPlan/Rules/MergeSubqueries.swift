@@ -1,0 +1,43 @@
+/// A view or subquery that only joins, filters and computes columns becomes part of the query around it. The other rules then see
+/// its tables, and can send that query's groups, order and LIMIT to them.
+struct MergeSubqueries {
+  let rewriter: Rewriter
+  /// Entries that several SELECTs read, as those of grouping sets. Changing one for each would change it twice.
+  let shared: Set<Int>
+
+  func apply(to given: Query) -> Query? {
+    guard shared.isDisjoint(with: given.ownRelations) else { return nil }
+    var query = given
+    while let merged = query.ownRelations.lazy.compactMap({ merge($0, into: query) }).first { query = merged }
+    return query
+  }
+
+  private func merge(_ id: Int, into query: Query) -> Query? {
+    let entry = rewriter.rangeTable[id]
+    // The padded rows of an outer join would get computed values instead of NULL.
+    guard case .select(var outer) = query.body, outer.from.filterable.contains(id),
+      case .subquery(let inner) = entry.source,
+      !entry.isLateral, !entry.isIsland, case .select(let select) = inner.body, isPlain(inner, select),
+      let first = select.from.first
+    else { return nil }
+    let joined = select.from.dropFirst().reduce(first) { .join(.inner, $0, $1, condition: nil) }
+    outer.from = outer.from.flatMap { $0 == .relation(id) ? select.from : [$0.replacing(id, by: joined)] }
+    outer.condition = .all([select.condition, outer.condition].flatMap { $0?.conjuncts ?? [] })
+    return rewriter.rangeTable.replace(in: query.with(outer)) { part in
+      if case .column(id, let index, _) = part { select.targets[index] } else { nil }
+    }
+  }
+
+  private func isPlain(_ query: Query, _ select: Select) -> Bool {
+    !select.isGrouped && !select.hasWindows && select.distinct == .no && query.commonTables.isEmpty
+      && query.orderBy.isEmpty
+      && query.limit == nil && query.offset == nil && !select.from.contains(where: \.hasRightOrFullJoin)
+      && !select.targets.contains { $0.hasSubquery || $0.mustStayLocal } && !query.isVolatile(rewriter.rangeTable)
+      && query.ownRelations.allSatisfy { id in
+        switch rewriter.rangeTable[id].source {
+        case .table, .subquery: !rewriter.rangeTable[id].isLateral
+        default: false
+        }
+      }
+  }
+}
