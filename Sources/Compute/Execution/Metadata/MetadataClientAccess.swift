@@ -93,7 +93,7 @@ extension Event {
       .schemaDropped:
       false
     case .schemaAltered, .indexAltered, .commentChanged, .databaseAltered, .databaseDropped, .type: false
-    case .attachment(.set(let attachment)) where attachment.option != nil && attachment.name == OptionName.statistics:
+    case .attachment(.set(let attachment)) where attachment.isStatistics:
       false
     case .tableAltered(_, let changesTablets): changesTablets
     case .migration(.routed), .transaction(.definitionsAdded): true

@@ -134,3 +134,7 @@ package struct AnalyzeCommand {
     }
   }
 }
+
+extension Attachment {
+  var isStatistics: Bool { option != nil && name == OptionName.statistics }
+}

@@ -51,10 +51,10 @@ package final class StatisticsKeeper: SessionClient {
   private func wake() {
     guard task == nil, !isStopped, dialect != nil else { return }
     task = LoopActor.start { [weak self, delayMilliseconds] in
-      guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self else { return }
+      guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self, !isStopped else { return }
       for table in due() where restsUntil[table] ?? 0 <= Loop.now && !isStopped { await analyze(table) }
       task = nil
-      if !due().isEmpty { wake() }
+      if !isStopped, !due().isEmpty { wake() }
     }
   }
 

@@ -148,7 +148,7 @@ struct CopyCommands {
     let isEmptied = committed.map { $0.id != own?.id || $0.generation != own?.generation } ?? false
     guard let top = chain.lastIndex(where: { $0.partitioning?.strategy == .hash }), top > 0, !isEmptied,
       !session.settings.flag("row_security"), columns.count == partition.columns.count(where: { !$0.isGenerated }),
-      chain[...top].allSatisfy({ image.attachments[$0.id] == nil }),
+      chain[...top].allSatisfy({ (image.attachments[$0.id] ?? []).allSatisfy(\.isStatistics) }),
       image.privileges(of: session.roleID, on: chain[top].id).contains(.insert)
     else { return nil }
     return chain[top]

@@ -5,9 +5,14 @@ import SQLTypes
 // query that computes it becomes a subquery in FROM, and the expressions around it use its columns.
 extension Analyzer {
   /// An aggregate whose arguments name only outer queries belongs to the innermost of those. nil if it is the scope's own.
-  func owner(ofAggregateOver relations: Set<Int>, _ scope: Scope) -> Scope? {
+  func owner(ofAggregateOver relations: Set<Int>, _ scope: Scope, at location: SourceLocation) throws(SQLError)
+    -> Scope?
+  {
     let found = sequence(first: scope, next: \.parent).first { candidate in
       candidate.items.contains { $0.columns.contains { !$0.expression.relations.isDisjoint(with: relations) } }
+    }
+    guard found != nil || relations.isEmpty else {
+      throw unsupported("an aggregate over these columns of an outer query", at: location)
     }
     return found === scope ? nil : found
   }

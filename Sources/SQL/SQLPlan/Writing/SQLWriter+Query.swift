@@ -114,7 +114,7 @@ extension SQLWriter {
       text += " WHERE "
       // If an index has all columns of the first conditions, SQLite scans that and looks up each row, at ten times the cost.
       if let (id, index) = unindexedColumn, select.from.first == .relation(id) {
-        text += "(\(try column(id, index)) IS NULL OR 1) AND "
+        text += "typeof(\(try column(id, index))) <> '' AND "
       }
       text += try filter(condition)
     }

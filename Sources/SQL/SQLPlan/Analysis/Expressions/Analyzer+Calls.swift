@@ -233,7 +233,8 @@ extension Analyzer {
         signature: typed.signature, arguments: typed.arguments, isStar: call.isStar, isDistinct: call.isDistinct,
         orderBy: orderBy, filter: filter, type: typed.type))
     if scope.hasOuterItems,
-      let owner = owner(ofAggregateOver: QueryWalker.outerRelations(of: aggregate, rangeTable), scope)
+      let owner = try owner(
+        ofAggregateOver: QueryWalker.outerRelations(of: aggregate, rangeTable), scope, at: call.location)
     {
       return try column(for: aggregate, of: owner, at: call.location)
     }
