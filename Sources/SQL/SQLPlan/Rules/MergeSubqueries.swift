@@ -33,6 +33,7 @@ struct MergeSubqueries {
       && query.orderBy.isEmpty
       && query.limit == nil && query.offset == nil && !select.from.contains(where: \.hasRightOrFullJoin)
       && !select.targets.contains { $0.hasSubquery || $0.mustStayLocal } && !query.isVolatile(rewriter.rangeTable)
+      && !query.showsOuterValues(rewriter.rangeTable)
       && query.ownRelations.allSatisfy { id in
         switch rewriter.rangeTable[id].source {
         case .table, .subquery: !rewriter.rangeTable[id].isLateral

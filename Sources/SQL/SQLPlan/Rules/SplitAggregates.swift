@@ -13,7 +13,9 @@ struct SplitAggregates {
     guard case .select(var select) = query.body, !select.from.isEmpty, SharedValues(select, query) == nil else {
       return nil
     }
-    if select.distinct == .all, !select.isGrouped, !select.hasWindows, !select.targets.contains(where: \.isVolatile) {
+    if select.distinct == .all, !select.isGrouped, !select.hasWindows, !select.targets.contains(where: \.isVolatile),
+      !query.showsOuterValues(rangeTable)
+    {
       (select.groupBy, select.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
     }
     let grouped = query.with(select)

@@ -50,6 +50,16 @@ SELECT id FROM job WHERE EXISTS (SELECT FROM queue WHERE slots = max(job.id));
 --> ERROR 42803: aggregate functions are not allowed in WHERE
 SELECT id FROM job WHERE EXISTS (SELECT FROM queue WHERE max(slots) = job.id);
 --> ERROR 42803: aggregate functions are not allowed in WHERE
+-- Select lists.
+SELECT id FROM queue q WHERE 1 < ANY (SELECT DISTINCT least(q.id, j.queue) FROM job j);
+--> [id int4]
+--> 2
+--> 3
+SELECT id, (SELECT n FROM (SELECT abs(j.id - q.id) AS n FROM job j) s ORDER BY -n LIMIT 1) FROM queue q;
+--> [id int4 | n int4]
+--> 1 | 6
+--> 2 | 5
+--> 3 | 4
 -- Functions that return rows.
 SELECT id, day::date, n FROM queue, generate_series(opens, closes, interval '1 day') WITH ORDINALITY d (day, n) ORDER BY 1, 2;
 --> [id int4 | day date | n int8]
