@@ -176,7 +176,8 @@ extension SQLWriter {
 
   // MARK: - FROM
 
-  private mutating func from(_ node: FromNode, isNested: Bool) throws(SQLError) -> SQLText {
+  /// - Parameter isPadded: whether a RIGHT or FULL JOIN follows.
+  private mutating func from(_ node: FromNode, isNested: Bool, isPadded: Bool = false) throws(SQLError) -> SQLText {
     switch node {
     case .relation(let id): return try relation(id)
     case .join(let kind, let left, let right, let condition):
@@ -187,8 +188,17 @@ extension SQLWriter {
       case .right: keyword = "RIGHT JOIN"
       case .full: keyword = "FULL JOIN"
       }
-      var text: SQLText = "\(try from(left, isNested: false)) \(keyword) \(try from(right, isNested: true))"
-      if let condition {
+      var text = try from(left, isNested: false, isPadded: isPadded || kind == .right || kind == .full)
+      text += " \(keyword) \(try from(right, isNested: true))"
+      if let condition, kind == .inner, isPadded {
+        // SQLite 3.40 would test a constant condition once, and end the whole query if it is false.
+        var tests: [SQLText] = []
+        for conjunct in condition.conjuncts {
+          let isConstant = conjunct.relations.isDisjoint(with: node.relations) && !conjunct.isVolatile
+          tests.append(isConstant ? "(SELECT \(try expression(conjunct)))" : try expression(conjunct))
+        }
+        text += " ON " + tests.joined(separator: " AND ")
+      } else if let condition {
         // In the join condition, the inner table's rows are not yet filled with nulls.
         let inner: Int? = if kind == .left, case .relation(let id) = right { id } else { nil }
         if let inner { replace(lookups[inner], inner, isKnown: true) }

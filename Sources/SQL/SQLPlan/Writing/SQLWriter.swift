@@ -112,7 +112,10 @@ struct SQLWriter {
     case .table, .virtual:
       if let slot = slot(of: relation), case .table(let table) = entry.source, index >= table.columns.count {
         if entry.columns[index].name == ModifyPlanner.tabletColumn { return SQLText(slot: .tabletID(slot)) }
-        if entry.columns[index].name == Analyzer.tableOIDColumn { return SQLText(slot: .tableOID(slot)) }
+        if entry.columns[index].name == Analyzer.tableOIDColumn {
+          // In GROUP BY and ORDER BY, a number alone is a position.
+          return "(\(slot: .tableOID(slot)) + 0)"
+        }
       }
       let name = SQLText(name: entry.columns[index].name)
       switch tables[relation] {

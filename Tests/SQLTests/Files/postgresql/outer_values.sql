@@ -60,6 +60,10 @@ SELECT id, (SELECT n FROM (SELECT abs(j.id - q.id) AS n FROM job j) s ORDER BY -
 --> 1 | 6
 --> 2 | 5
 --> 3 | 4
+-- A constant condition concerns only its own join.
+SELECT count(*), count(j.id) FROM queue q JOIN job j ON j.queue = q.id AND 100 < 0.5::float8 FULL JOIN job k ON k.id = j.id;
+--> [count int8 | count int8]
+--> 7 | 0
 -- Functions that return rows.
 SELECT id, day::date, n FROM queue, generate_series(opens, closes, interval '1 day') WITH ORDINALITY d (day, n) ORDER BY 1, 2;
 --> [id int4 | day date | n int8]

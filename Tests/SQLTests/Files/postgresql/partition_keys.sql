@@ -135,3 +135,25 @@ DROP TYPE load, weight;
 --> DROP TYPE
 DROP EXTENSION citext;
 --> DROP EXTENSION
+
+-- Rows are grouped and sorted by their partition.
+CREATE TABLE halves (id int) PARTITION BY RANGE (id);
+--> CREATE TABLE
+CREATE TABLE lower_half PARTITION OF halves FOR VALUES FROM (0) TO (5);
+--> CREATE TABLE
+CREATE TABLE upper_half PARTITION OF halves FOR VALUES FROM (5) TO (10);
+--> CREATE TABLE
+INSERT INTO halves VALUES (1), (2), (7);
+--> INSERT 0 3
+SELECT tableoid::regclass::text, count(*) FROM halves GROUP BY 1 ORDER BY 1;
+--> [tableoid text | count int8]
+--> lower_half | 2
+--> upper_half | 1
+SELECT count(*) FROM halves GROUP BY tableoid ORDER BY tableoid;
+--> [count int8]
+--> 2
+--> 1
+SELECT id FROM lower_half ORDER BY tableoid, id;
+--> [id int4]
+--> 1
+--> 2
