@@ -34,7 +34,7 @@ import Testing
                     "Startup Cost": 0.00,
                     "Total Cost": 0.05,
                     "Plan Rows": 1,
-                    "Plan Width": 0,
+                    "Plan Width": 16,
                     "Index Cond": "(a=?)"
                   }
                 ]

@@ -30,7 +30,7 @@ import Testing
   @Test func `A query reads the copy on the shard of its other tables`() async throws {
     let cluster = try await cluster()
     for (table, shard) in [("one", 1), ("two", 2)] {
-      let plan = try await cluster.query("explain select * from m join \(table) on x = id")
+      let plan = try await cluster.query("explain (costs off) select * from m join \(table) on x = id")
       #expect(plan.first == ["Remote Query on shard \(shard)  (tier 1: whole statement)"])
     }
     #expect(
