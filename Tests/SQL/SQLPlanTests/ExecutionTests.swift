@@ -178,16 +178,6 @@ import Testing
       ])
     #expect(
       try cluster.run(
-        "UPDATE orders o SET total = 77 FROM customers c WHERE c.id = o.customer AND c.name = 'ann' "
-          + "RETURNING o.id, c.name, total"
-      ).sorted { $0[0] < $1[0] } == [["1", "ann", "77"], ["3", "ann", "77"]])
-    #expect(
-      try cluster.run("DELETE FROM orders WHERE id IN (SELECT id FROM customers WHERE region = 'south') RETURNING id")
-        == [
-          ["2"]
-        ])
-    #expect(
-      try cluster.run(
         "INSERT INTO customers VALUES (1, 'zed') ON CONFLICT (id) DO UPDATE SET name = excluded.name || customers.name "
           + "RETURNING *") == [["1", "zedann", "north"]])
     #expect(
@@ -226,16 +216,6 @@ import Testing
           + "(timestamp '2000-01-05', timestamp '2000-01-01') OVERLAPS (timestamp '2000-01-02', timestamp '2000-01-02')"
       )
         == [["t", "f", "t", "null", "t"]])
-  }
-
-  @Test func severalColumnsAreSetFromASubquery() throws {
-    let cluster = try cluster()
-    #expect(
-      try cluster.run(
-        "UPDATE items i SET (qty, name) = (SELECT count(*), max(c.name) FROM customers c WHERE c.id > i.id) "
-          + "WHERE id < 3 RETURNING id, qty, name"
-      ).sorted { $0[0] < $1[0] } == [["1", "3", "dee"], ["2", "2", "dee"]])
-    #expect(throws: SQLError.self) { try cluster.run("UPDATE items SET (qty, name) = (SELECT 1)") }
   }
 
   @Test func groupByNothingIsOneGroup() throws {

@@ -56,7 +56,6 @@ final class SampleCluster {
     case .query(let plan): rows = try query(plan, parameters)
     case .write(.insert(let plan)): rows = try insert(plan, parameters)
     case .write(.modify(let plan)): rows = try plan.bind(parameters).flatMap { try fragment($0) }
-    case .write(.modifyByKey(let plan)): rows = try modify(plan, parameters)
     case .write(.rowwise): throw SQLError(.featureNotSupported, "only a compute node writes row by row")
     }
     return rows.map { row in
@@ -157,16 +156,6 @@ final class SampleCluster {
         return returned.map { Array($0.dropLast()) }.filter { !$0.isEmpty }
       }
     }
-  }
-
-  private func modify(_ plan: KeyedModifyPlan, _ parameters: [StoredValue]) throws -> [[StoredValue]] {
-    var rows: [[StoredValue]] = []
-    for row in try query(plan.query, parameters) {
-      let tablet = TabletID(rawValue: UInt64(row[0].integerValue ?? 0))
-      guard let change = plan.fragment(tabletID: tablet, parameters: parameters) else { continue }
-      rows += try fragment(change, Array(row.dropFirst()))
-    }
-    return rows
   }
 
   private func value(_ parameter: PlanParameter) throws -> StoredValue {

@@ -10,7 +10,9 @@ extension ComputeSession {
     var info = info
     (info.variables, info.ignoresPolicies) = (isOwn ? nil : routines.statement?.variables, isOwn || isAltering)
     info.transactionMicroseconds = transactionMicroseconds
-    return Planner(image: image, session: info, parse: CatalogText.parse)
+    var planner = Planner(image: image, session: info, parse: CatalogText.parse)
+    planner.givenRelations = routines.storedParts.mapValues(\.columns)
+    return planner
   }
 
   /// The planner for an image that is not recorded yet, or not any more.

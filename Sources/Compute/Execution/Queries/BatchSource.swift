@@ -5,6 +5,8 @@ import SessionModel
 /// Delivers rows in batches of any size.
 @LoopActor
 protocol BatchSource: AnyObject {
+  /// Whether it has all its rows, so that nothing can fail any more.
+  var isInMemory: Bool { get }
   /// The next rows, at least one; nil after the last.
   func next() async throws(SQLError) -> RowBatch?
   /// The client will fetch the other rows later. Releases what other statements could use.
@@ -14,6 +16,7 @@ protocol BatchSource: AnyObject {
 }
 
 extension BatchSource {
+  var isInMemory: Bool { false }
   func pause() throws(SQLError) {}
 }
 
@@ -21,6 +24,7 @@ extension BatchSource {
 @LoopActor
 final class StaticSource: BatchSource {
   private var batch: RowBatch?
+  let isInMemory = true
 
   init(_ batch: RowBatch) { self.batch = batch.rowCount > 0 ? batch : nil }
 

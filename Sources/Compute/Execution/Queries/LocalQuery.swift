@@ -110,6 +110,15 @@ struct LocalQuery {
     _ relation: VirtualRelation, _ columns: [Int], _ key: VirtualKey?, _ loaded: [Int: [[StoredValue]]],
     into table: String, _ run: any LocalRun
   ) async throws(SQLError) -> [[StoredValue]]? {
+    if relation.schema == VirtualRelation.given, let source = session.routines.storedParts[relation.name]?.rows.source() {
+      while let batch = try await source.next() {
+        try scope.check()
+        for piece in Self.pieces(batch.rows.map { row in columns.map { row[$0] } }) {
+          try await run.load(table, rowCount: piece.rowCount, values: piece.values)
+        }
+      }
+      return nil
+    }
     let pieces: [(rowCount: Int, values: [UInt8])]
     var few: [[StoredValue]]?
     if let rows = await ClusterTables(session: session).rows(of: relation) {

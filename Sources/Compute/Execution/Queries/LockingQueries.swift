@@ -32,11 +32,8 @@ extension QueryExecution {
     let source = try await query.openLocking(plan, parameters, scope)
     let hasNoColumns = analyzed.columns.isEmpty && analyzed.command == .select
     guard analyzed.dependencies.runsRoutines || hasNoColumns else { return source }
-    defer { source.close() }
-    return try await failingAsync { () throws(SQLError) in
-      let rows = try await drain(source, plan.rowLocks?.visibleColumns ?? plan.columnCount, scope)
-      return StaticSource(hasNoColumns ? RowBatch(columnCount: 0, rowCount: rows.rowCount, values: []) : rows)
-    }
+    let columnCount = plan.rowLocks?.visibleColumns ?? plan.columnCount
+    return try await store(source, columnCount, scope).source(firstColumns: hasNoColumns ? 0 : nil)
   }
 
   /// Starts any query, after it has locked what it must.
@@ -50,10 +47,7 @@ extension QueryExecution {
     }
     try failing { () throws(SQLError) in try session.transactions.checkWritable("SELECT \(locks.clause)") }
     do throws(AttemptFailure) {
-      let rows = try await lockedRows(plan, rowLocks, parameters, scope)
-      let visible = rowLocks.visibleColumns
-      return StaticSource(
-        RowBatch(columnCount: visible, rows: (0..<rows.rowCount).map { Array(rows[$0].prefix(visible)) }))
+      return try await lockedRows(plan, rowLocks, parameters, scope).source(firstColumns: rowLocks.visibleColumns)
     } catch {
       guard case .failed(let failure) = error, failure.sqlState == .lockNotAvailable, rowLocks.wait == .noWait else {
         throw error
@@ -69,7 +63,7 @@ extension QueryExecution {
   ) async throws(AttemptFailure) {
     if let examined = plan.examinedRows.first {
       do throws(AttemptFailure) { return try await openLocking(examined, parameters, scope).close() } catch {
-        // They are too many to be listed.
+        // They are too many for a shard.
         guard case .failed(let failure) = error, [.outOfMemory, .programLimitExceeded].contains(failure.sqlState)
         else { throw error }
       }
@@ -109,7 +103,7 @@ extension QueryExecution {
   /// The rows of a query, locked, with the columns that identify them.
   func lockedRows(
     _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope
-  ) async throws(AttemptFailure) -> RowBatch {
+  ) async throws(AttemptFailure) -> RowStore {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
     // Rows of a mirror table are locked at its first copy.
     let locksMirror = locks.targets.contains { plan.relations[$0.relation].tablets.first?.copies.isEmpty == false }
@@ -156,7 +150,7 @@ extension QueryExecution {
   /// - Parameter held: the rows that earlier tries have locked. Nobody else has changed them since.
   private func readAndLock(
     _ query: BoundQuery, _ plan: QueryPlan, _ locks: RowLocks, held: inout Set<[StoredValue]>, _ scope: StatementScope
-  ) async throws(AttemptFailure) -> RowBatch? {
+  ) async throws(AttemptFailure) -> RowStore? {
     guard let transaction = session.transaction else { return try await allRows(of: query, plan, scope) }
     let (effects, depth) = (session.routines.effects, transaction.savepoints.count)
     let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
@@ -164,7 +158,7 @@ extension QueryExecution {
     var reading = self
     reading.note = SharedSnapshot()
     let rows = try await reading.allRows(of: query, plan, scope)
-    if !held.isEmpty, held.isSuperset(of: locks.identities(of: rows)) { return rows }
+    if !held.isEmpty, try await identities(of: rows, locks, scope)?.isSubset(of: held) == true { return rows }
     if session.routines.effects == effects { transaction.savepoints.removeLast() }
     do throws(AttemptFailure) {
       if try await lock(rows, readAt: reading.note?.snapshot, plan, locks, scope) { return rows }
@@ -180,21 +174,20 @@ extension QueryExecution {
       }
     }
     if locks.wait != .skipLocked, try await lock(rows, plan, locks, scope) {
-      held.formUnion(locks.identities(of: rows))
+      held.formUnion(try await identities(of: rows, locks, scope) ?? [])
     }
     return nil
   }
 
   private func allRows(
     of query: BoundQuery, _ plan: QueryPlan, _ scope: StatementScope
-  ) async throws(AttemptFailure) -> RowBatch {
-    let source = try await open(query, plan, scope)
-    return try await failingAsync { () throws(SQLError) in try await drain(source, plan.columnCount, scope) }
+  ) async throws(AttemptFailure) -> RowStore {
+    try await store(open(query, plan, scope), plan.columnCount, scope)
   }
 
   /// Locks the rows that a query has returned. Throws 40001 if one has changed since its snapshot; false if one is gone.
   private func lock(
-    _ rows: RowBatch, readAt snapshot: ClusterSnapshot?, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
+    _ rows: RowStore, readAt snapshot: ClusterSnapshot?, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
     guard let transaction = session.transaction else { return true }
     guard let snapshot else { return try await lock(rows, plan, locks, scope) }
@@ -206,28 +199,45 @@ extension QueryExecution {
   }
 
   private func lock(
-    _ rows: RowBatch, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
+    _ rows: RowStore, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
     var areAllThere = true
+    let shards = ShardWrites(
+      session: session, scope: scope, lockTimeoutMilliseconds: locks.wait == .block ? nil : Self.patienceMilliseconds)
     for target in locks.targets {
-      let fragments = await lookups(of: rows, target, plan, locks.wait == .block ? .block : .noWait)
-      var outcome = WriteOutcome(columnCount: 0)
-      try await session.writes.send(
-        fragments, &outcome, scope, mayCommit: false,
-        lockTimeoutMilliseconds: locks.wait == .block ? nil : Self.patienceMilliseconds)
-      if outcome.lookedUp != fragments.reduce(0, { $0 + $1.rows.count }) { areAllThere = false }
+      let slices = RowSlices(rows.source(), scope)
+      while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
+        let fragments = lookups(of: slice, target, plan, locks.wait == .block ? .block : .noWait)
+        var outcome = WriteOutcome(columnCount: 0)
+        try await shards.send(fragments, &outcome)
+        if outcome.lookedUp != fragments.reduce(0, { $0 + $1.rows.count }) { areAllThere = false }
+      }
     }
     return areAllThere
   }
 
+  /// The number of the target, the tablet and the key of each row to lock; nil if there are too many.
+  private func identities(of rows: RowStore, _ locks: RowLocks, _ scope: StatementScope) async throws(AttemptFailure)
+    -> Set<[StoredValue]>?
+  {
+    guard rows.isInMemory else { return nil }
+    var identities: Set<[StoredValue]> = []
+    let slices = RowSlices(rows.source(), scope)
+    while let slice = try await failingAsync({ () throws(SQLError) in try await slices.next() }) {
+      for (number, target) in locks.targets.enumerated() {
+        let columns = [target.tabletColumn] + target.keyColumns
+        for row in slice { identities.insert([.integer(Int64(number))] + columns.map { row[row.startIndex + $0] }) }
+      }
+    }
+    return identities
+  }
+
   /// In the order of the rows, so that statements which find the same ones do not deadlock.
-  private func lookups(of rows: RowBatch, _ target: RowLocks.Target, _ plan: QueryPlan, _ wait: LockWait) async
+  private func lookups(of rows: [ArraySlice<StoredValue>], _ target: RowLocks.Target, _ plan: QueryPlan, _ wait: LockWait)
     -> [WriteFragment]
   {
     var keys: [Int64: [[StoredValue]]] = [:]
-    for place in 0..<rows.rowCount {
-      if place % WriteExecution.sliceRows == WriteExecution.sliceRows - 1 { await session.writes.nextTurn() }
-      let row = rows[place]
+    for row in rows {
       let key = target.keyColumns.map { row[row.startIndex + $0] }
       // An outer join may have found no row.
       guard let tablet = row[row.startIndex + target.tabletColumn].integerValue, key.first != .null else { continue }
@@ -237,18 +247,6 @@ extension QueryExecution {
       keys[Int64(bitPattern: tablet.tabletID.rawValue)].map {
         WriteFragment(
           fragment: target.lookup(in: tablet), rows: $0, isLookup: true, strength: target.strength, lockWait: wait)
-      }
-    }
-  }
-}
-
-extension RowLocks {
-  /// The number of the target, the tablet and the key of each row to lock.
-  fileprivate func identities(of rows: RowBatch) -> [[StoredValue]] {
-    (0..<rows.rowCount).flatMap { place in
-      let row = rows[place]
-      return targets.enumerated().map { number, target in
-        [.integer(Int64(number))] + ([target.tabletColumn] + target.keyColumns).map { row[row.startIndex + $0] }
       }
     }
   }

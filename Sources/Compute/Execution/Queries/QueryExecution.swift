@@ -73,9 +73,7 @@ package struct QueryExecution {
     let readers = try await readers(grouped(fragments), scope)
     // A transaction sends one request at a time to each shard.
     if !isReadAtOnce, readers.contains(where: { !$0.request.transactionID.isEmpty }) {
-      return try await failingAsync { () throws(SQLError) in
-        try await SpooledSource.reading(readers, columnCount: columnCount, session.services.spoolThread, scope)
-      }
+      return try await stored(readers, columnCount, scope).store.source()
     }
     return FragmentSource(readers, columnCount: columnCount)
   }
@@ -96,16 +94,35 @@ package struct QueryExecution {
     // A transaction sends one request at a time to each shard. So its fragments cannot be read in parallel.
     let sources: [any BatchSource]
     if fragments.contains(where: { mustJoin($0.shardID) || !$0.rowLocks.isEmpty }) {
-      let readers = try await readers(grouped(fragments), scope)
-      sources = try await failingAsync { () throws(SQLError) in
-        try await SpooledSource.readingEach(readers, columnCount: columnCount, session.services.spoolThread, scope)
-      }
+      let (store, starts) = try await stored(readers(grouped(fragments), scope), columnCount, scope)
+      sources = zip(starts, starts.dropFirst() + [store.end]).map { store.source($0..<$1) }
     } else {
       sources = try await readers(fragments.map { [$0] }, scope).map { FragmentSource([$0], columnCount: columnCount) }
     }
     return MergeSource(
       sources, visibleColumns: plan.visibleColumns, offset: offset, remaining: limit,
       isOrderedBefore: { plan.order.isOrderedBefore($0, $1) })
+  }
+
+  /// Reads all rows, because their transaction may send other requests before it uses them. Also returns where the rows of each
+  /// fragment start.
+  private func stored(_ readers: [ShardReader], _ columnCount: Int, _ scope: StatementScope)
+    async throws(AttemptFailure) -> (store: RowStore, starts: [Int])
+  {
+    defer { for reader in readers { reader.close() } }
+    let store = RowStore(columnCount: columnCount, session)
+    return try await failingAsync { () throws(SQLError) in
+      var starts: [Int] = []
+      for reader in readers {
+        var current: Int?
+        while let rows = try await reader.next() {
+          try scope.check()
+          if exchange(&current, with: rows.fragment) != rows.fragment { starts.append(store.end) }
+          try await store.append(rows)
+        }
+      }
+      return (store, starts)
+    }
   }
 
   private func mustJoin(_ shard: ShardID) -> Bool {
@@ -255,7 +272,14 @@ package struct QueryExecution {
     }
   }
 
-  /// Reads all rows of a source, up to `work_mem`.
+  /// Reads all rows of a source, however many.
+  func store(_ source: any BatchSource, _ columnCount: Int, _ scope: StatementScope) async throws(AttemptFailure) -> RowStore {
+    let store = RowStore(columnCount: columnCount, session)
+    try await failingAsync { () throws(SQLError) in try await store.append(all: source, scope) }
+    return store
+  }
+
+  /// Reads all rows of a source into memory, up to `work_mem`.
   func drain(
     _ source: any BatchSource, _ columnCount: Int, _ scope: StatementScope
   ) async throws(SQLError) -> RowBatch {

@@ -20,6 +20,8 @@ package struct RoutineState {
   var lastCursor = 0
   /// The rows that a query of a `RowwisePlan` is about.
   var writtenRows: [[StoredValue]] = []
+  /// The large results of parts of WITH that have run, by the names that `WritesInWith` gave them.
+  var storedParts: [String: (columns: [OutputColumn], rows: RowStore)] = [:]
 }
 
 /// Does for the interpreter, whose thread waits meanwhile, what needs the session.

@@ -81,6 +81,8 @@ package final class ComputeSession: SessionBackend {
   }
   /// Remaining statements of a query of several. They run in one transaction, as in a block.
   var statementsLeft = 0
+  /// So many of its next writes on several shards go to one after another: see `ShardWrites`.
+  var orderedWrites = 0
   /// Whether the running statement shares its transaction with others.
   package var isInBlock: Bool { transaction?.isBlock == true || statementsLeft > 0 || routines.depth > 0 }
   package var routines = RoutineState()
@@ -330,8 +332,8 @@ package final class ComputeSession: SessionBackend {
           mayCommit: endsTransaction && transaction?.isBlock != true && !hasOwnCatalog
             && !analyzed.dependencies.runsRoutines)
         let outcome = analyzed.outcome(rows: written.affected, firstID: sequences.firstOfStatement)
-        guard let rows = written.rows else { return .done(outcome) }
-        return .rows(self.rows(columns, StaticSource(rows), scope) { _ in outcome })
+        let source = try await failingAsync { () throws(SQLError) in try await written.result() }
+        return source.map { .rows(rows(columns, $0, scope) { _ in outcome }) } ?? .done(outcome)
       }
     }
   }

@@ -30,7 +30,7 @@ final class ResultRows: RowSource {
   }
 
   /// Whether all rows are in memory, so that nothing can fail any more.
-  var isInMemory: Bool { source is StaticSource }
+  var isInMemory: Bool { source.isInMemory }
 
   func nextBatch(maximumRows: Int) async throws(SQLError) -> RowBatch? {
     guard !isOver else { return nil }

@@ -31,6 +31,7 @@ final class ShardReader: StatementResource {
   let scope: StatementScope
   private let errors: ConstraintErrors
   private var pending: [ShardAnswer] = []
+  private var pendingFailure: ShardFailure?
   private var isOver = false
   private let start = Loop.now
   private var rowCount = 0
@@ -50,6 +51,12 @@ final class ShardReader: StatementResource {
   func prime() async throws(ShardFailure) {
     guard pending.isEmpty, !isOver else { return }
     if let answer = try await take() { pending.append(answer) }
+  }
+
+  /// Waits for all answers, which `nextAnswer` then returns. Returns the failure that comes after them.
+  func readAhead() async -> ShardFailure? {
+    do { while !isOver, let answer = try await take() { pending.append(answer) } } catch { pendingFailure = error }
+    return pendingFailure
   }
 
   /// The next rows; nil after the last answer.
@@ -74,6 +81,7 @@ final class ShardReader: StatementResource {
 
   private func answer() async throws(ShardFailure) -> ShardAnswer? {
     if !pending.isEmpty { return pending.removeFirst() }
+    if let failure = pendingFailure.take() { throw failure }
     return isOver ? nil : try await take()
   }
 

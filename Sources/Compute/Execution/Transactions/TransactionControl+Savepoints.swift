@@ -70,7 +70,7 @@ extension TransactionControl {
 
   /// Undoes writes on a shard. If the transaction joined it after the savepoint, it starts there from scratch, because
   /// a stopped statement may never have reached the shard. Under REPEATABLE READ it must go on: the shard has its snapshot.
-  private func undo(
+  func undo(
     since savepoint: Savepoint, in block: SessionTransaction, on shard: ShardID
   ) async throws(SQLError) {
     let isContinuation = block.isRepeatableRead || savepoint.joined.contains(shard)

@@ -274,7 +274,7 @@ final class TableCopySink: CopySink {
     var outcome = self.outcome
     self.outcome = WriteOutcome(columnCount: 0)
     do {
-      try await session.writes.send(fragments, &outcome, scope, mayCommit: false)
+      try await session.writes.shards(scope).send(fragments, &outcome)
       try await session.writes.checkLarge(&outcome, scope)
     } catch {
       return error

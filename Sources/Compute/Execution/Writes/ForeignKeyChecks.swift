@@ -114,10 +114,9 @@ struct ForeignKeyChecks {
       let fragments = lookup.fragments(keys, near: session.transaction?.joined ?? []).map { part in
         WriteFragment(fragment: part.fragment, rows: part.rows.map { keys[$0] }, isLookup: true)
       }
-      let rows = try await session.writes.send(
-        fragments, columnCount: key.columns.count, scope, mayCommit: false
-      ).rows
-      return Set((0..<(rows?.rowCount ?? 0)).map { Array(rows![$0]) })
+      var outcome = WriteOutcome(columnCount: key.columns.count)
+      try await session.writes.shards(scope).send(fragments, &outcome)
+      return Set(outcome.rows?.rows ?? [])
     }
     return keys.filter { !found.contains($0) }
   }

@@ -17,6 +17,8 @@ final class RowwiseWrite {
     var new: [StoredValue]?
     /// What RETURNING needs of other tables.
     var others: [StoredValue] = []
+    /// Set if an updated row is removed and inserted again.
+    var destination: TabletTarget?
   }
 
   let session: ComputeSession
@@ -28,29 +30,39 @@ final class RowwiseWrite {
   var keys: [Trigger.Kind: CheckedKeys] = [:]
   /// The rows that INSERT … ON CONFLICT has written.
   var upserted: Set<[StoredValue]> = []
-  private var batchRows = WriteExecution.sliceRows
+  /// The rows of the search, locked.
+  private var found: RowStore?
+  /// Rows that `reinsertsRows` has removed.
+  var removed: RowStore?
+  private(set) var batchRows = WriteExecution.sliceRows
   private var armed: [[UInt32]: [ArmedTrigger]] = [:]
   private var after: [(event: Trigger.Kind, firing: Firing)] = []
   /// nil if no trigger has a transition table.
   private var transitions: [Trigger.Kind: (old: [[StoredValue]], new: [[StoredValue]])]?
   private var roomBytes: Int
+  private lazy var hasTriggers = plan.isView || session.image.family(of: plan.table.id).contains {
+    !session.image.triggers(of: $0.id).isEmpty
+  }
 
-  private var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
+  var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
 
   init(
     _ plan: RowwisePlan, _ parameters: [StoredValue], columnCount: Int, _ session: ComputeSession,
     _ scope: StatementScope
   ) {
     (self.plan, self.parameters, self.session, self.scope) = (plan, parameters, session, scope)
-    (outcome, roomBytes) = (WriteOutcome(columnCount: columnCount), session.settings.bytes("work_mem"))
+    (outcome, roomBytes) = (WriteOutcome(returning: columnCount, session), session.statementSettings.workMemoryBytes)
   }
 
-  func run() async throws -> WriteOutcome {
-    try await begin()
+  /// Comes between `begin` and `end`.
+  func run() async throws {
     switch plan.source {
     case .search(let search):
-      let changes = try await find(search, parameters).filter { !$0.event.isEmpty }
-      for event in [Trigger.Kind.delete, .update, .insert] { try await apply(changes.filter { $0.event == event }) }
+      guard let found = found.take() else { return }
+      for event in [Trigger.Kind.delete, .update, .insert] where plan.events.contains(event) {
+        try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }
+      }
+      try await reinsert()
     case .rows(.values(let rows), _):
       try await insert(session.writes.completed(rows.map { $0.map { $0.bound(parameters) } }))
     case .rows(.query(let query, let slots), _):
@@ -62,8 +74,6 @@ final class RowwiseWrite {
       }
     case .rows(.rows, _): break
     }
-    try await end()
-    return outcome
   }
 
   func begin() async throws {
@@ -73,6 +83,7 @@ final class RowwiseWrite {
     }
     try await session.triggers.fire(plan.events.map { Firing(triggers(.before, $0, on: id)) })
     if let insertion = plan.insertion { try await session.writes.lockMirror(insertion, scope) }
+    if case .search(let search) = plan.source { found = try await lockedRows(search, parameters) }
   }
 
   /// Inserts complete rows.
@@ -109,8 +120,11 @@ final class RowwiseWrite {
     }
     for start in stride(from: 0, to: changes.count, by: batchRows) {
       var (staying, moving) = ([Change](), [Change]())
-      for change in try await admit(Array(changes[start...].prefix(batchRows))) {
-        if event == .update, let leaf = try change.new.flatMap(leaf), leaf.tabletID != change.leaf?.tabletID {
+      for var change in try await admit(Array(changes[start...].prefix(batchRows))) {
+        if event == .update, let leaf = try change.new.flatMap(leaf),
+          leaf.tabletID != change.leaf?.tabletID || plan.reinsertsRows && batchRows > 1
+        {
+          change.destination = leaf
           moving.append(change)
         } else {
           staying.append(change)
@@ -128,7 +142,7 @@ final class RowwiseWrite {
     return admitted
   }
 
-  func passTriggers(_ changes: [Change]) async throws -> [Change] {
+  private func passTriggers(_ changes: [Change]) async throws -> [Change] {
     let rows = try await session.triggers.fire(changes.map { firing(rowMoment, $0) })
     return zip(changes, rows).compactMap { given, row in
       var change = given
@@ -141,14 +155,24 @@ final class RowwiseWrite {
   func write(_ changes: [Change]) async throws -> [Change] {
     guard !plan.isView, !changes.isEmpty else { return changes }
     let written = try await changes[0].event == .insert ? sendInserts(changes) : sendChanges(changes)
-    session.routines.effects += 1
     for change in written {
-      let firing = firing(.row, change)
-      guard !firing.triggers.isEmpty else { continue }
-      after.append((change.event, firing))
-      try keep(change)
+      noteKeys(of: change)
+      try noteTriggers(of: change)
     }
     return written
+  }
+
+  /// Tablets return what foreign keys need of inserted rows.
+  func noteKeys(of change: Change) {
+    guard let checks = plan.changes[change.event]?.checks, let old = change.old else { return }
+    keys[change.event, default: CheckedKeys(checks)].add(checks.values(of: change.new ?? old, old: old)[...])
+  }
+
+  func noteTriggers(of change: Change) throws {
+    let firing = firing(.row, change)
+    guard !firing.triggers.isEmpty else { return }
+    after.append((change.event, firing))
+    try keep(change)
   }
 
   /// Counts written rows, and keeps what the end of the statement needs of them.
@@ -159,17 +183,22 @@ final class RowwiseWrite {
       let counting = change.event == .update ? plan.counting : nil
       outcome.affected += counting.map { Int(change.old == change.new ? $0.unchanged : $0.changed) } ?? 1
     }
-    for change in changes where transitions != nil || plan.returning != nil || plan.conflict != nil {
+    for change in changes where transitions != nil || plan.conflict != nil {
       try keep(change)
       if let old = change.old { transitions?[change.event, default: ([], [])].old.append(old) }
       if let new = change.new { transitions?[change.event, default: ([], [])].new.append(new) }
       if let new = change.new, plan.conflict != nil { upserted.insert(new) }
     }
     switch plan.returning {
-    case .columns(let places)?: for row in given(changes) { outcome.rows?.append(places.map { row[$0] }) }
+    case .values(let slots)?:
+      let rows = given(changes).map { row in slots.map { $0.parameter(row[...], parameters) } }
+      for row in try await session.writes.completed(rows) { outcome.rows?.append(row) }
     case .query(let query)?: for row in try await rows(query, over: given(changes)) { outcome.rows?.append(row) }
     case nil: break
     }
+    var stored = exchange(&outcome, with: WriteOutcome(columnCount: 0))
+    defer { outcome = stored }
+    try await stored.storeRows()
   }
 
   private func keep(_ change: Change) throws {
@@ -177,11 +206,12 @@ final class RowwiseWrite {
     guard roomBytes >= 0 else { throw SQLError.outOfWorkMemory(session.settings.known("work_mem")) }
   }
 
-  private func firing(_ moment: Trigger.Kind, _ change: Change) -> Firing {
+  func firing(_ moment: Trigger.Kind, _ change: Change) -> Firing {
     Firing(triggers(moment, change.event, on: change.leaf?.tableID), old: change.old, new: change.new)
   }
 
   private func triggers(_ moment: Trigger.Kind, _ event: Trigger.Kind, on leaf: ObjectID?) -> [ArmedTrigger] {
+    guard hasTriggers else { return [] }
     let key = [moment.union(event).rawValue, (leaf ?? plan.table.id).rawValue]
     if let known = armed[key] { return known }
     let columns = Set(plan.search?.actions.filter { $0.event == .update }.flatMap(\.columns) ?? [])

@@ -9,19 +9,18 @@ extension WriteExecution {
   static let sliceRows = 2000
 
   func insert(
-    _ plan: InsertPlan, _ parameters: [StoredValue], columnCount: Int, _ scope: StatementScope, mayCommit: Bool
-  ) async throws(AttemptFailure) -> WriteOutcome {
+    _ plan: InsertPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome, _ scope: StatementScope,
+    mayCommit: Bool
+  ) async throws(AttemptFailure) {
     try await lockMirror(plan, scope)
     switch plan.source {
     case .values(let rows):
-      guard let automatic = plan.autoIncrement, automatic.isReturned else {
-        return try await insert(rows, plan, parameters, columnCount: columnCount, scope, mayCommit: mayCommit)
-      }
-      var outcome = try await insert(rows, plan, parameters, columnCount: 1, scope, mayCommit: mayCommit)
-      takeKeys(from: &outcome, automatic)
-      return outcome
+      let automatic = plan.autoIncrement?.isReturned == true ? plan.autoIncrement : nil
+      if automatic != nil { outcome = WriteOutcome(columnCount: 1, checks: plan.checks) }
+      try await insert(rows, plan, parameters, &outcome, scope, mayCommit: mayCommit)
+      if let automatic { takeKeys(from: &outcome, automatic) }
     case .query(let query, let slots):
-      return try await insert(query, slots, plan, parameters, columnCount: columnCount, scope, mayCommit: mayCommit)
+      try await insert(query, slots, plan, parameters, &outcome, scope, mayCommit: mayCommit)
     case .rows:
       throw .failed(SQLError(.internalError, "rows of COPY outside of COPY"))
     }
@@ -36,9 +35,9 @@ extension WriteExecution {
 
   /// Inserts VALUES. All rows are routed before the first one is sent.
   private func insert(
-    _ rows: [[PlanParameter]], _ plan: InsertPlan, _ parameters: [StoredValue], columnCount: Int,
+    _ rows: [[PlanParameter]], _ plan: InsertPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome,
     _ scope: StatementScope, mayCommit: Bool
-  ) async throws(AttemptFailure) -> WriteOutcome {
+  ) async throws(AttemptFailure) {
     var arbiter = InsertArbiter(plan)
     let (slices, lastRows) = try await failingAsync { () throws(SQLError) in
       var slices: [Slice] = []
@@ -53,30 +52,25 @@ extension WriteExecution {
       }
       return (slices, values)
     }
-    if mayCommit, slices.count == 1,
-      let outcome = try await insertWithReferences(slices[0].fragments, lastRows, plan, columnCount: columnCount, scope)
-    {
-      return outcome
+    if mayCommit, slices.count == 1, try await insertWithReferences(slices[0].fragments, lastRows, plan, &outcome, scope) {
+      return
     }
-    var outcome = WriteOutcome(columnCount: columnCount, checks: plan.checks)
     for (place, slice) in slices.enumerated() {
       try await send(
         slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && slices.count == 1,
         isFirst: place == 0)
     }
-    return outcome
   }
 
   /// Inserts the result of a query while it is being read. (If the query reads what this transaction has written,
   /// `open` reads it to the end first.)
   private func insert(
-    _ query: QueryPlan, _ slots: [InsertSlot], _ plan: InsertPlan, _ parameters: [StoredValue], columnCount: Int,
+    _ query: QueryPlan, _ slots: [InsertSlot], _ plan: InsertPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome,
     _ scope: StatementScope, mayCommit: Bool
-  ) async throws(AttemptFailure) -> WriteOutcome {
+  ) async throws(AttemptFailure) {
     let source = try await session.queries.openForInsert(query, parameters, scope)
     defer { source.close() }
     let slices = RowSlices(source, scope)
-    var outcome = WriteOutcome(columnCount: columnCount, checks: plan.checks)
     var arbiter = InsertArbiter(plan)
     var isFirst = true
     var present = try await failingAsync { () throws(SQLError) in try await slices.next() }
@@ -93,7 +87,6 @@ extension WriteExecution {
       isFirst = false
       try await checkLarge(&outcome, scope)
     }
-    return outcome
   }
 
   /// Rows that are ready to be sent.
@@ -124,7 +117,8 @@ extension WriteExecution {
     _ slice: Slice, _ arbiter: inout InsertArbiter, _ outcome: inout WriteOutcome, _ scope: StatementScope,
     mayCommit: Bool, isFirst: Bool
   ) async throws(AttemptFailure) {
-    try await send(slice.fragments, &outcome, scope, mayCommit: mayCommit && !slice.repeatsKeys, isFirst: isFirst)
+    try await failingAsync { () throws(SQLError) in try await outcome.storeRows() }
+    try await shards(scope).send(slice.fragments, &outcome, mayCommit: mayCommit && !slice.repeatsKeys, isFirst: isFirst)
     guard !slice.openKeys.isEmpty else { return }
     let written = Set(outcome.rowNumbers)
     do { try arbiter.check(slice.openKeys) { written.contains($0) } } catch { throw .failed(error) }
@@ -171,33 +165,6 @@ extension WriteExecution {
         WriteFragment(fragment: group.fragment, rows: values, isInsert: true, isNumbered: plan.numbersRows))
     }
     return fragments
-  }
-}
-
-/// Reads a source in slices of the size that one turn of the loop handles.
-@LoopActor
-final class RowSlices {
-  private let source: any BatchSource
-  private let scope: StatementScope
-  private var hasEnded = false
-
-  init(_ source: any BatchSource, _ scope: StatementScope) {
-    self.source = source
-    self.scope = scope
-  }
-
-  /// nil after the last.
-  func next() async throws(SQLError) -> [ArraySlice<StoredValue>]? {
-    var rows: [ArraySlice<StoredValue>] = []
-    while !hasEnded, rows.count < WriteExecution.sliceRows {
-      guard let batch = try await source.next() else {
-        hasEnded = true
-        break
-      }
-      try scope.check()
-      for row in 0..<batch.rowCount { rows.append(batch[row]) }
-    }
-    return rows.isEmpty ? nil : rows
   }
 }
 

@@ -10,25 +10,26 @@ extension WriteExecution {
   /// So that there is one request (`WriteChunks`).
   private static let maximumBytes = 256 << 10
 
-  /// Inserts the rows as a transaction of its own. nil: that is not possible, or a referenced row seems to be missing.
+  /// Inserts the rows as a transaction of its own. false: that is not possible, or a referenced row seems to be missing.
   /// Then nothing was done.
   func insertWithReferences(
-    _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, columnCount: Int,
+    _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, _ outcome: inout WriteOutcome,
     _ scope: StatementScope
-  ) async throws(AttemptFailure) -> WriteOutcome? {
+  ) async throws(AttemptFailure) -> Bool {
     guard plan.checks != nil, session.checksForeignKeys, session.transaction?.joined.isEmpty == true,
       let lookups = lookups(fragments, rows, plan)
-    else { return nil }
-    var outcome = WriteOutcome(columnCount: columnCount, checks: plan.checks)
+    else { return false }
+    var tried = outcome
     do throws(AttemptFailure) {
-      try await send(fragments + lookups, &outcome, scope, mayCommit: true)
+      try await shards(scope).send(fragments + lookups, &tried, mayCommit: true)
     } catch {
       // The steps find out which key is missing, or find it with a transaction that has just committed.
       guard case .failed(let failure) = error, failure.sqlState == .foreignKeyViolation else { throw error }
-      return nil
+      return false
     }
+    outcome = tried
     outcome.keys = nil
-    return outcome
+    return true
   }
 
   /// The fragments that lock the referenced rows; nil if more must be done.

@@ -6,12 +6,14 @@ import SQLTypes
 import SessionModel
 
 /// Statements with INSERT, UPDATE, DELETE or a locking query in WITH. Each of these runs first; then its rows take its
-/// place as constants.
+/// place: a few as constants, which shards can use, and many as an input of the compute node.
 ///
 /// In PostgreSQL, all parts see the rows from before the statement. So a part must not read a table that an earlier one
 /// has changed.
 @LoopActor
 struct WritesInWith {
+  private static let maximumConstantRows = 5000
+
   let session: ComputeSession
 
   /// Finds the columns and parameters without running anything.
@@ -30,6 +32,8 @@ struct WritesInWith {
   ) async throws(SQLError) -> StatementResult {
     try await session.withReplanning(scope) { () throws(AttemptFailure) in
       try await session.transactions.takeSnapshot(scope)
+      let outerParts = session.routines.storedParts
+      defer { session.routines.storedParts = outerParts }
       var types = command.parameterTypes.map(\.oid)
       var main = tree
       var changed: [AnalyzedStatement] = []
@@ -38,14 +42,13 @@ struct WritesInWith {
         switch analyzed.plan {
         case .query(let plan):
           let source = try await session.queries.open(plan, of: analyzed, parameters, scope)
-          return try await failingAsync { () throws(SQLError) in
-            try await session.queries.drain(source, analyzed.columns.count, scope)
-          }
+          return try await session.queries.store(source, analyzed.columns.count, scope)
         case .write(let plan):
           let written = try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false)
           session.routines.effects += 1
           changed.append(analyzed)
-          return written.rows
+          guard let source = try await failingAsync({ () throws(SQLError) in try await written.result() }) else { return nil }
+          return try await session.queries.store(source, analyzed.columns.count, scope)
         }
       }
       let text = command.text
@@ -63,8 +66,8 @@ struct WritesInWith {
       case .write(let plan):
         let written = try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false)
         let outcome = analyzed.outcome(rows: written.affected, firstID: session.sequences.firstOfStatement)
-        guard let rows = written.rows else { return .done(outcome) }
-        return .rows(session.rows(columns, StaticSource(rows), scope) { _ in outcome })
+        let source = try await failingAsync { () throws(SQLError) in try await written.result() }
+        return source.map { .rows(session.rows(columns, $0, scope) { _ in outcome }) } ?? .done(outcome)
       }
     }
   }
@@ -88,7 +91,7 @@ struct WritesInWith {
 
   private func replace(
     _ tree: inout Statement, text: String, _ types: inout [UInt32],
-    _ run: (AnalyzedStatement) async throws(AttemptFailure) -> RowBatch?
+    _ run: (AnalyzedStatement) async throws(AttemptFailure) -> RowStore?
   ) async throws(SQLError) {
     do throws(AttemptFailure) {
       try await replaceAttempt(&tree, text: text, &types, run)
@@ -103,7 +106,7 @@ struct WritesInWith {
   /// - Parameter run: runs a part and returns its rows; nil for none.
   private func replaceAttempt(
     _ tree: inout Statement, text: String, _ types: inout [UInt32],
-    _ run: (AnalyzedStatement) async throws(AttemptFailure) -> RowBatch?
+    _ run: (AnalyzedStatement) async throws(AttemptFailure) -> RowStore?
   ) async throws(AttemptFailure) {
     guard var with = tree.with else { return }
     with.tables = with.ordered
@@ -131,9 +134,7 @@ struct WritesInWith {
       let names = with.tables[index].columnNames
       with.tables[index].columnNames = names + analyzed.columns.dropFirst(names.count).map(\.name)
       with.tables[index].statement = .select(
-        try failing { () throws(SQLError) in
-          try constants(rows ?? RowBatch(columnCount: analyzed.columns.count), analyzed.columns)
-        })
+        try await failingAsync { () throws(SQLError) in try await query(of: rows, analyzed.columns) })
     }
     tree.with = with
   }
@@ -158,6 +159,20 @@ struct WritesInWith {
         tried[index] = SQLType.text.oid
       }
     }
+  }
+
+  private func query(of store: RowStore?, _ columns: [OutputColumn]) async throws(SQLError) -> SelectStatement {
+    guard let store, store.rowCount > Self.maximumConstantRows else {
+      let source = store?.source()
+      var rows = RowBatch(columnCount: columns.count)
+      while let batch = try await source?.next() { for row in 0..<batch.rowCount { rows.append(batch[row]) } }
+      return try constants(rows, columns)
+    }
+    let name = "part \(session.routines.storedParts.count + 1)"
+    session.routines.storedParts[name] = (columns, store)
+    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
+    core.from = [.table(RelationName(schema: VirtualRelation.given, name: name, location: -1), alias: nil)]
+    return SelectStatement(body: .select(core))
   }
 
   /// Rows as a query of constants.

@@ -28,12 +28,8 @@ extension Analyzer {
   }
 
   /// Adds the generated columns that an UPDATE changes: they are computed from the assigned values.
-  func addGenerated(
-    to values: inout [Int: TypedExpression], _ table: TableDefinition, _ scope: Scope
-  ) throws(SQLError) {
-    guard table.columns.contains(where: \.isGenerated),
-      case .column(let relation, _, _)? = scope.items.first?.columns.first?.expression
-    else { return }
+  func addGenerated(to values: inout [Int: TypedExpression], _ table: TableDefinition, relation: Int) throws(SQLError) {
+    guard table.columns.contains(where: \.isGenerated) else { return }
     let assigned = values
     for (index, value) in try generatedValues(table, of: relation) {
       guard assigned[index] != nil || value.reads(Array(assigned.keys), of: relation) else { continue }

@@ -99,10 +99,10 @@ extension Analyzer {
   /// The tablet's id and the key of a relation's row, as columns that names do not find.
   func identify(_ id: Int, _ table: TableDefinition) -> (tablet: TypedExpression, keys: [TypedExpression]) {
     let width = rangeTable[id].columns.count
-    var hidden = [RangeTable.Column(name: ModifyPlanner.tabletColumn, type: .int8, isNotNull: true)]
+    var hidden = [RangeTable.Column(name: RangeTable.tabletColumn, type: .int8, isNotNull: true)]
     let primaryKey = planner.image.rowKey(of: table.id)
     if primaryKey == nil {
-      hidden.append(RangeTable.Column(name: ModifyPlanner.rowColumn, type: .int8, isNotNull: true))
+      hidden.append(RangeTable.Column(name: RangeTable.rowColumn, type: .int8, isNotNull: true))
     }
     rangeTable.extend(id, with: hidden)
     let keys = primaryKey?.parts.map { $0.column - 1 } ?? [width + 1]
@@ -117,7 +117,7 @@ extension Analyzer {
     return RowLocks.Target(
       relation: id, strength: strength, tabletColumn: tabletColumn, keyColumns: keyColumns,
       lookup: KeyLookup.template(
-        table, key ?? [ModifyPlanner.rowColumn], image: planner.image))
+        table, key ?? [RangeTable.rowColumn], image: planner.image))
   }
 
   /// Given a tablet and a key: whether no other transaction has locked the row.

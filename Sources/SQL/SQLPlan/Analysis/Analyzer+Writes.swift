@@ -150,7 +150,9 @@ extension Analyzer {
     }
     var values = try mysql == nil ? postgresAssignments(items, table, scope) : mysqlAssignments(items, table, scope)
     try addUpdateTimes(to: &values, table, scope)
-    if generates { try addGenerated(to: &values, table, scope) }
+    if generates, case .column(let relation, _, _)? = scope.items.first?.columns.first?.expression {
+      try addGenerated(to: &values, table, relation: relation)
+    }
     return values.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 

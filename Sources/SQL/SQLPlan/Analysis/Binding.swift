@@ -143,10 +143,7 @@ extension [MergeKey] {
 extension ModifyPlan {
   /// One fragment per tablet that remains after pruning.
   package func bind(_ parameters: [StoredValue]) -> [Fragment] {
-    let others = others.flatMap { $0.remaining(parameters) }
-    return relation.remaining(parameters).map {
-      template.fragment([$0] + others, parameters, isWrite: true, isKeyed: isKeyed)
-    }
+    relation.remaining(parameters).map { template.fragment([$0], parameters, isWrite: true, isKeyed: isKeyed) }
   }
 }
 
@@ -160,48 +157,5 @@ extension InsertPlan {
         RoutedRows(fragment: $0, rows: byLeaf[leaf] ?? [])
       }
     }
-  }
-}
-
-extension KeyedModifyPlan {
-  /// The fragment that updates this tablet (of a mirror table: its first copy); nil if the tablet is not in the plan. A
-  /// parameter row is a row of the query without its first column, then the fragment's parameters.
-  package func fragment(tabletID: TabletID, parameters: [StoredValue]) -> Fragment? {
-    relation.tablets.first { $0.tabletID == tabletID }.map { template.fragment([$0], parameters, isWrite: true) }
-  }
-
-  /// The tablet to move a row to, given the template's parameters; nil if it stays. Throws 23514 if there is none.
-  package func destination(of row: [StoredValue], from tabletID: TabletID) throws(SQLError) -> TabletTarget? {
-    guard let move else { return nil }
-    let target = move.router.tree.leaves[try move.router.leaf(for: move.newRow.map { row[$0] })]
-    return target.tabletID == tabletID && !move.takesAllRows ? nil : target
-  }
-
-  /// The fragment that deletes moved rows from this tablet; nil if the tablet is not in the plan.
-  package func removal(tabletID: TabletID, parameters: [StoredValue]) -> Fragment? {
-    guard let move, let tablet = relation.tablets.first(where: { $0.tabletID == tabletID }) else { return nil }
-    return move.delete.fragment([tablet], parameters, isWrite: true)
-  }
-
-  /// The fragment that inserts moved rows into the tablet.
-  package func arrival(_ target: TabletTarget, parameters: [StoredValue]) -> Fragment? {
-    move?.insert.fragment([target], parameters, isWrite: true)
-  }
-}
-
-extension Plan {
-  /// Shards that the plan writes, ascending, as far as known before rows are routed: for INSERT, all of the table's. A
-  /// transaction that has written another shard must refuse the plan before anything is sent.
-  package func writtenShards(_ parameters: [StoredValue]) -> [ShardID] {
-    let tablets: [TabletTarget]
-    switch self {
-    case .query: tablets = []
-    case .write(.insert(let plan)): tablets = plan.router.tree.leaves
-    case .write(.modify(let plan)): tablets = plan.relation.remaining(parameters)
-    case .write(.modifyByKey(let plan)): tablets = plan.relation.remaining(parameters)
-    case .write(.rowwise(let plan)):
-      tablets = plan.insertion?.router.tree.leaves ?? plan.search?.relation?.remaining(parameters) ?? []
-    }
-    return Set(tablets.map(\.shardID)).sorted()
   }
 }

@@ -87,6 +87,21 @@ extension Query {
   }
 }
 
+extension RangeTable {
+  /// The columns of these relations that the expressions name, also in their subqueries; each once.
+  func columns(in expressions: [TypedExpression], of relations: Set<Int>) -> [TypedExpression] {
+    var found: [TypedExpression] = []
+    var walker = QueryWalker(rangeTable: self)
+    walker.onExpression = { expression in
+      expression.visit(intoQueries: false) {
+        if case .column(let id, _, _) = $0, relations.contains(id) { found.append($0) }
+      }
+    }
+    for expression in expressions { walker.walk(expression) }
+    return found.withoutRepeats
+  }
+}
+
 extension RangeTable.SetFunction {
   var arguments: [TypedExpression] {
     switch kind {

@@ -3,6 +3,10 @@ import SQLTypes
 
 /// The entries of FROM, with ids that are unique in a statement.
 struct RangeTable {
+  /// Hidden columns by which rows are locked and changed: the tablet's id, and the key of a table without a primary key.
+  static let tabletColumn = "_kunlog_tablet"
+  static let rowColumn = "_kunlog_row_id"
+
   struct Column: Hashable {
     var name: String
     var type: SQLType

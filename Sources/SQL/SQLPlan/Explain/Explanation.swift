@@ -133,25 +133,20 @@ private struct Builder {
     case .write(.insert(let plan)): return insert(plan)
     case .write(.rowwise(let plan)):
       let word = [.insert: "Insert", .update: "Update", .delete: "Delete"][statement.command] ?? "Merge"
-      var node = write(word, plan.table.name, suffix: " by row")
+      var node = write(word, plan.table.name)
+      node.details += copies(plan.search?.relation?.tablets ?? [])
+      let changes = plan.events.compactMap { plan.changes[$0] }.map { template($0.template) }
+      if !changes.isEmpty { node.details.append(("Remote SQL", changes.joined(separator: "; "))) }
       if case .rows(.query(let source, _), _) = plan.source { node.children = [query(source)] }
       if let search = plan.search { node.children.append(query(search.query)) }
       return node
     case .write(.modify(let plan)): return modify(plan, statement.command)
-    case .write(.modifyByKey(let plan)):
-      let word = statement.command == .delete ? "Delete" : "Update"
-      var node = write(word, plan.relation.name, suffix: " by key")
-      node.details += copies(plan.relation.tablets)
-      node.details.append(("Remote SQL", template(plan.template)))
-      if let move = plan.move { node.details.append(("Moved Rows", template(move.insert))) }
-      node.children = [query(plan.query)]
-      return node
     }
   }
 
-  private func write(_ word: String, _ relation: String, suffix: String = "") -> Explanation.Node {
+  private func write(_ word: String, _ relation: String) -> Explanation.Node {
     Explanation.Node(
-      title: "\(word) on \(relation)\(suffix)", type: "ModifyTable",
+      title: "\(word) on \(relation)", type: "ModifyTable",
       properties: [("Operation", .text(word)), ("Relation Name", .text(relation))])
   }
 

@@ -82,16 +82,11 @@ extension ModifyPlanner {
     }
   }
 
-  static func plan(_ planners: [ModifyPlanner]) throws(SQLError) -> WritePlan {
-    var planners = planners
-    // Two statements that each share a row which they are about to change would deadlock.
-    for place in planners.indices where planners.count > 1 { planners[place].joinedLock = .noKeyUpdate }
-    let first = try planners[0].plan()
-    guard case .modifyByKey(var keyed) = first else { return first }
-    for other in planners.dropFirst() {
-      if case .modifyByKey(let plan) = try other.plan() { keyed.companions.append(plan) }
-    }
-    return .modifyByKey(keyed)
+  static func plan(_ planners: [ModifyPlanner], byRow: Bool) throws(SQLError) -> WritePlan {
+    guard planners.count > 1 else { return try planners[0].plan(byRow: byRow) }
+    var plan = try planners[0].rowwise(isOneOfSeveral: true)
+    for other in planners.dropFirst() { plan.companions.append(try other.rowwise(isOneOfSeveral: true)) }
+    return .rowwise(plan)
   }
 }
 

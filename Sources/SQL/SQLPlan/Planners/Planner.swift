@@ -12,6 +12,8 @@ package struct Planner: Sendable {
   /// The functions that statements can call. Those of views and defaults must be among them.
   package var functions: FunctionCatalog
   package var parse: Parse
+  /// Relations in the schema `VirtualRelation.given`, whose rows the executor has.
+  package var givenRelations: [String: [OutputColumn]] = [:]
   package init(
     image: Image, session: SessionInfo, functions: FunctionCatalog = .planning, parse: @escaping Parse
   ) {
@@ -47,26 +49,20 @@ package struct Planner: Sendable {
   {
     let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
     analyzer.appliesPolicies = !session.ignoresPolicies
-    let (command, events): (AnalyzedStatement.Command, Trigger.Kind) =
+    let command: AnalyzedStatement.Command =
       switch statement {
-      case .insert(let insert):
-        (.insert, insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete])
-      case .update: (.update, .update)
-      case .delete: (.delete, .delete)
-      case .merge: (.merge, [])
-      case .call: (.call, [])
-      default: (.select, [])
+      case .insert: .insert
+      case .update: .update
+      case .delete: .delete
+      case .merge: .merge
+      case .call: .call
+      default: .select
       }
     var isVolatile = false
-    var byRow = byRow || command == .merge
     analyzer.mysql = statement.mysqlMode
     let plan: Plan
     let columns: [Query.Column]
-    if let name = statement.writtenRelation, try analyzer.isRowwise(name, events) { byRow = true }
     switch statement {
-    case _ where byRow:
-      let (rowwise, returning) = try RowwisePlanner.plan(statement, analyzer)
-      (plan, columns) = (.write(.rowwise(rowwise)), returning)
     case .call(let call):
       let query = try analyzer.query(of: call)
       plan = .query(try QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query).plan())
@@ -80,14 +76,26 @@ package struct Planner: Sendable {
       isVolatile = query.isVolatile(analyzer.rangeTable)
       columns = query.columns
     case .insert(let insert):
-      let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()
-      (plan, columns) = (.write(.insert(insertion)), returning)
+      let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
+      if try analyzer.isRowwise(insert.table, events) || byRow {
+        let planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
+        plan = .write(.rowwise(try planner.plan(insert)))
+        columns = planner.returning.columns
+      } else {
+        let (insertion, returning) = try InsertPlanner(insert, analyzer).plan()
+        (plan, columns) = (.write(.insert(insertion)), returning)
+      }
     case .update(let update):
       let planners = try ModifyPlanner.each(update, analyzer)
-      (plan, columns) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns)
+      (plan, columns) = (.write(try ModifyPlanner.plan(planners, byRow: byRow)), planners[0].columns)
     case .delete(let delete):
       let planners = try ModifyPlanner.each(delete, analyzer)
-      (plan, columns) = (.write(try ModifyPlanner.plan(planners)), planners[0].columns)
+      (plan, columns) = (.write(try ModifyPlanner.plan(planners, byRow: byRow)), planners[0].columns)
+    case .merge(let merge):
+      // The plan depends on the table's triggers and policies, also if there are none.
+      _ = try (analyzer.isRowwise(merge.table, []), analyzer.writtenTable(merge.table))
+      let planner = try RowwisePlanner(merge.table, alias: merge.alias, merge.with, .update, analyzer)
+      (plan, columns) = (.write(.rowwise(try planner.plan(merge))), [])
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
     }
     try analyzer.checkParameters()

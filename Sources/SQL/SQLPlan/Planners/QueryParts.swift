@@ -36,7 +36,7 @@ struct QueryParts {
   /// Whether it asks for the tablets of rows, to lock or to change them.
   func identifiesRows(_ rangeTable: RangeTable) -> Bool {
     tables.contains { id in
-      usedColumns[id]?.contains { rangeTable[id].columns[$0].name == ModifyPlanner.tabletColumn } == true
+      usedColumns[id]?.contains { rangeTable[id].columns[$0].name == RangeTable.tabletColumn } == true
     }
   }
 }

@@ -8,7 +8,6 @@ extension AnalyzedStatement {
     case .write(.insert(let plan)): plan.tableID
     case .write(.rowwise(let plan)): plan.table.id
     case .write(.modify(let plan)): plan.relation.tableID
-    case .write(.modifyByKey(let plan)): plan.relation.tableID
     }
   }
 
@@ -24,8 +23,7 @@ extension AnalyzedStatement {
         }
     case .write(.insert(let plan)):
       if case .query(let query, _) = plan.source { relations = query.relations } else { relations = [] }
-    case .write(.modify(let plan)): relations = [plan.relation] + plan.others
-    case .write(.modifyByKey(let plan)): relations = plan.query.relations
+    case .write(.modify(let plan)): relations = [plan.relation]
     }
     return relations.map(\.tableID)
   }

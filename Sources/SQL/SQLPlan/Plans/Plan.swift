@@ -342,8 +342,6 @@ package indirect enum WritePlan: Sendable {
   case insert(InsertPlan)
   /// UPDATE or DELETE that each tablet runs on its own.
   case modify(ModifyPlan)
-  /// UPDATE or DELETE that finds its rows by a query, then changes them by key.
-  case modifyByKey(KeyedModifyPlan)
   case rowwise(RowwisePlan)
 }
 
@@ -428,62 +426,11 @@ package struct RoutedRows: Sendable {
 package struct ModifyPlan: Sendable {
   package var relation: RelationAccess
   package var template: SQLTemplate
-  /// Further tables that the SQL reads: slots 1… of the template. Each is one tablet, on the shard of the written one.
-  package var others: [RelationAccess]
   /// The condition fixes the whole primary key, so it matches at most one row.
   package var isKeyed: Bool
   package var checks: ReferenceChecks?
   /// For an UPDATE that can give a row the key of another one that it changes later: what to run if that happens.
-  package var reinsertion: KeyedModifyPlan?
-  package init(
-    relation: RelationAccess, template: SQLTemplate, others: [RelationAccess] = [], isKeyed: Bool = false
-  ) {
-    self.relation = relation
-    self.template = template
-    self.others = others
-    self.isKeyed = isKeyed
-  }
-}
-
-/// UPDATE or DELETE in two steps: per row to change, `query` returns the tablet id and `template`'s parameters.
-package struct KeyedModifyPlan: Sendable {
-  package var query: QueryPlan
-  package var relation: RelationAccess
-  /// Runs once per row of the query: the row's columns from the second on are ?1 …, followed by its own parameters.
-  package var template: SQLTemplate
-  /// For UPDATE of the partition key; rows that stay in their tablet use `template`.
-  package var move: RowMove?
-  /// The other tables of MySQL's UPDATE or DELETE. The rows of all are found before any is changed.
-  package var companions: [KeyedModifyPlan] = []
-  package var checks: ReferenceChecks?
-  /// The columns of the query that belong to the change. The others name joined rows, for their locks.
-  package var columnCount: Int
-  package init(query: QueryPlan, relation: RelationAccess, template: SQLTemplate, move: RowMove? = nil) {
-    (self.query, columnCount) = (query, query.columnCount)
-    self.relation = relation
-    self.template = template
-    self.move = move
-  }
-}
-
-/// Moves rows to another tablet on UPDATE. Both templates have the parameters of `KeyedModifyPlan.template`.
-package struct RowMove: Sendable {
-  package var router: PartitionRouter
-  /// For each table column, the index (from 0) of its new value in the row's parameters.
-  package var newRow: [Int]
-  package var delete: SQLTemplate
-  package var insert: SQLTemplate
-  /// Rows that stay in their tablet are deleted and inserted too, because their unique keys change.
-  package var takesAllRows: Bool
-  package init(
-    router: PartitionRouter, newRow: [Int], delete: SQLTemplate, insert: SQLTemplate, takesAllRows: Bool = false
-  ) {
-    self.takesAllRows = takesAllRows
-    self.router = router
-    self.newRow = newRow
-    self.delete = delete
-    self.insert = insert
-  }
+  package var reinsertion: RowwisePlan?
 }
 
 /// The rows that a query locks: those that it returns. It also returns their tablets and keys.

@@ -81,6 +81,11 @@ package struct ReferenceChecks: Sendable {
     }
   }
 
+  /// The same values of a row that the compute node has; `written` is the deleted row for DELETE.
+  package func values(of row: [StoredValue], old: [StoredValue]) -> [StoredValue] {
+    written.map { row[$0] } + former.map { old[$0] }
+  }
+
   private static func columns(_ numbers: [Int]) -> [Int] { Set(numbers).sorted().map { $0 - 1 } }
 
   private func places(_ numbers: [Int]) -> [Int] {
@@ -94,7 +99,6 @@ extension WritePlan {
     case .insert(let plan): plan.checks
     case .modify(let plan): plan.checks
     case .rowwise: nil
-    case .modifyByKey(let plan): plan.checks
     }
   }
 }

@@ -116,6 +116,10 @@ extension Analyzer {
   }
 
   func transitionTable(_ name: RelationName) -> VirtualRelation? {
+    if name.schema == VirtualRelation.given, let columns = planner.givenRelations[name.name] {
+      return VirtualRelation(
+        given: name.name, columns.enumerated().map { .init(name: "c\($0 + 1)", type: $1.type.withoutDomain) })
+    }
     guard name.schema == nil, viewDepth == 0,
       let table = variables?.tables[name.name].flatMap({ planner.image.tables[$0] })
     else { return nil }

@@ -1,22 +1,43 @@
 import Metadata
 import SQLTypes
 
-/// A write for which the compute node must see each row, old and new: for triggers, policies, views and MERGE.
+/// A write that the tablets cannot do on their own. The compute node finds and locks the rows, passes them through triggers and
+/// policies, and changes them by key.
 package struct RowwisePlan: Sendable {
-  /// A query for the rows to change. Its columns: tablet, key, number of the action, old row, new row (not for DELETE), and
-  /// what RETURNING needs of other tables.
+  /// A query for the rows to change. Its columns: tablet, key, number of the action, `oldColumns`, `newColumns`, what RETURNING
+  /// needs of other tables, and what their locks need. If a join finds a row several times, these come one after another.
   package struct Search: Sendable {
     package var query: QueryPlan
     /// nil for a view.
     package var relation: RelationAccess?
     package var keyCount: Int
-    package var hasNewRows: Bool
+    /// The columns whose values somebody needs. The compute node has NULL for the others.
+    package var oldColumns: [Int]
+    /// Those that an action gives a value.
+    package var newColumns: [Int]
+    package var otherCount: Int
     /// With the names of the columns that it assigns.
     package var actions: [(event: Trigger.Kind, columns: Set<ExactText>)]
     /// A row that is found twice is an error then.
     package var isMerge = false
-    /// The rows to lock after the query. It cannot do that itself if an outer join may find none.
+    /// The rows to lock; nil: whole tablets are locked before.
     package var rowLocks: RowLocks?
+  }
+
+  /// UPDATE or DELETE of one row. Its parameters: the key, old values, new values, and a number.
+  package struct KeyedChange: Sendable {
+    /// It changes nothing unless the row still has these old values.
+    package var oldColumns: [Int] = []
+    package var newColumns: [Int] = []
+    /// It returns these values as they are written, and then the number. nil: it returns nothing.
+    package var returnedColumns: [Int]?
+    package var checks: ReferenceChecks?
+    var template: SQLTemplate
+
+    /// For a mirror table, that of its first copy.
+    package func fragment(_ tablet: TabletTarget, _ parameters: [StoredValue]) -> Fragment {
+      template.fragment([tablet], parameters, isWrite: true)
+    }
   }
 
   package enum Source: Sendable {
@@ -34,7 +55,7 @@ package struct RowwisePlan: Sendable {
   }
 
   package enum Returning: Sendable {
-    case columns([Int])
+    case values([InsertSlot])
     case query(QueryPlan)
   }
 
@@ -49,14 +70,19 @@ package struct RowwisePlan: Sendable {
   package var hiddenCount: Int
   /// ON CONFLICT DO UPDATE. The values of the proposed row follow the statement's parameters.
   package var conflict: (search: Search, parameterCount: Int)?
-  /// These return the rows as they are written.
+  /// It returns the rows as they are written. An UPDATE has one if rows can move.
   package var insertion: InsertPlan?
-  /// These take key, old row, new row and a number, and return the written row and the number.
-  package var changes: [Trigger.Kind: KeyedModifyPlan] = [:]
+  package var changes: [Trigger.Kind: KeyedChange] = [:]
+  /// A row may get a unique key that another one is about to lose. So all are removed before any comes back.
+  package var reinsertsRows = false
   package var checks: [Check] = []
   package var returning: Returning?
   /// How updated rows count; nil: once.
   package var counting: RowCounting?
+  /// The other tables of MySQL's UPDATE or DELETE.
+  package var companions: [RowwisePlan] = []
+  /// Such a statement can name a row twice. If the first change is in the way of the second, that one is skipped.
+  package var isOneOfSeveral = false
 
   package var search: Search? { if case .search(let search) = source { search } else { conflict?.search } }
   package var events: [Trigger.Kind] {

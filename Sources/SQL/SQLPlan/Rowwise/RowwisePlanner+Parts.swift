@@ -6,9 +6,21 @@ import SQLTypes
 extension RowwisePlanner {
   private var image: Image { analyzer.planner.image }
 
+  /// Without triggers and the like, only RETURNING, foreign keys and MySQL's count of changed rows look at a row.
+  func narrow(to action: Action) throws(SQLError) {
+    let assigned = try assigned(by: Array(action.values.keys))
+    let checks = checks(action.event, assigned)
+    var needed = Set((checks?.written ?? []) + (counting == nil ? [] : assigned))
+    for case .column(_, let index, _) in analyzer.rangeTable.columns(in: returning.values, of: [target.relation]) {
+      needed.insert(index)
+    }
+    neededColumns = table.columns.indices.filter(needed.contains)
+  }
+
+  /// - Parameter others: joined tables whose rows are locked too.
   func search(
     _ actions: [Action], from: [FromNode], where condition: TypedExpression?, order: [SortKey] = [],
-    limit: TypedExpression? = nil
+    limit: TypedExpression? = nil, locking others: [(relation: Int, strength: RowLockStrength)] = []
   ) throws(SQLError) -> RowwisePlan.Search {
     func chosen(_ value: (Int) -> TypedExpression) -> TypedExpression {
       guard actions[0].condition != nil else { return value(0) }
@@ -16,34 +28,43 @@ extension RowwisePlanner {
         actions.indices.map { .init(condition: actions[$0].condition!, result: value($0)) }, otherwise: nil,
         value(0).type)
     }
-    let row = row
-    let new =
-      actions.allSatisfy(\.values.isEmpty)
-      ? []
-      : row.indices.map { column in
-        actions.contains { $0.values[column] != nil }
-          ? chosen { actions[$0].values[column] ?? row[column] } : row[column]
-      }
+    let (row, oldColumns) = (row, neededColumns ?? Array(table.columns.indices))
+    let newColumns = row.indices.filter { column in actions.contains { $0.values[column] != nil } }
+    let new = newColumns.map { column in chosen { actions[$0].values[column] ?? row[column] } }
     let number = chosen { .constant(.integer(Int64($0)), .int4) }
-    var query = Query(
-      Select(targets: [identity, [number], row, new, others].flatMap { $0 }, from: from, condition: condition))
+    var targets = [identity, [number], oldColumns.map { row[$0] }, new, self.others].flatMap { $0 }
+    var locks: [RowLocks.Target] = []
+    if !target.isView {
+      let strength: RowLockStrength = new.isEmpty ? .update : .noKeyUpdate
+      locks = [analyzer.rowLock(target.relation, table, strength, tabletColumn: 0, keyColumns: Array(1..<identity.count))]
+    }
+    for (id, strength) in others {
+      guard case .table(let other) = analyzer.rangeTable[id].source else { continue }
+      let (first, (tablet, keys)) = (targets.count, analyzer.identify(id, other))
+      targets += [tablet] + keys
+      locks.append(
+        analyzer.rowLock(id, other, strength, tabletColumn: first, keyColumns: keys.indices.map { first + 1 + $0 }))
+    }
+    var query = Query(Select(targets: targets, from: from, condition: condition))
     (query.commonTables, query.orderBy, query.limit) = (commonTables, order, limit)
+    if from != [.relation(target.relation)], !target.isView {
+      query.orderBy = identity.dropFirst(table.partitioning == nil ? 1 : 0).map {
+        SortKey(expression: $0, isDescending: false, nullsFirst: true)
+      }
+    }
     let planner = QueryPlanner(rangeTable: analyzer.rangeTable, planner: analyzer.planner, query: query)
     var plan = try planner.plan()
-    var rowLocks: RowLocks?
-    if !target.isView {
-      let lock = analyzer.rowLock(
-        target.relation, table, new.isEmpty ? .update : .noKeyUpdate, tabletColumn: 0,
-        keyColumns: Array(1..<identity.count))
-      rowLocks = RowLocks(targets: [lock], wait: .block, visibleColumns: query.columns.count).placed(by: planner)
-      if from[0] == .relation(target.relation) { plan.rowLocks = rowLocks }
-    }
+    let rowLocks =
+      locks.isEmpty || image.featureLevel < FeatureLevel.rowLocks
+      ? nil : RowLocks(targets: locks, wait: .block, visibleColumns: query.columns.count).placed(by: planner)
+    // Shards cannot lock for MERGE, whose outer join may find no row.
+    if actions[0].condition == nil || from[0] == .relation(target.relation) { plan.rowLocks = rowLocks }
     return RowwisePlan.Search(
       query: plan,
       relation: target.isView
         ? nil
         : RelationAccess(table: table, image: image, relation: target.relation, conditions: condition?.conjuncts ?? []),
-      keyCount: identity.count - 1, hasNewRows: !new.isEmpty,
+      keyCount: identity.count - 1, oldColumns: oldColumns, newColumns: newColumns, otherCount: self.others.count,
       actions: actions.map { ($0.event, Set(texts: $0.values.keys.map { table.columns[$0].name })) }, rowLocks: rowLocks
     )
   }
@@ -68,23 +89,24 @@ extension RowwisePlanner {
     let width = analyzer.rangeTable[target.relation].columns.count
     var plan = RowwisePlan(
       table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
-    let events =
-      plan.events
-      + ((table.partitioning != nil || table.partition != nil) && plan.events.contains(.update)
-        ? [.insert, .delete] : [])
+    (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
+    let mayMove = reinsertsRows || neededColumns == nil && (table.partitioning != nil || table.partition != nil)
+    let events = plan.events + (mayMove && plan.events.contains(.update) ? [.insert, .delete] : [])
     if events.contains(.insert), !target.isView { plan.insertion = try insertion() }
     for event in Set(events) where event != .insert && !target.isView {
       plan.changes[event] = try change(event, plan.search!)
     }
     for event in plan.events { plan.checks += try checks(event, ofOldRows: checksOldRows) }
     guard !returning.values.isEmpty else { return plan }
-    func given(_ value: TypedExpression) -> TypedExpression {
-      others.firstIndex(of: value).map { .column(relation: target.relation, index: width + $0, value.type) }
-        ?? value.mapChildren(given)
+    let values = returning.values.map { value in
+      analyzer.rangeTable.replace(in: value) { part in
+        others.firstIndex(of: part).map { .column(relation: target.relation, index: width + $0, part.type) }
+      }
     }
-    let values = returning.values.map(given)
-    let places = values.compactMap { if case .column(target.relation, let index, _) = $0 { index } else { nil } }
-    plan.returning = places.count == values.count ? .columns(places) : .query(try overGivenRows(values))
+    let slots = values.compactMap { value -> InsertSlot? in
+      if case .column(target.relation, let index, _) = value { .source(index) } else { value.planParameter.map { .value($0) } }
+    }
+    plan.returning = slots.count == values.count ? .values(slots) : .query(try overGivenRows(values))
     return plan
   }
 
@@ -136,55 +158,68 @@ extension RowwisePlanner {
     return try QueryPlanner(rangeTable: rangeTable, planner: analyzer.planner, query: query).plan()
   }
 
-  /// UPDATE or DELETE of one row, if it is as it was found.
-  private func change(_ event: Trigger.Kind, _ search: RowwisePlan.Search) throws(SQLError) -> KeyedModifyPlan {
-    let (row, found) = (row, identity.dropFirst() + row)
-    let number = found.count + row.count + 1
-    let generated = Dictionary(uniqueKeysWithValues: try analyzer.generatedValues(table, of: target.relation))
+  // MARK: Changes by key
+
+  /// These columns, and the generated ones that follow them.
+  private func assigned(by named: [Int]) throws(SQLError) -> [Int] {
+    let generated = try analyzer.generatedValues(table, of: target.relation)
+    return Set(named + generated.filter { $0.1.reads(named, of: target.relation) }.map(\.0)).sorted()
+  }
+
+  private func checks(_ event: Trigger.Kind, _ assigned: [Int]) -> ReferenceChecks? {
+    event == .delete
+      ? ReferenceChecks(deletingFrom: table, image: image)
+      : ReferenceChecks(writing: table, assigned: Set(assigned), image: image)
+  }
+
+  private func change(_ event: Trigger.Kind, _ search: RowwisePlan.Search) throws(SQLError) -> RowwisePlan.KeyedChange {
+    // A trigger may change any column, also of a row that arrives in another partition.
+    let isOpen = ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger).contains {
+      $0.kind.contains([.before, .row, .update]) || table.partitioning != nil && $0.kind.contains([.before, .row, .insert])
+    }
+    let (row, keys) = (row, Array(identity.dropFirst()))
+    let named = row.indices.filter { index in
+      event == .update
+        && (isOpen && neededColumns == nil
+          || search.actions.contains { $0.event == .update && $0.columns.contains(table.columns[index].name) })
+    }
+    // The row is locked. Only the statement's own triggers and routines can have changed it since.
+    let (compared, assigned) = (neededColumns == nil ? Array(row.indices) : [], try assigned(by: named))
+    let number = keys.count + compared.count + named.count + 1
     var writer = SQLWriter(
       rangeTable: analyzer.rangeTable, place: .storage, tables: [target.relation: .written(0)],
       firstParameter: number + 1)
     var text: SQLText = "DELETE FROM \(slot: .table(0))"
-    var checks = ReferenceChecks(deletingFrom: table, image: image)
     if event == .update {
-      // A trigger may change any column.
-      let isOpen = ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.contains {
-        $0.trigger?.kind.contains([.before, .row, .update]) == true
-      }
-      let named = row.indices.filter { index in
-        isOpen || search.actions.contains { $0.event == .update && $0.columns.contains(table.columns[index].name) }
-      }
-      let assigned = row.indices.filter {
-        named.contains($0) || generated[$0]?.reads(named, of: target.relation) == true
-      }
+      let generated = Dictionary(uniqueKeysWithValues: try analyzer.generatedValues(table, of: target.relation))
       var overNew = writer
       overNew.inlinesConstants = true
-      for (index, column) in row.enumerated() { overNew.replacements[column] = "\(parameter: found.count + index + 1)" }
+      for (place, index) in named.enumerated() {
+        overNew.replacements[row[index]] = "\(parameter: keys.count + compared.count + place + 1)"
+      }
       let sets: [SQLText] = try assigned.map { (index) throws(SQLError) in
         "\(name: table.columns[index].name) = \(try overNew.expression(generated[index] ?? row[index]))"
       }
-      (text, checks) = (
-        "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", "),
-        ReferenceChecks(writing: table, assigned: Set(assigned), image: image)
+      text = "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", ")
+    }
+    let tests: [SQLText] = try writer.list(keys).enumerated().map { "\($1) = \(parameter: $0 + 1)" }
+    text += " WHERE \(tests.joined(separator: " AND "))"
+    if !compared.isEmpty {
+      // Not AND for each column: SQLite limits the depth of expressions. The plus keeps other indexes out of it.
+      let (names, places) = (
+        try writer.list(row).map { "+" + $0 }, row.indices.map { SQLText(parameter: keys.count + $0 + 1) }
       )
+      text += " AND (\(names.joined(separator: ", "))) IS (\(places.joined(separator: ", ")))"
     }
-    // Not AND for each column: SQLite limits the depth of expressions. The plus keeps other indexes out of it.
-    let keys: [SQLText] = try identity.dropFirst().enumerated().map { (place, key) throws(SQLError) in
-      "\(try writer.expression(key)) = \(parameter: place + 1)"
+    let returned = assigned.filter { neededColumns?.contains($0) ?? true }
+    let returns = !returned.isEmpty || isOneOfSeveral
+    if returns {
+      let mark = TypedExpression.constant(.text(RowwisePlan.givenName), .int8)
+      writer.replacements[mark] = "\(parameter: number)"
+      text += try writer.returning(returned.map { row[$0] } + [mark])
     }
-    let (names, places) = (
-      try writer.list(row).map { "+" + $0 }, row.indices.map { SQLText(parameter: keys.count + $0 + 1) }
-    )
-    text += " WHERE \(keys.joined(separator: " AND "))"
-    text += " AND (\(names.joined(separator: ", "))) IS (\(places.joined(separator: ", ")))"
-    let mark = TypedExpression.constant(.text(RowwisePlan.givenName), .int8)
-    writer.replacements[mark] = "\(parameter: number)"
-    text += try writer.returning(row + [mark] + (checks?.written ?? []).map { row[$0] })
-    for column in checks?.former ?? [] { text += ", \(places[column])" }
-    var plan = KeyedModifyPlan(
-      query: search.query, relation: search.relation!,
-      template: writer.template(text, columnCount: row.count + 1 + (checks?.columnCount ?? 0)), move: nil)
-    plan.checks = checks
-    return plan
+    return RowwisePlan.KeyedChange(
+      oldColumns: compared, newColumns: named, returnedColumns: returns ? returned : nil, checks: checks(event, assigned),
+      template: writer.template(text, columnCount: returns ? returned.count + 1 : 0))
   }
 }

@@ -2,7 +2,7 @@ import Metadata
 import SQLTree
 import SQLTypes
 
-/// Plans INSERT, UPDATE, DELETE and MERGE as a `RowwisePlan`.
+/// Builds a `RowwisePlan`: for INSERT and MERGE by itself, for UPDATE and DELETE with `ModifyPlanner`.
 final class RowwisePlanner {
   /// What happens to the rows that meet a condition. Values are by the table's columns.
   struct Action {
@@ -22,19 +22,38 @@ final class RowwisePlanner {
   /// What RETURNING reads of other tables.
   var others: [TypedExpression] = []
   private(set) var conflictClause: OnConflict?
+  /// For MySQL's statements over several tables: FROM, which has the table among its entries.
+  private(set) var joined: [FromNode] = []
+  /// The columns that the compute node needs; nil: whole rows.
+  var neededColumns: [Int]?
+  /// See `RowwisePlan`.
+  var (reinsertsRows, isOneOfSeveral) = (false, false)
+  var counting: RowCounting?
 
   var table: TableDefinition { target.table }
   var row: [TypedExpression] { table.columns.indices.map { analyzer.column($0, of: target.relation) } }
 
-  init(_ name: RelationName, alias: String?, _ with: WithClause?, _ event: Trigger.Kind, _ analyzer: Analyzer)
-    throws(SQLError)
-  {
+  init(
+    _ name: RelationName, alias: String?, _ with: WithClause?, _ event: Trigger.Kind, _ analyzer: Analyzer,
+    among items: [FromItem]? = nil
+  ) throws(SQLError) {
     self.analyzer = analyzer
-    target = try analyzer.writeTarget(name, event)
     outer = Scope(parent: nil)
     scope = Scope(parent: outer)
-    scope.items = [target.item(alias)]
-    if let with { commonTables = try analyzer.commonTables(with, outer) }
+    if let items {
+      if let with { commonTables = try analyzer.commonTables(with, outer) }
+      joined = try analyzer.analyzeFrom(items, scope, outer: outer)
+      target = try analyzer.writeTarget(name, alias: alias, in: scope)
+    } else {
+      target = try analyzer.writeTarget(name, event)
+      scope.items = [target.item(alias)]
+      if let alias { analyzer.aliases[target.relation] = alias }
+      // RETURNING * follows MySQL's FIRST and AFTER.
+      if analyzer.mysql != nil, target.named.id == target.table.id, !target.isView {
+        scope.items[0].visibleColumns = MySQLTable(table, analyzer.planner.image).order.map { target.columns[$0] }
+      }
+      if let with { commonTables = try analyzer.commonTables(with, outer) }
+    }
     guard !target.isView else { return }
     if analyzer.rangeTable[target.relation].columns.count == table.columns.count {
       analyzer.rangeTable.extend(target.relation, with: [.init(name: Analyzer.tableOIDColumn, type: .oid)])
@@ -43,58 +62,9 @@ final class RowwisePlanner {
     identity = [tablet] + keys
   }
 
-  static func plan(_ statement: Statement, _ analyzer: Analyzer) throws(SQLError) -> (RowwisePlan, [Query.Column]) {
-    let planner: RowwisePlanner
-    var plan: RowwisePlan
-    switch statement {
-    case .insert(let insert):
-      planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
-      plan = try planner.plan(insert)
-      plan.counting = insert.counting
-    case .update(let update):
-      planner = try RowwisePlanner(update.table, alias: update.alias, update.with, .update, analyzer)
-      plan = try planner.plan(update.assignments, update.from, update.condition, update.returning, update.mysql)
-      plan.counting = analyzer.updateCounting
-    case .delete(let delete):
-      planner = try RowwisePlanner(delete.table, alias: delete.alias, delete.with, .delete, analyzer)
-      plan = try planner.plan(nil, delete.using, delete.condition, delete.returning, delete.mysql)
-    case .merge(let merge):
-      _ = try analyzer.writtenTable(merge.table)
-      planner = try RowwisePlanner(merge.table, alias: merge.alias, merge.with, .update, analyzer)
-      plan = try planner.plan(merge)
-    default: throw SQLError(.internalError, "the statement writes nothing")
-    }
-    return (plan, planner.returning.columns)
-  }
-
   // MARK: Statements
 
-  private func plan(
-    _ assignments: [Assignment]?, _ items: [FromItem], _ condition: Expression?, _ targets: [SelectTarget],
-    _ mysql: MySQLModification?
-  ) throws(SQLError) -> RowwisePlan {
-    guard mysql?.targets.isEmpty != false else {
-      throw analyzer.unsupported("a change over several tables with triggers, policies or views")
-    }
-    let from = try analyzer.analyzeFrom(items, scope, outer: outer)
-    let action = if let assignments { try update(assignments, scope) } else { delete() }
-    let test = try self.test(condition, scope)
-    returning = try analyzer.returningTargets(targets, scope)
-    let joined = Set(from.flatMap(\.relations))
-    for value in returning.values {
-      value.visit {
-        if case .column(let id, _, _) = $0, joined.contains(id), !others.contains($0) { others.append($0) }
-      }
-    }
-    let (order, limit) = (
-      try analyzer.sortKeys(mysql?.orderBy ?? [], scope), try analyzer.rowCount(mysql?.limit, .limit, scope)
-    )
-    let visible = try visible(test, for: [assignments == nil ? "delete" : "update"] + (reads ? ["select"] : []))
-    return try complete(
-      .search(search([action], from: [.relation(target.relation)] + from, where: visible, order: order, limit: limit)))
-  }
-
-  private func plan(_ merge: MergeStatement) throws(SQLError) -> RowwisePlan {
+  func plan(_ merge: MergeStatement) throws(SQLError) -> RowwisePlan {
     let sourceScope = Scope(parent: outer)
     let source = try analyzer.analyzeFrom([merge.source], sourceScope, outer: outer)[0]
     guard !sourceScope.items.contains(where: { $0.name == scope.items[0].name }) else {
@@ -128,6 +98,7 @@ final class RowwisePlanner {
 
   func plan(_ insert: InsertStatement, isCopy: Bool = false) throws(SQLError) -> RowwisePlan {
     var statement = insert
+    counting = insert.counting
     if target.named.id != table.id {
       var width = isCopy ? target.columns.count : 0
       if insert.columns.isEmpty, case .query(let select) = insert.source {
@@ -227,7 +198,7 @@ final class RowwisePlanner {
 
   // MARK: Actions
 
-  private func update(_ assignments: [Assignment], _ scope: Scope) throws(SQLError) -> Action {
+  func update(_ assignments: [Assignment], _ scope: Scope) throws(SQLError) -> Action {
     var action = Action(event: .update)
     for (column, value) in try analyzer.assignments(assignments, target.named, scope, generates: false) {
       guard action.values.updateValue(value, forKey: try base(column)) == nil else {
@@ -235,11 +206,12 @@ final class RowwisePlanner {
           .syntaxError, "multiple assignments to same column \"\(table.columns[try base(column)].name)\"")
       }
     }
-    require(.update, Array(action.values.keys))
+    require(
+      .update, try assignments.flatMap(\.targets).map { (name) throws(SQLError) in try base(analyzer.targetColumn(name, target.named)) })
     return action
   }
 
-  private func delete() -> Action {
+  func delete() -> Action {
     require(.delete, [])
     return Action(event: .delete)
   }
@@ -292,7 +264,7 @@ final class RowwisePlanner {
   /// Whether the statement reads columns of the table, so that the policies for SELECT hold too.
   var reads: Bool { analyzer.dependencies.access[target.access[0].place].privileges.contains(.select) }
 
-  private func test(_ condition: Expression?, _ scope: Scope) throws(SQLError) -> TypedExpression {
+  func test(_ condition: Expression?, _ scope: Scope) throws(SQLError) -> TypedExpression {
     guard let condition else { return .constant(.boolean(true), .bool) }
     analyzer.clause = .whereClause
     return try analyzer.coerceToBoolean(
@@ -310,7 +282,7 @@ final class RowwisePlanner {
   }
 
   /// The statement's condition with those of views and policies. Where rows are secret, those come first.
-  private func visible(_ test: TypedExpression, for commands: [String]) throws(SQLError) -> TypedExpression {
+  func visible(_ test: TypedExpression, for commands: [String]) throws(SQLError) -> TypedExpression {
     var tests = target.conditions.map(\.test) + [test]
     if let policies = target.policies { tests.insert(try allowed(policies, for: commands), at: 0) }
     guard target.isBarrier || target.policies != nil else { return analyzer.conjunction(tests.flatMap(\.conjuncts)) }

@@ -71,10 +71,19 @@ extension Analyzer {
     return guarded(target)
   }
 
+  /// One of the tables that MySQL's UPDATE or DELETE joins. It becomes the first of the scope.
+  func writeTarget(_ name: RelationName, alias: String?, in scope: Scope) throws(SQLError) -> WriteTarget {
+    guard let place = scope.items.firstIndex(where: { $0.hasName && $0.name == alias }),
+      case .column(let id, _, _)? = scope.items[place].columns.first?.expression, case .table = rangeTable[id].source
+    else { throw unsupported("a change over several tables of a view, a subquery or a table with policies") }
+    scope.items.swapAt(0, place)
+    return target(try writtenTable(name), id)
+  }
+
   private func target(_ table: TableDefinition, _ id: Int) -> WriteTarget {
     guarded(
       WriteTarget(
-        table: table, relation: id, named: table, columns: scopeColumns(id), places: Array(table.columns.indices),
+        table: table, relation: id, named: table, columns: Array(scopeColumns(id).prefix(table.columns.count)), places: Array(table.columns.indices),
         access: []))
   }
 

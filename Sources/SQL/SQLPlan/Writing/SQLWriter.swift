@@ -111,7 +111,7 @@ struct SQLWriter {
     switch entry.source {
     case .table, .virtual:
       if let slot = slot(of: relation), case .table(let table) = entry.source, index >= table.columns.count {
-        if entry.columns[index].name == ModifyPlanner.tabletColumn { return SQLText(slot: .tabletID(slot)) }
+        if entry.columns[index].name == RangeTable.tabletColumn { return SQLText(slot: .tabletID(slot)) }
         if entry.columns[index].name == Analyzer.tableOIDColumn {
           // In GROUP BY and ORDER BY, a number alone is a position.
           return "(\(slot: .tableOID(slot)) + 0)"

@@ -322,3 +322,21 @@ UPDATE capped SET n = 256 WHERE id = 1;;
 SELECT * FROM capped;;
 --> [id int | n int | tag text]
 --> 1 | 1 | a
+-- A change over several tables, one of which is named twice.
+CREATE TABLE link (id int PRIMARY KEY, next int, a int, b int, gone int);
+--> OK
+INSERT INTO link VALUES (1, 2, 0, 0, 0), (2, 3, 0, 0, 0), (3, 9, 0, 0, 0), (4, 9, 0, 0, 0);
+--> OK, 4 affected
+CREATE TABLE mark (id int PRIMARY KEY, n int);
+--> OK
+INSERT INTO mark VALUES (1, 1), (2, 0), (4, 4);
+--> OK, 3 affected
+UPDATE link l LEFT JOIN mark m ON m.id = l.id SET l.a = m.n, m.n = 1;
+--> OK, 5 affected
+DELETE l, n FROM link l JOIN link n ON n.id = l.next;
+--> OK, 3 affected
+SELECT * FROM link, mark;
+--> [id int | next int | a int | b int | gone int | id int | n int]
+--> 4 | 9 | 4 | 0 | 0 | 1 | 1
+--> 4 | 9 | 4 | 0 | 0 | 2 | 1
+--> 4 | 9 | 4 | 0 | 0 | 4 | 1

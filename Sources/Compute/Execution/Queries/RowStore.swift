@@ -1,0 +1,120 @@
+import EventLoop
+import SQLTypes
+import SessionModel
+
+/// Rows that a statement must have complete before it goes on. The first stay in memory, the others wait in a temporary file.
+/// They can be read more than once.
+@LoopActor
+final class RowStore {
+  private static let memoryBytes = 16 << 20
+
+  fileprivate enum Piece {
+    case memory(RowBatch)
+    case file(rowCount: Int, Range<Int>)
+  }
+
+  let columnCount: Int
+  private(set) var rowCount = 0
+  private let thread: WorkerThread
+  private var pieces: [Piece] = []
+  private var file: TemporaryFile?
+  private var roomBytes: Int
+  private var fileBytes = 0
+
+  init(columnCount: Int, _ session: ComputeSession) {
+    (self.columnCount, thread) = (columnCount, session.services.spoolThread)
+    roomBytes = min(Self.memoryBytes, session.statementSettings.workMemoryBytes)
+  }
+
+  /// Freeing a large file takes long.
+  deinit { if let file { thread.post { extendLifetime(file) } } }
+
+  var isInMemory: Bool { file == nil }
+
+  /// The place of the next rows, for `source`.
+  var end: Int { pieces.count }
+
+  // MARK: Writing
+
+  func append(_ batch: RowBatch) async throws(SQLError) {
+    guard batch.rowCount > 0 else { return }
+    if roomBytes >= 0 { roomBytes -= batch.values.reduce(0) { $0 + $1.memoryBytes } }
+    guard roomBytes >= 0 else { return try await write(RowCodec.encode(batch.values), rowCount: batch.rowCount) }
+    pieces.append(.memory(batch))
+    rowCount += batch.rowCount
+  }
+
+  func append(_ rows: ShardReader.Rows) async throws(SQLError) {
+    guard roomBytes < 0, rows.rowCount > 0 else { return try await append(rows.batch(columnCount: columnCount)) }
+    try await write(rows.values, rowCount: rows.rowCount)
+  }
+
+  /// Reads a source to its end, and closes it.
+  func append(all source: any BatchSource, _ scope: StatementScope) async throws(SQLError) {
+    defer { source.close() }
+    while let batch = try await source.next() {
+      try scope.check()
+      try await append(batch)
+    }
+  }
+
+  private func write(_ bytes: [UInt8], rowCount count: Int) async throws(SQLError) {
+    file = try await onThread { [file] in
+      let file = try file ?? TemporaryFile()
+      try file.append(bytes)
+      return file
+    }
+    pieces.append(.file(rowCount: count, fileBytes..<(fileBytes + bytes.count)))
+    (fileBytes, rowCount) = (fileBytes + bytes.count, rowCount + count)
+  }
+
+  // MARK: Reading
+
+  /// - Parameters:
+  ///   - range: between two values of `end`; nil: all rows.
+  ///   - firstColumns: how many columns to return; nil: all.
+  func source(_ range: Range<Int>? = nil, firstColumns: Int? = nil) -> any BatchSource {
+    StoredSource(store: self, pieces: pieces[range ?? pieces.indices], columnCount: firstColumns ?? columnCount)
+  }
+
+  fileprivate func read(_ piece: Piece) async throws(SQLError) -> RowBatch {
+    switch piece {
+    case .memory(let batch): return batch
+    case .file(let count, let place):
+      let values = try await onThread { [file] in try file?.read(place) ?? [] }
+      return try ShardReader.Rows(fragment: 0, rowCount: count, values: values).batch(columnCount: columnCount)
+    }
+  }
+
+  private func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws(SQLError) -> Value
+  {
+    do { return try await thread.run(work) } catch {
+      throw SQLError(
+        .ioError, "the compute node cannot keep the rows of a large query: \(error)",
+        hint: "Free space there, or start it with another TMPDIR.")
+    }
+  }
+}
+
+@LoopActor
+private final class StoredSource: BatchSource {
+  private var store: RowStore?
+  private var pieces: ArraySlice<RowStore.Piece>
+  private let columnCount: Int
+  let isInMemory: Bool
+
+  init(store: RowStore, pieces: ArraySlice<RowStore.Piece>, columnCount: Int) {
+    (self.store, self.pieces, self.columnCount, isInMemory) = (store, pieces, columnCount, store.isInMemory)
+  }
+
+  func next() async throws(SQLError) -> RowBatch? {
+    guard let store, let piece = pieces.popFirst() else { return nil }
+    let batch = try await store.read(piece)
+    guard columnCount < batch.columnCount else { return batch }
+    var visible = RowBatch(columnCount: columnCount)
+    for row in 0..<batch.rowCount { visible.append(batch[row].prefix(columnCount)) }
+    return visible
+  }
+
+  func close() { (store, pieces) = (nil, []) }
+}

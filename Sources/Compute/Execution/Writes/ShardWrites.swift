@@ -1,0 +1,255 @@
+import Coordination
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+import SessionModel
+
+/// Sends writing fragments to their shards. Every change and every row lock of a compute node goes this way.
+///
+/// Statements wait for locks in the order of the shards, so that they do not deadlock. The first copy of a mirror table comes
+/// first: its locks decide. Shards work side by side as long as nobody has to wait. If one must, it and the later ones undo the
+/// request, and get it again in their order.
+@LoopActor
+struct ShardWrites {
+  /// With more RETURNING rows than this, the commit is a request of its own: the rows must be safe before it is final.
+  private static let returningRowsWithCommit = 1000
+  /// Side by side, a request waits this long for single writes, which hold a tablet for milliseconds.
+  private static let patienceMilliseconds = 10
+  /// After a conflict, a session sends this many writes in order. Its tries would hold up those who wait for the same rows.
+  private static let orderedAfterConflict = 100
+
+  let session: ComputeSession
+  let scope: StatementScope
+  /// nil uses the session's setting.
+  var lockTimeoutMilliseconds: Int?
+
+  /// Adds the results to the outcome.
+  ///
+  /// - Parameter isFirst: nothing of the statement has been sent yet, so it can be planned again if a tablet has moved.
+  func send(
+    _ fragments: [WriteFragment], _ outcome: inout WriteOutcome, mayCommit: Bool = false, isFirst: Bool = true
+  ) async throws(AttemptFailure) {
+    guard let transaction = session.transaction else { return }
+    let byShard = Dictionary(grouping: fragments, by: \.fragment.shardID)
+    let place = { (shard: ShardID) in (byShard[shard]![0].fragment.isCopy ? 1 : 0, shard) }
+    var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
+    let isSideBySide = queues.count > 1 && canGoSideBySide(fragments, outcome, transaction)
+    let mayCommit =
+      mayCommit && queues.count == 1 && transaction.joined.isEmpty
+      && (outcome.rows == nil
+        || fragments.allSatisfy { $0.isInsert || $0.isLookup } && fragments.reduce(0) { $0 + $1.rows.count } <= Self.returningRowsWithCommit)
+    var isFirst = isFirst
+    outcome.rowNumbers = []
+    while let first = queues.firstIndex(where: { !$0.isAtEnd }) {
+      let round = (first..<(isSideBySide ? queues.count : first + 1)).compactMap { queues[$0].next() }
+      var answered = round.count > 1 ? try await sideBySide(round, transaction)[...] : []
+      for chunk in round {
+        let commits = mayCommit && isFirst && queues[first].isAtEnd
+        let reader =
+          if let known = answered.popFirst() { known } else { try await start(chunk, transaction, commits: commits) }
+        try await finish(reader, chunk, isFirst: isFirst, &outcome)
+        transaction.used(chunk.fragments)
+        isFirst = false
+      }
+    }
+    outcome.restoreOrder()
+    try failing { () throws(SQLError) in try outcome.checkCopies() }
+  }
+
+  // MARK: Side by side
+
+  private func canGoSideBySide(_ fragments: [WriteFragment], _ outcome: WriteOutcome, _ transaction: SessionTransaction)
+    -> Bool
+  {
+    guard session.orderedWrites == 0 else {
+      session.orderedWrites -= 1
+      return false
+    }
+    // Answers wait in memory. And a shard frees only some thousand locks at a savepoint, but all when it starts from scratch.
+    return lockTimeoutMilliseconds == nil
+      && fragments.allSatisfy {
+        !$0.isLockOnly
+          && ($0.isPerRow
+            || outcome.rows == nil && !transaction.isRepeatableRead && !transaction.knows($0.fragment.shardID))
+      }
+  }
+
+  /// Returns the answers for the first chunks, of which the last may be a failure. The others have had no effect.
+  private func sideBySide(_ round: [WriteChunk], _ transaction: SessionTransaction) async throws(AttemptFailure)
+    -> [ShardReader]
+  {
+    try await session.transactions.takeSnapshot(scope, joins: true)
+    session.transactions.setHiddenSavepoint(in: transaction)
+    let (savepoint, depth) = (transaction.savepoints[transaction.savepoints.count - 1], transaction.savepoints.count - 1)
+    defer { transaction.savepoints.removeLast(max(0, transaction.savepoints.count - depth)) }
+    var requests: [ShardRequest] = []
+    for chunk in round {
+      var request = try request(chunk, transaction, commits: false)
+      request.lockTimeoutMilliseconds = Self.patienceMilliseconds
+      for place in request.fragments.indices { request.fragments[place].lockWait = .noWait }
+      requests.append(request)
+    }
+    let readers = zip(requests, round).map { start($0, $1, transaction) }
+    var failures: [ShardFailure?] = []
+    for reader in readers { failures.append(await reader.readAhead()) }
+    guard var kept = failures.firstIndex(where: { $0 != nil }) else { return readers }
+    if case .statement(let error, _)? = failures[kept], error.sqlState == .lockNotAvailable {
+      session.orderedWrites = Self.orderedAfterConflict
+    } else {
+      kept += 1
+    }
+    for (request, failure) in zip(requests, failures).dropFirst(kept) {
+      if case .staleRoute? = failure, !request.isContinuation {
+        transaction.leave(request.shardID)
+        continue
+      }
+      try await failingAsync { () throws(SQLError) in
+        try await session.transactions.undo(since: savepoint, in: transaction, on: request.shardID)
+      }
+    }
+    return Array(readers.prefix(kept))
+  }
+
+  // MARK: One request
+
+  private func start(_ chunk: WriteChunk, _ transaction: SessionTransaction, commits: Bool) async throws(AttemptFailure)
+    -> ShardReader
+  {
+    if !commits { try await session.transactions.takeSnapshot(scope, joins: true) }
+    return start(try request(chunk, transaction, commits: commits), chunk, transaction)
+  }
+
+  private func request(_ chunk: WriteChunk, _ transaction: SessionTransaction, commits: Bool) throws(AttemptFailure)
+    -> ShardRequest
+  {
+    try session.queries.checkNotMoved(chunk.fragments)
+    var request = ShardRequest(
+      shardID: chunk.shardID, metadataIndex: session.services.metadata.schemaIndex,
+      transactionID: commits ? session.transactionName() : transaction.id,
+      isContinuation: transaction.knows(chunk.shardID), fragments: chunk.fragments, commits: commits,
+      session: session.shardSession,
+      lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
+    request.isResumable = !transaction.written.contains(chunk.shardID)
+    request.isRepeatableRead = transaction.isRepeatableRead
+    request.isSerializable = transaction.isSerializable
+    request.savepoints = transaction.savepoints.map(\.number)
+    try transaction.setSnapshot(of: &request)
+    return request
+  }
+
+  private func start(_ request: ShardRequest, _ chunk: WriteChunk, _ transaction: SessionTransaction) -> ShardReader {
+    if !request.commits {
+      let redefines = transaction.redefines(chunk.fragments)
+      transaction.wrote(
+        chunk.shardID,
+        onlyLocks: !redefines && chunk.sources.allSatisfy { $0.fragment.isLookup && !$0.fragment.isLockOnly })
+    }
+    return ShardReader(
+      request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+  }
+
+  /// Adds a request's result to the outcome.
+  private func finish(
+    _ reader: ShardReader, _ chunk: WriteChunk, isFirst: Bool, _ outcome: inout WriteOutcome
+  ) async throws(AttemptFailure) {
+    let request = reader.request
+    // A request that commits at once holds no locks while it waits, so it cannot be part of a deadlock, unless the
+    // session has advisory locks.
+    let watched =
+      request.commits && session.usedAdvisoryLocks == nil
+      ? nil : session.services.deadlocks.begin(request.transactionID, scope, of: session)
+    defer { if let watched { session.services.deadlocks.end(watched) } }
+    var finished = 0
+    do {
+      while let answer = try await reader.nextAnswer() {
+        switch answer {
+        case .rows(let fragment, let rowCount, let values):
+          let source = chunk.sources[fragment].fragment
+          guard !source.fragment.isCopy else { continue }
+          try outcome.add(
+            ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values), isNumbered: source.isNumbered)
+          if !source.isNumbered, !request.commits { try await outcome.storeRows() }
+        case .done(let fragment, let affected):
+          let source = chunk.sources[fragment].fragment
+          if source.isLookup { outcome.lookedUp += affected } else { outcome.add(affected, by: source.fragment) }
+          finished += 1
+        case .committed: return scope.settle()
+        }
+      }
+      // Only the confirmation proves that the commit happened.
+      if request.commits { throw ShardFailure.interrupted("the answer ended early") }
+    } catch let failure as ShardFailure {
+      try await failed(
+        failure, request, chunk, reader, isFirst: isFirst, isComplete: finished == chunk.fragments.count)
+    } catch {
+      reader.close()
+      throw .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
+    }
+  }
+
+  /// Decides what a failure means: the commit happened after all, the statement must be planned again, or an error.
+  private func failed(
+    _ failure: ShardFailure, _ request: ShardRequest, _ chunk: WriteChunk, _ reader: ShardReader, isFirst: Bool,
+    isComplete: Bool
+  ) async throws(AttemptFailure) {
+    switch failure {
+    case .staleRoute(let index) where isFirst:
+      if !request.commits, !request.isContinuation { session.transaction?.leave(request.shardID) }
+      throw .replan(atLeast: index)
+    case .staleRoute(let index) where session.transaction?.canRestart == true:
+      if let transaction = session.transaction {
+        session.transactions.rollback(transaction)
+        transaction.restart(id: session.transactionName())
+      }
+      throw .replan(atLeast: index)
+    case .interrupted where request.commits, .cancelled where request.commits:
+      do throws(ShardFailure) {
+        try await session.transactions.confirmCommit(request.transactionID, on: request.shardID, reader.scope)
+      } catch {
+        switch (failure, error) {
+        case (.cancelled, .transactionLost): throw .failed(reader.sqlError(failure))
+        case (.cancelled, _), (_, .statement):
+          throw .failed(session.transactions.commitError(error, shard: request.shardID))
+        default: throw .failed(session.transactions.commitError(failure, shard: request.shardID))
+        }
+      }
+      guard isComplete else {
+        throw .failed(
+          SQLError(
+            SQLState(rawValue: "08007"), "the statement was committed, but its result was lost",
+            detail: "The connection to shard \(request.shardID) broke."))
+      }
+      reader.scope.settle()
+    case .statement(let error, let violation):
+      if request.commits { session.services.shards.rollback(request.transactionID, on: request.shardID) }
+      throw .failed(explained(error, violation, request, chunk, reader))
+    default:
+      if request.commits { session.services.shards.rollback(request.transactionID, on: request.shardID) }
+      throw .failed(reader.sqlError(failure))
+    }
+  }
+
+  /// Adds the violating row to the error, if the shard reported it or it was to be inserted.
+  private func explained(
+    _ error: SQLError, _ violation: ConstraintViolation?, _ request: ShardRequest, _ chunk: WriteChunk,
+    _ reader: ShardReader
+  ) -> SQLError {
+    var worded = reader.sqlError(.statement(error, violation))
+    guard let violation, let tablet = session.image.tablets[violation.tabletID],
+      let table = session.image.tables[tablet.tableID]
+    else {
+      return worded
+    }
+    var row = violation.failingRow
+    if row.isEmpty, chunk.sources.indices.contains(violation.fragment) {
+      let (source, firstRow) = chunk.sources[violation.fragment]
+      let index = firstRow + violation.parameterRow
+      if source.isInsert, source.rows.indices.contains(index) { row = source.rows[index] }
+    }
+    let detail = ViolationDetail(table: table, image: session.image, context: session.conversionContext)
+      .text(violation.kind, constraint: worded.constraint, row)
+    if let detail { worded.detail = detail }
+    return worded
+  }
+}

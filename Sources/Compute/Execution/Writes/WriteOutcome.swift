@@ -1,0 +1,93 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+import SessionModel
+
+/// The result of a write.
+@LoopActor
+package struct WriteOutcome {
+  var affected = 0
+  /// Rows that lookups have found.
+  var lookedUp = 0
+  /// The last rows that tablets have returned; nil if they return none.
+  var rows: RowBatch?
+  /// The earlier rows of a statement's RETURNING.
+  private var store: RowStore?
+  /// What the rows mean for foreign keys; nil if there is nothing to check.
+  var keys: CheckedKeys?
+  /// The numbers of the rows that the last numbered fragments have written, in the order of their answers.
+  var rowNumbers: [Int] = []
+  /// For a mirror table, the changed rows of each copy.
+  private var affectedByShard: [ShardID: Int] = [:]
+
+  /// An empty result.
+  ///
+  /// - Parameter columnCount: number of columns of RETURNING; 0 if there is none.
+  init(columnCount: Int, checks: ReferenceChecks? = nil) {
+    rows = columnCount > 0 ? RowBatch(columnCount: columnCount) : nil
+    keys = checks.map { CheckedKeys($0) }
+  }
+
+  /// The same for a whole statement, which may return any number of rows: see `result`.
+  init(returning columnCount: Int, checks: ReferenceChecks? = nil, _ session: ComputeSession) {
+    self.init(columnCount: columnCount, checks: checks)
+    if columnCount > 0 { store = RowStore(columnCount: columnCount, session) }
+  }
+
+  /// All rows of RETURNING; nil if there is none.
+  func result() async throws(SQLError) -> (any BatchSource)? {
+    guard let rows else { return nil }
+    guard let store, store.rowCount > 0 else { return StaticSource(rows) }
+    try await store.append(rows)
+    return store.source()
+  }
+
+  /// Keeps `rows` short. Their order must be final.
+  mutating func storeRows() async throws(SQLError) {
+    guard let store, let batch = rows, batch.rowCount >= WriteExecution.sliceRows else { return }
+    rows = RowBatch(columnCount: batch.columnCount)
+    try await store.append(batch)
+  }
+
+  /// Each row has the columns of RETURNING, those that foreign keys check, and its number.
+  mutating func add(_ encoded: ShardReader.Rows, isNumbered: Bool) throws(SQLError) {
+    let (returned, checked) = (rows?.columnCount ?? 0, keys?.checks.columnCount ?? 0)
+    let width = returned + checked + (isNumbered ? 1 : 0)
+    guard width > 0 else { return }
+    let batch = try encoded.batch(columnCount: width)
+    for index in 0..<batch.rowCount {
+      let row = batch[index]
+      rows?.append(row.prefix(returned))
+      if checked > 0 { keys?.add(row.dropFirst(returned).prefix(checked)) }
+      if isNumbered { rowNumbers.append(Int(row.last?.integerValue ?? 0)) }
+    }
+  }
+
+  /// Adds the rows that a fragment has changed.
+  mutating func add(_ count: Int, by fragment: Fragment) {
+    if !fragment.isCopy { affected += count }
+    if fragment.tablets.first?.copies.isEmpty == false { affectedByShard[fragment.shardID, default: 0] += count }
+  }
+
+  /// Sorts the rows that numbered fragments have just returned by their numbers.
+  mutating func restoreOrder() {
+    guard let all = rows, zip(rowNumbers, rowNumbers.dropFirst()).contains(where: { $0 > $1 }) else { return }
+    let start = all.rowCount - rowNumbers.count
+    var sorted = RowBatch(
+      columnCount: all.columnCount, rowCount: start, values: Array(all.values.prefix(start * all.columnCount)))
+    for place in rowNumbers.indices.sorted(by: { rowNumbers[$0] < rowNumbers[$1] }) {
+      sorted.append(all[start + place])
+    }
+    rows = sorted
+  }
+
+  /// Throws if the copies of a mirror table changed different numbers of rows. The statement must then be rolled back.
+  func checkCopies() throws(SQLError) {
+    guard Set(affectedByShard.values).count > 1 else { return }
+    let counts = affectedByShard.sorted { $0.key < $1.key }.map { "\($0.value) on shard \($0.key)" }
+    throw SQLError(
+      .serializationFailure, "could not serialize access: the copies of a mirror table did not change alike",
+      detail: "Rows changed: \(counts.joined(separator: ", ")).", hint: "Retry the transaction.")
+  }
+}
