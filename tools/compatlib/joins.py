@@ -90,7 +90,8 @@ class Joins:
         forms = [
             "count(*)", "count(#.far)", "sum(#.wide)", "sum(coalesce(#.near, 1))", "round(avg(#.price), 4)", "min(#.word)",
             "round(max(#.price), 1)", "count(distinct #.near)", "count(distinct #.price::text)", "bool_and(#.far > 9)",
-            "count(*) filter (where #.far is null)"]
+            "count(*) filter (where #.far is null)", "sum(#.price * (1 - #.near) + #.wide * 1e17)",
+            "round(avg(#.price * #.price - #.far), 4)"]
         summed = self.chance.choice([aliases, [self.chance.choice(aliases)], [self.chance.choice(aliases)]])
         values = [form.replace("#", self.chance.choice(summed)) for form in self.chance.sample(forms, self.chance.randint(1, 3))]
         columns = ["#.near", "#.id", "#.far % 5", "scale(#.price)", "coalesce(#.near, 0)"]
@@ -197,6 +198,10 @@ class Joins:
     def value(self, aliases: list[str]) -> str:
         """A number that a correlated subquery computes."""
         source, (inner,) = self.source(1, depth=2)
-        result = self.chance.choice(["count(*)", f"max({inner}.id)"])
-        column = self.chance.choice(["id", "far"])
-        return f"(select {result} from {source} where {inner}.{column} = {self.chance.choice(aliases)}.far)"
+        outer = self.chance.choice(aliases)
+        if self.chance.random() < 0.15:
+            order = f"abs({inner}.far - {outer}.far), {inner}.id"
+            return f"(select {inner}.id from small {inner} order by {order} limit 1)"
+        result = self.chance.choice(["count(*)", f"max({inner}.id)", f"count({inner}.far) + coalesce(sum({inner}.id), {outer}.id)"])
+        column, other = self.chance.choice([("id", "far"), ("far", "far"), ("near", "near"), ("near", "far")])
+        return f"(select {result} from {source} where {inner}.{column} = {outer}.{other})"

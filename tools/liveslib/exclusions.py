@@ -93,7 +93,7 @@ DIFFERENCES = [
         "sql.md: keys must be unique only at the end of an UPDATE that computes them from their old values",
         r"^(UPDATE|MERGE) .*SET (.*, )?(\S+) = [^,]*\3", "^(23505|1062): ", SUCCESS),
     Exclusion(
-        "sql.md: but row by row, in Kunlog's order, with MERGE or a trigger",
+        "sql.md: but row by row, in Kunlog's order, with MERGE or a BEFORE trigger that uses tables",
         rf"(?=^MERGE |.*{re.escape(HAS_TRIGGER)})^.*SET (.*, )?(\S+) = [^,]*\2", SUCCESS, "^23505: "),
     Exclusion("the same if a trigger computes them", re.escape(TRIGGER_COMPUTES), "^23505: ", SUCCESS),
     Exclusion("the same, in Kunlog's order of rows", re.escape(TRIGGER_COMPUTES), SUCCESS, "^23505: "),

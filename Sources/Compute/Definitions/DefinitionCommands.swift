@@ -148,7 +148,12 @@ struct DefinitionCommands {
     session.routines.depth += levels
     defer { session.routines.depth -= levels }
     try await session.triggers.fire([Firing(before)])
-    try await session.append([.truncateTables(ids, restartsSequences: restartIdentity)])
+    let statistics = Set(ids.flatMap(session.image.family).map(\.id)).sorted().flatMap { id -> [Command] in
+      guard var emptied = session.image.statistics(of: id), emptied.rowCount > 0 else { return [] }
+      (emptied.rowCount, emptied.columns) = (0, [])
+      return session.image.setting(OptionName.statistics, of: id, to: emptied.text)
+    }
+    try await session.append([.truncateTables(ids, restartsSequences: restartIdentity)] + statistics)
     try await session.triggers.fire([Firing(after)])
   }
 }

@@ -61,7 +61,8 @@ package final class ScalarFunction: Sendable {
 
   /// Sets the result for usual arguments without allocating; false leaves the call to the body.
   typealias Shortcut =
-    @convention(c) (_ context: OpaquePointer?, _ arguments: UnsafeMutablePointer<OpaquePointer?>?) -> Bool
+    @convention(c) (_ context: OpaquePointer?, _ count: Int32, _ arguments: UnsafeMutablePointer<OpaquePointer?>?) ->
+    Bool
 
   /// Its name in SQLite's SQL.
   package let name: String
@@ -198,7 +199,7 @@ extension SQLiteDatabase {
         let shortcut = Unmanaged<Registered<ScalarFunction>>.fromOpaque(data!)._withUnsafeGuaranteedRef {
           $0.function.shortcut
         }
-        if shortcut?(context, values) == true { return }
+        if shortcut?(context, count, values) == true { return }
         let registered = Registered<ScalarFunction>.from(data)
         let arguments = SQLiteArguments(values: values, count: Int(count))
         if registered.function.isStrict, arguments.hasNull { return sqlite3_result_null(context) }

@@ -61,13 +61,7 @@ extension QueryExecution {
   private func lockBeforeReading(
     _ plan: QueryPlan, _ locks: TabletLocks, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(AttemptFailure) {
-    if let examined = plan.examinedRows.first {
-      do throws(AttemptFailure) { return try await openLocking(examined, parameters, scope).close() } catch {
-        // They are too many for a shard.
-        guard case .failed(let failure) = error, [.outOfMemory, .programLimitExceeded].contains(failure.sqlState)
-        else { throw error }
-      }
-    }
+    if let examined = plan.examinedRows.first { return try await openLocking(examined, parameters, scope).close() }
     try await session.writes.lock(locks, parameters, scope)
   }
 
@@ -107,7 +101,8 @@ extension QueryExecution {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
     // Rows of a mirror table are locked at its first copy.
     let locksMirror = locks.targets.contains { plan.relations[$0.relation].tablets.first?.copies.isEmpty == false }
-    let query = plan.bind(parameters, reading: locksMirror ? .first : copyChoice)
+    let copies = locksMirror ? .first : copyChoice
+    var query = plan.bind(parameters, reading: copies)
     var reading = QueryExecution(session: session)
     // A single statement on one table is over before anybody could notice its gaps.
     if let transaction = session.transaction, transaction.mayLockGaps, transaction.isBlock || plan.relations.count > 1,
@@ -125,7 +120,13 @@ extension QueryExecution {
       if case .merge(let fragments, _) = query, !skips {
         reading.beginning = try await session.transactions.beginning(of: fragments, scope)
       }
-      return try await reading.allRows(of: query, plan, scope)
+      do throws(AttemptFailure) { return try await reading.allRows(of: query, plan, scope) } catch {
+        // A shard keeps the rows that it locks in memory. If they are too many, they are read first and locked in slices.
+        guard case .failed(let failure) = error, failure.sqlState == .programLimitExceeded, !skips else { throw error }
+      }
+      var unlocked = plan
+      unlocked.rowLocks = nil
+      (query, reading.beginning) = (unlocked.bind(parameters, reading: copies), nil)
     }
     try await session.transactions.takeSnapshot(scope, joins: true)
     if skips { reading.skipsUnless = locks.targets.map(\.strength).max() }
@@ -233,7 +234,9 @@ extension QueryExecution {
   }
 
   /// In the order of the rows, so that statements which find the same ones do not deadlock.
-  private func lookups(of rows: [ArraySlice<StoredValue>], _ target: RowLocks.Target, _ plan: QueryPlan, _ wait: LockWait)
+  private func lookups(
+    of rows: [ArraySlice<StoredValue>], _ target: RowLocks.Target, _ plan: QueryPlan, _ wait: LockWait
+  )
     -> [WriteFragment]
   {
     var keys: [Int64: [[StoredValue]]] = [:]

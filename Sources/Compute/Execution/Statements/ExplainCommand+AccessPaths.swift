@@ -1,6 +1,7 @@
 import Metadata
 import SQLPlan
 import SQLTypes
+import SessionModel
 
 /// EXPLAIN: how the tablets find rows, which only their engine knows.
 extension ExplainCommand {
@@ -22,17 +23,26 @@ extension ExplainCommand {
       fragment.sql = "EXPLAIN QUERY PLAN " + fragment.sql
       (fragment.columnCount, fragment.rowLocks, fragment.lockWait) = (4, [], .block)
       let explained = fragment
-      let steps = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        try await session.transactions.takeSnapshot(scope)
-        let source = try await session.queries.read([explained], columnCount: 4, scope)
-        return try await failingAsync { () throws(SQLError) in
-          try await session.queries.drain(source, 4, scope)
-        }
+      let steps: RowBatch
+      do throws(SQLError) { steps = try await read(explained, scope) } catch {
+        // The rest of the plan is known without the shard.
+        guard error.sqlState.rawValue.hasPrefix("08") || error.sqlState == .cannotConnectNow else { throw error }
+        session.report(
+          .warning(.warning, "shard \(fragment.shardID) did not tell how it finds rows", detail: error.message))
+        return paths
       }
       let rows = (0..<steps.rowCount).map { Array(steps[$0]) }
       paths.append((sql, rows.map { (named($0[3].textValue ?? ""), $0[1] != .integer(0)) }))
     }
     return paths
+  }
+
+  private func read(_ fragment: Fragment, _ scope: StatementScope) async throws(SQLError) -> RowBatch {
+    let source = try await session.withReplanning(scope) { () throws(AttemptFailure) in
+      try await session.transactions.takeSnapshot(scope)
+      return try await session.queries.read([fragment], columnCount: fragment.columnCount, scope)
+    }
+    return try await session.queries.drain(source, fragment.columnCount, scope)
   }
 
   /// The step with the names of indexes instead of their ids: `i123`, and `k123_1` for the keys of a GIN index.

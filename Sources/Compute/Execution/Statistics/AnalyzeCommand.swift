@@ -36,7 +36,7 @@ package struct AnalyzeCommand {
         continue
       }
       if owns(table) {
-        tables += Self.family(of: table.id, image)
+        tables += image.family(of: table.id).map(\.id)
       } else {
         session.report(.warning(.warning, "skipping \"\(name.name)\" --- only table or database owner can analyze it"))
       }
@@ -53,10 +53,6 @@ package struct AnalyzeCommand {
   private func owns(_ table: TableDefinition) -> Bool {
     (try? session.catalog.checkOwner(of: .table(table))) != nil
       || session.image.databases[session.databaseID].map { session.image.acts(session.roleID, as: $0.ownerID) } == true
-  }
-
-  static func family(of table: ObjectID, _ image: Image) -> [ObjectID] {
-    [table] + image.partitions(of: table).flatMap { family(of: $0.id, image) }
   }
 
   /// The caller has checked the role's rights.

@@ -80,7 +80,7 @@ package final class StatisticsKeeper: SessionClient {
   private func analyze(_ table: ObjectID) async {
     let (image, start) = (services.metadata.image, Loop.now)
     // A failure is not tried again until more rows have changed.
-    for id in AnalyzeCommand.family(of: table, image) { forget(id) }
+    for member in image.family(of: table) { forget(member.id) }
     guard let dialect, let owner = image.owner(of: table).flatMap({ image.roles[$0] }),
       let database = image.containers(of: table).last.flatMap({ image.databases[$0] })
     else { return }

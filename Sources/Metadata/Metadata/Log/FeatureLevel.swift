@@ -1,7 +1,7 @@
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 10
+  package static let newest: UInt32 = 11
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -51,6 +51,8 @@ package enum FeatureLevel {
   package static let deferrableKeys: UInt32 = 9
   /// Primary keys that are checked later; INCLUDE in constraints.
   package static let keyOptions: UInt32 = 10
+  /// Storage nodes compute a `NumericFormula`.
+  package static let numericFormulas: UInt32 = 11
 
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4

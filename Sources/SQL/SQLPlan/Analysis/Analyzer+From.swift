@@ -277,7 +277,7 @@ extension Analyzer {
     }
     var columns = [Query.Column(name: "relid", type: .regclass)]
     if hasOrdinality { columns.append(Query.Column(name: "ordinality", type: .int8)) }
-    var query = Query(body: .values(rows), columns: columns, outputRelation: addOutput(columns))
+    var query = Query(body: .values(rows), columns: columns, outputRelation: rangeTable.addOutput(columns))
     if rows.isEmpty {
       var select = Select(targets: columns.map { .constant(.null, $0.type) })
       select.condition = .constant(.boolean(false), .bool)

@@ -25,13 +25,16 @@ extension Analyzer {
       selectScope = nil
     }
     query.commonTables = tables
-    if let locks = try tabletLocks(statement.locking, query) { subqueryLocks.append(locks) }
+    if let locks = try LockingClauses(analyzer: self).tabletLocks(statement.locking, query) {
+      subqueryLocks.append(locks)
+    }
     passBarriers(query)
     let countScope = selectScope ?? scope
     selectScope = nil
     query.limit = try rowCount(statement.limit, .limit, countScope)
     query.offset = try rowCount(statement.offset, .offset, countScope)
-    return statement.isWithTies ? try withTies(query) : query
+    guard statement.isWithTies else { return query }
+    return try rangeTable.run(WithTies.self) { [catalog] (pass) throws(SQLError) in try pass.ranked(query, catalog) }
   }
 
   func rowCount(
@@ -108,13 +111,6 @@ extension Analyzer {
     }
   }
 
-  /// An entry for the columns of the result.
-  func addOutput(_ columns: [Query.Column]) -> Int {
-    rangeTable.add(
-      RangeTable.Entry(
-        name: "*OUTPUT*", columns: columns.map { RangeTable.Column(name: $0.name, type: $0.type) }, source: .excluded))
-  }
-
   // MARK: - VALUES
 
   private func values(
@@ -144,7 +140,7 @@ extension Analyzer {
       }
       columns.append(Query.Column(name: "column\(index + 1)", type: type))
     }
-    var query = Query(body: .values(typed), columns: columns, outputRelation: addOutput(columns))
+    var query = Query(body: .values(typed), columns: columns, outputRelation: rangeTable.addOutput(columns))
     query.orderBy = try outputOrder(statement.orderBy, query, isSetOperation: false)
     return query
   }
@@ -181,7 +177,7 @@ extension Analyzer {
     }
     var query = Query(
       body: .setOperation(operation, isAll: isAll, left: first, right: second), columns: columns,
-      outputRelation: addOutput(columns))
+      outputRelation: rangeTable.addOutput(columns))
     query.orderBy = try outputOrder(statement.orderBy, query, isSetOperation: true)
     return query
   }
@@ -236,7 +232,7 @@ extension Analyzer {
       }
       return Query(
         body: .select(Select(targets: targets, from: [.relation(id)])), columns: result.columns,
-        outputRelation: addOutput(result.columns))
+        outputRelation: rangeTable.addOutput(result.columns))
     }
   }
 

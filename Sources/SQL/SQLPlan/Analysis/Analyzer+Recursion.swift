@@ -38,7 +38,7 @@ extension Analyzer {
     second = try coerceColumns(second, types, context: "UNION")
     try addTracking(table, id, &first, &second)
     let body = Query.Body.setOperation(.union, isAll: isAll, left: first, right: second)
-    let query = Query(body: body, columns: first.columns, outputRelation: addOutput(first.columns))
+    let query = Query(body: body, columns: first.columns, outputRelation: rangeTable.addOutput(first.columns))
     return CommonTableQuery(id: id, name: table.name, query: query, isRecursive: true)
   }
 

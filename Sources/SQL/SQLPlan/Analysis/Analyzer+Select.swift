@@ -68,7 +68,7 @@ extension Analyzer {
     let isExpandedLate =
       !functions.isEmpty && (select.isGrouped || select.hasWindows || select.picksRows(before: functions, orderBy))
       && groupBy.allSatisfy { $0.relations.isDisjoint(with: functions) }
-    if !isExpandedLate { join(functions, to: &select.from) }
+    if !isExpandedLate { try rangeTable.run(SetFunctions.self) { $0.join(functions, to: &select.from) } }
     if select.isGrouped, mysql?.contains(.onlyFullGroupBy) != false {
       let common = groupBy.filter { key in sets.allSatisfy { $0.contains(key) } }
       let checker = GroupingChecker(analyzer: self, select: select, scope: scope, common: common)
@@ -76,7 +76,9 @@ extension Analyzer {
       if let having { try checker.check(having, otherLocations) }
       for key in orderBy { try checker.check(key.expression, otherLocations.merging(targetLocations) { a, _ in a }) }
       if isExpandedLate {
-        for argument in setFunctions(functions).flatMap(\.arguments) { try checker.check(argument, targetLocations) }
+        for argument in rangeTable.setFunctions(functions).flatMap(\.arguments) {
+          try checker.check(argument, targetLocations)
+        }
       }
     }
     selectScope = scope
@@ -87,9 +89,14 @@ extension Analyzer {
     }
     if sets.count > 1 {
       guard functions.isEmpty else { throw unsupported("a set-returning function with several grouping sets") }
-      return try combined(query, select, sets)
+      return try rangeTable.run(GroupingSets.self) { (pass) throws(SQLError) in try pass.combined(query, select, sets) }
     }
-    return isExpandedLate ? expandingLate(query, select, functions: functions) : lifted(query, scope)
+    if isExpandedLate {
+      return try rangeTable.run(SetFunctions.self) { $0.expandingLate(query, select, functions: functions) }
+    }
+    return try rangeTable.run(LiftedGroups.self) {
+      $0.lifted(query, aggregates: scope.aggregates, relation: scope.aggregatesRelation)
+    }
   }
 
   /// The keys of each grouping set; those of GROUP BY alone are one.
@@ -211,66 +218,5 @@ extension Analyzer {
       }
       return .on(keys)
     }
-  }
-}
-
-/// Finds columns that a grouped query uses outside its groups.
-struct GroupingChecker {
-  let analyzer: Analyzer
-  let select: Select
-  private let own: Set<Int>
-  /// Relations whose whole primary key is in GROUP BY: all their columns are determined.
-  private let determined: Set<Int>
-
-  /// - Parameter common: the keys that are in every grouping set.
-  init(analyzer: Analyzer, select: Select, scope: Scope, common: [TypedExpression]) {
-    self.analyzer = analyzer
-    self.select = select
-    own = Set(select.from.flatMap(\.relations))
-    var determined: Set<Int> = []
-    for id in own {
-      guard case .table(let table) = analyzer.rangeTable[id].source,
-        let key = analyzer.planner.image.rowKey(of: table.id)
-      else { continue }
-      let isGrouped = key.parts.allSatisfy { part in
-        common.contains(.column(relation: id, index: part.column - 1, table.columns[part.column - 1].type))
-      }
-      if isGrouped { determined.insert(id) }
-    }
-    self.determined = determined
-  }
-
-  /// Throws 42803 for an ungrouped column.
-  func check(
-    _ expression: TypedExpression, _ locations: [TypedExpression: SourceLocation], inSubquery: Bool = false
-  ) throws(SQLError) {
-    if select.groupBy.contains(expression) { return }
-    if case .aggregate = expression, !inSubquery { return }
-    if case .column(let relation, let index, _) = expression, own.contains(relation), !determined.contains(relation) {
-      let entry = analyzer.rangeTable[relation]
-      let name = "\(aliasName(relation)).\(entry.columns[index].name)"
-      let message =
-        inSubquery
-        ? "subquery uses ungrouped column \"\(name)\" from outer query"
-        : "column \"\(name)\" must appear in the GROUP BY clause or be used in an aggregate function"
-      throw analyzer.failure(.groupingError, message, at: locations[expression] ?? -1)
-    }
-    for child in expression.children { try check(child, locations, inSubquery: inSubquery) }
-    if case .subquery(let subquery) = expression {
-      var inner: [TypedExpression] = []
-      subquery.query.visit { if case .column = $0 { inner.append($0) } }
-      // A column inside a grouped expression is allowed there.
-      let grouped = Set(select.groupBy.flatMap { key in key.children.isEmpty ? [] : Array(key.relations) })
-      for column in inner {
-        guard case .column(let relation, _, _) = column, own.contains(relation), !grouped.contains(relation) else {
-          continue
-        }
-        try check(column, locations, inSubquery: true)
-      }
-    }
-  }
-
-  private func aliasName(_ relation: Int) -> String {
-    analyzer.aliases[relation] ?? analyzer.rangeTable[relation].name
   }
 }

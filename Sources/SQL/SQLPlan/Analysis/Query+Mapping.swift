@@ -51,12 +51,10 @@ extension FromNode {
       condition: condition.flatMap { change($0, filtered) })
   }
 
-  func replacing(_ relation: Int, by node: FromNode) -> FromNode {
-    switch self {
-    case .relation(let id): id == relation ? node : self
-    case .join(let kind, let left, let right, let condition):
-      .join(kind, left.replacing(relation, by: node), right.replacing(relation, by: node), condition: condition)
-    }
+  func replacing(_ part: FromNode, by node: FromNode) -> FromNode {
+    guard self != part else { return node }
+    guard case .join(let kind, let left, let right, let condition) = self else { return self }
+    return .join(kind, left.replacing(part, by: node), right.replacing(part, by: node), condition: condition)
   }
 }
 

@@ -64,12 +64,6 @@ struct QueryWalker {
 }
 
 extension Query {
-  /// Whether its select list names columns of an enclosing query. SQLite does not find these in GROUP BY and ORDER BY.
-  func showsOuterValues(_ rangeTable: RangeTable) -> Bool {
-    guard case .select(let select) = body else { return false }
-    return select.targets.contains { !QueryWalker.outerRelations(of: $0, rangeTable).isSubset(of: ownRelations) }
-  }
-
   /// The query without entries of WITH that nothing refers to, so that they are not read.
   func withoutUnusedTables(_ rangeTable: RangeTable) -> Query {
     guard !commonTables.isEmpty else { return self }

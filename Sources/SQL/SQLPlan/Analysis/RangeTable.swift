@@ -76,6 +76,11 @@ struct RangeTable {
         isLateral: isLateral, isIsland: isIsland))
   }
 
+  /// Adds an entry for the columns of a result: see `Query.outputRelation`.
+  mutating func addOutput(_ columns: [Query.Column]) -> Int {
+    add(Entry(name: "*OUTPUT*", columns: columns.map { Column(name: $0.name, type: $0.type) }, source: .excluded))
+  }
+
   /// Adds one row of values that are computed anew for each row of the entries before it; see `FromNode.followed`.
   mutating func add(perRow values: [TypedExpression]) -> Int {
     add(

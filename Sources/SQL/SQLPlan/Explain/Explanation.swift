@@ -185,6 +185,10 @@ private struct Builder {
       if node.children.count == 1 {
         node.properties += node.children[0].properties.filter { $0.name == "Relation Name" }
       }
+      for case .local(let local) in plan.distributed where local.sql == sql {
+        node.children = local.steps.nodes(over: node.children)
+        break
+      }
       return node
     }
   }

@@ -27,22 +27,15 @@ struct ShardQueries {
     rules.contains(.orderJoins) ? OrderJoins(shards: self).apply(to: query) ?? query : query
   }
 
-  /// - Parameter tables: in the order of their slots.
-  func writer(for query: Query, tables: [Int]) -> SQLWriter {
+  /// - Parameters:
+  ///   - query: gets the form in which it is to be written.
+  ///   - tables: in the order of their slots.
+  func writer(for query: inout Query, tables: [Int]) -> SQLWriter {
     let slots = Dictionary(uniqueKeysWithValues: tables.enumerated().map { ($1, SQLWriter.TableName.slot($0)) })
-    var writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: slots)
     let used = QueryParts(of: query, rangeTable).usedColumns
-    var lookups: [Int: SQLWriter.Lookup] = [:]
-    for (id, expressions) in UnindexedLookups(rangeTable: rangeTable, image: image, query: query, isLocal: false).tables
-    {
-      let columns = (used[id] ?? []).sorted()
-      // Hidden columns are written as slots, which work only on the table itself.
-      if case .table(let table) = rangeTable[id].source, columns.contains(where: { $0 >= table.columns.count }) {
-        continue
-      }
-      lookups[id] = SQLWriter.Lookup(columns: columns, expressions: expressions, conditions: predicates[id] ?? [])
-    }
-    writer.use(lookups)
+    var writer = writer(for: &query, at: .storage, tables: slots, usedColumns: used)
+    // A shard's nodes know formulas if the cluster has reached this level.
+    if image.featureLevel < FeatureLevel.numericFormulas { writer.fusesArithmetic = false }
     for id in tables {
       guard let estimates = TableEstimates(id, rangeTable, image), estimates.isAnalyzed else { continue }
       writer.likelihoods.merge(likelihoods(id, estimates)) { first, _ in first }
@@ -54,6 +47,35 @@ struct ShardQueries {
       let indexed = TableEstimates(first, rangeTable, image)?.indexes.flatMap(\.parts).map { $0.column - 1 } ?? []
       writer.unindexedColumn = used[first]?.subtracting(indexed).min().map { (first, $0) }
     }
+    return writer
+  }
+
+  /// What holds for the compute node's SQLite too.
+  func writer(
+    for query: inout Query, at place: SQLWriter.Place, tables: [Int: SQLWriter.TableName], usedColumns: [Int: Set<Int>]
+  ) -> SQLWriter {
+    let (rewriter, isLocal) = (Rewriter(rangeTable: rangeTable, image: image, rules: rules), place == .compute)
+    if rules.contains(.splitFullJoins), rangeTable.entries.count > 1 {
+      let split = SplitFullJoins(rewriter, usedColumns: usedColumns, isLocal: isLocal)
+      query = rewriter.rewrite(query) { query, _ in split.apply(to: query) }
+    }
+    var writer = SQLWriter(rangeTable: rewriter.rangeTable, place: place, tables: tables)
+    writer.fusesArithmetic = rules.contains(.fuseArithmetic)
+    let unindexed = UnindexedLookups(rangeTable: rewriter.rangeTable, image: image, query: query, isLocal: isLocal)
+    var lookups: [Int: SQLWriter.Lookup] = [:]
+    for (id, expressions) in unindexed.tables {
+      let columns = (usedColumns[id] ?? []).sorted()
+      // A tablet's hidden columns are written as slots, which work only on the table itself.
+      if !isLocal, case .table(let table) = rangeTable[id].source,
+        columns.contains(where: { $0 >= table.columns.count })
+      {
+        continue
+      }
+      lookups[id] = SQLWriter.Lookup(
+        columns: columns, expressions: expressions, conditions: isLocal ? [] : predicates[id] ?? [])
+    }
+    writer.use(lookups)
+    writer.storedSubqueries = unindexed.subqueries
     return writer
   }
 

@@ -149,7 +149,8 @@ struct InsertPlanner {
     let query = Query(
       body: .values(typedRows), columns: table.columns.map { Query.Column(name: $0.name, type: $0.type) },
       outputRelation: -1)
-    return .query(try analyzer.plan(query, locking: []), slots: table.columns.indices.map { .source($0) })
+    return .query(
+      try LockPlanner(analyzer: analyzer).plan(query, locking: []), slots: table.columns.indices.map { .source($0) })
   }
 
   /// The columns that unique indexes may read, as indexes from 0.
@@ -267,7 +268,9 @@ struct InsertPlanner {
       try checkIdentity(column, at: -1)
       slots.append(.source(source))
     }
-    return .query(try analyzer.plan(query, locking: plain.locking.isEmpty ? select.locking : []), slots: slots)
+    return .query(
+      try LockPlanner(analyzer: analyzer).plan(query, locking: plain.locking.isEmpty ? select.locking : []),
+      slots: slots)
   }
 
   private func targetLocations(_ select: SelectStatement) -> [SourceLocation] {

@@ -13,7 +13,7 @@ struct LocalPlanner {
   private var rangeTable: RangeTable { rewriter.rangeTable }
 
   init(_ cut: Query, _ rewriter: Rewriter, shards: ShardQueries, catalogLinks: [PredicateCollector.Link]) {
-    (self.rewriter, self.shards, self.catalogLinks) = (rewriter, shards, catalogLinks)
+    (self.rewriter, self.catalogLinks) = (rewriter, catalogLinks)
     if shards.planned.count > 1, rewriter.rules.contains(.fetchByKeys) {
       let filters = PredicateCollector(rangeTable: rewriter.rangeTable, query: cut, rules: []).filters
       links = JoinLinks(rangeTable: rewriter.rangeTable, query: cut, filters: filters).links
@@ -22,6 +22,9 @@ struct LocalPlanner {
     }
     query = rewriter.rewrite(cut) { query, _ in Self.withoutPushedConditions(query, shards) }
     parts = QueryParts(of: query, rewriter.rangeTable)
+    self.shards = ShardQueries(
+      rangeTable: rewriter.rangeTable, image: shards.image, rules: shards.rules, predicates: shards.predicates,
+      planned: shards.planned)
   }
 
   /// The columns of such conditions then need not be fetched.
@@ -68,15 +71,12 @@ struct LocalPlanner {
           source: .virtual(relation, columns: shown, key: key)))
     }
     let tables = Dictionary(uniqueKeysWithValues: zip(order, inputs.map { SQLWriter.TableName.local($0.table) }))
-    var writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: tables)
-    let unindexed = UnindexedLookups(rangeTable: rangeTable, image: shards.image, query: query, isLocal: true).tables
-    writer.use(
-      Dictionary(
-        uniqueKeysWithValues: unindexed.map {
-          ($0, SQLWriter.Lookup(columns: usedColumns($0), expressions: $1, conditions: []))
-        }))
-    let text = try writer.query(query)
-    return LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
+    var written = query
+    var writer = shards.writer(for: &written, at: .compute, tables: tables, usedColumns: parts.usedColumns)
+    let text = try writer.query(written)
+    var plan = LocalPlan(inputs: inputs, sql: text.plain, parameters: writer.parameters(of: text))
+    if !fetched.isEmpty { plan.steps = LocalSteps(query, QueryEstimates(shards: shards)) }
+    return plan
   }
 
   /// If no column of a relation is used, its rows still count.
@@ -96,7 +96,8 @@ struct LocalPlanner {
 
   private func table(_ id: Int, _ name: String) throws(SQLError) -> (LocalInput, NarrowingPlanner.Input) {
     let (columns, conditions) = (usedColumns(id), shards.predicates[id] ?? [])
-    var writer = shards.writer(for: Query(Select(targets: [])), tables: [id])
+    var empty = Query(Select(targets: []))
+    var writer = shards.writer(for: &empty, tables: [id])
     var targets: [SQLText] = []
     for index in columns { targets.append(try writer.column(id, index)) }
     var text: SQLText = "SELECT \(targets.joined(separator: ", ")) FROM \(slot: .table(0)) AS r\(id)"
@@ -121,8 +122,8 @@ struct LocalPlanner {
     let getsKeys = links.contains {
       tables.contains($0.column.relation) && !colocation.tables.contains($0.source.relation)
     }
-    let written = getsKeys ? island.with(select) : shards.ordered(island.with(select))
-    var writer = shards.writer(for: written, tables: colocation.tables)
+    var written = getsKeys ? island.with(select) : shards.ordered(island.with(select))
+    var writer = shards.writer(for: &written, tables: colocation.tables)
     writer.narrowedRelation = tables.first
     let text = try writer.query(written)
     let columns = Array(island.columns.indices)

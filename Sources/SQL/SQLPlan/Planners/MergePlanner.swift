@@ -8,14 +8,16 @@ struct MergePlanner {
 
   /// nil if more is to be done.
   func plan() throws(SQLError) -> MergePlan? {
-    guard case .select(let select) = query.body, !select.isGrouped, !select.hasWindows, select.distinct == .no,
-      query.commonTables.isEmpty, SharedValues(select, query) == nil,
+    guard case .select(let given) = query.body, !given.isGrouped, !given.hasWindows, given.distinct == .no,
+      query.commonTables.isEmpty, SharedValues(given, query) == nil,
       query.orderBy.allSatisfy({ $0.expression.type.sqliteOrderCollation == $0.expression.type.sqliteCollation })
     else { return nil }
     let limit = query.limit?.planParameter
     let offset = query.offset?.planParameter
     guard (limit == nil) == (query.limit == nil), (offset == nil) == (query.offset == nil) else { return nil }
-    var writer = shards.writer(for: query, tables: colocation.tables)
+    var query = query
+    var writer = shards.writer(for: &query, tables: colocation.tables)
+    guard case .select(let select) = query.body else { return nil }
     writer.notePadding(of: select)
     var targets: [SQLText] = []
     for (index, target) in select.targets.enumerated() {

@@ -72,7 +72,7 @@ package struct Planner: Sendable {
       plain.locking = []
       let query = try analyzer.analyzeQuery(plain, parent: Scope(parent: nil))
       try analyzer.checkParameters()
-      plan = .query(try analyzer.plan(query.withColumn, locking: select.locking))
+      plan = .query(try LockPlanner(analyzer: analyzer).plan(query.withColumn, locking: select.locking))
       isVolatile = query.isVolatile(analyzer.rangeTable)
       columns = query.columns
     case .insert(let insert):

@@ -23,6 +23,9 @@ struct QueryPlanner {
     if rules.contains(.reduceOuterJoins) {
       query = rewriter.rewrite(query) { query, _ in ReduceOuterJoins(rewriter: rewriter).apply(to: query) }
     }
+    if rules.contains(.turnRightJoins) {
+      query = rewriter.rewrite(query) { query, _ in TurnRightJoins(rewriter: rewriter).apply(to: query) }
+    }
     (self.query, rangeTable) = (query, rewriter.rangeTable)
     parts = QueryParts(of: query, rangeTable)
     collector = PredicateCollector(rangeTable: rangeTable, query: query, rules: rules)
@@ -35,8 +38,10 @@ struct QueryPlanner {
     let relations = parts.tables.map(access)
     var pushdown: SQLTemplate?
     if !parts.tables.isEmpty, parts.virtuals.isEmpty, !parts.mustStayLocal {
-      let ordered = shards(rangeTable).ordered(query)
-      var writer = shards(rangeTable).writer(for: ordered, tables: parts.tables)
+      let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
+      let joined = joiningSubqueries(of: query, for: .aggregates, rewriter)
+      var ordered = shards(rewriter.rangeTable).ordered(joined)
+      var writer = shards(rewriter.rangeTable).writer(for: &ordered, tables: parts.tables)
       let text = try writer.query(ordered)
       pushdown = writer.template(text, columnCount: query.columns.count)
     }
@@ -55,6 +60,23 @@ struct QueryPlanner {
       rangeTable: rangeTable, image: image, rules: rules, predicates: collector.predicates, planned: parts.tables)
   }
 
+  private func joiningSubqueries(of query: Query, for purpose: JoinSubqueries.Purpose, _ rewriter: Rewriter) -> Query {
+    // A query that locks should read no more than it must.
+    guard rewriter.rules.contains(.joinSubqueries), parts.tables.count > 1, !parts.identifiesRows(rangeTable) else {
+      return query
+    }
+    return rewriter.rewrite(query) { query, _ in
+      let estimates = QueryEstimates(shards: shards(rewriter.rangeTable))
+      guard
+        let joined = JoinSubqueries(
+          rewriter: rewriter, estimates: estimates, purpose: purpose, shared: collector.shared
+        )
+        .apply(to: query)
+      else { return nil }
+      return joined == query ? nil : ReduceOuterJoins(rewriter: rewriter).apply(to: joined) ?? joined
+    }
+  }
+
   /// LIMIT and OFFSET given by parameters.
   private var rowCounts: [RowCountCheck] {
     let clauses: [(RowCountCheck.Clause, TypedExpression?)] = [(.limit, query.limit), (.offset, query.offset)]
@@ -70,7 +92,7 @@ struct QueryPlanner {
   }
 
   private func distributed(_ relations: [RelationAccess]) throws(SQLError) -> [DistributedPlan] {
-    let plain = rules.subtracting([.pushSubqueries, .splitLimit, .colocateJoins])
+    let plain = rules.subtracting([.pushSubqueries, .splitLimit, .colocateJoins, .groupJoins, .joinSubqueries])
     // Rows are locked by the columns that identify them, and islands would hide those.
     if parts.identifiesRows(rangeTable) {
       return [try distributed(by: plain.subtracting([.splitAggregates, .mergeSubqueries])).plan]
@@ -100,12 +122,16 @@ struct QueryPlanner {
     {
       return (.merge(merge), colocation.tables.count == 1)
     }
-    var isPlain = true
-    let cut = rewriter.rewrite(query) { query, isRoot in
+    let joined = joiningSubqueries(of: query, for: .existence, rewriter)
+    var isPlain = joined == query
+    let cut = rewriter.rewrite(joined) { query, isRoot in
       var whole = rules.contains(.pushSubqueries) && !isRoot ? PushSubqueries(rewriter: rewriter).apply(to: query) : nil
       if whole == nil, rules.contains(.splitLimit) { whole = SplitLimit(rewriter: rewriter).apply(to: query) }
       if whole != nil { isPlain = false }
-      return whole ?? (rules.contains(.splitAggregates) ? SplitAggregates(rewriter: rewriter).apply(to: query) : nil)
+      let split =
+        whole ?? (rules.contains(.splitAggregates) ? SplitAggregates(rewriter: rewriter).apply(to: query) : nil)
+      guard rules.contains(.groupJoins) else { return split }
+      return GroupJoins(rewriter: rewriter, shared: collector.shared).apply(to: split ?? query) ?? split
     }
     let local = try LocalPlanner(cut, rewriter, shards: shards(rewriter.rangeTable), catalogLinks: collector.links)
       .plan(isRepeatable: !parts.isVolatile && !parts.mustStayLocal)

@@ -3,11 +3,7 @@ package struct LocalPlan: Sendable {
   package var inputs: [LocalInput]
   package var sql: String
   package var parameters: [PlanParameter]
-  package init(inputs: [LocalInput], sql: String, parameters: [PlanParameter]) {
-    self.inputs = inputs
-    self.sql = sql
-    self.parameters = parameters
-  }
+  var steps = LocalSteps()
 }
 
 /// A table that is created and filled in the compute node's SQLite before the statement runs.

@@ -36,14 +36,18 @@ extension RowwisePlanner {
     var locks: [RowLocks.Target] = []
     if !target.isView {
       let strength: RowLockStrength = new.isEmpty ? .update : .noKeyUpdate
-      locks = [analyzer.rowLock(target.relation, table, strength, tabletColumn: 0, keyColumns: Array(1..<identity.count))]
+      locks = [
+        LockPlanner(analyzer: analyzer).rowLock(
+          target.relation, table, strength, tabletColumn: 0, keyColumns: Array(1..<identity.count))
+      ]
     }
     for (id, strength) in others {
       guard case .table(let other) = analyzer.rangeTable[id].source else { continue }
-      let (first, (tablet, keys)) = (targets.count, analyzer.identify(id, other))
+      let (first, (tablet, keys)) = (targets.count, LockPlanner(analyzer: analyzer).identify(id, other))
       targets += [tablet] + keys
       locks.append(
-        analyzer.rowLock(id, other, strength, tabletColumn: first, keyColumns: keys.indices.map { first + 1 + $0 }))
+        LockPlanner(analyzer: analyzer).rowLock(
+          id, other, strength, tabletColumn: first, keyColumns: keys.indices.map { first + 1 + $0 }))
     }
     var query = Query(Select(targets: targets, from: from, condition: condition))
     (query.commonTables, query.orderBy, query.limit) = (commonTables, order, limit)
@@ -104,7 +108,11 @@ extension RowwisePlanner {
       }
     }
     let slots = values.compactMap { value -> InsertSlot? in
-      if case .column(target.relation, let index, _) = value { .source(index) } else { value.planParameter.map { .value($0) } }
+      if case .column(target.relation, let index, _) = value {
+        .source(index)
+      } else {
+        value.planParameter.map { .value($0) }
+      }
     }
     plan.returning = slots.count == values.count ? .values(slots) : .query(try overGivenRows(values))
     return plan
@@ -174,9 +182,11 @@ extension RowwisePlanner {
 
   private func change(_ event: Trigger.Kind, _ search: RowwisePlan.Search) throws(SQLError) -> RowwisePlan.KeyedChange {
     // A trigger may change any column, also of a row that arrives in another partition.
-    let isOpen = ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger).contains {
-      $0.kind.contains([.before, .row, .update]) || table.partitioning != nil && $0.kind.contains([.before, .row, .insert])
-    }
+    let isOpen = ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger)
+      .contains {
+        $0.kind.contains([.before, .row, .update])
+          || table.partitioning != nil && $0.kind.contains([.before, .row, .insert])
+      }
     let (row, keys) = (row, Array(identity.dropFirst()))
     let named = row.indices.filter { index in
       event == .update
@@ -219,7 +229,8 @@ extension RowwisePlanner {
       text += try writer.returning(returned.map { row[$0] } + [mark])
     }
     return RowwisePlan.KeyedChange(
-      oldColumns: compared, newColumns: named, returnedColumns: returns ? returned : nil, checks: checks(event, assigned),
+      oldColumns: compared, newColumns: named, returnedColumns: returns ? returned : nil,
+      checks: checks(event, assigned),
       template: writer.template(text, columnCount: returns ? returned.count + 1 : 0))
   }
 }

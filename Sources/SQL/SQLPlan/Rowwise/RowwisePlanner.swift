@@ -58,7 +58,7 @@ final class RowwisePlanner {
     if analyzer.rangeTable[target.relation].columns.count == table.columns.count {
       analyzer.rangeTable.extend(target.relation, with: [.init(name: Analyzer.tableOIDColumn, type: .oid)])
     }
-    let (tablet, keys) = analyzer.identify(target.relation, table)
+    let (tablet, keys) = LockPlanner(analyzer: analyzer).identify(target.relation, table)
     identity = [tablet] + keys
   }
 
@@ -207,7 +207,10 @@ final class RowwisePlanner {
       }
     }
     require(
-      .update, try assignments.flatMap(\.targets).map { (name) throws(SQLError) in try base(analyzer.targetColumn(name, target.named)) })
+      .update,
+      try assignments.flatMap(\.targets).map { (name) throws(SQLError) in
+        try base(analyzer.targetColumn(name, target.named))
+      })
     return action
   }
 

@@ -21,7 +21,7 @@ struct MergeSubqueries {
       let first = select.from.first
     else { return nil }
     let joined = select.from.dropFirst().reduce(first) { .join(.inner, $0, $1, condition: nil) }
-    outer.from = outer.from.flatMap { $0 == .relation(id) ? select.from : [$0.replacing(id, by: joined)] }
+    outer.from = outer.from.flatMap { $0 == .relation(id) ? select.from : [$0.replacing(.relation(id), by: joined)] }
     outer.condition = .all([select.condition, outer.condition].flatMap { $0?.conjuncts ?? [] })
     return rewriter.rangeTable.replace(in: query.with(outer)) { part in
       if case .column(id, let index, _) = part { select.targets[index] } else { nil }
@@ -33,7 +33,6 @@ struct MergeSubqueries {
       && query.orderBy.isEmpty
       && query.limit == nil && query.offset == nil && !select.from.contains(where: \.hasRightOrFullJoin)
       && !select.targets.contains { $0.hasSubquery || $0.mustStayLocal } && !query.isVolatile(rewriter.rangeTable)
-      && !query.showsOuterValues(rewriter.rangeTable)
       && query.ownRelations.allSatisfy { id in
         switch rewriter.rangeTable[id].source {
         case .table, .subquery: !rewriter.rangeTable[id].isLateral

@@ -13,9 +13,7 @@ struct SplitAggregates {
     guard case .select(var select) = query.body, !select.from.isEmpty, SharedValues(select, query) == nil else {
       return nil
     }
-    if select.distinct == .all, !select.isGrouped, !select.hasWindows, !select.targets.contains(where: \.isVolatile),
-      !query.showsOuterValues(rangeTable)
-    {
+    if select.distinct == .all, !select.isGrouped, !select.hasWindows, !select.targets.contains(where: \.isVolatile) {
       (select.groupBy, select.distinct) = (select.targets.filter { !$0.isRowIndependent }, .no)
     }
     let grouped = query.with(select)
@@ -91,7 +89,7 @@ struct SplitAggregates {
     for (call, column) in zip(parts, columns.dropFirst(keys.count)) {
       replacements[.aggregate(call)] = .aggregate(call.combining(column))
     }
-    outer.from = outer.from.map { $0.replacing(relations[0], by: node) }
+    outer.from = outer.from.map { $0.replacing(.relation(relations[0]), by: node) }
     var result = query.with(outer).mapExpressions { $0.replacing(replacements) }
     (result.limit, result.offset) = (query.limit, query.offset)
     return result

@@ -21,8 +21,10 @@ extension SQLWriter {
     if columns.isEmpty { columns = ["1 AS x1"] }
     var inner = Select(targets: [], from: select.from)
     (inner.condition, inner.isOrdered) = (select.condition, select.isOrdered)
-    let text: SQLText =
-      "(SELECT \(columns.joined(separator: ", "))\(try clauses(inner)) ORDER BY \(try sortList(order)) LIMIT -1) AS \(source)"
+    let names = try nameOuterColumns(in: order.map(\.expression), of: inner, &columns)
+    let rows = try clauses(inner)
+    let keys = try withOuterNames(names) { (writer) throws(SQLError) in try writer.sortList(order) }
+    let text: SQLText = "(SELECT \(columns.joined(separator: ", "))\(rows) ORDER BY \(keys) LIMIT -1) AS \(source)"
     let outer = (replacements, aggregateOrder)
     defer { (replacements, aggregateOrder) = outer }
     for (index, column) in used.enumerated() { replacements[column] = "\(source).x\(index + 1)" }

@@ -90,14 +90,27 @@ extension SQLWriter {
       targets[0] =
         "CASE WHEN count(*) >= 0 THEN \(try select.targets.first.map { target throws(SQLError) in try expression(target) } ?? "1") END AS c1"
     }
+    let sorted = query.orderBy.map(\.expression).filter {
+      !select.targets.contains($0) || $0.type.sqliteKeyFunction != nil
+    }
+    let names = try nameOuterColumns(in: select.groupBy + sorted, of: select, &targets)
     var text: SQLText = "SELECT \(select.distinct == .all ? "DISTINCT " : "")\(targets.joined(separator: ", "))"
-    text += try clauses(select, from: from)
-    if !query.orderBy.isEmpty { text += " ORDER BY " + (try selectOrder(query.orderBy, select)) }
-    return text + (try limits(query))
+    text += try clauses(select, from: from, outerNames: names)
+    if !query.orderBy.isEmpty {
+      text +=
+        " ORDER BY "
+        + (try withOuterNames(names) { (writer) throws(SQLError) in try writer.selectOrder(query.orderBy, select) })
+    }
+    guard !names.isEmpty else { return text + (try limits(query)) }
+    heaviest += Self.queryWeight
+    return
+      "SELECT \(query.columns.isEmpty ? "c1" : outputList(query.columns)) FROM (\(text)\(try limits(query.fenced)))"
   }
 
   /// FROM to HAVING; FROM and WHERE may already be written.
-  mutating func clauses(_ select: Select, from source: SQLText? = nil) throws(SQLError) -> SQLText {
+  mutating func clauses(_ select: Select, from source: SQLText? = nil, outerNames: OuterNames = [:]) throws(SQLError)
+    -> SQLText
+  {
     var text: SQLText = ""
     if let source {
       text += " FROM " + source
@@ -126,7 +139,8 @@ extension SQLWriter {
       for item in select.groupBy {
         let isSorted =
           if case .column(let id, let index, _) = item { sortedColumns[id]?.contains(index) == true } else { false }
-        keys.append(key((isSorted ? "+" : "") + (try expression(item)), item.type))
+        let value = try withOuterNames(outerNames) { (writer) throws(SQLError) in try writer.expression(item) }
+        keys.append(key((isSorted ? "+" : "") + value, item.type))
       }
       text += " GROUP BY " + keys.joined(separator: ", ")
     }
@@ -168,8 +182,9 @@ extension SQLWriter {
     for item in keys { partition.append(key(try expression(item), item.type)) }
     let inner: SQLText = query.orderBy.isEmpty ? "" : " ORDER BY \(try sortList(query.orderBy))"
     targets.append("row_number() OVER (PARTITION BY \(partition.joined(separator: ", "))\(inner)) AS n")
+    let names = try nameOuterColumns(in: select.groupBy, of: select, &targets)
     var text: SQLText = "SELECT \(outputList(query.columns)) FROM (SELECT \(targets.joined(separator: ", "))"
-    text += try clauses(select) + ") WHERE n = 1"
+    text += try clauses(select, outerNames: names) + ") WHERE n = 1"
     if !order.isEmpty { text += " ORDER BY " + order.joined(separator: ", ") }
     return text + (try limits(query))
   }
@@ -267,7 +282,7 @@ extension SQLWriter {
       }
       return "\(trusted: name) AS r\(id)"
     case .subquery(let query) where isPacked(id): return try packed(query, id)
-    case .subquery(let query): return "(\(try source(query))) AS r\(id)"
+    case .subquery(let query): return "(\(try source(storedSubqueries.contains(id) ? query.fenced : query))) AS r\(id)"
     case .commonTable(let common): return "q\(common) AS r\(id)"
     case .setFunction(let function): return try setFunction(function, id)
     case .lockstep(let functions): return try lockstep(functions, id)

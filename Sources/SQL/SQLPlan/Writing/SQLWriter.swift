@@ -37,6 +37,8 @@ struct SQLWriter {
   private static let maximumParameters = 30_000
   /// Tables that are read through a subquery: see `UnindexedLookups`.
   var lookups: [Int: Lookup] = [:]
+  var storedSubqueries: Set<Int> = []
+  var fusesArithmetic = false
   /// How likely conditions are, and by relation the columns whose groups must come from a sort: see `ShardQueries`.
   var likelihoods: [TypedExpression: Double] = [:]
   var sortedColumns: [Int: Set<Int>] = [:]
@@ -114,7 +116,9 @@ struct SQLWriter {
         if entry.columns[index].name == RangeTable.tabletColumn { return SQLText(slot: .tabletID(slot)) }
         if entry.columns[index].name == Analyzer.tableOIDColumn {
           // In GROUP BY and ORDER BY, a number alone is a position.
-          return "(\(slot: .tableOID(slot)) + 0)"
+          guard nullable.contains(relation) else { return "(\(slot: .tableOID(slot)) + 0)" }
+          let present = table.columns.first(where: \.isNotNull)?.name ?? RangeTable.rowColumn
+          return "(CASE WHEN r\(relation).\(name: present) IS NOT NULL THEN \(slot: .tableOID(slot)) END)"
         }
       }
       let name = SQLText(name: entry.columns[index].name)
@@ -148,6 +152,7 @@ struct SQLWriter {
     case .column(let relation, let index, _): return try columnValue(relation, index)
     case .call(let call):
       if let like = try likeWithRange(call) { return like }
+      if let formula = try formula(expression) { return formula }
       guard let likelihood = likelihoods.isEmpty ? nil : likelihoods[expression] else { return try self.call(call) }
       return "likelihood(\(try self.call(call)), \(SQLText(value: .real(likelihood))))"
     case .aggregate(let call): return try aggregate(call)
@@ -425,7 +430,10 @@ struct SQLWriter {
         .featureNotSupported, "aggregates with different ORDER BY in one query are not supported",
         hint: "Aggregate over a subquery with that ORDER BY.")
     }
-    var arguments = try arguments(call.arguments, of: call.signature)
+    var arguments =
+      if let fused = try formulaArguments(of: call, implementation) { fused } else {
+        try arguments(call.arguments, of: call.signature)
+      }
     var text: SQLText
     if call.isDistinct, let first = call.arguments.first {
       guard first.type.sqliteKeyFunction == nil || call.signature.name == "count" else {

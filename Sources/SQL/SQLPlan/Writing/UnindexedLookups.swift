@@ -10,6 +10,8 @@ import SQLTypes
 struct UnindexedLookups {
   /// Tables by id, with the compared expressions over their columns, which also become columns.
   private(set) var tables: [Int: [TypedExpression]] = [:]
+  /// Subqueries that SQLite must store and index. It would merge them into the query, and then lack an index as well.
+  private(set) var subqueries: Set<Int> = []
 
   private let rangeTable: RangeTable
   private let image: Image
@@ -121,6 +123,7 @@ struct UnindexedLookups {
     switch rangeTable[relation].source {
     case .table(let table): hasRowIDs = image.rowKey(of: table.id) == nil
     case .virtual: break
+    case .subquery: return columns.isEmpty || columns.contains { staysIndexed($0, of: relation) }
     default: return true
     }
     if isLocal {
@@ -138,6 +141,20 @@ struct UnindexedLookups {
       if let first = index.parts.first?.expression, expressions.contains(first.storageExpression) { return true }
       let usable = index.parts.prefix { columns.contains($0.column - 1) || fixed.contains($0.column - 1) }
       return usable.contains { columns.contains($0.column - 1) }
+    }
+  }
+
+  /// Whether rows are found by this column if SQLite merges the subqueries on its way.
+  private func staysIndexed(_ column: Int, of relation: Int) -> Bool {
+    switch rangeTable[relation].source {
+    case .table: return isLocal || indexes(of: relation).contains { $0.parts[0].column - 1 == column }
+    case .subquery(let query):
+      guard !rangeTable[relation].isIsland, !rangeTable[relation].isLateral, case .select(let select) = query.body,
+        !select.isGrouped, !select.hasWindows, select.distinct == .no, query.limit == nil, query.offset == nil
+      else { return true }
+      guard case .column(let inner, let index, _) = select.targets[column].unwrapped else { return false }
+      return staysIndexed(index, of: inner)
+    default: return true
     }
   }
 
@@ -162,6 +179,7 @@ struct UnindexedLookups {
   private mutating func note(_ relation: Int, _ keys: [Key]) {
     switch rangeTable[relation].source {
     case .table, .virtual: tables[relation] = keys.filter { $0.column == nil }.map(\.expression)
+    case .subquery: subqueries.insert(relation)
     default: break
     }
   }

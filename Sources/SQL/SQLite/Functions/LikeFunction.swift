@@ -8,7 +8,7 @@ enum LikeFunction {
 
   static let function = ScalarFunction(
     ScalarFunction("pg_like", 2) { a, _ throws(SQLError) in .boolean(try LikePattern(a.text(1)).matches(a.text(0))) }
-  ) { context, values in
+  ) { context, _, values in
     let arguments = SQLiteArguments(values: values, count: 2)
     guard !arguments.hasNull, let matches = LikeFunction.matches(arguments.utf8(0), arguments.utf8(1)) else {
       return false

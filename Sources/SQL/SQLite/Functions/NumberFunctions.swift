@@ -103,14 +103,21 @@ enum NumberFunctions {
   private static let ten = NumericValue(10)
 
   private static let numerics: [ScalarFunction] = [
-    ScalarFunction(numeric2("add") { a, b throws(SQLError) in try a.adding(b) }) { context, values in
+    ScalarFunction(numeric2("add") { a, b throws(SQLError) in try a.adding(b) }) { context, _, values in
       NumberFunctions.small(context, values) { $0.adding($1, sign: 1) }
     },
-    ScalarFunction(numeric2("sub") { a, b throws(SQLError) in try a.subtracting(b) }) { context, values in
+    ScalarFunction(numeric2("sub") { a, b throws(SQLError) in try a.subtracting(b) }) { context, _, values in
       NumberFunctions.small(context, values) { $0.adding($1, sign: -1) }
     },
-    ScalarFunction(numeric2("mul") { a, b throws(SQLError) in try a.multiplied(by: b) }) { context, values in
+    ScalarFunction(numeric2("mul") { a, b throws(SQLError) in try a.multiplied(by: b) }) { context, _, values in
       NumberFunctions.small(context, values) { $0.multiplied(by: $1) }
+    },
+    ScalarFunction(
+      ScalarFunction(NumericFormula.functionName, -1) { arguments, _ throws(SQLError) in
+        .numeric(try arguments.numericValue)
+      }
+    ) { context, count, values in
+      SQLiteArguments(values: values, count: Int(count)).smallValue?.setResult(of: context) != nil
     },
     numeric2("div") { a, b throws(SQLError) in try a.divided(by: b) },
     numeric2("mod") { a, b throws(SQLError) in try a.remainder(dividingBy: b) },
@@ -204,7 +211,7 @@ enum NumberFunctions {
 
   private static let casts: [ScalarFunction] = [
     ScalarFunction(ScalarFunction("pg_int_to_numeric", 1) { a, _ throws(SQLError) in .numeric(try a.numeric(0)) }) {
-      context, values in
+      context, _, values in
       guard sqlite3_value_type(values![0]) == SQLITE_INTEGER else { return false }
       SmallDecimal(sqlite3_value_int64(values![0])).setResult(of: context)
       return true

@@ -48,26 +48,28 @@ EXPLAIN SELECT sum(amount) FROM split;
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)  (cost=0.00..20.01 rows=1 width=8)
 --> "  Local SQL: SELECT pg_sum_int(r1.c1) AS c1 FROM i0 AS r1"
---> "  ->  Remote Scan on split as i0  (cost=0.00..20.01 rows=1 width=8)"
---> "        Partitions: 2 of 2 of split"
---> "        ->  Remote Scan on split_low  (shard 1)  (cost=0.00..10.00 rows=1 width=8)"
---> "              Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t3\" AS r0"
---> "              ->  Seq Scan on split  (cost=0.00..10.00 rows=500 width=8)"
---> "        ->  Remote Scan on split_high  (shard 2)  (cost=0.00..10.00 rows=1 width=8)"
---> "              Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t4\" AS r0"
+--> "  ->  Aggregate  (cost=0.00..20.02 rows=1 width=8)"
+--> "        ->  Remote Scan on split as i0  (cost=0.00..20.01 rows=1 width=8)"
+--> "              Partitions: 2 of 2 of split"
+--> "              ->  Remote Scan on split_low  (shard 1)  (cost=0.00..10.00 rows=1 width=8)"
+--> "                    Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t3\" AS r0"
+--> "                    ->  Seq Scan on split  (cost=0.00..10.00 rows=500 width=8)"
+--> "              ->  Remote Scan on split_high  (shard 2)  (cost=0.00..10.00 rows=1 width=8)"
+--> "                    Remote SQL: SELECT pg_sum_int(r0.\"amount\") AS c1 FROM \"t4\" AS r0"
 --> EXPLAIN
 EXPLAIN SELECT name FROM near JOIN far ON far.near = near.id;
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)  (cost=0.00..30.00 rows=1000 width=32)
 --> "  Local SQL: SELECT r0.\"name\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r1.\"near\" = r0.\"id\")"
---> "  ->  Remote Scan on near as i0  (cost=0.00..20.00 rows=1000 width=36)"
---> "        Keys: id from i1"
---> "        ->  Remote Scan on near  (shard 1)  (cost=0.00..20.00 rows=1000 width=36)"
---> "              Remote SQL: SELECT r0.\"id\", r0.\"name\" FROM \"t1\" AS r0"
---> "  ->  Remote Scan on far as i1  (cost=0.00..20.00 rows=1000 width=4)"
---> "        Keys: near from i0"
---> "        ->  Remote Scan on far  (shard 2)  (cost=0.00..20.00 rows=1000 width=4)"
---> "              Remote SQL: SELECT r1.\"near\" FROM \"t2\" AS r1"
+--> "  ->  Hash Join  (cost=0.00..30.00 rows=1000 width=32)"
+--> "        ->  Remote Scan on near as i0  (cost=0.00..20.00 rows=1000 width=36)"
+--> "              Keys: id from i1"
+--> "              ->  Remote Scan on near  (shard 1)  (cost=0.00..20.00 rows=1000 width=36)"
+--> "                    Remote SQL: SELECT r0.\"id\", r0.\"name\" FROM \"t1\" AS r0"
+--> "        ->  Remote Scan on far as i1  (cost=0.00..20.00 rows=1000 width=4)"
+--> "              Keys: near from i0"
+--> "              ->  Remote Scan on far  (shard 2)  (cost=0.00..20.00 rows=1000 width=4)"
+--> "                    Remote SQL: SELECT r1.\"near\" FROM \"t2\" AS r1"
 --> EXPLAIN
 EXPLAIN INSERT INTO split VALUES (1, 1), (11, 2);
 --> [QUERY PLAN text]
@@ -92,18 +94,20 @@ EXPLAIN UPDATE split SET amount = 0 WHERE id = 3;
 --> EXPLAIN
 EXPLAIN DELETE FROM far USING near WHERE far.near = near.id;
 --> [QUERY PLAN text]
---> Delete on far by key  (cost=0.00..40.00 rows=0 width=0)
---> "  Remote SQL: DELETE FROM tablet WHERE tablet.\"id\" = ?1 AND tablet.\"near\" IS ?2"
---> "  ->  Local Query  (tier 3: on the compute node)  (cost=0.00..40.00 rows=1000 width=16)"
---> "        Local SQL: SELECT c1, c2, c3 FROM (SELECT r0.\"_kunlog_tablet\" AS c1, r0.\"id\" AS c2, r0.\"near\" AS c3, r0.\"_kunlog_tablet\" AS k1, r0.\"id\" AS k2, row_number() OVER (PARTITION BY r0.\"_kunlog_tablet\", r0.\"id\") AS n FROM i0 AS r0, i1 AS r1 WHERE (r0.\"near\" = r1.\"id\")) WHERE n = 1 ORDER BY k1, k2"
---> "        ->  Remote Scan on far as i0  (cost=0.00..20.00 rows=1000 width=16)"
---> "              Keys: near from i1"
---> "              ->  Remote Scan on far  (shard 2)  (cost=0.00..20.00 rows=1000 width=16)"
---> "                    Remote SQL: SELECT r0.\"id\", r0.\"near\", 2 FROM \"t2\" AS r0"
---> "        ->  Remote Scan on near as i1  (cost=0.00..20.00 rows=1000 width=4)"
---> "              Keys: id from i0"
---> "              ->  Remote Scan on near  (shard 1)  (cost=0.00..20.00 rows=1000 width=4)"
---> "                    Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
+--> Delete on far  (cost=0.00..30.00 rows=0 width=0)
+--> "  Remote SQL: DELETE FROM tablet WHERE tablet.\"id\" = ?1"
+--> "  ->  Local Query  (tier 3: on the compute node)  (cost=0.00..30.00 rows=1000 width=16)"
+--> "        Local SQL: SELECT r0.\"_kunlog_tablet\" AS c1, r0.\"id\" AS c2, ?1 AS c3 FROM i0 AS r0, i1 AS r1 WHERE (r0.\"near\" = r1.\"id\") ORDER BY 2"
+--> "        ->  Sort  (cost=0.00..30.00 rows=1000 width=16)"
+--> "              ->  Hash Join  (cost=0.00..30.00 rows=1000 width=16)"
+--> "                    ->  Remote Scan on far as i0  (cost=0.00..20.00 rows=1000 width=16)"
+--> "                          Keys: near from i1"
+--> "                          ->  Remote Scan on far  (shard 2)  (cost=0.00..20.00 rows=1000 width=16)"
+--> "                                Remote SQL: SELECT r0.\"id\", r0.\"near\", 2 FROM \"t2\" AS r0"
+--> "                    ->  Remote Scan on near as i1  (cost=0.00..20.00 rows=1000 width=4)"
+--> "                          Keys: id from i0"
+--> "                          ->  Remote Scan on near  (shard 1)  (cost=0.00..20.00 rows=1000 width=4)"
+--> "                                Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
 --> EXPLAIN
 EXPLAIN (FORMAT JSON) SELECT sum(amount) FROM split WHERE id = 1;
 --> [QUERY PLAN json]

@@ -56,28 +56,30 @@ EXPLAIN (COSTS off) SELECT 1 FROM author a, book b
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
 --> "  Local SQL: SELECT ?1 AS c1 FROM i0 AS r0, i1 AS r1 WHERE ((r0.\"id\" = r1.\"author\") AND (((r0.\"town\" = ?2) AND (r1.\"pages\" = ?1)) OR ((r0.\"town\" = ?3) AND (r1.\"pages\" = ?4))))"
---> "  ->  Remote Scan on author as i0"
---> "        Keys: id from i1"
---> "        ->  Remote Scan on author  (shard 1)"
---> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE ((r0.\"town\" = ?1) OR (r0.\"town\" = ?2))"
---> "  ->  Remote Scan on book as i1"
---> "        Keys: author from i0"
---> "        ->  Remote Scan on book  (shard 2)"
---> "              Remote SQL: SELECT r1.\"author\", r1.\"pages\" FROM \"t3\" AS r1 WHERE ((r1.\"pages\" = ?1) OR (r1.\"pages\" = ?2))"
+--> "  ->  Hash Join"
+--> "        ->  Remote Scan on author as i0"
+--> "              Keys: id from i1"
+--> "              ->  Remote Scan on author  (shard 1)"
+--> "                    Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0 WHERE ((r0.\"town\" = ?1) OR (r0.\"town\" = ?2))"
+--> "        ->  Remote Scan on book as i1"
+--> "              Keys: author from i0"
+--> "              ->  Remote Scan on book  (shard 2)"
+--> "                    Remote SQL: SELECT r1.\"author\", r1.\"pages\" FROM \"t3\" AS r1 WHERE ((r1.\"pages\" = ?1) OR (r1.\"pages\" = ?2))"
 --> EXPLAIN
 -- reduce_outer_joins, compare_dates.
 EXPLAIN (COSTS off) SELECT 1 FROM author a LEFT JOIN book b ON a.id = b.author WHERE sold > timestamp '2026-01-01 12:00';
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
 --> "  Local SQL: SELECT ?1 AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r0.\"id\" = r1.\"author\")"
---> "  ->  Remote Scan on author as i0"
---> "        Keys: id from i1"
---> "        ->  Remote Scan on author  (shard 1)"
---> "              Remote SQL: SELECT r0.\"id\" FROM \"t1\" AS r0"
---> "  ->  Remote Scan on book as i1"
---> "        Keys: author from i0"
---> "        ->  Remote Scan on book  (shard 2)"
---> "              Remote SQL: SELECT r1.\"author\" FROM \"t3\" AS r1 WHERE (r1.\"sold\" > pg_timestamp_to_date(?1))"
+--> "  ->  Hash Join"
+--> "        ->  Remote Scan on author as i0"
+--> "              Keys: id from i1"
+--> "              ->  Remote Scan on author  (shard 1)"
+--> "                    Remote SQL: SELECT r0.\"id\" FROM \"t1\" AS r0"
+--> "        ->  Remote Scan on book as i1"
+--> "              Keys: author from i0"
+--> "              ->  Remote Scan on book  (shard 2)"
+--> "                    Remote SQL: SELECT r1.\"author\" FROM \"t3\" AS r1 WHERE (r1.\"sold\" > pg_timestamp_to_date(?1))"
 --> EXPLAIN
 -- push_conditions through groups and UNION; push_subqueries.
 EXPLAIN (COSTS off) SELECT * FROM (SELECT author, count(*) FROM book GROUP BY 1 UNION SELECT id, 0 FROM author) u WHERE author = 3;
@@ -100,81 +102,87 @@ EXPLAIN (COSTS off) SELECT town, sum(pages) FROM author a JOIN book b ON a.id = 
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
 --> "  Local SQL: SELECT r0.\"town\" AS c1, pg_sum_int(r3.c2) AS c2 FROM i0 AS r0 JOIN i1 AS r3 ON (r0.\"id\" = r3.c1) GROUP BY r0.\"town\""
---> "  ->  Remote Scan on author as i0"
---> "        Keys: id from i1"
---> "        ->  Remote Scan on author  (shard 1)"
---> "              Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0"
---> "  ->  Remote Scan on book as i1"
---> "        Keys: author from i0"
---> "        ->  Remote Scan on book  (shard 2)"
---> "              Remote SQL: SELECT r1.\"author\" AS c1, pg_sum_int(r1.\"pages\") AS c2 FROM \"t3\" AS r1 GROUP BY r1.\"author\""
+--> "  ->  GroupAggregate"
+--> "        ->  Hash Join"
+--> "              ->  Remote Scan on author as i0"
+--> "                    Keys: id from i1"
+--> "                    ->  Remote Scan on author  (shard 1)"
+--> "                          Remote SQL: SELECT r0.\"id\", r0.\"town\" FROM \"t1\" AS r0"
+--> "              ->  Remote Scan on book as i1"
+--> "                    Keys: author from i0"
+--> "                    ->  Remote Scan on book  (shard 2)"
+--> "                          Remote SQL: SELECT r1.\"author\" AS c1, pg_sum_int(r1.\"pages\") AS c2 FROM \"t3\" AS r1 GROUP BY r1.\"author\""
 --> EXPLAIN
 -- colocate_joins, with a mirror table; not by other columns than the partition keys.
 EXPLAIN (COSTS off) SELECT name, sum(amount) FROM sale JOIN line ON sale.id = line.sale JOIN kind ON kind.id = sale.kind GROUP BY 1;
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
 --> "  Local SQL: SELECT r3.c1 AS c1, pg_sum_int(r3.c2) AS c2 FROM i0 AS r3 GROUP BY r3.c1"
---> "  ->  Remote Scan on sale, line, kind as i0"
---> "        Partitions: 2 of 2 of sale"
---> "        Partitions: 2 of 2 of line"
---> "        ->  Remote Scan on sale_0, line_0, kind  (shard 2)"
---> "              Remote SQL: SELECT r2.\"name\" AS c1, pg_sum_int(r1.\"amount\") AS c2 FROM \"t4\" AS r0 JOIN \"t6\" AS r1 ON (r0.\"id\" = r1.\"sale\") JOIN \"t8\" AS r2 ON (r2.\"id\" = r0.\"kind\") GROUP BY r2.\"name\""
---> "              ->  Group"
---> "                    ->  Sort"
---> "                          ->  Nested Loop"
---> "                                ->  Seq Scan on line"
---> "                                ->  Index Scan using sale_pkey on sale"
---> "                                      Index Cond: (id=?)"
---> "                                ->  Index Scan using kind_pkey on kind"
---> "                                      Index Cond: (id=?)"
---> "        ->  Remote Scan on sale_1, line_1, kind  (shard 1)"
---> "              Remote SQL: SELECT r2.\"name\" AS c1, pg_sum_int(r1.\"amount\") AS c2 FROM \"t5\" AS r0 JOIN \"t7\" AS r1 ON (r0.\"id\" = r1.\"sale\") JOIN \"t8\" AS r2 ON (r2.\"id\" = r0.\"kind\") GROUP BY r2.\"name\""
+--> "  ->  GroupAggregate"
+--> "        ->  Remote Scan on sale, line, kind as i0"
+--> "              Partitions: 2 of 2 of sale"
+--> "              Partitions: 2 of 2 of line"
+--> "              ->  Remote Scan on sale_0, line_0, kind  (shard 2)"
+--> "                    Remote SQL: SELECT r2.\"name\" AS c1, pg_sum_int(r1.\"amount\") AS c2 FROM \"t4\" AS r0 JOIN \"t6\" AS r1 ON (r0.\"id\" = r1.\"sale\") JOIN \"t8\" AS r2 ON (r2.\"id\" = r0.\"kind\") GROUP BY r2.\"name\""
+--> "                    ->  Group"
+--> "                          ->  Sort"
+--> "                                ->  Nested Loop"
+--> "                                      ->  Seq Scan on line"
+--> "                                      ->  Index Scan using sale_pkey on sale"
+--> "                                            Index Cond: (id=?)"
+--> "                                      ->  Index Scan using kind_pkey on kind"
+--> "                                            Index Cond: (id=?)"
+--> "              ->  Remote Scan on sale_1, line_1, kind  (shard 1)"
+--> "                    Remote SQL: SELECT r2.\"name\" AS c1, pg_sum_int(r1.\"amount\") AS c2 FROM \"t5\" AS r0 JOIN \"t7\" AS r1 ON (r0.\"id\" = r1.\"sale\") JOIN \"t8\" AS r2 ON (r2.\"id\" = r0.\"kind\") GROUP BY r2.\"name\""
 --> EXPLAIN
 EXPLAIN (COSTS off) SELECT amount FROM sale JOIN line ON sale.id = line.amount;
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
 --> "  Local SQL: SELECT r1.\"amount\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r0.\"id\" = r1.\"amount\")"
---> "  ->  Remote Scan on sale as i0"
---> "        Partitions: 2 of 2 of sale"
---> "        Keys: id from i1"
---> "        ->  Remote Scan on sale_0  (shard 2)"
---> "              Remote SQL: SELECT r0.\"id\" FROM \"t4\" AS r0"
---> "        ->  Remote Scan on sale_1  (shard 1)"
---> "              Remote SQL: SELECT r0.\"id\" FROM \"t5\" AS r0"
---> "  ->  Remote Scan on line as i1"
---> "        Partitions: 2 of 2 of line"
---> "        Keys: amount from i0"
---> "        ->  Remote Scan on line_0  (shard 2)"
---> "              Remote SQL: SELECT r1.\"amount\" FROM \"t6\" AS r1"
---> "        ->  Remote Scan on line_1  (shard 1)"
---> "              Remote SQL: SELECT r1.\"amount\" FROM \"t7\" AS r1"
+--> "  ->  Hash Join"
+--> "        ->  Remote Scan on sale as i0"
+--> "              Partitions: 2 of 2 of sale"
+--> "              Keys: id from i1"
+--> "              ->  Remote Scan on sale_0  (shard 2)"
+--> "                    Remote SQL: SELECT r0.\"id\" FROM \"t4\" AS r0"
+--> "              ->  Remote Scan on sale_1  (shard 1)"
+--> "                    Remote SQL: SELECT r0.\"id\" FROM \"t5\" AS r0"
+--> "        ->  Remote Scan on line as i1"
+--> "              Partitions: 2 of 2 of line"
+--> "              Keys: amount from i0"
+--> "              ->  Remote Scan on line_0  (shard 2)"
+--> "                    Remote SQL: SELECT r1.\"amount\" FROM \"t6\" AS r1"
+--> "              ->  Remote Scan on line_1  (shard 1)"
+--> "                    Remote SQL: SELECT r1.\"amount\" FROM \"t7\" AS r1"
 --> EXPLAIN
 -- merge_subqueries.
 EXPLAIN (COSTS off) SELECT sum(twice) FROM (SELECT kind * 2 AS twice FROM sale WHERE kind > 1) s;
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
 --> "  Local SQL: SELECT pg_sum_int(r2.c1) AS c1 FROM i0 AS r2"
---> "  ->  Remote Scan on sale as i0"
---> "        Partitions: 2 of 2 of sale"
---> "        ->  Remote Scan on sale_0  (shard 2)"
---> "              Remote SQL: SELECT pg_sum_int(pg_int4_mul(r0.\"kind\", ?1)) AS c1 FROM \"t4\" AS r0 WHERE (r0.\"kind\" > ?2)"
---> "              ->  Seq Scan on sale"
---> "        ->  Remote Scan on sale_1  (shard 1)"
---> "              Remote SQL: SELECT pg_sum_int(pg_int4_mul(r0.\"kind\", ?1)) AS c1 FROM \"t5\" AS r0 WHERE (r0.\"kind\" > ?2)"
+--> "  ->  Aggregate"
+--> "        ->  Remote Scan on sale as i0"
+--> "              Partitions: 2 of 2 of sale"
+--> "              ->  Remote Scan on sale_0  (shard 2)"
+--> "                    Remote SQL: SELECT pg_sum_int(pg_int4_mul(r0.\"kind\", ?1)) AS c1 FROM \"t4\" AS r0 WHERE (r0.\"kind\" > ?2)"
+--> "                    ->  Seq Scan on sale"
+--> "              ->  Remote Scan on sale_1  (shard 1)"
+--> "                    Remote SQL: SELECT pg_sum_int(pg_int4_mul(r0.\"kind\", ?1)) AS c1 FROM \"t5\" AS r0 WHERE (r0.\"kind\" > ?2)"
 --> EXPLAIN
 -- split_limit.
 EXPLAIN (COSTS off) SELECT count(*) FROM (SELECT id FROM sale ORDER BY kind LIMIT 5) s;
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node)
 --> "  Local SQL: SELECT count(*) AS c1 FROM (SELECT r2.c1 AS c1 FROM i0 AS r2 ORDER BY r2.c2 NULLS LAST LIMIT ?1) AS r1"
---> "  ->  Remote Scan on sale as i0"
---> "        Partitions: 2 of 2 of sale"
---> "        ->  Remote Scan on sale_0  (shard 2)"
---> "              Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2 FROM \"t4\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
---> "              ->  Sort"
---> "                    ->  Seq Scan on sale"
---> "        ->  Remote Scan on sale_1  (shard 1)"
---> "              Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2 FROM \"t5\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
+--> "  ->  Aggregate"
+--> "        ->  Remote Scan on sale as i0"
+--> "              Partitions: 2 of 2 of sale"
+--> "              ->  Remote Scan on sale_0  (shard 2)"
+--> "                    Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2 FROM \"t4\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
+--> "                    ->  Sort"
+--> "                          ->  Seq Scan on sale"
+--> "              ->  Remote Scan on sale_1  (shard 1)"
+--> "                    Remote SQL: SELECT NULL AS c1, r0.\"kind\" AS c2 FROM \"t5\" AS r0 ORDER BY 2 NULLS LAST LIMIT ?1"
 --> EXPLAIN
 -- fetch_first_rows: the first rows are too few, so more are fetched.
 EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT b.id FROM book b JOIN author a ON a.id = b.author
@@ -182,19 +190,22 @@ EXPLAIN (ANALYZE, COSTS off, TIMING off, SUMMARY off) SELECT b.id FROM book b JO
 --> [QUERY PLAN text]
 --> Local Query  (tier 3: on the compute node) (actual rows=3 loops=1)
 --> "  Local SQL: SELECT r0.\"id\" AS c1 FROM i0 AS r0 JOIN i1 AS r1 ON (r1.\"id\" = r0.\"author\") WHERE (pg_int4_add(r0.\"id\", r1.\"id\") > ?1) ORDER BY 1 LIMIT ?2"
---> "  ->  Remote Scan on book as i0 (actual rows=58 loops=2)"
---> "        Keys: author from i1"
---> "        First Rows For Limit: 3"
---> "        Received: 2106 bytes"
---> "        ->  Remote Scan on book  (shard 2) (actual rows=58 loops=2)"
---> "              Remote SQL: SELECT r0.\"id\", r0.\"author\" FROM \"t3\" AS r0"
---> "              Received: 2106 bytes"
---> "  ->  Remote Scan on author as i1 (actual rows=58 loops=2)"
---> "        Keys: id from i0"
---> "        Received: 1053 bytes"
---> "        ->  Remote Scan on author  (shard 1) (actual rows=58 loops=2)"
---> "              Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
---> "              Received: 1053 bytes"
+--> "  ->  Limit"
+--> "        ->  Sort"
+--> "              ->  Hash Join"
+--> "                    ->  Remote Scan on book as i0 (actual rows=58 loops=2)"
+--> "                          Keys: author from i1"
+--> "                          First Rows For Limit: 3"
+--> "                          Received: 2106 bytes"
+--> "                          ->  Remote Scan on book  (shard 2) (actual rows=58 loops=2)"
+--> "                                Remote SQL: SELECT r0.\"id\", r0.\"author\" FROM \"t3\" AS r0"
+--> "                                Received: 2106 bytes"
+--> "                    ->  Remote Scan on author as i1 (actual rows=58 loops=2)"
+--> "                          Keys: id from i0"
+--> "                          Received: 1053 bytes"
+--> "                          ->  Remote Scan on author  (shard 1) (actual rows=58 loops=2)"
+--> "                                Remote SQL: SELECT r1.\"id\" FROM \"t1\" AS r1"
+--> "                                Received: 1053 bytes"
 --> EXPLAIN
 ANALYZE author, shelf, book;
 --> ANALYZE
@@ -225,4 +236,65 @@ EXPLAIN (COSTS off) SELECT size FROM shelf s JOIN author a ON a.id = s.author WH
 --> "        ->  Seq Scan on author"
 --> "        ->  Index Scan using shelf_author_idx on shelf"
 --> "              Index Cond: (author=?)"
+--> EXPLAIN
+-- join_subqueries: on a shard for an aggregate, on the compute node for EXISTS.
+ANALYZE;
+--> ANALYZE
+EXPLAIN (COSTS off) SELECT id FROM book b WHERE pages > (SELECT avg(pages) FROM book WHERE sold = b.sold);
+--> [QUERY PLAN text]
+--> Remote Query on shard 2  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t3\" AS r0 JOIN (SELECT r1.\"sold\" AS c1, pg_avg_numeric(r1.\"pages\") AS c2 FROM \"t3\" AS r1 GROUP BY r1.\"sold\") AS r2 ON (r2.c1 = r0.\"sold\") WHERE (pg_int_to_numeric(r0.\"pages\") COLLATE PG_NUMERIC > r2.c2)"
+--> "  ->  Index Scan using book_sold_idx on book"
+--> "        Index Cond: (sold=?)"
+--> "  ->  Index Scan using book_sold_idx on book"
+--> EXPLAIN
+EXPLAIN (COSTS off) SELECT id FROM author a WHERE NOT EXISTS (SELECT FROM book WHERE author = a.id AND pages > 3);
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT r0.\"id\" AS c1 FROM i0 AS r0 LEFT JOIN (SELECT r3.c1 AS c1 FROM i1 AS r3) AS r2 ON (r2.c1 = r0.\"id\") WHERE (NOT (r2.c1 IS NOT NULL))"
+--> "  ->  Hash Left Join"
+--> "        ->  Remote Scan on author as i0"
+--> "              ->  Remote Scan on author  (shard 1)"
+--> "                    Remote SQL: SELECT r0.\"id\" FROM \"t1\" AS r0"
+--> "                    ->  Seq Scan on author"
+--> "        ->  Remote Scan on book as i1"
+--> "              Keys: author from i0"
+--> "              ->  Remote Scan on book  (shard 2)"
+--> "                    Remote SQL: SELECT r1.\"author\" AS c1 FROM \"t3\" AS r1 WHERE (r1.\"pages\" > ?1) GROUP BY r1.\"author\""
+--> EXPLAIN
+-- group_joins, fuse_arithmetic.
+EXPLAIN (COSTS off) SELECT town, amount * 1.5 + sale.kind FROM sale JOIN line ON sale.id = line.sale JOIN author a ON a.id = sale.kind;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT r2.\"town\" AS c1, pg_numeric_formula(8969, r3.c1, ?1, r3.c2) AS c2 FROM i1 AS r3, i0 AS r2 WHERE (r2.\"id\" = r3.c2)"
+--> "  ->  Hash Join"
+--> "        ->  Remote Scan on author as i0"
+--> "              Keys: id from i1"
+--> "              ->  Remote Scan on author  (shard 1)"
+--> "                    Remote SQL: SELECT r2.\"id\", r2.\"town\" FROM \"t1\" AS r2"
+--> "        ->  Remote Scan on line, sale as i1"
+--> "              Partitions: 2 of 2 of line"
+--> "              Partitions: 2 of 2 of sale"
+--> "              Keys: kind from i0"
+--> "              ->  Remote Scan on line_0, sale_0  (shard 2)"
+--> "                    Remote SQL: SELECT r1.\"amount\" AS c1, r0.\"kind\" AS c2 FROM \"t6\" AS r1, \"t4\" AS r0 WHERE (r0.\"id\" = r1.\"sale\")"
+--> "              ->  Remote Scan on line_1, sale_1  (shard 1)"
+--> "                    Remote SQL: SELECT r1.\"amount\" AS c1, r0.\"kind\" AS c2 FROM \"t7\" AS r1, \"t5\" AS r0 WHERE (r0.\"id\" = r1.\"sale\")"
+--> EXPLAIN
+-- turn_right_joins, split_full_joins.
+EXPLAIN (COSTS off) SELECT s.id FROM author a RIGHT JOIN shelf s ON s.size = a.id;
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r1.\"id\" AS c1 FROM \"t2\" AS r1 LEFT JOIN \"t1\" AS r0 ON (r1.\"size\" = r0.\"id\")"
+--> "  ->  Seq Scan on shelf"
+--> EXPLAIN
+EXPLAIN (COSTS off) SELECT s.id FROM author a FULL JOIN shelf s ON s.size = a.id;
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r2.c2 AS c1 FROM (SELECT r0.\"id\" AS c1, r1.\"id\" AS c2, r1.\"size\" AS c3 FROM \"t1\" AS r0 LEFT JOIN (SELECT r1.\"id\" AS \"id\", r1.\"size\" AS \"size\" FROM \"t2\" AS r1 LIMIT -1) AS r1 ON (r1.\"size\" = r0.\"id\") UNION ALL SELECT NULL AS c1, r1.\"id\" AS c2, r1.\"size\" AS c3 FROM (SELECT r1.\"id\" AS \"id\", r1.\"size\" AS \"size\" FROM \"t2\" AS r1 LIMIT -1) AS r1 WHERE (CASE WHEN (r1.\"size\" IN (SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0)) THEN ?1 ELSE ?2 END)) AS r2"
+--> "  ->  Seq Scan on shelf"
+--> "  ->  Seq Scan on author"
+--> "  ->  Seq Scan on shelf"
+--> "  ->  Seq Scan on shelf"
+--> "  ->  Seq Scan on shelf"
 --> EXPLAIN

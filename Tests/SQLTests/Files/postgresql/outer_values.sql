@@ -88,3 +88,63 @@ SELECT DISTINCT ON (unnest(tags)) unnest(tags), id FROM queue ORDER BY unnest(ta
 --> [unnest text | id int4]
 --> a | 2
 --> b | 1
+-- Subqueries that group and sort by values of the outer row.
+CREATE TABLE town (id int PRIMARY KEY, x int, way interval);
+--> CREATE TABLE
+INSERT INTO town VALUES (1, 5, '1 day'), (2, 9, '2 days'), (3, 20, '1 hour');
+--> INSERT 0 3
+SELECT id, (SELECT b.id FROM town b WHERE b.id <> a.id ORDER BY abs(b.x - a.x) LIMIT 1) FROM town a;
+--> [id int4 | id int4]
+--> 1 | 2
+--> 2 | 1
+--> 3 | 2
+SELECT id, array(SELECT count(*) FROM town b GROUP BY b.x > a.x ORDER BY 1) FROM town a;
+--> [id int4 | array int8[]]
+--> 1 | {1,2}
+--> 2 | {1,2}
+--> 3 | {3}
+SELECT id, array(SELECT b.x > a.x FROM town b GROUP BY 1 ORDER BY 1) FROM town a;
+--> [id int4 | array bool[]]
+--> 1 | {f,t}
+--> 2 | {f,t}
+--> 3 | {f}
+SELECT id, array(SELECT DISTINCT count(*) FROM town b GROUP BY b.id, a.x) FROM town a;
+--> [id int4 | array int8[]]
+--> 1 | {1}
+--> 2 | {1}
+--> 3 | {1}
+SELECT id, array(SELECT DISTINCT ON (count(*)) count(*) FROM town b GROUP BY b.x > a.x ORDER BY 1) FROM town a;
+--> [id int4 | array int8[]]
+--> 1 | {1,2}
+--> 2 | {1,2}
+--> 3 | {3}
+SELECT id, array(SELECT b.way - a.way FROM town b ORDER BY 1) FROM town a;
+--> [id int4 | array interval[]]
+--> 1 | {"-1 days +01:00:00",00:00:00,"1 day"}
+--> 2 | {"-2 days +01:00:00","-1 days",00:00:00}
+--> 3 | {00:00:00,"1 day -01:00:00","2 days -01:00:00"}
+SELECT id, (SELECT string_agg(b.id::text, ',' ORDER BY abs(b.x - a.x)) FROM town b) FROM town a;
+--> [id int4 | string_agg text]
+--> 1 | 1,2,3
+--> 2 | 2,1,3
+--> 3 | 3,2,1
+SELECT id, array(SELECT b.id FROM town b ORDER BY (SELECT c.id FROM town c ORDER BY abs(c.x - a.x - b.x) LIMIT 1), -b.id)
+  FROM town a;
+--> [id int4 | array int4[]]
+--> 1 | {2,1,3}
+--> 2 | {1,3,2}
+--> 3 | {3,2,1}
+SELECT a.id, l.id FROM town a, LATERAL (SELECT b.id FROM town b ORDER BY abs(b.x - a.x), b.id LIMIT 2) l;
+--> [id int4 | id int4]
+--> 1 | 1
+--> 1 | 2
+--> 2 | 1
+--> 2 | 2
+--> 3 | 2
+--> 3 | 3
+UPDATE town a SET x = (SELECT b.x FROM town b WHERE b.id <> a.id ORDER BY abs(b.x - a.x) LIMIT 1) RETURNING id, x;
+--> [id int4 | x int4]
+--> 1 | 9
+--> 2 | 5
+--> 3 | 9
+--> UPDATE 3

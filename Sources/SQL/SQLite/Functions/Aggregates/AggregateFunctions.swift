@@ -10,7 +10,7 @@ enum AggregateFunctions {
     AggregateFunction("pg_sum_int", 1) { _ in IntegerSum(isWide: false, emptyIsZero: false) },
     AggregateFunction("pg_combine_count", 1) { _ in IntegerSum(isWide: false, emptyIsZero: true) },
     AggregateFunction("pg_sum_int8", 1) { _ in IntegerSum(isWide: true, emptyIsZero: false) },
-    AggregateFunction("pg_sum_numeric", 1) { _ in NumericSum() },
+    AggregateFunction("pg_sum_numeric", -1) { _ in NumericSum() },
     AggregateFunction("pg_sum_float8", 1) { _ in FloatSum { $0 } },
     AggregateFunction("pg_sum_float4", 1) { _ in FloatSum { Double(Float($0)) } },
     AggregateFunction("pg_sum_interval", 1) { _ in IntervalSum(isAverage: false) },
@@ -34,7 +34,7 @@ enum AggregateFunctions {
     _ type: String, _ make: @escaping @Sendable () -> any Moments
   ) -> [AggregateFunction] {
     var list = [
-      AggregateFunction("pg_moments_\(type)", 1) { _ in
+      AggregateFunction("pg_moments_\(type)", -1) { _ in
         MomentsState(make(), combines: false) { moments throws(SQLError) in try moments.encoded }
       }
     ]
@@ -47,7 +47,7 @@ enum AggregateFunctions {
     ]
     for (name, result) in results {
       list.append(
-        AggregateFunction("pg_\(name)_\(type)", 1) { _ in MomentsState(make(), combines: false, result) })
+        AggregateFunction("pg_\(name)_\(type)", -1) { _ in MomentsState(make(), combines: false, result) })
       list.append(
         AggregateFunction("pg_combine_\(name)_\(type)", 1) { _ in MomentsState(make(), combines: true, result) })
     }

@@ -48,11 +48,13 @@ struct NumericMoments: Moments {
   private var count: Int { sum.count + combinedCount }
 
   mutating func add(_ arguments: SQLiteArguments, sign: Int) throws(SQLError) {
-    try sum.add(arguments, sign: sign)
-    if let small = SmallDecimal(arguments.utf8(0)) {
+    if let small = arguments.smallValue {
+      try sum.add(small, sign: sign)
       return try squares.add(units: Int128(small.units) * Int128(small.units), scale: 2 * small.scale, sign: sign)
     }
-    let value = try arguments.numeric(0)
+    guard !arguments.hasNull else { return }
+    let value = try arguments.numericValue
+    try sum.add(value, sign: sign)
     try squares.add(value.multiplied(by: value), sign: sign)
   }
 

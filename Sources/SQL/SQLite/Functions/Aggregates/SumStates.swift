@@ -45,9 +45,13 @@ struct NumericTotal {
   /// Whether anything else has been added.
   private var hasLarge = false
 
-  /// Adds the first argument, which is not NULL.
+  /// Adds a numeric or the value of a formula, unless it is NULL.
   mutating func add(_ arguments: SQLiteArguments, sign: Int) throws(SQLError) {
-    guard let value = SmallDecimal(arguments.utf8(0)) else { return try add(arguments.numeric(0), sign: sign) }
+    if let value = arguments.smallValue { return try add(value, sign: sign) }
+    if !arguments.hasNull { try add(arguments.numericValue, sign: sign) }
+  }
+
+  mutating func add(_ value: SmallDecimal, sign: Int) throws(SQLError) {
     let scale = max(value.scale, small?.scale ?? 0)
     try add(units: value.units(atScale: scale), scale: scale, sign: sign)
   }
@@ -106,11 +110,11 @@ final class NumericSum: AggregateState {
   private var state = NumericTotal()
 
   func step(_ arguments: SQLiteArguments) throws(SQLError) {
-    if !arguments.isNull(0) { try state.add(arguments, sign: 1) }
+    try state.add(arguments, sign: 1)
   }
 
   func inverse(_ arguments: SQLiteArguments) throws(SQLError) {
-    if !arguments.isNull(0) { try state.add(arguments, sign: -1) }
+    try state.add(arguments, sign: -1)
   }
 
   func value() throws(SQLError) -> StoredValue { state.count == 0 ? .null : .text(try state.text) }

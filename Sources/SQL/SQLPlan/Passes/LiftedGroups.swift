@@ -1,47 +1,23 @@
-import SQLTree
 import SQLTypes
 
-// SQLite allows no aggregate or window within a subquery, unless it belongs to that subquery. Where one is needed there, the
-// query that computes it becomes a subquery in FROM, and the expressions around it use its columns.
-extension Analyzer {
-  /// An aggregate whose arguments name only outer queries belongs to the innermost of those. nil if it is the scope's own.
-  func owner(ofAggregateOver relations: Set<Int>, _ scope: Scope, at location: SourceLocation) throws(SQLError)
-    -> Scope?
-  {
-    let found = sequence(first: scope, next: \.parent).first { candidate in
-      candidate.items.contains { $0.columns.contains { !$0.expression.relations.isDisjoint(with: relations) } }
-    }
-    guard found != nil || relations.isEmpty else {
-      throw unsupported("an aggregate over these columns of an outer query", at: location)
-    }
-    return found === scope ? nil : found
-  }
-
-  /// The column that stands for an aggregate of an outer query.
-  func column(for aggregate: TypedExpression, of owner: Scope, at location: SourceLocation) throws(SQLError)
-    -> TypedExpression
-  {
-    let clause = owner.subqueryClause ?? .from
-    guard owner.takesAggregates, clause.allowsAggregates else {
-      throw failure(.groupingError, "aggregate functions are not allowed in \(clause.name)", at: location)
-    }
-    let relation = owner.aggregatesRelation ?? rangeTable.add(Query(Select(targets: [])), name: "*GROUPS*")
-    owner.aggregatesRelation = relation
-    owner.aggregates.append(aggregate)
-    return .column(relation: relation, index: owner.aggregates.count - 1, aggregate.type)
-  }
+/// SQLite allows no aggregate or window within a subquery, unless it belongs to that subquery. Where one is needed there, the
+/// query that computes it becomes a subquery in FROM, and the expressions around it use its columns.
+struct LiftedGroups: Pass {
+  var rangeTable: RangeTable
 
   /// The query over its groups and windows, as far as its subqueries or the depth of its expressions need that.
-  func lifted(_ query: Query, _ scope: Scope) -> Query {
+  ///
+  /// - Parameter aggregates: those that its subqueries name, as the columns of `relation`.
+  mutating func lifted(_ query: Query, aggregates: [TypedExpression], relation: Int?) -> Query {
     var query = query
     let isDeep = { (has: (TypedExpression) -> Bool) in query.ownExpressions.contains { has($0) && $0.needsPieces } }
-    if scope.aggregatesRelation != nil || isDeep(\.hasAggregate) {
-      query = lifted(query, windows: false, first: scope.aggregates, as: scope.aggregatesRelation)
+    if relation != nil || isDeep(\.hasAggregate) {
+      query = lifted(query, windows: false, first: aggregates, as: relation)
     }
     return isDeep(\.hasWindow) ? lifted(query, windows: true, first: [], as: nil) : query
   }
 
-  private func lifted(_ query: Query, windows: Bool, first: [TypedExpression], as reserved: Int?) -> Query {
+  private mutating func lifted(_ query: Query, windows: Bool, first: [TypedExpression], as reserved: Int?) -> Query {
     guard case .select(let select) = query.body else { return query }
     let (id, own) = (reserved ?? rangeTable.add(Query(Select(targets: [])), name: "*GROUPS*"), Set(query.ownRelations))
     var inner = select

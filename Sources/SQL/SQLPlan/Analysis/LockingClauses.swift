@@ -2,8 +2,12 @@ import Metadata
 import SQLTree
 import SQLTypes
 
-// FOR UPDATE and similar clauses (PostgreSQL 15 manual, SELECT, "The Locking Clause"), only for the outermost query.
-extension Analyzer {
+/// Finds the tables that FOR UPDATE and similar clauses name (PostgreSQL 15 manual, SELECT, "The Locking Clause").
+struct LockingClauses {
+  let analyzer: Analyzer
+
+  private var rangeTable: RangeTable { analyzer.rangeTable }
+
   /// The relations locked by the clauses; nil without any.
   func tabletLocks(_ clauses: [LockingClause], _ query: Query) throws(SQLError) -> TabletLocks? {
     guard let first = clauses.first else { return nil }
@@ -19,9 +23,9 @@ extension Analyzer {
   private func lockable(_ query: Query, _ clause: String) throws(SQLError) -> Select {
     let select: Select
     switch query.body {
-    case .values: throw failure(.featureNotSupported, "\(clause) cannot be applied to VALUES")
+    case .values: throw analyzer.failure(.featureNotSupported, "\(clause) cannot be applied to VALUES")
     case .setOperation:
-      throw failure(.featureNotSupported, "\(clause) is not allowed with UNION/INTERSECT/EXCEPT")
+      throw analyzer.failure(.featureNotSupported, "\(clause) is not allowed with UNION/INTERSECT/EXCEPT")
     case .select(let body): select = body
     }
     let obstacle: String? =
@@ -38,37 +42,40 @@ extension Analyzer {
       } else {
         nil
       }
-    if let obstacle, mysql == nil { throw failure(.featureNotSupported, "\(clause) is not allowed with \(obstacle)") }
+    if let obstacle, analyzer.mysql == nil {
+      throw analyzer.failure(.featureNotSupported, "\(clause) is not allowed with \(obstacle)")
+    }
     return select
   }
 
   /// The entries of FROM named by a clause, or all with rows to lock.
   func relations(_ clause: LockingClause, _ select: Select) throws(SQLError) -> [Int] {
     let name = clause.strength.clause
-    var entries: [(id: Int, isNullable: Bool)] = []
-    for node in select.from { collectEntries(node, isNullable: false, &entries) }
+    let nullable = select.from.flatMap(\.nullableRelations)
+    let entries = select.from.flatMap(\.relations).map { (id: $0, isNullable: nullable.contains($0)) }
     var chosen: [(id: Int, isNullable: Bool)] = []
     if clause.relations.isEmpty {
       chosen = entries.filter { isLockable($0.id) }
     }
     for relation in clause.relations {
       guard relation.schema == nil else {
-        throw failure(
+        throw analyzer.failure(
           .syntaxError, "\(name) must specify unqualified relation names", at: relation.location)
       }
-      guard let entry = entries.first(where: { (aliases[$0.id] ?? rangeTable[$0.id].name) == relation.name }) else {
-        throw failure(
+      guard let entry = entries.first(where: { (analyzer.aliases[$0.id] ?? rangeTable[$0.id].name) == relation.name })
+      else {
+        throw analyzer.failure(
           .undefinedTable, "relation \"\(relation.name)\" in \(name) clause not found in FROM clause",
           at: relation.location)
       }
       guard isLockable(entry.id) else {
         let kind = if case .commonTable = rangeTable[entry.id].source { "a WITH query" } else { "a function" }
-        throw failure(.featureNotSupported, "\(name) cannot be applied to \(kind)", at: relation.location)
+        throw analyzer.failure(.featureNotSupported, "\(name) cannot be applied to \(kind)", at: relation.location)
       }
       chosen.append(entry)
     }
-    guard mysql != nil || !chosen.contains(where: \.isNullable) else {
-      throw failure(.featureNotSupported, "\(name) cannot be applied to the nullable side of an outer join")
+    guard analyzer.mysql != nil || !chosen.contains(where: \.isNullable) else {
+      throw analyzer.failure(.featureNotSupported, "\(name) cannot be applied to the nullable side of an outer join")
     }
     return chosen.map(\.id)
   }
@@ -80,21 +87,12 @@ extension Analyzer {
     }
   }
 
-  func collectEntries(_ node: FromNode, isNullable: Bool, _ entries: inout [(id: Int, isNullable: Bool)]) {
-    switch node {
-    case .relation(let id): entries.append((id, isNullable))
-    case .join(let kind, let left, let right, _):
-      collectEntries(left, isNullable: isNullable || kind == .right || kind == .full, &entries)
-      collectEntries(right, isNullable: isNullable || kind == .left || kind == .full, &entries)
-    }
-  }
-
   /// The tables behind an entry: itself, or those of its subquery or view.
   private func collectAccesses(_ id: Int, _ conditions: [TypedExpression], _ accesses: inout [RelationAccess]) {
-    require(.update, on: id)
+    analyzer.require(.update, on: id)
     switch rangeTable[id].source {
     case .table(let table):
-      accesses.append(RelationAccess(table: table, image: planner.image, relation: id, conditions: conditions))
+      accesses.append(RelationAccess(table: table, image: analyzer.planner.image, relation: id, conditions: conditions))
     case .subquery(let query): collectAccesses(query, &accesses)
     default: break
     }
@@ -104,9 +102,7 @@ extension Analyzer {
     switch query.body {
     case .values: break
     case .select(let select):
-      var entries: [(id: Int, isNullable: Bool)] = []
-      for node in select.from { collectEntries(node, isNullable: false, &entries) }
-      for entry in entries { collectAccesses(entry.id, select.condition?.conjuncts ?? [], &accesses) }
+      for id in query.ownRelations { collectAccesses(id, select.condition?.conjuncts ?? [], &accesses) }
     case .setOperation(_, _, let left, let right):
       collectAccesses(left, &accesses)
       collectAccesses(right, &accesses)

@@ -1,11 +1,13 @@
 import SQLTree
 import SQLTypes
 
-// `FETCH FIRST n ROWS WITH TIES`: the rows are ranked in their order, then filtered by rank.
-extension Analyzer {
-  func withTies(_ query: Query) throws(SQLError) -> Query {
+/// `FETCH FIRST n ROWS WITH TIES`: the rows are ranked in their order, then filtered by rank.
+struct WithTies: Pass {
+  var rangeTable: RangeTable
+
+  mutating func ranked(_ query: Query, _ catalog: FunctionCatalog) throws(SQLError) -> Query {
     guard !query.orderBy.isEmpty else {
-      throw failure(.syntaxError, "WITH TIES cannot be specified without ORDER BY clause")
+      throw SQLError(.syntaxError, "WITH TIES cannot be specified without ORDER BY clause")
     }
     guard let limit = query.limit else { return query }
     var inner = query
@@ -22,7 +24,7 @@ extension Analyzer {
         nullsFirst: key.nullsFirst)
     }
     var targets = inner.columns.enumerated().map { TypedExpression.column(relation: source, index: $0, $1.type) }
-    targets += [try ranking("rank", keys), try ranking("row_number", keys)]
+    targets += [try ranking("rank", keys, catalog), try ranking("row_number", keys, catalog)]
     let columns = inner.columns + [Query.Column(name: "rank", type: .int8), Query.Column(name: "number", type: .int8)]
     let ranked = rangeTable.add(
       Query(
@@ -31,13 +33,18 @@ extension Analyzer {
 
     let rank = TypedExpression.column(relation: ranked, index: columns.count - 2, .int8)
     let number = TypedExpression.column(relation: ranked, index: columns.count - 1, .int8)
+    func apply(_ sql: String, _ left: TypedExpression, _ right: TypedExpression, _ type: SQLType) -> TypedExpression {
+      let signature = FunctionSignature(
+        kind: .function, name: "ties", argumentTypes: [.int8, .int8], resultType: type, implementation: .inline(sql))
+      return .call(TypedExpression.Call(signature: signature, arguments: [left, right], type: type))
+    }
     var last = limit
     var condition: [TypedExpression] = []
     if let offset = query.offset {
-      last = try operatorCall(["+"], limit, offset, at: -1)
-      condition.append(try operatorCall([">"], number, offset, at: -1))
+      last = apply("pg_int8_add($1, $2)", limit, offset, .int8)
+      condition.append(apply("($1 > $2)", number, offset, .bool))
     }
-    condition.append(try operatorCall(["<="], rank, last, at: -1))
+    condition.append(apply("($1 <= $2)", rank, last, .bool))
     func outside(_ index: Int, _ type: SQLType) -> TypedExpression { .column(relation: ranked, index: index, type) }
     var result = Query(
       body: .select(
@@ -65,9 +72,11 @@ extension Analyzer {
     return select.targets.count - 1
   }
 
-  private func ranking(_ name: String, _ keys: [SortKey]) throws(SQLError) -> TypedExpression {
+  private func ranking(_ name: String, _ keys: [SortKey], _ catalog: FunctionCatalog) throws(SQLError)
+    -> TypedExpression
+  {
     guard let signature = catalog.functions(named: name).first(where: { $0.kind == .window }) else {
-      throw failure(.internalError, "window function \(name) is missing")
+      throw SQLError(.internalError, "window function \(name) is missing")
     }
     return .window(
       TypedExpression.WindowCall(

@@ -3,11 +3,16 @@ import SQLTree
 import SQLTypes
 import TabletSQL
 
-// A query that locks rows also returns their tablets and keys.
-extension Analyzer {
+/// Plans a query that may lock rows. It then also returns their tablets and keys.
+struct LockPlanner {
+  let analyzer: Analyzer
+
+  private var planner: Planner { analyzer.planner }
+  private var rangeTable: RangeTable { analyzer.rangeTable }
+
   /// Plans a query that was analysed without its locking clauses.
   func plan(_ query: Query, locking clauses: [LockingClause]) throws(SQLError) -> QueryPlan {
-    let locks = try tabletLocks(clauses, query)
+    let locks = try LockingClauses(analyzer: analyzer).tabletLocks(clauses, query)
     var locking = query
     let rows = locks == nil ? nil : try rowLocks(clauses, &locking)
     let queryPlanner = QueryPlanner(rangeTable: rangeTable, planner: planner, query: locking)
@@ -31,7 +36,9 @@ extension Analyzer {
     // If a table is named twice, the stronger lock counts, and NOWAIT before SKIP LOCKED.
     var strengths: [Int: RowLockStrength] = [:]
     for clause in clauses {
-      for id in try relations(clause, select) { strengths[id] = max(clause.strength, strengths[id] ?? .keyShare) }
+      for id in try LockingClauses(analyzer: analyzer).relations(clause, select) {
+        strengths[id] = max(clause.strength, strengths[id] ?? .keyShare)
+      }
     }
     let waits = clauses.map(\.wait)
     let wait: LockWait = waits.contains(.noWait) ? .noWait : waits.contains(.skipLocked) ? .skipLocked : .block
@@ -39,7 +46,7 @@ extension Analyzer {
     for (id, strength) in strengths.sorted(by: { $0.key < $1.key }) {
       guard let targets = expose(id, strength, wait, in: &locking) else {
         guard wait != .skipLocked else {
-          throw unsupported("SKIP LOCKED on a view with LIMIT or groups")
+          throw analyzer.unsupported("SKIP LOCKED on a view with LIMIT or groups")
         }
         return nil
       }
@@ -70,19 +77,19 @@ extension Analyzer {
         TypedExpression.Call(signature: Self.isFree, arguments: [tablet] + keys, type: .bool))
       select.condition = select.condition.map { TypedExpression.and([$0, isFree]) } ?? isFree
     case .subquery(var inner):
-      guard let from = inner.plainSelect?.from, inner.limit == nil && inner.offset == nil || barriers.contains(id),
+      guard let from = inner.plainSelect?.from,
+        inner.limit == nil && inner.offset == nil || analyzer.barriers.contains(id),
         !rangeTable[id].isLateral
       else { return nil }
       let width = inner.columns.count
-      var entries: [(id: Int, isNullable: Bool)] = []
-      for node in from { collectEntries(node, isNullable: false, &entries) }
-      for entry in entries {
-        guard let found = expose(entry.id, strength, wait, in: &inner) else { return nil }
+      for entry in from.flatMap(\.relations) {
+        guard let found = expose(entry, strength, wait, in: &inner) else { return nil }
         targets += found
       }
-      rangeTable.replace(id, .subquery(inner))
-      rangeTable.extend(id, with: inner.columns[width...].map { RangeTable.Column(name: $0.name, type: $0.type) })
-      select.targets += (width..<inner.columns.count).map { column($0, of: id) }
+      analyzer.rangeTable.replace(id, .subquery(inner))
+      analyzer.rangeTable.extend(
+        id, with: inner.columns[width...].map { RangeTable.Column(name: $0.name, type: $0.type) })
+      select.targets += (width..<inner.columns.count).map { analyzer.column($0, of: id) }
       for place in targets.indices {
         targets[place].tabletColumn += first - width
         targets[place].keyColumns = targets[place].keyColumns.map { $0 + first - width }
@@ -104,9 +111,9 @@ extension Analyzer {
     if primaryKey == nil {
       hidden.append(RangeTable.Column(name: RangeTable.rowColumn, type: .int8, isNotNull: true))
     }
-    rangeTable.extend(id, with: hidden)
+    analyzer.rangeTable.extend(id, with: hidden)
     let keys = primaryKey?.parts.map { $0.column - 1 } ?? [width + 1]
-    return (column(width, of: id), keys.map { column($0, of: id) })
+    return (analyzer.column(width, of: id), keys.map { analyzer.column($0, of: id) })
   }
 
   /// `relation` is the id in the range table until the query is planned.

@@ -1,10 +1,12 @@
 import SQLTypes
 
-// Set-returning functions in the select list of a query with groups, windows or DISTINCT ON multiply the resulting rows. The grouped
-// query becomes a subquery in FROM, next to the functions.
-extension Analyzer {
+/// Moves the set-returning functions of a select list into FROM. With groups, windows or DISTINCT ON they multiply the resulting
+/// rows, so the query becomes a subquery next to them.
+struct SetFunctions: Pass {
+  var rangeTable: RangeTable
+
   /// The query with its functions applied after groups and windows; `functions` are their relations.
-  func expandingLate(_ query: Query, _ select: Select, functions: [Int]) -> Query {
+  mutating func expandingLate(_ query: Query, _ select: Select, functions: [Int]) -> Query {
     var inner = select
     inner.targets = []
     let picksFirst = select.picksRows(before: functions, query.orderBy)
@@ -15,7 +17,7 @@ extension Analyzer {
     for target in select.targets { collect(target) }
     for key in query.orderBy { collect(key.expression) }
     if case .on(let keys) = select.distinct { keys.forEach(collect) }
-    for function in setFunctions(functions) { function.arguments.forEach(collect) }
+    for function in rangeTable.setFunctions(functions) { function.arguments.forEach(collect) }
     let columns = inner.targets.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }
     var rows = Query(body: .select(inner), columns: columns, outputRelation: -1)
     if picksFirst { rows.orderBy = query.orderBy }
@@ -45,9 +47,9 @@ extension Analyzer {
   }
 
   /// Adds the functions of a select list to FROM. Volatile arguments are computed once for each of its rows.
-  func join(_ functions: [Int], to from: inout [FromNode]) {
+  mutating func join(_ functions: [Int], to from: inout [FromNode]) {
     for relation in functions {
-      let all = setFunctions([relation])
+      let all = rangeTable.setFunctions([relation])
       if !from.isEmpty, all.allSatisfy(\.isIndexed), all.count > 1 || all.first?.isLateral == false {
         let values = all.flatMap(\.arguments).filter(\.isVolatile)
         if !values.isEmpty {
@@ -68,16 +70,6 @@ extension Analyzer {
     }
   }
 
-  /// The functions of these relations.
-  func setFunctions(_ relations: [Int]) -> [RangeTable.SetFunction] {
-    relations.flatMap { relation -> [RangeTable.SetFunction] in
-      switch rangeTable[relation].source {
-      case .setFunction(let function): [function]
-      case .lockstep(let functions): functions
-      default: []
-      }
-    }
-  }
 }
 
 extension Select {
@@ -111,5 +103,18 @@ extension RangeTable.SetFunction {
     }
     copy.isLateral = copy.arguments.contains { !$0.relations.isEmpty }
     return copy
+  }
+}
+
+extension RangeTable {
+  /// The functions of these relations.
+  func setFunctions(_ relations: [Int]) -> [RangeTable.SetFunction] {
+    relations.flatMap { relation -> [RangeTable.SetFunction] in
+      switch self[relation].source {
+      case .setFunction(let function): [function]
+      case .lockstep(let functions): functions
+      default: []
+      }
+    }
   }
 }

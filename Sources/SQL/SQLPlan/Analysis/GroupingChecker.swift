@@ -1,0 +1,63 @@
+import SQLTree
+import SQLTypes
+
+/// Finds columns that a grouped query uses outside its groups.
+struct GroupingChecker {
+  let analyzer: Analyzer
+  let select: Select
+  private let own: Set<Int>
+  /// Relations whose whole primary key is in GROUP BY: all their columns are determined.
+  private let determined: Set<Int>
+
+  /// - Parameter common: the keys that are in every grouping set.
+  init(analyzer: Analyzer, select: Select, scope: Scope, common: [TypedExpression]) {
+    self.analyzer = analyzer
+    self.select = select
+    own = Set(select.from.flatMap(\.relations))
+    var determined: Set<Int> = []
+    for id in own {
+      guard case .table(let table) = analyzer.rangeTable[id].source,
+        let key = analyzer.planner.image.rowKey(of: table.id)
+      else { continue }
+      let isGrouped = key.parts.allSatisfy { part in
+        common.contains(.column(relation: id, index: part.column - 1, table.columns[part.column - 1].type))
+      }
+      if isGrouped { determined.insert(id) }
+    }
+    self.determined = determined
+  }
+
+  /// Throws 42803 for an ungrouped column.
+  func check(
+    _ expression: TypedExpression, _ locations: [TypedExpression: SourceLocation], inSubquery: Bool = false
+  ) throws(SQLError) {
+    if select.groupBy.contains(expression) { return }
+    if case .aggregate = expression, !inSubquery { return }
+    if case .column(let relation, let index, _) = expression, own.contains(relation), !determined.contains(relation) {
+      let entry = analyzer.rangeTable[relation]
+      let name = "\(aliasName(relation)).\(entry.columns[index].name)"
+      let message =
+        inSubquery
+        ? "subquery uses ungrouped column \"\(name)\" from outer query"
+        : "column \"\(name)\" must appear in the GROUP BY clause or be used in an aggregate function"
+      throw analyzer.failure(.groupingError, message, at: locations[expression] ?? -1)
+    }
+    for child in expression.children { try check(child, locations, inSubquery: inSubquery) }
+    if case .subquery(let subquery) = expression {
+      var inner: [TypedExpression] = []
+      subquery.query.visit { if case .column = $0 { inner.append($0) } }
+      // A column inside a grouped expression is allowed there.
+      let grouped = Set(select.groupBy.flatMap { key in key.children.isEmpty ? [] : Array(key.relations) })
+      for column in inner {
+        guard case .column(let relation, _, _) = column, own.contains(relation), !grouped.contains(relation) else {
+          continue
+        }
+        try check(column, locations, inSubquery: true)
+      }
+    }
+  }
+
+  private func aliasName(_ relation: Int) -> String {
+    analyzer.aliases[relation] ?? analyzer.rangeTable[relation].name
+  }
+}

@@ -1,0 +1,96 @@
+import SQLTree
+import SQLTypes
+
+/// Each grouping set is a grouped query of its own. A UNION ALL combines them, and everything after grouping (select list,
+/// HAVING, windows, DISTINCT, ORDER BY) is computed over its rows.
+struct GroupingSets: Pass {
+  /// `GROUPING(a, b)`.
+  static let signature = FunctionSignature(
+    kind: .function, name: "grouping", argumentTypes: [], resultType: .int4, implementation: .inline("0"))
+
+  var rangeTable: RangeTable
+
+  /// The query with several grouping sets. `select` has the keys of all of them.
+  mutating func combined(_ query: Query, _ select: Select, _ sets: [[TypedExpression]]) throws(SQLError) -> Query {
+    let own = Set(select.from.flatMap(\.relations))
+    var parts: [TypedExpression] = []
+    var hasOuterColumns = false
+    func isPart(_ expression: TypedExpression) -> Bool {
+      if select.groupBy.contains(expression) { return true }
+      switch expression {
+      case .aggregate: return true
+      case .call(let call): return call.signature == Self.signature
+      case .column(let relation, _, _): return own.contains(relation)
+      default: return false
+      }
+    }
+    func collect(_ expression: TypedExpression) {
+      if isPart(expression) {
+        if !parts.contains(expression) { parts.append(expression) }
+        return
+      }
+      if case .subquery = expression, !expression.relations.isDisjoint(with: own) { hasOuterColumns = true }
+      expression.children.forEach(collect)
+    }
+    let keys = query.orderBy.map(\.expression)
+    var distinct: [TypedExpression] = []
+    if case .on(let items) = select.distinct { distinct = items }
+    (select.targets + keys + distinct + [select.having].compactMap { $0 }).forEach(collect)
+    guard !hasOuterColumns else {
+      throw SQLError(.featureNotSupported, "a subquery over columns of several grouping sets is not supported")
+    }
+
+    let columns = parts.enumerated().map { Query.Column(name: "c\($0 + 1)", type: $1.type) }
+    var union: Query?
+    for set in sets {
+      let branch = Query(
+        body: .select(try grouped(select, by: set, parts)), columns: columns, outputRelation: -1)
+      union =
+        union.map {
+          Query(body: .setOperation(.union, isAll: true, left: $0, right: branch), columns: columns, outputRelation: -1)
+        } ?? branch
+    }
+    let id = rangeTable.add(union!, name: "*GROUPS*")
+    func outside(_ expression: TypedExpression) -> TypedExpression {
+      if let index = parts.firstIndex(of: expression) { return .column(relation: id, index: index, expression.type) }
+      return expression.mapChildren(outside)
+    }
+    var outer = Select(
+      targets: select.targets.map(outside), from: [.relation(id)], condition: select.having.map(outside),
+      hasWindows: select.hasWindows)
+    outer.distinct = select.distinct
+    if case .on = select.distinct { outer.distinct = .on(distinct.map(outside)) }
+    var result = query
+    result.body = .select(outer)
+    result.orderBy = query.orderBy.map {
+      SortKey(expression: outside($0.expression), isDescending: $0.isDescending, nullsFirst: $0.nullsFirst)
+    }
+    return result
+  }
+
+  /// The query of one set: the keys of the others are null.
+  private func grouped(
+    _ select: Select, by set: [TypedExpression], _ parts: [TypedExpression]
+  ) throws(SQLError) -> Select {
+    var targets: [TypedExpression] = []
+    for part in parts {
+      if case .call(let call) = part, call.signature == Self.signature {
+        guard call.arguments.allSatisfy(select.groupBy.contains) else {
+          throw SQLError(
+            .groupingError, "arguments to GROUPING must be grouping expressions of the associated query level")
+        }
+        let bits = call.arguments.reduce(0) { $0 << 1 | (set.contains($1) ? 0 : 1) }
+        targets.append(.constant(.integer(Int64(bits)), .int4))
+      } else if select.groupBy.contains(part), !set.contains(part) {
+        targets.append(.constant(.null, part.type))
+      } else {
+        targets.append(part)
+      }
+    }
+    var result = Select(targets: targets, from: select.from, condition: select.condition, groupBy: set)
+    result.hasAggregates = select.hasAggregates
+    // An empty set gives one row, also without aggregates.
+    if set.isEmpty { result.having = .constant(.boolean(true), .bool) }
+    return result
+  }
+}

@@ -1,0 +1,98 @@
+import SQLTypes
+
+/// `a FULL JOIN b` becomes `a LEFT JOIN b` and the rows of `b` that have no partner. Unless `b` has an index, SQLite would read
+/// all of it for each row of `a`.
+///
+/// Both parts name the same relations, under other conditions. So this rule comes last, just before the SQL is written.
+final class SplitFullJoins {
+  /// Each one doubles the SQL of its sides.
+  private static let maximumJoins = 4
+
+  private typealias Key = (left: TypedExpression, right: TypedExpression, equality: FunctionSignature)
+
+  private let rewriter: Rewriter
+  private let usedColumns: [Int: Set<Int>]
+  private let isLocal: Bool
+  /// Grouping sets have one join in several SELECTs.
+  private var unions: [FromNode: (id: Int, query: Query)] = [:]
+
+  /// - Parameter isLocal: the compute node runs the query, and finds the rows of its inputs by any columns.
+  init(_ rewriter: Rewriter, usedColumns: [Int: Set<Int>], isLocal: Bool) {
+    (self.rewriter, self.usedColumns, self.isLocal) = (rewriter, usedColumns, isLocal)
+  }
+
+  func apply(to given: Query) -> Query? {
+    var query = given
+    while case .select(var select) = query.body, let node = select.from.lazy.compactMap(candidate).first {
+      let columns = node.relations.flatMap { id in
+        (usedColumns[id] ?? []).sorted().map {
+          TypedExpression.column(relation: id, index: $0, rewriter.rangeTable[id].columns[$0].type)
+        }
+      }
+      guard let (id, union) = unions[node] ?? union(of: node, columns) else { break }
+      unions[node] = (id, union)
+      select.from = select.from.map { $0.replacing(node, by: .relation(id)) }
+      // The union itself must go on naming the tables.
+      rewriter.rangeTable.replace(id, .single([]))
+      query = rewriter.rangeTable.replace(in: query.with(select)) { part in
+        guard case .column(let relation, let index, let type) = part else { return nil }
+        return columns.firstIndex { if case .column(relation, index, _) = $0 { true } else { false } }
+          .map { .column(relation: id, index: $0, type) }
+      }
+      rewriter.rangeTable.replace(id, .subquery(union))
+    }
+    return query
+  }
+
+  /// The outermost FULL JOIN that gains by it.
+  private func candidate(_ node: FromNode) -> FromNode? {
+    guard case .join(let kind, let left, let right, let condition) = node else { return nil }
+    if kind == .full, unions[node] != nil || unions.count < Self.maximumJoins, node.isMovable(rewriter.rangeTable),
+      case let keys = keys(condition, left, right), !keys.isEmpty,
+      !keys.contains(where: { isIndexed($0.right, right) }),
+      !Query(Select(targets: [], from: [node])).isVolatile(rewriter.rangeTable)
+    {
+      return node
+    }
+    return candidate(left) ?? candidate(right)
+  }
+
+  private func keys(_ condition: TypedExpression?, _ left: FromNode, _ right: FromNode) -> [Key] {
+    (condition?.conjuncts ?? []).compactMap { conjunct in
+      guard case .call(let call) = conjunct, call.signature.isNativeEquality, !conjunct.hasSubquery else { return nil }
+      return zip(call.arguments, call.arguments.reversed()).first {
+        !$0.relations.isEmpty && $0.relations.isSubset(of: left.relations) && !$1.relations.isEmpty
+          && $1.relations.isSubset(of: right.relations)
+      }.map { ($0, $1, call.signature) }
+    }
+  }
+
+  private func isIndexed(_ key: TypedExpression, _ side: FromNode) -> Bool {
+    guard case .column(let id, let index, _) = key.unwrapped, side == .relation(id),
+      let table = TableEstimates(id, rewriter.rangeTable, rewriter.image)
+    else { return false }
+    return isLocal || table.indexes.contains { $0.parts[0].column - 1 == index }
+  }
+
+  private func union(of node: FromNode, _ columns: [TypedExpression]) -> (Int, Query)? {
+    guard case .join(_, let left, let right, let condition?) = node else { return nil }
+    let keys = keys(condition, left, right)
+    // IN makes an index of any expressions.
+    let hasPartner =
+      keys.count == condition.conjuncts.count && keys.allSatisfy { $0.left.type.comparesLike($0.right.type) }
+      ? TypedSubquery(
+        kind: .compare(keys.map(\.right), keys.map(\.equality), isAll: false),
+        query: Query(Select(targets: keys.map(\.left), from: [left])))
+      : TypedSubquery(kind: .exists, query: Query(Select(targets: [], from: [left], condition: condition)))
+    let isAlone = TypedExpression.caseWhen(
+      [.init(condition: .subquery(hasPartner), result: .constant(.boolean(false), .bool))],
+      otherwise: .constant(.boolean(true), .bool), .bool)
+    let matched = Query(Select(targets: columns, from: [.join(.left, left, right, condition: condition)]))
+    let padded = columns.map { $0.relations.isSubset(of: right.relations) ? $0 : .constant(.null, $0.type) }
+    let others = Query(Select(targets: padded, from: [right], condition: isAlone))
+    let union = Query(
+      body: .setOperation(.union, isAll: true, left: matched, right: others), columns: matched.columns,
+      outputRelation: -1)
+    return (rewriter.rangeTable.add(union, name: ""), union)
+  }
+}
