@@ -78,8 +78,8 @@ package struct LocalContext: Sendable {
 }
 
 /// One query in the compute node's SQLite: load its inputs, start the query, fetch its rows. Calls do not overlap,
-/// except that `close` may come at any time. Changes of tables may wait for the next call, and fail there. A running call fails with 57014 soon after the statement's scope is
-/// stopped.
+/// except that `close` may come at any time. Changes of tables and the start of the query may wait for the next call, and fail there.
+/// A running call fails with 57014 soon after the statement's scope is stopped.
 @LoopActor
 package protocol LocalRun: AnyObject {
   /// Creates the table of an input, with the columns of `CREATE TABLE …`.
@@ -91,9 +91,11 @@ package protocol LocalRun: AnyObject {
   /// Runs other work on the statement's own thread instead of the loop.
   func compute<Result: Sendable>(_ body: @escaping @Sendable () -> Result) async throws(SQLError) -> Result
   /// Starts the query.
-  func query(_ sql: String, values: [StoredValue], columnCount: Int) async throws(SQLError)
+  func query(_ sql: String, values: [StoredValue], columnCount: Int)
   /// The next rows; fewer if they are large.
-  func next(maximumRows: Int) async throws(SQLError) -> LocalRows
+  ///
+  /// - Parameter closesAtEnd: no other query follows, so the last rows close the run.
+  func next(maximumRows: Int, closesAtEnd: Bool) async throws(SQLError) -> LocalRows
   /// The client will fetch the other rows later. Frees the slot for other statements; the next call waits for a slot
   /// again.
   ///

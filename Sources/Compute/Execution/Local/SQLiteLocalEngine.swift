@@ -123,7 +123,7 @@ package final class SQLiteLocalEngine: LocalEngine {
     }
   }
 
-  private func returned(_ slot: LocalSlot, of scope: StatementScope, isClean: Bool) {
+  fileprivate func returned(_ slot: LocalSlot, of scope: StatementScope, isClean: Bool) {
     if isClean, idle.count < Self.maximumIdle, !isShutDown { idle.append(slot) } else { slot.worker.shutdown() }
     scope.gaveBack(.localConnection)
     scope.localShare.connections -= 1
@@ -357,12 +357,18 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
     try await run { _ in body() }
   }
 
-  func query(_ sql: String, values: [StoredValue], columnCount: Int) async throws(SQLError) {
-    try await run { try $0.query(sql, values, columnCount: columnCount) }
+  func query(_ sql: String, values: [StoredValue], columnCount: Int) {
+    waiting.append { try $0.query(sql, values, columnCount: columnCount) }
   }
 
-  func next(maximumRows: Int) async throws(SQLError) -> LocalRows {
-    try await run { try $0.next(maximumRows: maximumRows) }
+  /// Most results are short. One visit to the thread then does all, from loading the inputs to dropping them.
+  func next(maximumRows: Int, closesAtEnd: Bool) async throws(SQLError) -> LocalRows {
+    let (rows, hasLeft) = try await run { connection in
+      let rows = try connection.next(maximumRows: maximumRows)
+      return (rows, closesAtEnd && rows.areLast && connection.leave())
+    }
+    if closesAtEnd, rows.areLast { close(hasLeft: hasLeft) }
+    return rows
   }
 
   func pause() throws(SQLError) { if slot != nil { try engine.pause(scope) } }
@@ -371,12 +377,18 @@ private final class SQLiteLocalRun: LocalRun, StatementResource {
 
   func release() { close() }
 
-  func close() {
+  func close() { close(hasLeft: false) }
+
+  private func close(hasLeft: Bool) {
     guard !isClosed else { return }
     isClosed = true
     scope.giveBack(self)
     guard let slot else { return }
     self.slot = nil
-    engine.giveBack(slot, of: scope)
+    if hasLeft, !slot.isInterrupted {
+      engine.returned(slot, of: scope, isClean: true)
+    } else {
+      engine.giveBack(slot, of: scope)
+    }
   }
 }

@@ -196,9 +196,8 @@ final class LocalSource: BatchSource {
 
   func next() async throws(SQLError) -> RowBatch? {
     guard !isOver else { return nil }
-    let rows = try await run.next(maximumRows: Self.batchRows)
-    // Most results are short. This frees their connection before the client has read them.
-    if rows.areLast { close() }
+    let rows = try await run.next(maximumRows: Self.batchRows, closesAtEnd: true)
+    if rows.areLast { isOver = true }
     return rows.count > 0 ? RowBatch(columnCount: columnCount, rowCount: rows.count, values: rows.values) : nil
   }
 

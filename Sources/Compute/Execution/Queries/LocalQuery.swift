@@ -31,9 +31,7 @@ struct LocalQuery {
         return try await session.expressions.evaluate(parameters)
       }
       while true {
-        try await failingAsync { () throws(SQLError) in
-          try await run.query(sql, values: values, columnCount: columnCount)
-        }
+        run.query(sql, values: values, columnCount: columnCount)
         guard let required = schedule.requiredRows else { return LocalSource(run, columnCount: columnCount) }
         let rows = try await failingAsync { () throws(SQLError) in try await result(of: run, columnCount) }
         if rows.rowCount >= required {
@@ -95,7 +93,7 @@ struct LocalQuery {
   private func result(of run: any LocalRun, _ columnCount: Int) async throws(SQLError) -> RowBatch {
     var all = LocalRows()
     while !all.areLast {
-      let rows = try await run.next(maximumRows: .max)
+      let rows = try await run.next(maximumRows: .max, closesAtEnd: false)
       (all.count, all.areLast) = (all.count + rows.count, rows.areLast)
       all.values += rows.values
     }
@@ -110,7 +108,8 @@ struct LocalQuery {
     _ relation: VirtualRelation, _ columns: [Int], _ key: VirtualKey?, _ loaded: [Int: [[StoredValue]]],
     into table: String, _ run: any LocalRun
   ) async throws(SQLError) -> [[StoredValue]]? {
-    if relation.schema == VirtualRelation.given, let source = session.routines.storedParts[relation.name]?.rows.source() {
+    if relation.schema == VirtualRelation.given, let source = session.routines.storedParts[relation.name]?.rows.source()
+    {
       while let batch = try await source.next() {
         try scope.check()
         for piece in Self.pieces(batch.rows.map { row in columns.map { row[$0] } }) {

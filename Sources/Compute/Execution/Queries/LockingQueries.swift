@@ -94,9 +94,15 @@ extension QueryExecution {
     }
   }
 
+  /// Locks the rows that a query has found, under the snapshot that it has read. Throws 40001 if one has changed since; false if
+  /// one is gone.
+  typealias Claim = @LoopActor (RowStore) async throws(AttemptFailure) -> Bool
+
   /// The rows of a query, locked, with the columns that identify them.
+  ///
+  /// - Parameter write: changes the rows, which locks them too. It gets one try, in place of a request that only locks.
   func lockedRows(
-    _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope
+    _ plan: QueryPlan, _ locks: RowLocks, _ parameters: [StoredValue], _ scope: StatementScope, write: Claim? = nil
   ) async throws(AttemptFailure) -> RowStore {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
     // Rows of a mirror table are locked at its first copy.
@@ -136,7 +142,11 @@ extension QueryExecution {
       tries += 1
       if tries > Self.quickTries { try? await loopSleep(milliseconds: Int.random(in: 1...10)) }
       try failing { () throws(SQLError) in try scope.check() }
-      if let rows = try await reading.readAndLock(query, plan, locks, held: &held, scope) { return rows }
+      if let rows = try await reading.readAndLock(
+        query, plan, locks, held: &held, write: tries == 1 ? write : nil, scope)
+      {
+        return rows
+      }
       scope.forgetSnapshot()
       restoreVariables()
     }
@@ -146,11 +156,12 @@ extension QueryExecution {
         detail: "Others have changed rows of the statement in each of \(tries) tries.", hint: "Retry the transaction."))
   }
 
-  /// nil: the query must run again. What its routines have done is undone then, and its rows are locked for the next try.
+  /// nil: the query must run again. What its routines and `write` have done is undone then, and its rows are locked for the next try.
   ///
   /// - Parameter held: the rows that earlier tries have locked. Nobody else has changed them since.
   private func readAndLock(
-    _ query: BoundQuery, _ plan: QueryPlan, _ locks: RowLocks, held: inout Set<[StoredValue]>, _ scope: StatementScope
+    _ query: BoundQuery, _ plan: QueryPlan, _ locks: RowLocks, held: inout Set<[StoredValue]>, write: Claim?,
+    _ scope: StatementScope
   ) async throws(AttemptFailure) -> RowStore? {
     guard let transaction = session.transaction else { return try await allRows(of: query, plan, scope) }
     let (effects, depth) = (session.routines.effects, transaction.savepoints.count)
@@ -160,21 +171,23 @@ extension QueryExecution {
     reading.note = SharedSnapshot()
     let rows = try await reading.allRows(of: query, plan, scope)
     if !held.isEmpty, try await identities(of: rows, locks, scope)?.isSubset(of: held) == true { return rows }
-    if session.routines.effects == effects { transaction.savepoints.removeLast() }
+    let hasEffects = session.routines.effects != effects || write != nil
+    if !hasEffects { transaction.savepoints.removeLast() }
+    let lock: Claim = { (rows) throws(AttemptFailure) in try await self.lock(rows, plan, locks, scope) }
     do throws(AttemptFailure) {
-      if try await lock(rows, readAt: reading.note?.snapshot, plan, locks, scope) { return rows }
+      if try await claim(rows, readAt: reading.note?.snapshot, by: write ?? lock, transaction) { return rows }
     } catch {
       guard case .failed(let failure) = error,
         failure.sqlState == .lockNotAvailable
           ? locks.wait == .skipLocked : failure.losesSnapshot && !transaction.isRepeatableRead
       else { throw error }
     }
-    if session.routines.effects != effects {
+    if hasEffects {
       _ = try await failingAsync { () throws(SQLError) in
         try await session.transactions.rollBack(toSavepoint: savepoint)
       }
     }
-    if locks.wait != .skipLocked, try await lock(rows, plan, locks, scope) {
+    if locks.wait != .skipLocked, try await lock(rows) {
       held.formUnion(try await identities(of: rows, locks, scope) ?? [])
     }
     return nil
@@ -186,17 +199,15 @@ extension QueryExecution {
     try await store(open(query, plan, scope), plan.columnCount, scope)
   }
 
-  /// Locks the rows that a query has returned. Throws 40001 if one has changed since its snapshot; false if one is gone.
-  private func lock(
-    _ rows: RowStore, readAt snapshot: ClusterSnapshot?, _ plan: QueryPlan, _ locks: RowLocks, _ scope: StatementScope
-  ) async throws(AttemptFailure) -> Bool {
-    guard let transaction = session.transaction else { return true }
-    guard let snapshot else { return try await lock(rows, plan, locks, scope) }
+  private func claim(
+    _ rows: RowStore, readAt snapshot: ClusterSnapshot?, by claim: Claim, _ transaction: SessionTransaction
+  )
+    async throws(AttemptFailure) -> Bool
+  {
+    guard let snapshot else { return try await claim(rows) }
     let former = exchange(&transaction.snapshot, with: snapshot)
     defer { transaction.snapshot = former }
-    return try await transaction.reading(newest: true) { () throws(AttemptFailure) in
-      try await lock(rows, plan, locks, scope)
-    }
+    return try await transaction.reading(newest: true) { () throws(AttemptFailure) in try await claim(rows) }
   }
 
   private func lock(

@@ -8,6 +8,10 @@ package enum AttemptFailure: Error {
   case replan(atLeast: UInt64)
   /// A shard no longer has the snapshot to read. Nothing was done.
   case snapshotLost
+
+  init(_ error: any Error) {
+    self = error as? AttemptFailure ?? .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
+  }
 }
 
 /// Converts errors of the body to `AttemptFailure.failed`.

@@ -5,9 +5,13 @@ import SessionModel
 
 // How a rowwise write finds and changes the rows on the shards.
 extension RowwiseWrite {
-  func lockedRows(_ search: RowwisePlan.Search, _ values: [StoredValue]) async throws -> RowStore {
+  func lockedRows(_ search: RowwisePlan.Search, _ values: [StoredValue], write: QueryExecution.Claim? = nil)
+    async throws -> RowStore
+  {
     let queries = session.queries
-    if let locks = search.rowLocks { return try await queries.lockedRows(search.query, locks, values, scope) }
+    if let locks = search.rowLocks {
+      return try await queries.lockedRows(search.query, locks, values, scope, write: write)
+    }
     try await session.writes.lock(search.relation?.remaining(values) ?? [], scope)
     let isMirror = search.relation?.tablets.first?.copies.isEmpty == false
     let source = try await queries.open(search.query, values, scope, copies: isMirror ? .first : nil)
@@ -85,7 +89,9 @@ extension RowwiseWrite {
         if keyed.returnedColumns != nil { row.append(.integer(Int64(place))) }
         return row + common
       }
-      fragments += fragment.forAllCopies.map { WriteFragment(fragment: $0, rows: rows, movesRows: removes, isByKey: true) }
+      fragments += fragment.forAllCopies.map {
+        WriteFragment(fragment: $0, rows: rows, movesRows: removes, isByKey: true)
+      }
     }
     var sent = WriteOutcome(columnCount: fragments[0].fragment.columnCount)
     try await send(fragments, &sent)
@@ -117,7 +123,9 @@ extension RowwiseWrite {
       let inserted = try await write([proposed])
       guard inserted.isEmpty else { return try await record(inserted) }
       var first: Change?
-      try await forEachSlice(of: lockedRows(search, parameters.prefix(count) + new), search) { first = first ?? $0.first }
+      try await forEachSlice(of: lockedRows(search, parameters.prefix(count) + new), search) {
+        first = first ?? $0.first
+      }
       guard let found = first else { continue }
       guard session.dialect.upsertsRowTwice || found.old.map(upserted.contains) != true else {
         throw SQLError(.cardinalityViolation, "ON CONFLICT DO UPDATE command cannot affect row a second time")

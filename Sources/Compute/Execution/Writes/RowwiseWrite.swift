@@ -40,9 +40,11 @@ final class RowwiseWrite {
   /// nil if no trigger has a transition table.
   private var transitions: [Trigger.Kind: (old: [[StoredValue]], new: [[StoredValue]])]?
   private var roomBytes: Int
-  private lazy var hasTriggers = plan.isView || session.image.family(of: plan.table.id).contains {
-    !session.image.triggers(of: $0.id).isEmpty
-  }
+  private lazy var hasTriggers =
+    plan.isView
+    || session.image.family(of: plan.table.id).contains {
+      !session.image.triggers(of: $0.id).isEmpty
+    }
 
   var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
 
@@ -83,7 +85,27 @@ final class RowwiseWrite {
     }
     try await session.triggers.fire(plan.events.map { Firing(triggers(.before, $0, on: id)) })
     if let insertion = plan.insertion { try await session.writes.lockMirror(insertion, scope) }
-    if case .search(let search) = plan.source { found = try await lockedRows(search, parameters) }
+    guard case .search(let search) = plan.source else { return }
+    var isWritten = false
+    let write: QueryExecution.Claim = { [self] (rows) throws(AttemptFailure) in
+      isWritten = try await tryWriting(rows)
+      return isWritten
+    }
+    let rows = try await lockedRows(search, parameters, write: plan.isRepeatable ? write : nil)
+    found = isWritten ? nil : rows
+  }
+
+  /// Changes rows that are not locked yet. false: one is gone, or its former values may be the cause of an error.
+  private func tryWriting(_ rows: RowStore) async throws(AttemptFailure) -> Bool {
+    found = rows
+    do { try await run() } catch {
+      (outcome, keys) = (WriteOutcome(returning: outcome.rows?.columnCount ?? 0, session), [:])
+      let failure = AttemptFailure(error)
+      guard case .failed(let cause) = failure, ["22", "23", "27"].contains(where: cause.sqlState.rawValue.hasPrefix)
+      else { throw failure }
+      return false
+    }
+    return true
   }
 
   /// Inserts complete rows.

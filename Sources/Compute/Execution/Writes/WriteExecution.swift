@@ -70,14 +70,16 @@ package struct WriteExecution {
   private func write(_ plan: RowwisePlan, _ parameters: [StoredValue], _ columnCount: Int, _ scope: StatementScope)
     async throws(AttemptFailure) -> WriteOutcome
   {
-    let writes = ([plan] + plan.companions).map { RowwiseWrite($0, parameters, columnCount: columnCount, session, scope) }
+    let writes = ([plan] + plan.companions).map {
+      RowwiseWrite($0, parameters, columnCount: columnCount, session, scope)
+    }
     do {
       for other in plan.companions { try session.checkIsNoMaterializedView(other.table.id) }
       for write in writes { try await write.begin() }
       for write in writes { try await write.run() }
       for write in writes { try await write.end() }
     } catch {
-      throw error as? AttemptFailure ?? .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
+      throw AttemptFailure(error)
     }
     var outcome = writes[0].outcome
     outcome.affected = writes.reduce(0) { $0 + $1.outcome.affected }

@@ -111,7 +111,8 @@ struct QueryPlanner {
     var query = query
     if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty {
       query = rewriter.rewrite(query) { query, _ in
-        MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
+        let merged = MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
+        return rules.contains(.reduceOuterJoins) ? merged.flatMap(ReduceOuterJoins(rewriter: rewriter).apply) ?? merged : merged
       }
     }
     let merged = shards(rewriter.rangeTable)

@@ -83,6 +83,8 @@ package struct RowwisePlan: Sendable {
   package var companions: [RowwisePlan] = []
   /// Such a statement can name a row twice. If the first change is in the way of the second, that one is skipped.
   package var isOneOfSeveral = false
+  /// It does nothing but change the rows that it locks, so a try can be undone without a trace.
+  package var isRepeatable = false
 
   package var search: Search? { if case .search(let search) = source { search } else { conflict?.search } }
   package var events: [Trigger.Kind] {

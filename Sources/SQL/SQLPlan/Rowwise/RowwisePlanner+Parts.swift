@@ -101,6 +101,7 @@ extension RowwisePlanner {
       plan.changes[event] = try change(event, plan.search!)
     }
     for event in plan.events { plan.checks += try checks(event, ofOldRows: checksOldRows) }
+    plan.isRepeatable = neededColumns != nil && !isOneOfSeveral && plan.search?.rowLocks?.targets.count == 1
     guard !returning.values.isEmpty else { return plan }
     let values = returning.values.map { value in
       analyzer.rangeTable.replace(in: value) { part in
@@ -115,6 +116,7 @@ extension RowwisePlanner {
       }
     }
     plan.returning = slots.count == values.count ? .values(slots) : .query(try overGivenRows(values))
+    if slots.count < values.count { plan.isRepeatable = false }
     return plan
   }
 
