@@ -273,7 +273,9 @@ package struct QueryExecution {
   }
 
   /// Reads all rows of a source, however many.
-  func store(_ source: any BatchSource, _ columnCount: Int, _ scope: StatementScope) async throws(AttemptFailure) -> RowStore {
+  func store(_ source: any BatchSource, _ columnCount: Int, _ scope: StatementScope) async throws(AttemptFailure)
+    -> RowStore
+  {
     let store = RowStore(columnCount: columnCount, session)
     try await failingAsync { () throws(SQLError) in try await store.append(all: source, scope) }
     return store

@@ -70,7 +70,7 @@ extension RowwiseWrite {
 }
 
 extension RowwiseWrite.Change {
-  fileprivate var leavesPartition: Bool { destination?.tabletID != leaf?.tabletID }
+  var leavesPartition: Bool { destination?.tabletID != leaf?.tabletID }
   fileprivate var departure: Self { Self(event: .delete, leaf: leaf, key: key, old: old) }
   fileprivate var arrival: Self { Self(event: .insert, leaf: destination, new: new) }
 }

@@ -77,8 +77,11 @@ extension RowwiseWrite {
   func sendChanges(_ changes: [Change], removes: Bool = false) async throws -> [Change] {
     guard let event = changes.first?.event, let keyed = plan.changes[removes ? .delete : event] else { return [] }
     var fragments: [WriteFragment] = []
-    let byLeaf = Dictionary(grouping: changes.indices) { changes[$0].leaf?.tabletID ?? TabletID(rawValue: 0) }
-    for (_, places) in byLeaf.sorted(by: { $0.key < $1.key }) {
+    // Who waits for a row that stays in its tablet will find it there again.
+    let groups = Dictionary(grouping: changes.indices) {
+      [changes[$0].leaf?.tabletID.rawValue ?? 0, removes && changes[$0].leavesPartition ? 1 : 0]
+    }
+    for (group, places) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
       guard let leaf = changes[places[0]].leaf else { throw SQLError.heldMovingTable }
       let fragment = keyed.fragment(leaf, parameters)
       let common = try await session.expressions.evaluate(fragment.parameters)
@@ -90,7 +93,7 @@ extension RowwiseWrite {
         return row + common
       }
       fragments += fragment.forAllCopies.map {
-        WriteFragment(fragment: $0, rows: rows, movesRows: removes, isByKey: true)
+        WriteFragment(fragment: $0, rows: rows, movesRows: group[1] == 1, isByKey: true)
       }
     }
     var sent = WriteOutcome(columnCount: fragments[0].fragment.columnCount)

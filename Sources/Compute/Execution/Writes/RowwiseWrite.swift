@@ -40,11 +40,9 @@ final class RowwiseWrite {
   /// nil if no trigger has a transition table.
   private var transitions: [Trigger.Kind: (old: [[StoredValue]], new: [[StoredValue]])]?
   private var roomBytes: Int
-  private lazy var hasTriggers =
-    plan.isView
-    || session.image.family(of: plan.table.id).contains {
-      !session.image.triggers(of: $0.id).isEmpty
-    }
+  private lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
+    !session.image.triggers(of: $0.id).isEmpty
+  }
 
   var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
 

@@ -38,7 +38,8 @@ struct ShardWrites {
     let mayCommit =
       mayCommit && queues.count == 1 && transaction.joined.isEmpty
       && (outcome.rows == nil
-        || fragments.allSatisfy { $0.isInsert || $0.isLookup } && fragments.reduce(0) { $0 + $1.rows.count } <= Self.returningRowsWithCommit)
+        || fragments.allSatisfy { $0.isInsert || $0.isLookup }
+          && fragments.reduce(0) { $0 + $1.rows.count } <= Self.returningRowsWithCommit)
     var isFirst = isFirst
     outcome.rowNumbers = []
     while let first = queues.firstIndex(where: { !$0.isAtEnd }) {
@@ -81,7 +82,9 @@ struct ShardWrites {
   {
     try await session.transactions.takeSnapshot(scope, joins: true)
     session.transactions.setHiddenSavepoint(in: transaction)
-    let (savepoint, depth) = (transaction.savepoints[transaction.savepoints.count - 1], transaction.savepoints.count - 1)
+    let (savepoint, depth) = (
+      transaction.savepoints[transaction.savepoints.count - 1], transaction.savepoints.count - 1
+    )
     defer { transaction.savepoints.removeLast(max(0, transaction.savepoints.count - depth)) }
     var requests: [ShardRequest] = []
     for chunk in round {

@@ -52,7 +52,9 @@ extension WriteExecution {
       }
       return (slices, values)
     }
-    if mayCommit, slices.count == 1, try await insertWithReferences(slices[0].fragments, lastRows, plan, &outcome, scope) {
+    if mayCommit, slices.count == 1,
+      try await insertWithReferences(slices[0].fragments, lastRows, plan, &outcome, scope)
+    {
       return
     }
     for (place, slice) in slices.enumerated() {
@@ -65,7 +67,8 @@ extension WriteExecution {
   /// Inserts the result of a query while it is being read. (If the query reads what this transaction has written,
   /// `open` reads it to the end first.)
   private func insert(
-    _ query: QueryPlan, _ slots: [InsertSlot], _ plan: InsertPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome,
+    _ query: QueryPlan, _ slots: [InsertSlot], _ plan: InsertPlan, _ parameters: [StoredValue],
+    _ outcome: inout WriteOutcome,
     _ scope: StatementScope, mayCommit: Bool
   ) async throws(AttemptFailure) {
     let source = try await session.queries.openForInsert(query, parameters, scope)
@@ -118,7 +121,8 @@ extension WriteExecution {
     mayCommit: Bool, isFirst: Bool
   ) async throws(AttemptFailure) {
     try await failingAsync { () throws(SQLError) in try await outcome.storeRows() }
-    try await shards(scope).send(slice.fragments, &outcome, mayCommit: mayCommit && !slice.repeatsKeys, isFirst: isFirst)
+    try await shards(scope).send(
+      slice.fragments, &outcome, mayCommit: mayCommit && !slice.repeatsKeys, isFirst: isFirst)
     guard !slice.openKeys.isEmpty else { return }
     let written = Set(outcome.rowNumbers)
     do { try arbiter.check(slice.openKeys) { written.contains($0) } } catch { throw .failed(error) }

@@ -47,7 +47,9 @@ struct WritesInWith {
           let written = try await session.writes.write(analyzed, plan, parameters, scope, mayCommit: false)
           session.routines.effects += 1
           changed.append(analyzed)
-          guard let source = try await failingAsync({ () throws(SQLError) in try await written.result() }) else { return nil }
+          guard let source = try await failingAsync({ () throws(SQLError) in try await written.result() }) else {
+            return nil
+          }
           return try await session.queries.store(source, analyzed.columns.count, scope)
         }
       }

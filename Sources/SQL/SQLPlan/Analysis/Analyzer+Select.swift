@@ -84,6 +84,12 @@ extension Analyzer {
     selectScope = scope
     var query = Query(body: .select(select), columns: columns, outputRelation: -1)
     query.orderBy = orderBy
+    return try afterPasses(query, select, scope, sets: sets, functions: functions, isExpandedLate: isExpandedLate)
+  }
+
+  private func afterPasses(
+    _ query: Query, _ select: Select, _ scope: Scope, sets: [[TypedExpression]], functions: [Int], isExpandedLate: Bool
+  ) throws(SQLError) -> Query {
     guard scope.aggregates.isEmpty || sets.count <= 1 && functions.isEmpty else {
       throw unsupported("an aggregate of an outer query that has grouping sets or set-returning functions")
     }

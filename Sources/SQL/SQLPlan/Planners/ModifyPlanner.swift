@@ -104,7 +104,9 @@ struct ModifyPlanner {
     else { return nil }
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [target: .written(0)])
     var sets: [SQLText] = []
-    for (column, value) in values { sets.append("\(name: table.columns[column].name) = \(try writer.expression(value))") }
+    for (column, value) in values {
+      sets.append("\(name: table.columns[column].name) = \(try writer.expression(value))")
+    }
     var text: SQLText =
       action.event == .delete
       ? "DELETE FROM \(slot: .table(0))" : "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", ")

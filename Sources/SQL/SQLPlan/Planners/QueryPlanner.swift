@@ -112,7 +112,8 @@ struct QueryPlanner {
     if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty {
       query = rewriter.rewrite(query) { query, _ in
         let merged = MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
-        return rules.contains(.reduceOuterJoins) ? merged.flatMap(ReduceOuterJoins(rewriter: rewriter).apply) ?? merged : merged
+        return rules.contains(.reduceOuterJoins)
+          ? merged.flatMap(ReduceOuterJoins(rewriter: rewriter).apply) ?? merged : merged
       }
     }
     let merged = shards(rewriter.rangeTable)

@@ -83,7 +83,8 @@ extension Analyzer {
   private func target(_ table: TableDefinition, _ id: Int) -> WriteTarget {
     guarded(
       WriteTarget(
-        table: table, relation: id, named: table, columns: Array(scopeColumns(id).prefix(table.columns.count)), places: Array(table.columns.indices),
+        table: table, relation: id, named: table, columns: Array(scopeColumns(id).prefix(table.columns.count)),
+        places: Array(table.columns.indices),
         access: []))
   }
 

@@ -5,7 +5,9 @@ struct ReduceOuterJoins {
   let rewriter: Rewriter
 
   func apply(to query: Query) -> Query? {
-    guard case .select(var select) = query.body, select.from.contains(where: { !$0.nullableRelations.isEmpty }) else { return nil }
+    guard case .select(var select) = query.body, select.from.contains(where: { !$0.nullableRelations.isEmpty }) else {
+      return nil
+    }
     let required = select.condition.map(Self.required) ?? []
     select.from = select.from.map { reduced($0, required) }
     return query.with(select)

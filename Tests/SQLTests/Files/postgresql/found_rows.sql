@@ -123,3 +123,32 @@ SELECT count(*), sum(length(note)) FROM sold;
 --> 6143 | 542065
 RESET work_mem;
 --> RESET
+-- A statement that has waited for a row uses its new values, also if keys have shifted meanwhile.
+CREATE TABLE queue (id int PRIMARY KEY, place int, n int CHECK (n >= 0), UNIQUE (id, place));
+--> CREATE TABLE
+INSERT INTO queue VALUES (1, 1, 0), (2, 2, 0), (3, 3, 0);
+--> INSERT 0 3
+BEGIN;
+--> BEGIN
+UPDATE queue SET place = place + 10, n = n + 5 WHERE id IN (SELECT id FROM offer);
+--> UPDATE 3
+DELETE FROM queue WHERE id = 3;
+--> DELETE 1
+-- session: b
+UPDATE queue q SET n = q.n + o.price FROM offer o WHERE o.id = q.id RETURNING q.id, n;
+--> waits
+-- session: main
+COMMIT;
+--> COMMIT
+-- session: b
+\answer
+--> [id int4 | n int4]
+--> 1 | 6
+--> 2 | 7
+--> UPDATE 2
+UPDATE queue q SET n = q.n - 7 FROM offer o WHERE o.id = q.id;
+--> ERROR 23514: new row for relation "queue" violates check constraint "queue_n_check"
+SELECT * FROM queue;
+--> [id int4 | place int4 | n int4]
+--> 1 | 11 | 6
+--> 2 | 12 | 7
