@@ -31,10 +31,10 @@ extension SecondLane {
         ])
       #expect(Set(rows.filter { $0[0].hasPrefix("testtable_p") }.map { $0[1] }) == ["1", "2"])
 
-      // Each commit waits for disks, so only the first thousand rows have one of their own.
+      // Each commit waits for disks, so only the first thousand rows have a statement of their own.
       let inserts = (1...10_000).map { id in
-        (id > 1000 && id % 100 == 1 ? "BEGIN;" : "") + "INSERT INTO testtable VALUES (\(id), 'n\(id % 1000)');"
-          + (id > 1000 && id % 100 == 0 ? "COMMIT;" : "")
+        (id <= 1000 || id % 100 == 1 ? "INSERT INTO testtable VALUES " : "") + "(\(id), 'n\(id % 1000)')"
+          + (id <= 1000 || id % 100 == 0 ? ";" : ",")
       }
       #expect(try cluster.query(inserts.joined(separator: "\n")) == "")
       for node in 1...3 {

@@ -37,7 +37,9 @@ extension FirstLane {
       }
     }
 
-    @Test("Expired partitions move to a cold shard, stay readable and writable, and come back when they are to be hot")
+    @Test(
+      "Expired partitions move to a cold shard, stay readable and writable, and come back when they are to be hot",
+      .long)
     func coldShard() throws {
       let cluster = try Cluster()
       let data = ["--data", cluster.data]

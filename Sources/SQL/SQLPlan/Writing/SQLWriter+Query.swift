@@ -257,12 +257,28 @@ extension SQLWriter {
     for index in lookup.columns {
       columns.append("\(try column(id, index)) AS \(name: rangeTable[id].columns[index].name)")
     }
-    for (place, item) in lookup.expressions.enumerated() { columns.append("\(try expression(item)) AS e\(place + 1)") }
+    for (place, item) in lookup.expressions.enumerated() {
+      columns.append("\(typed(try expression(item), item.type)) AS e\(place + 1)")
+    }
     var text: SQLText = "SELECT \(columns.joined(separator: ", ")) FROM \(table) AS r\(id)"
     lookupRelation = id
     defer { lookupRelation = nil }
     if !lookup.conditions.isEmpty { text += " WHERE " + (try filter(all: lookup.conditions)) }
     return text + " LIMIT -1"
+  }
+
+  private mutating func stored(_ rows: SQLText, _ id: Int) -> SQLText {
+    guard let keys = storedSubqueries[id] else { return rows }
+    let columns: [SQLText] = rangeTable[id].columns.enumerated().map { index, column in
+      keys.contains(index) ? "\(typed("c\(index + 1)", column.type)) AS c\(index + 1)" : "c\(index + 1)"
+    }
+    heaviest += Self.queryWeight
+    return "(SELECT \(columns.joined(separator: ", ")) FROM \(rows) LIMIT -1)"
+  }
+
+  /// The value with the affinity of a column, without which SQLite makes no index of it (sqlite.org/datatype3.html, 3.2).
+  private func typed(_ value: SQLText, _ type: SQLType) -> SQLText {
+    ["INTEGER", "TEXT"].contains(type.sqliteColumnType) ? "CAST(\(value) AS \(trusted: type.sqliteColumnType))" : value
   }
 
   private mutating func relation(_ id: Int) throws(SQLError) -> SQLText {
@@ -282,8 +298,8 @@ extension SQLWriter {
       }
       return "\(trusted: name) AS r\(id)"
     case .subquery(let query) where isPacked(id): return try packed(query, id)
-    case .subquery(let query): return "(\(try source(storedSubqueries.contains(id) ? query.fenced : query))) AS r\(id)"
-    case .commonTable(let common): return "q\(common) AS r\(id)"
+    case .subquery(let query): return stored("(\(try source(query)))", id) + " AS r\(id)"
+    case .commonTable(let common): return stored("q\(common)", id) + " AS r\(id)"
     case .setFunction(let function): return try setFunction(function, id)
     case .lockstep(let functions): return try lockstep(functions, id)
     case .single(let values) where isPacked(id): return try packed(values, id)

@@ -37,7 +37,7 @@ struct SQLWriter {
   private static let maximumParameters = 30_000
   /// Tables that are read through a subquery: see `UnindexedLookups`.
   var lookups: [Int: Lookup] = [:]
-  var storedSubqueries: Set<Int> = []
+  var storedSubqueries: [Int: Set<Int>] = [:]
   var fusesArithmetic = false
   /// How likely conditions are, and by relation the columns whose groups must come from a sort: see `ShardQueries`.
   var likelihoods: [TypedExpression: Double] = [:]

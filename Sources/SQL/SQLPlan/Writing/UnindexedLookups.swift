@@ -10,8 +10,11 @@ import SQLTypes
 struct UnindexedLookups {
   /// Tables by id, with the compared expressions over their columns, which also become columns.
   private(set) var tables: [Int: [TypedExpression]] = [:]
-  /// Subqueries that SQLite must store and index. It would merge them into the query, and then lack an index as well.
-  private(set) var subqueries: Set<Int> = []
+  /// Subqueries and entries of WITH that SQLite must store and index, with their compared columns. It would merge them into the
+  /// query and then lack an index as well, and it indexes no computed column whose type it does not know.
+  private(set) var subqueries: [Int: Set<Int>] = [:]
+  /// Entries of WITH that are not recursive.
+  private var commonTables: [Int: Query] = [:]
 
   private let rangeTable: RangeTable
   private let image: Image
@@ -24,8 +27,13 @@ struct UnindexedLookups {
     self.isLocal = isLocal
     var selects: [Select] = []
     var walker = QueryWalker(rangeTable: rangeTable, entersIslands: false)
-    walker.onQuery = { if case .select(let select) = $0.body { selects.append(select) } }
+    var known: [Int: Query] = [:]
+    walker.onQuery = {
+      if case .select(let select) = $0.body { selects.append(select) }
+      for table in $0.commonTables where !table.isRecursive { known[table.id] = table.query }
+    }
     walker.walk(query)
+    commonTables = known
     for select in selects where !select.from.isEmpty { collect(select) }
   }
 
@@ -123,7 +131,7 @@ struct UnindexedLookups {
     switch rangeTable[relation].source {
     case .table(let table): hasRowIDs = image.rowKey(of: table.id) == nil
     case .virtual: break
-    case .subquery: return columns.isEmpty || columns.contains { staysIndexed($0, of: relation) }
+    case .subquery, .commonTable: return columns.isEmpty || columns.contains { staysIndexed($0, of: relation) }
     default: return true
     }
     if isLocal {
@@ -144,18 +152,23 @@ struct UnindexedLookups {
     }
   }
 
-  /// Whether rows are found by this column if SQLite merges the subqueries on its way.
-  private func staysIndexed(_ column: Int, of relation: Int) -> Bool {
-    switch rangeTable[relation].source {
-    case .table: return isLocal || indexes(of: relation).contains { $0.parts[0].column - 1 == column }
-    case .subquery(let query):
-      guard !rangeTable[relation].isIsland, !rangeTable[relation].isLateral, case .select(let select) = query.body,
-        !select.isGrouped, !select.hasWindows, select.distinct == .no, query.limit == nil, query.offset == nil
-      else { return true }
-      guard case .column(let inner, let index, _) = select.targets[column].unwrapped else { return false }
-      return staysIndexed(index, of: inner)
-    default: return true
+  /// Whether SQLite finds rows by this column, whether it merges the subqueries on its way or stores them.
+  private func staysIndexed(_ column: Int, of relation: Int, isStored: Bool = false) -> Bool {
+    let entry = rangeTable[relation]
+    var query: Query?
+    switch entry.source {
+    case .table: return isStored || isLocal || indexes(of: relation).contains { $0.parts[0].column - 1 == column }
+    case .subquery(let inner) where !entry.isIsland && !entry.isLateral: query = inner
+    case .commonTable(let id): query = commonTables[id]
+    default: break
     }
+    var isStored = isStored
+    while case .setOperation(_, _, let left, _)? = query?.body { (query, isStored) = (left, true) }
+    guard let query, case .select(let select) = query.body else { return true }
+    guard case .column(let inner, let index, _) = select.targets[column].unwrapped else { return false }
+    let isMerged =
+      !select.isGrouped && !select.hasWindows && select.distinct == .no && query.limit == nil && query.offset == nil
+    return staysIndexed(index, of: inner, isStored: isStored || !isMerged)
   }
 
   /// The relation from which most others can be reached by indexes.
@@ -179,7 +192,7 @@ struct UnindexedLookups {
   private mutating func note(_ relation: Int, _ keys: [Key]) {
     switch rangeTable[relation].source {
     case .table, .virtual: tables[relation] = keys.filter { $0.column == nil }.map(\.expression)
-    case .subquery: subqueries.insert(relation)
+    case .subquery, .commonTable: subqueries[relation] = Set(keys.compactMap(\.column))
     default: break
     }
   }

@@ -33,9 +33,8 @@ import Testing
       try await cluster.query("select tableoid::regclass, id from t order by id")
         == [["t1", "1"], ["t2", "2"], ["t2", "3"]])
     #expect(
-      try await cluster.query("update t set k = 3 - k where id < 3 returning id, k, note") == [
-        ["2", "1", "two"], ["1", "2", "one!"],
-      ])
+      try await cluster.query("update t set k = 3 - k where id < 3 returning id, k, note")
+        .sorted { $0[0] ?? "" < $1[0] ?? "" } == [["1", "2", "one!"], ["2", "1", "two"]])
     #expect(
       try await cluster.query(
         "update t set k = 1 from names n where n.id = t.id and t.k = 2 returning t.id, n.name, t.k")

@@ -298,3 +298,6 @@ EXPLAIN (COSTS off) SELECT s.id FROM author a FULL JOIN shelf s ON s.size = a.id
 --> "  ->  Seq Scan on shelf"
 --> "  ->  Seq Scan on shelf"
 --> EXPLAIN
+-- A join on a computed column gets a temporary index.
+EXPLAIN (VERBOSE, COSTS off) SELECT s.id FROM shelf s LEFT JOIN (SELECT max(size) m FROM shelf GROUP BY author) g ON g.m = s.size;
+EXPLAIN (VERBOSE, COSTS off) SELECT a.id FROM author a LEFT JOIN author b ON upper(b.town) = a.bio;
