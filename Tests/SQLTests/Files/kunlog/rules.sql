@@ -300,4 +300,28 @@ EXPLAIN (COSTS off) SELECT s.id FROM author a FULL JOIN shelf s ON s.size = a.id
 --> EXPLAIN
 -- A join on a computed column gets a temporary index.
 EXPLAIN (VERBOSE, COSTS off) SELECT s.id FROM shelf s LEFT JOIN (SELECT max(size) m FROM shelf GROUP BY author) g ON g.m = s.size;
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t2\" AS r0 LEFT JOIN (SELECT CAST(c1 AS INTEGER) AS c1 FROM (SELECT max(r1.\"size\") AS c1 FROM \"t2\" AS r1 GROUP BY r1.\"author\") LIMIT -1) AS r2 ON (r2.c1 = r0.\"size\")"
+--> "  ->  Seq Scan on shelf"
+--> "  ->  Index Scan using shelf_author_idx on shelf"
+--> Tablet: MATERIALIZE r2
+--> Tablet: CO-ROUTINE (subquery-1)
+--> Tablet: SCAN r1 USING INDEX shelf_author_idx
+--> Tablet: SCAN (subquery-1)
+--> Tablet: SCAN r0
+--> Tablet: SEARCH r2 USING AUTOMATIC COVERING INDEX (c1=?) LEFT-JOIN
+--> EXPLAIN
 EXPLAIN (VERBOSE, COSTS off) SELECT a.id FROM author a LEFT JOIN author b ON upper(b.town) = a.bio;
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 LEFT JOIN (SELECT r1.\"town\" AS \"town\", CAST(pg_upper(r1.\"town\") AS TEXT) AS e1 FROM \"t1\" AS r1 LIMIT -1) AS r1 ON (r1.e1 = r0.\"bio\")"
+--> "  ->  Nested Loop"
+--> "        ->  Seq Scan on author"
+--> "        ->  Seq Scan on author"
+--> "  ->  Seq Scan on author"
+--> Tablet: MATERIALIZE r1
+--> Tablet: SCAN r1
+--> Tablet: SCAN r0
+--> Tablet: SEARCH r1 USING AUTOMATIC COVERING INDEX (e1=?) LEFT-JOIN
+--> EXPLAIN
