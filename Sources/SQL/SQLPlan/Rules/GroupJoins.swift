@@ -1,6 +1,8 @@
 import SQLTypes
 
 /// Of a join that shards cannot run as a whole, the tables that lie together partition by partition become an island.
+///
+/// Not if another table has a condition. Its keys then narrow these tables one after another, which is several times faster.
 struct GroupJoins {
   let rewriter: Rewriter
   /// See `PredicateCollector.shared`.
@@ -27,6 +29,9 @@ struct GroupJoins {
     var island = rows(of: group, conjuncts)
     select.from = items.filter { Set(group).isDisjoint(with: $0.relations) }
     select.condition = .all(conjuncts.filter { island.condition?.conjuncts.contains($0) != true })
+    guard items.count == tables.count,
+      select.condition?.conjuncts.allSatisfy({ $0.relations.count > 1 && !$0.hasSubquery }) != false
+    else { return nil }
     let rest = TypedExpression.subquery(TypedSubquery(kind: .exists, query: query.with(select)))
     let used = rangeTable.columns(in: [rest], of: Set(group))
     island.targets = used.isEmpty ? [.constant(.null, .int4)] : used
@@ -35,7 +40,7 @@ struct GroupJoins {
     let result = rewriter.rangeTable.replace(in: query.with(select)) { replacements[$0] }
     guard case .select(var joined) = result.body else { return nil }
     joined.from.insert(node, at: 0)
-    return apply(to: result.with(joined)) ?? result.with(joined)
+    return result.with(joined)
   }
 
   private func estimates(_ id: Int) -> TableEstimates? { TableEstimates(id, rangeTable, rewriter.image) }
