@@ -10,14 +10,19 @@ extension SQLiteArguments {
       var (formula, depth, next) = (NumericFormula(packed: integer(0)), 0, 1)
       while let step = formula.next() {
         let value: SmallDecimal?
-        if step == .operand {
+        if case .operand = step {
           guard next < count, depth < NumericFormula.maximumOperands else { return nil }
           (value, next) = (smallOperand(next), next + 1)
         } else {
           guard depth >= 2 else { return nil }
           depth -= 2
           let (left, right) = (stack[depth], stack[depth + 1])
-          value = step == .multiply ? left.multiplied(by: right) : left.adding(right, sign: step == .add ? 1 : -1)
+          // `==` on another module's enum would be a call.
+          switch step {
+          case .multiply: value = left.multiplied(by: right)
+          case .subtract: value = left.adding(right, sign: -1)
+          default: value = left.adding(right, sign: 1)
+          }
         }
         guard let value else { return nil }
         stack.initializeElement(at: depth, to: value)
