@@ -230,8 +230,7 @@ let package = Package(
           "SQLiteEngine",
           [
             "Coordination", "StorageEngine", "StorageModel", "EventLoop", "Metadata", "SQLTypes", "SQLite", "TabletSQL",
-            "SegmentedLog",
-            "CSQLite",
+            "SegmentedLog", "CSQLite", "CZstd",
           ]),
         target(
           "StorageNode",
@@ -239,7 +238,7 @@ let package = Package(
             "BinaryCoding",
             "AccessControl", "Coordination", "StorageEngine", "EventLoop", "Metadata", "MetadataClient", "Metrics",
             "ProtocolStorage", "RPC", "StorageModel", "StorageWire",
-            "Raft", "Replica", "ReplicationGroup", "SQLTypes",
+            "Raft", "Replica", "ReplicaCore", "ReplicationGroup", "SQLTypes",
             logging, protobuf,
           ]),
         target(

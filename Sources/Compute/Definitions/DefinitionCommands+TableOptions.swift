@@ -22,17 +22,28 @@ extension DefinitionCommands {
       set[option.name] = try value(of: option, at: text.characterPosition(of: option.location))
     }
     let namesClass = seen.contains(TableDefinition.classOption) || seen.contains(TableDefinition.coldAfterOption)
-    let others = namesClass ? session.image.counterparts(of: table) : []
+    let namesGroup = seen.contains(TableDefinition.groupOption)
+    let others = namesClass && !namesGroup ? session.image.counterparts(of: table) : []
     for other in others { try session.catalog.checkOwner(of: .table(other)) }
     let events = try await session.append([
       .setTableOptions(table.id, set: set, reset: Set(statement.reset.map(\.name)))
     ])
+    if let group = set[TableDefinition.groupOption], isApartFromGroup(table) {
+      notice("the manager brings table group \"\(group)\" together", hint: "kunlog migration list shows the moves.")
+    }
     guard namesClass, !events.isEmpty else { return }
     if !others.isEmpty {
       notice(
         "changed for all \(others.count + 1) tables of table group \"\(session.image.tableGroup(of: table) ?? "")\"")
     }
     noteWhatMoves(set)
+  }
+
+  private func isApartFromGroup(_ table: TableDefinition) -> Bool {
+    let image = session.image
+    return image.leaves(of: table.id).compactMap(image.groupPlace(of:)).contains {
+      Set(image.tablets(at: $0).map(\.shardID)).count > 1
+    }
   }
 
   /// The value of a table's option as text.

@@ -32,7 +32,8 @@ extension DefinitionCommands {
       } catch {
         guard error.sqlState != .queryCanceled, error.sqlState != .outOfMemory else { throw error }
         throw SQLError(
-          .featureNotSupported, "the definition of relation \"\(relation)\" is not supported", detail: error.message,
+          error.sqlState == .statementTooComplex ? .statementTooComplex : .featureNotSupported,
+          "the definition of relation \"\(relation)\" is not supported", detail: error.message,
           hint: "Simplify the expressions of its checks and defaults.", table: relation)
       }
     }

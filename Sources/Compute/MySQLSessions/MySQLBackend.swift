@@ -177,6 +177,10 @@ package final class MySQLBackend {
       if verb == "analyze" || verb == "optimize" {
         let tables = names.compactMap { try? session.catalog.table($0).id }
         try await asStatement(usesTables: false) { () throws(SQLError) in
+          if verb == "optimize" {
+            let leaves = tables.flatMap { session.image.leaves(of: $0) }.map(\.id)
+            try await VacuumCommand(session: session).vacuum(leaves, isFull: true)
+          }
           try await AnalyzeCommand(session: session).analyze(tables)
         }
       }

@@ -482,6 +482,14 @@ package final class LogStore: TurnParticipant {
     }
   }
 
+  /// The size of the written entries behind an index.
+  package func sizeBytes(after index: UInt64) -> Int {
+    positions.runs.reduce(0) { bytes, run in
+      guard run.lastIndex > index else { return bytes }
+      return bytes + run.endOffset - Int(run.offsets[Int(max(index + 1, run.firstIndex) - run.firstIndex)])
+    }
+  }
+
   /// The last entry that the log may drop after a snapshot to keep about `keptBytes` of older ones; 0 to drop nothing.
   package func droppable(before snapshot: UInt64, keptBytes: Int) -> UInt64 {
     var bytes = 0

@@ -31,7 +31,7 @@ extension Raft {
   func spareTime(of slot: Int) -> UInt64? {
     let time = progress[slot].suppliedMilliseconds + options.spareIntervalMilliseconds
     guard now < time, progress[slot].mode == .replicating, progress[slot].nextIndex <= terms.lastIndex, transfer == nil,
-      uncommitted.sizeBytes < options.maximumAppendBytes / 8
+      uncommitted.sizeBytes < options.maximumAppendBytes / 8, awaitedFollowers <= configuration.voters.count / 2
     else { return nil }
     let isSpare = configuration.hasQuorum { member in
       guard let other = self.slot(of: member) else { return member == id }
@@ -39,6 +39,11 @@ extension Raft {
         && (progress[other].matchIndex, slot) > (progress[slot].matchIndex, other)
     }
     return isSpare ? time : nil
+  }
+
+  /// On the leader: how many voting followers have the entry on disk.
+  package func followerCount(having index: UInt64) -> Int {
+    progress.count { $0.matchIndex >= index && configuration.isVoter($0.id) }
   }
 
   /// Probes again where the member's log matches: after its match index, or backwards from the end if that is 0.

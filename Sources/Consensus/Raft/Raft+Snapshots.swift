@@ -30,9 +30,10 @@ extension Raft {
     effects.append(.membersChanged(configuration, index: metadata.index))
   }
 
-  /// The state is saved in a snapshot: the log may be compacted.
+  /// The state is saved in a snapshot: the log may be compacted. With the present snapshot, it is compacted further.
   mutating func snapshotTaken(_ metadata: SnapshotMetadata, compactThrough index: UInt64) {
-    guard metadata.index > snapshot.index, metadata.index <= appliedIndex else { return }
+    let dropsMore = metadata.index == snapshot.index && min(index, metadata.index) > terms.baseIndex
+    guard metadata.index > snapshot.index || dropsMore, metadata.index <= appliedIndex else { return }
     snapshot = metadata
     let through = max(terms.baseIndex, min(index, metadata.index))
     terms.compact(through: through)

@@ -19,6 +19,8 @@ package struct Raft: Sendable, ~Copyable {
   package let disk: UInt64
   /// The settings.
   package let options: Options
+  /// How many followers the leader's clients wait for. If that is more than a quorum needs, no follower is spared.
+  package var awaitedFollowers = 0
 
   /// The node's role in its group.
   package internal(set) var role = Role.follower

@@ -117,7 +117,10 @@ extension Replica {
 
 extension Replica: RaftReceiver {
   package var disk: UInt64 { core.raft.disk }
-  package func receive(_ message: Message) { handle(.received(message)) }
+  package func receive(_ message: Message) {
+    handle(.received(message))
+    onMessage?()
+  }
   package func connected(to member: NodeID) { handle(.connected(member)) }
   package func disconnected(from member: NodeID) { handle(.disconnected(member)) }
 }

@@ -92,7 +92,9 @@ extension Replica {
     let offer = SnapshotOffer(
       from: configuration.nodeID, term: term, metadata: stored.metadata, sizeBytes: stored.sizeBytes,
       checksum: stored.checksum)
+    snapshotsBeingSent += 1
     transport.sendSnapshot(offer, from: stored.path, to: member) { [weak self] isDone in
+      self?.snapshotsBeingSent -= 1
       self?.handle(.snapshotSent(to: member, term: term, index: isDone ? stored.metadata.index : nil))
     }
   }

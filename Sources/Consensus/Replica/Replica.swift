@@ -21,6 +21,9 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
   /// Called once if the replica ends because its disk or its state machine failed.
   package var onFailure: (@LoopActor (ReplicaError) -> Void)?
 
+  /// Called after each message of another member, which may have acknowledged entries.
+  package var onMessage: (@LoopActor () -> Void)?
+
   let transport: any RaftTransport
   let logger: Logger
   let snapshots: SnapshotStore
@@ -49,6 +52,11 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
   private var isMachineFull = false
   /// Whether the log grew so long that it was compacted although an operation under way still needs it.
   package internal(set) var isHoldOverruled = false
+
+  /// The snapshot whose size the core knows.
+  var measuredSnapshot: UInt64?
+  /// Snapshots on their way to followers.
+  var snapshotsBeingSent = 0
 
   // Applying.
   var applied = AppliedBatch<Machine.Output>()
@@ -169,6 +177,12 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
 
   /// The last entry known to be committed.
   package var commitIndex: UInt64 { core.raft.commitIndex }
+
+  /// On the leader: how many voting followers have the entry on disk.
+  package func followerCount(having index: UInt64) -> Int { core.raft.followerCount(having: index) }
+
+  /// Says how many followers clients wait for, so that these get new entries at once.
+  package func setAwaitedFollowers(_ count: Int) { core.setAwaitedFollowers(count) }
 
   /// The last entry that the state machine contains.
   package var appliedIndex: UInt64 { core.appliedIndex }

@@ -164,8 +164,12 @@ package final class SnapshotStore {
     kept.removeAll { $0.metadata.index == stored.metadata.index }
     kept.append(stored)
     kept.sort { $0.metadata.index < $1.metadata.index }
-    guard kept.count > 2 else { return }
-    let old = kept.removeFirst()
+    if kept.count > 2 { await remove(before: kept[1].metadata.index) }
+  }
+
+  func remove(before index: UInt64) async {
+    guard let old = kept.first, old.metadata.index < index else { return }
+    kept.removeFirst()
     let directory = directory
     _ = try? await worker.run {
       try FileSystem.remove(directory + "/\(old.metadata.index).description")

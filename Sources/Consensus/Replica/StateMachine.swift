@@ -36,6 +36,8 @@ package protocol StateMachine: AnyObject {
   var heldIndex: UInt64? { get }
   /// Writes the state into a new file at the path; must not block the loop. Returns the last entry that it contains.
   func writeSnapshot(to path: String) async throws -> UInt64
+  /// The size of the state in a snapshot's file, if that is compressed.
+  func stateBytes(inSnapshot path: String) async -> Int?
   /// Replaces the state with that of the file, which contains entries up to the index.
   func restoreSnapshot(from path: String, index: UInt64) async throws
   /// Called at each change of this replica's leadership. With `isLeader`, all entries before the term are applied.
@@ -44,5 +46,6 @@ package protocol StateMachine: AnyObject {
 
 extension StateMachine {
   package var heldIndex: UInt64? { nil }
+  package func stateBytes(inSnapshot path: String) async -> Int? { nil }
   package func whenEffective(_ index: UInt64, _ then: @escaping @LoopActor (ReplicaError?) -> Void) { then(nil) }
 }

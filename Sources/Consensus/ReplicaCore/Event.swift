@@ -29,6 +29,8 @@ extension ReplicaCore {
     /// A snapshot of this replica's own state is durable, or, if nil, none was taken. Ends what `takeSnapshot` or
     /// `beginSnapshot` started. To limit the log's size, entries up to `droppable` may be dropped.
     case snapshotTaken(SnapshotMetadata?, droppable: UInt64 = 0)
+    /// The log may drop the entries up to the index, as far as its snapshot has them and nobody needs them.
+    case trimLog(through: UInt64)
     /// The answer to `Action.sendSnapshot`: the index of the snapshot that the member now has, nil if that failed.
     case snapshotSent(to: NodeID, term: UInt64, index: UInt64?)
     /// A complete snapshot from the term's leader is durable.

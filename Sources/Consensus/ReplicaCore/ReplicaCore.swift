@@ -86,6 +86,7 @@ package struct ReplicaCore: Sendable, ~Copyable {
     case .applied(let index, let size): applied(through: index, sizeBytes: size)
     case .snapshotRestored(let metadata): restored(metadata)
     case .snapshotTaken(let metadata, let droppable): snapshotTaken(metadata, droppable: droppable)
+    case .trimLog(let index): trimLog(through: index)
     case .snapshotSent(let member, let term, let index): step(.snapshotSent(to: member, term: term, index: index))
     case .snapshotReceived(let metadata, let leader, let term):
       step(.snapshotReceived(metadata, from: leader, term: term))
@@ -159,7 +160,10 @@ package struct ReplicaCore: Sendable, ~Copyable {
   /// Compaction keeps this entry and all after it. Set it before taking a snapshot.
   package var heldIndex: UInt64 = .max
 
-  /// Size of the latest snapshot. The next one waits for as many bytes of log, so that a large state is not rewritten
+  /// See `Raft.awaitedFollowers`.
+  package mutating func setAwaitedFollowers(_ count: Int) { raft.awaitedFollowers = count }
+
+  /// Size of the state in the latest snapshot. The next one waits for as many bytes of log, so that a large state is not rewritten
   /// after small changes (Ongaro's thesis, 5.1.3). Set it before reporting applied entries.
   package var latestSnapshotBytes = 0
 
@@ -391,6 +395,12 @@ package struct ReplicaCore: Sendable, ~Copyable {
     if bytesSinceSnapshot >= max(options.snapshotLogBytes, latestSnapshotBytes), beginSnapshot() {
       actions.append(.takeSnapshot)
     }
+  }
+
+  /// A leader keeps what a follower lacks, because that costs less than a snapshot.
+  private mutating func trimLog(through index: UInt64) {
+    let replicated = raft.progress.map(\.matchIndex).min() ?? .max
+    step(.snapshotTaken(raft.snapshot, compactThrough: min(index, replicated, heldIndex - 1)))
   }
 
   private mutating func snapshotTaken(_ metadata: SnapshotMetadata?, droppable: UInt64) {

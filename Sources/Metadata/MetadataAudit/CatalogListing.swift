@@ -75,10 +75,14 @@ package struct ShardSummary: Sendable, Equatable, Codable {
   package var draining: Bool
   /// The purpose of its storage.
   package var shardClass: String
+  /// nil: a majority confirms commits.
+  package var fullsyncLevel: UInt32?
 
   package init(
-    id: UInt32, name: String, replicas: [String], tablets: Int, tables: Int, draining: Bool, shardClass: String
+    id: UInt32, name: String, replicas: [String], tablets: Int, tables: Int, draining: Bool, shardClass: String,
+    fullsyncLevel: UInt32? = nil
   ) {
+    self.fullsyncLevel = fullsyncLevel
     self.id = id
     self.name = name
     self.replicas = replicas
@@ -91,6 +95,7 @@ package struct ShardSummary: Sendable, Equatable, Codable {
   enum CodingKeys: String, CodingKey {
     case id, name, replicas, tablets, tables, draining
     case shardClass = "class"
+    case fullsyncLevel = "fullsync_level"
   }
 }
 
@@ -192,6 +197,7 @@ extension Image {
     let held = tablets.values.filter { $0.isHeld(by: shard.id) }
     return ShardSummary(
       id: shard.id.rawValue, name: shard.name, replicas: shard.replicas.map(nodeName), tablets: held.count,
-      tables: Set(held.map(\.tableID)).count, draining: shard.isDraining, shardClass: shard.shardClass)
+      tables: Set(held.map(\.tableID)).count, draining: shard.isDraining, shardClass: shard.shardClass,
+      fullsyncLevel: shard.fullsync.level > 0 ? shard.fullsync.level : nil)
   }
 }

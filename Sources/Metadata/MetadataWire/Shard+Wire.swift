@@ -18,6 +18,8 @@ extension ShardEvent {
           $0.shardID = id.rawValue
           $0.shardClass = wireClass(name)
         })
+    case .fullsyncSet(let id, let fullsync):
+      .shardFullsyncSet(.with { ($0.shardID, $0.fullsync) = (id.rawValue, fullsync.wire) })
     }
   }
 
@@ -29,6 +31,8 @@ extension ShardEvent {
     case .shardRemoved(let event): self = .removed(ShardID(rawValue: event.shardID))
     case .shardClassSet(let event):
       self = .classSet(ShardID(rawValue: event.shardID), namedClass(event.shardClass))
+    case .shardFullsyncSet(let event):
+      self = .fullsyncSet(ShardID(rawValue: event.shardID), Fullsync(wire: event.fullsync))
     default: return nil
     }
   }
@@ -57,6 +61,8 @@ extension ShardCommand {
           $0.shardID = id.rawValue
           $0.shardClass = wireClass(name)
         })
+    case .setFullsync(let id, let fullsync):
+      .setShardFullsync(.with { ($0.shardID, $0.fullsync) = (id.rawValue, fullsync.wire) })
     }
   }
 
@@ -70,7 +76,19 @@ extension ShardCommand {
       self = .removeReplica(ShardID(rawValue: command.shardID), NodeID(rawValue: command.nodeID))
     case .setShardClass(let command):
       self = .setClass(ShardID(rawValue: command.shardID), namedClass(command.shardClass))
+    case .setShardFullsync(let command):
+      self = .setFullsync(ShardID(rawValue: command.shardID), Fullsync(wire: command.fullsync))
     default: return nil
     }
+  }
+}
+
+extension Fullsync {
+  var wire: Kunlog_Metadata_V1_Fullsync {
+    .with { ($0.consistencyLevel, $0.timeoutMilliseconds) = (level, timeoutMilliseconds) }
+  }
+
+  init(wire: Kunlog_Metadata_V1_Fullsync) {
+    self.init(level: wire.consistencyLevel, timeoutMilliseconds: wire.timeoutMilliseconds)
   }
 }

@@ -51,6 +51,7 @@ extension ShardDefinition {
       $0.replicas = replicas.map(\.rawValue)
       $0.draining = isDraining
       $0.shardClass = wireClass(shardClass)
+      if fullsync != Fullsync() { $0.fullsync = fullsync.wire }
     }
   }
 
@@ -59,6 +60,7 @@ extension ShardDefinition {
     self.init(
       id: ShardID(rawValue: wire.id), name: wire.name, replicas: wire.replicas.map(NodeID.init),
       isDraining: wire.draining, shardClass: namedClass(wire.shardClass))
+    if wire.hasFullsync { fullsync = Fullsync(wire: wire.fullsync) }
   }
 }
 

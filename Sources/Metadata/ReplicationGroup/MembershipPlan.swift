@@ -49,6 +49,7 @@ package struct MembershipPlan {
       }
     }
     try checkQuorum(voters: voters, alive: alive)
+    if !removed.isEmpty { try checkFullsync(followers: voters.count - 1) }
     let leader = status.leaderID
     successor =
       status.members
@@ -102,6 +103,14 @@ package struct MembershipPlan {
         detail: "Not heard of: " + dead.map { "node \($0)" }.joined(separator: ", ") + ".",
         hint: "Bring them back first, or remove them first while a majority of the present voters is there.")
     }
+  }
+
+  private func checkFullsync(followers: Int) throws(Rejection) {
+    guard case .shard(let id) = kind, let level = image.shards[id]?.fullsync.level, level > followers else { return }
+    throw Rejection(
+      .objectNotInPrerequisiteState,
+      "shard \(id) would have \(followers) followers, and its fullsync level is \(level)",
+      hint: "Add a replica first, or: kunlog shard set \(id) --fullsync-consistency-level \(followers).")
   }
 
   private static func address(_ host: String, _ port: UInt32) -> String {

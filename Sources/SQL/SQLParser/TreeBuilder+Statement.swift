@@ -149,10 +149,10 @@ extension TreeBuilder {
       return .maintenance("LOAD")
     case "VacuumStmt":
       let tables = body.list("rels").compactMap { $0["VacuumRelation"]?["relation"] }.map(relationName)
-      guard body.flag("is_vacuumcmd") else { return .maintenance("ANALYZE", analyzes: tables) }
+      guard body.flag("is_vacuumcmd") else { return .analyze(tables) }
       let off: [DefinitionOption.Value] = [.boolean(false), .integer(0), .string("false"), .string("off")]
-      let analyzes = options(body.list("options")).contains { $0.name == "analyze" && !off.contains($0.value) }
-      return .maintenance("VACUUM", analyzes: analyzes ? tables : nil)
+      let chosen = options(body.list("options")).filter { !off.contains($0.value) }.map(\.name)
+      return .vacuum(tables, isFull: chosen.contains("full"), analyzes: chosen.contains("analyze"))
     default: return nil
     }
   }

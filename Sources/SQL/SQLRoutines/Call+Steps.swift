@@ -50,7 +50,7 @@ extension Call {
     case .returnNext(let sql): try add(sql == nil ? outputs : value(sql!, as: result, isExact: true))
     case .returnQuery(let source):
       let answer = try run(source)
-      for value in try results(answer) { try add(value) }
+      try add(answer)
       counted(answer.count)
     case .raise(let level, let state, let format, let arguments, let options):
       try raise(level, state, format, arguments, options)
@@ -130,9 +130,12 @@ extension Call {
       let answer = try run(source)
       let type = try rowType(answer)
       if answer.rows.isEmpty { try assign(answer, to: targets) }
-      for row in answer.rows {
-        try assign(row: Value(row: row, type), to: targets)
-        guard try round() else { break }
+      try forEachPart(of: answer) { (part) throws(SQLError) in
+        for row in part.rows {
+          try assign(row: Value(row: row, type), to: targets)
+          guard try round() else { return false }
+        }
+        return true
       }
     case .elements(let targets, let sql, let slice):
       for element in try elements(of: value(sql), slice: slice) {

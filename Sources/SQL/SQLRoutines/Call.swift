@@ -71,7 +71,7 @@ final class Call {
       for sql in all { last = try run(sql, keeping: routine.function.returnsSet ? .max : 1, needsNames: false) }
       if result == .void, !routine.function.returnsSet { return Value(.null, .void) }
       guard routine.function.returnsSet else { return try results(last).first ?? Value(.null, result) }
-      for value in try results(last) { try add(value) }
+      try add(last)
       return .null
     }
   }
@@ -95,6 +95,22 @@ final class Call {
     return try answer.rows.map { (row) throws(SQLError) in
       try interpreter.convert(
         isWhole ? Value(row[0], columns[0].type) : Value(row: row, type), to: result, isExact: true)
+    }
+  }
+
+  /// Hands over the rows of an answer in parts, until the body returns false.
+  func forEachPart(of answer: RoutineAnswer, _ body: (RoutineAnswer) throws(SQLError) -> Bool) throws(SQLError) {
+    var part = answer
+    while try body(part), let rest = part.rest {
+      part = try host.ask(.nextRows(rest))
+      part.columns = answer.columns
+    }
+  }
+
+  func add(_ answer: RoutineAnswer) throws(SQLError) {
+    try forEachPart(of: answer) { (part) throws(SQLError) in
+      for value in try results(part) { try add(value) }
+      return true
     }
   }
 

@@ -27,7 +27,12 @@ package enum RoutineRequest: Sendable {
   case endTransaction(commits: Bool, isChained: Bool)
   /// The answer's count is new in the session.
   case cursorNumber
+  /// The answer has the next rows, and `rest` unless they are the last.
+  case nextRows(any PendingRows)
 }
+
+/// Rows of an answer that wait at the session, as long as somebody holds this.
+package protocol PendingRows: AnyObject, Sendable {}
 
 package struct NestedStatement: Sendable {
   package var text: String
@@ -36,7 +41,7 @@ package struct NestedStatement: Sendable {
   package var values: [StoredValue] = []
   /// The rows of transition tables.
   package var tables: [String: [[StoredValue]]] = [:]
-  /// Further rows are only counted.
+  /// 0, 1 or all. Further rows are only counted.
   package var keptRows = Int.max
   /// Whether only procedures have led to it.
   package var mayCommit = false
@@ -57,6 +62,8 @@ package struct RoutineAnswer: Sendable {
   /// nil if the statement returns no rows.
   package var columns: [CompositeForm.Attribute]?
   package var rows: [[StoredValue]] = []
+  /// nil if `rows` are all that were asked for.
+  package var rest: (any PendingRows)?
   package var count: Int
 
   package init(count: Int = 0) { self.count = count }

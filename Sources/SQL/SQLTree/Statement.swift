@@ -60,8 +60,11 @@ package indirect enum Statement: Sendable, Hashable {
   /// LOCK TABLE; the mode as PostgreSQL numbers them, from 1 (ACCESS SHARE) to 8 (ACCESS EXCLUSIVE).
   case lockTables([RelationName], mode: Int, isNoWait: Bool)
   case reorganize(ReorganizeStatement)
-  /// VACUUM, ANALYZE, CHECKPOINT or LOAD, by the command tag. Only analysing has an effect; no names stand for all tables.
-  case maintenance(String, analyzes: [RelationName]? = nil)
+  /// No names stand for all tables.
+  case analyze([RelationName])
+  case vacuum([RelationName], isFull: Bool, analyzes: Bool)
+  /// CHECKPOINT or LOAD, by the command tag. They have nothing to do.
+  case maintenance(String)
   /// An unsupported statement: its PostgreSQL name ("ALTER TABLE"), for SQLSTATE 0A000.
   case unsupported(String, location: SourceLocation)
 }

@@ -98,7 +98,7 @@ package protocol StorageEngine: AnyObject {
   /// Releases the locks taken by `lockExclusive`.
   func releaseExclusive(_ tablets: [TabletID])
 
-  // Copies of tablets for a schema change (`TabletChange.beginShadow`).
+  // Copies of tablets, for a schema change or to compact them (`TabletChange.beginShadow`).
 
   /// Waits until no transaction has locked the whole tablet, and keeps them from it until `releaseShared`. Those that
   /// lock rows go on.
@@ -110,6 +110,8 @@ package protocol StorageEngine: AnyObject {
   var shadowedTablets: Set<TabletID> { get }
   /// Copies no rows while paused.
   func pauseShadow(of tablet: TabletID, _ isPaused: Bool)
+  /// Estimates how much of a tablet's file its rows and indexes need; nil if it cannot be read.
+  func occupancy(of tablet: TabletID) async -> TabletOccupancy?
 
   // Moves of tablets between shards.
 
@@ -170,9 +172,11 @@ package protocol StorageEngine: AnyObject {
   /// Writes the tablets' present content, which must be that of `index`, and the node's state to a file. Calls
   /// `onFixed` as soon as entries may be applied again.
   func writeSnapshot(
-    to path: String, index: UInt64, nodeState: [UInt8], onFixed: @escaping @LoopActor () -> Void
+    to path: String, index: UInt64, nodeState: [UInt8], isCompressed: Bool, onFixed: @escaping @LoopActor () -> Void
   ) async throws(SQLError)
-  /// Passes on the bytes of such a file, a part at a time. `scratch` is a path for the copy of one tablet, if it needs one.
+  /// The size that such a file would have without compression; nil if it is not compressed.
+  func stateBytes(inSnapshot path: String) async -> Int?
+  /// Passes on the bytes of such a file without compression, a part at a time. `scratch` is a path for the copy of one tablet, if it needs one.
   ///
   /// - Parameter only: the tablets to put into it; nil: all.
   func readSnapshot(
@@ -289,6 +293,11 @@ package struct TabletSummary: Sendable, Hashable {
     self.definitionIndex = definitionIndex
     self.refusals = refusals
   }
+
+  /// Whether the tablet has this definition of its table, and exactly these indexes.
+  package func isDefined(as table: TableDefinition, _ all: [IndexDefinition]) -> Bool {
+    definitionIndex == table.definitionIndex && indexes == Set(all.filter { !$0.isRowKey }.map(\.id))
+  }
 }
 
 /// A replica's copy of a tablet's rows for the definition that its table is to get.
@@ -394,6 +403,8 @@ package enum TabletChange: Sendable, Hashable {
   case beginShadow(TabletID, TableDefinition, indexes: [IndexDefinition])
   /// Drops the copy.
   case endShadow(TabletID)
+  /// A copy with the tablet's present definition takes its place. A replica without such a copy keeps its file.
+  case compact(TabletID)
   /// Drops the oldest conflicts, which an operator has seen.
   case dropConflicts(TabletID, count: Int)
 
@@ -401,7 +412,7 @@ package enum TabletChange: Sendable, Hashable {
   package var tabletID: TabletID {
     switch self {
     case .create(let id, _, _, _), .drop(let id), .createIndex(let id, _, _), .dropIndex(let id, _), .clear(let id, _),
-      .alter(let id, _, _), .beginShadow(let id, _, _), .endShadow(let id), .dropConflicts(let id, _):
+      .alter(let id, _, _), .beginShadow(let id, _, _), .endShadow(let id), .compact(let id), .dropConflicts(let id, _):
       id
     }
   }

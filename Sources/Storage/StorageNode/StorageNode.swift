@@ -26,6 +26,7 @@ package final class StorageNode {
   package var onFailure: (@LoopActor (String) -> Void)?
   private var members: ShardMembers?
   private var shadows: ShadowKeeper?
+  private(set) var space: SpaceKeeper?
   /// Whether its engine waits for disk space.
   private(set) var isWaitingForSpace = false
   /// Whether the node has stopped because it, or its shard, was removed from the cluster.
@@ -101,17 +102,21 @@ package final class StorageNode {
     }
     replica.onFailure = { [weak self] error in self?.onFailure?("\(error)") }
     machine.onFailure = { [weak self] in self?.onFailure?($0) }
+    let space = SpaceKeeper(service, shadows, logger: logger)
+    space.register(on: server)
     service.register(on: server)
     BackupSource(service).register(on: server)
     TabletService(service, logger: logger).register(on: server)
     server.handle(StorageMethods.touched) { [service] request, _ in try await service.touched(request) }
     machine.knownMetadataIndex = { [feed] in feed.image.index }
+    machine.featureLevel = { [feed] in feed.image.featureLevel }
     server.addDescriptors(ProtocolStorageDescriptors.fileDescriptorSet)
     self.machine = machine
     self.replica = replica
     self.service = service
     self.members = members
     self.shadows = shadows
+    self.space = space
     do {
       // Start the replica first: it registers its service, which other members need as soon as the server listens.
       try await replica.start()
@@ -133,6 +138,7 @@ package final class StorageNode {
           + "ends at \(lastIndex): remove the directory \(configuration.engineDirectory) and start again")
     }
     members.begin()
+    space.start()
   }
 
   /// A replica that cannot apply the log must not lead.
@@ -165,6 +171,7 @@ package final class StorageNode {
     machine?.onFailure = nil
     members?.stop()
     shadows?.stop()
+    space?.stop()
     if isLeader { try? await replica?.transferLeadership() }
     server.health.set(StorageMethods.service, .notServing)
     await service?.stop()

@@ -18,6 +18,10 @@ package enum StorageMethods {
     service: service, method: "Finish")
   package static let touched = RPCMethod<Kunlog_Storage_V1_TouchedRequest, Kunlog_Storage_V1_TouchedResponse>(
     service: "kunlog.storage.v1.Changes", method: "Touched")
+  package static let confirm = RPCMethod<Kunlog_Storage_V1_CommitRequest, Kunlog_Storage_V1_CommitResponse>(
+    service: service, method: "Confirm")
+  package static let vacuum = RPCMethod<Kunlog_Storage_V1_VacuumRequest, Kunlog_Storage_V1_VacuumResponse>(
+    service: service, method: "Vacuum")
   package static let hold = RPCMethod<Kunlog_Storage_V1_HoldRequest, Kunlog_Storage_V1_HoldResponse>(
     service: service, method: "Hold")
   package static let transactions = RPCMethod<

@@ -38,6 +38,18 @@ extension SecondLane {
         try cluster.query("SELECT string_agg(table_name, ',') FROM kunlog.table_groups WHERE table_group = 'together'")
           == "public.moving,public.counter,public.later")
       #expect(try cluster.kunlog(["table", "list"] + data).contains("together"))
+
+      try cluster.kunlog(["shard", "undrain", "2"] + data)
+      let joining = try cluster.psql(
+        """
+        CREATE TABLE joining (id int) WITH (shard = 2); INSERT INTO joining VALUES (1);
+        ALTER TABLE joining SET (tablegroup = together)
+        """)
+      #expect(joining.errors.contains("the manager brings table group \"together\" together"), "\(joining.errors)")
+      try waitUntil("it has joined the others") {
+        try cluster.query("SELECT relshardid, (SELECT id FROM joining) FROM pg_class WHERE relname = 'joining'")
+          == "1|1"
+      }
     }
 
     @Test("A move of a group of which one part is called off leaves the group together", .long)

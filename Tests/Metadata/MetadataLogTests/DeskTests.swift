@@ -204,12 +204,12 @@ import Testing
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(12)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(13)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 11, not 12",
+            .featureNotSupported, "the leader understands feature level 12, not 13",
             hint: "Run a newer version of kunlog.")))
   }
 

@@ -139,6 +139,7 @@ private func catalogSample(_ kind: CommandKind, _ id: ObjectID) -> Command {
   case .undrainShard: .shard(.undrain(ShardID(rawValue: 9)))
   case .removeShard: .shard(.remove(ShardID(rawValue: 9)))
   case .removeReplica: .shard(.removeReplica(ShardID(rawValue: 9), NodeID(rawValue: 88)))
+  case .setShardFullsync: .shard(.setFullsync(ShardID(rawValue: 9), Fullsync(level: 1)))
   case .setShardClass: .shard(.setClass(ShardID(rawValue: 9), "cold"))
   case .markNodeFailed: .node(.markFailed(NodeID(rawValue: 88), reason: "test"))
   case .markNodeWell: .node(.markWell(NodeID(rawValue: 88)))

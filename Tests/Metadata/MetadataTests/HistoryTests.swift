@@ -296,6 +296,7 @@ import Testing
       .node(.markFailed(NodeID(rawValue: 4), reason: "r")), .node(.markWell(NodeID(rawValue: 4))),
       .node(.drain(NodeID(rawValue: 4), graceSeconds: 5)), .shard(.setClass(ShardID(rawValue: 3), "cold")),
       .shard(.setClass(ShardID(rawValue: 3), "hot")),
+      .shard(.setFullsync(ShardID(rawValue: 3), Fullsync(level: 2, timeoutMilliseconds: 500))),
       .createShard(ShardDraft(replicas: [NodeID(rawValue: 4)], shardClass: "hot")),
       .setTableOptions(id, set: ["shard_class": "cold"], reset: ["cold_after", "fillfactor"]),
     ]

@@ -302,6 +302,7 @@ private func randomEvent(_ chance: inout SeededChance) -> Event {
   case 18:
     let events: [ShardEvent] = [
       .drainBegun(shard, reason: ""), .drainCancelled(shard), .removed(shard), .classSet(shard, "cold"),
+      .fullsyncSet(shard, Fullsync(level: 2)),
     ]
     return .shard(events.randomElement(using: &chance) ?? .removed(shard))
   case 19:

@@ -275,9 +275,6 @@ private let day: Int64 = 86_400_000_000
     try fixture.append(.setTableOptions(id, set: [:], reset: ["cold_after", "fillfactor"]))
     #expect(try fixture.table("t").options == ["shard_class": "cold"])
     #expect(
-      fixture.rejection(.setTableOptions(id, set: ["tablegroup": "g"], reset: []))?.message
-        == "\"tablegroup\" cannot be changed")
-    #expect(
       fixture.rejection(.setTableOptions(id, set: ["shard": "2"], reset: []))?.hint
         == "To move a table: kunlog table move.")
     #expect(

@@ -47,6 +47,31 @@ import Testing
     #expect(refused?.hint == "Leave the shard out, or move the group first: kunlog table move --group g.")
   }
 
+  @Test func `A table joins a group, changes it and leaves it`() throws {
+    var fixture = try Fixture.cluster()
+    try fixture.append(.createTable(draft("early", shard: 1)))
+    try fixture.append(grouped("a", shard: 2))
+    let (early, a) = (try fixture.id("early"), try fixture.id("a"))
+    try fixture.append(.setTableOptions(early, set: ["tablegroup": "g"], reset: []))
+    #expect(fixture.image.tablesOfGroup["g"] == [early, a])
+    #expect(fixture.image.hasScatteredGroups)
+    try fixture.append(.setTableOptions(a, set: ["tablegroup": "h"], reset: []))
+    #expect([fixture.image.tablesOfGroup["g"], fixture.image.tablesOfGroup["h"]] == [[early], [a]])
+    #expect(!fixture.image.hasScatteredGroups)
+    try fixture.append(.setTableOptions(a, set: ["shard_class": "cold"], reset: ["tablegroup"]))
+    #expect(fixture.image.tablesOfGroup["h"] == nil)
+    #expect(try fixture.table("early").options == ["tablegroup": "g"])
+    #expect(
+      fixture.rejection(.setTableOptions(a, set: ["tablegroup": "g"], reset: []))?.message
+        == "table \"a\" cannot have another shard_class than the rest of table group \"g\"")
+    try partitioned("p", &fixture)
+    try partition(&fixture, of: "p", 0)
+    let part = try fixture.id("p0")
+    #expect(
+      fixture.rejection(.setTableOptions(part, set: ["tablegroup": "h"], reset: []))?.message
+        == "cannot name a table group for partition \"p0\"")
+  }
+
   @Test func partitionsWithTheSameBoundStandTogether() throws {
     var fixture = try Fixture.cluster()
     for name in ["a", "b"] { try partitioned(name, &fixture) }

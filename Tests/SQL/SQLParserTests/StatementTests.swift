@@ -184,7 +184,8 @@ import Testing
     #expect(try one("show all") == .show(name: "all"))
     #expect(try one("discard all") == .discard("all"))
     #expect(try one("deallocate all") == .deallocate(name: nil))
-    #expect(try one("vacuum t") == .maintenance("VACUUM"))
+    #expect(try one("vacuum (full, analyze off)") == .vacuum([], isFull: true, analyzes: false))
+    #expect(try one("vacuum analyze") == .vacuum([], isFull: false, analyzes: true))
   }
 
   @Test func `Copy with options`() throws {

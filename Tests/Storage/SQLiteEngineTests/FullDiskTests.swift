@@ -175,7 +175,8 @@ struct FullDiskTests {
     try await leader.createAccounts(1, uniqueName: false)
     _ = try await leader.writeAlone(Self.insert(1), 1)
     let snapshot = "\(leader.directory)/snapshot"
-    try await leader.engine.writeSnapshot(to: snapshot, index: leader.index, nodeState: [7], onFixed: {})
+    try await leader.engine.writeSnapshot(
+      to: snapshot, index: leader.index, nodeState: [7], isCompressed: true, onFixed: {})
     disk.fill("all")
     let told = Told()
     fixture.engine.onFull = { told.all.append($0) }

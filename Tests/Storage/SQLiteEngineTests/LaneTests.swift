@@ -99,7 +99,8 @@ struct LaneTests {
     let path = "\(follower.directory)/snapshot"
     let fixed = Fixed()
     let writing = Task { @LoopActor in
-      try await engine.writeSnapshot(to: path, index: start + 2, nodeState: [], onFixed: { fixed.isTrue = true })
+      try await engine.writeSnapshot(
+        to: path, index: start + 2, nodeState: [], isCompressed: true, onFixed: { fixed.isTrue = true })
     }
     while !fixed.isTrue { try await loopSleep(milliseconds: 1) }
     _ = try await engine.accept([.changes(one[0], index: start + 3), .changes(one[2], index: start + 4)])

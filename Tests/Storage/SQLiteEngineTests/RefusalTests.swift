@@ -74,7 +74,7 @@ struct RefusalTests {
     }
     #expect(failure?.error.hint == "Drop the index.")
     let path = "\(fixture.directory)/snapshot"
-    try await fixture.engine.writeSnapshot(to: path, index: 3, nodeState: [], onFixed: {})
+    try await fixture.engine.writeSnapshot(to: path, index: 3, nodeState: [], isCompressed: true, onFixed: {})
     let other = EngineFixture()
     try await other.open()
     _ = try await other.engine.restoreSnapshot(from: path)

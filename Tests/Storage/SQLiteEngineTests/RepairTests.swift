@@ -101,7 +101,10 @@ struct RepairTests {
       do {
         for id in [3, 4] {
           // The snapshot contains the first of these entries, and not the second.
-          if id == 4 { try await other.engine.writeSnapshot(to: path, index: other.index, nodeState: [], onFixed: {}) }
+          if id == 4 {
+            try await other.engine.writeSnapshot(
+              to: path, index: other.index, nodeState: [], isCompressed: true, onFixed: {})
+          }
           let changes = try await other.writeAlone("INSERT INTO t1 VALUES (\(id), 'new \(id)', 0)", 1)
           try await fixture.engine.accept([.changes(changes, index: other.index)])
         }

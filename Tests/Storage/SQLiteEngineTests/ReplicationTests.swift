@@ -213,8 +213,9 @@ struct ReplicationTests {
     try FileSystem.remove(fixture.directory)
   }
 
-  @Test("A snapshot carries all tablets as of one index to another engine, while writes go on")
-  func snapshot() async throws {
+  @Test(
+    "A snapshot carries all tablets as of one index to another engine, while writes go on", arguments: [false, true])
+  func snapshot(isCompressed: Bool) async throws {
     let (source, target) = (EngineFixture(), EngineFixture())
     try await source.open()
     try await target.open()
@@ -223,9 +224,14 @@ struct ReplicationTests {
     try await target.createAccounts(9)
     let path = "\(source.directory)/snapshot"
     let written = Task {
-      try await source.engine.writeSnapshot(to: path, index: 4, nodeState: [1, 2, 3], onFixed: {})
+      try await source.engine.writeSnapshot(
+        to: path, index: 4, nodeState: [1, 2, 3], isCompressed: isCompressed, onFixed: {})
     }
     try await written.value
+    // The header, and three tablets of four pages.
+    let size = await source.engine.stateBytes(inSnapshot: path)
+    #expect(try size ?? FileSystem.size(path) == 39 + 3 * (20 + 4 * 4096))
+    #expect(try (FileSystem.size(path) < 8192) == isCompressed)
     try await source.writeAlone("INSERT INTO t1 (id, name) VALUES (2, 'two')", 1)
     #expect(try await target.engine.restoreSnapshot(from: path) == EngineState(index: 4, nodeState: [1, 2, 3]))
     #expect(target.engine.tablets.keys.sorted() == [1, 2, 3].map { TabletID(rawValue: $0) })
@@ -255,7 +261,9 @@ struct ReplicationTests {
     let index = source.index
     let fixed = Gathered()
     let written = Task { @LoopActor in
-      try await source.engine.writeSnapshot(to: path, index: index, nodeState: []) { fixed.bytes = [1] }
+      try await source.engine.writeSnapshot(to: path, index: index, nodeState: [], isCompressed: true) {
+        fixed.bytes = [1]
+      }
     }
     while fixed.bytes.isEmpty { try await loopSleep(milliseconds: 1) }
     for tablet in (UInt64(1)...20).reversed() {

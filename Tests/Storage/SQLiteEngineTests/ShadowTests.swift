@@ -133,6 +133,39 @@ struct ShadowTests {
     await fixture.finish()
   }
 
+  @Test(arguments: [true, false])
+  func `A compacted tablet is smaller, and has what was written during the copy`(_ isKeyed: Bool) async throws {
+    let (copied, plain) = (try await Self.fixture(keyed: isKeyed), try await Self.fixture(keyed: isKeyed))
+    for fixture in [copied, plain] { try await fixture.writeAlone("DELETE FROM t1 WHERE id > 600", 1) }
+    let before = try #require(await copied.engine.occupancy(of: Self.tablet))
+    let indexes = isKeyed ? [EngineFixture.primaryKey] : []
+    try await Self.apply(.beginShadow(Self.tablet, EngineFixture.accounts, indexes: indexes), copied)
+    for round in 1...10 { for fixture in [copied, plain] { try await Self.disturb(fixture, round) } }
+    // A replica without a copy keeps its file.
+    for fixture in [copied, plain] { try await Self.apply(.compact(Self.tablet), fixture) }
+    for fixture in [copied, plain] { try await Self.disturb(fixture, 11) }
+    #expect(try await Self.content(copied, 0) == Self.content(plain, 0))
+    let after = try #require(await copied.engine.occupancy(of: Self.tablet))
+    #expect(before.fill < 0.4 && after.fill > 0.8 && after.fileBytes < before.fileBytes / 2, "\(before) \(after)")
+    #expect(copied.engine.shadowedTablets == [])
+    for fixture in [copied, plain] { await fixture.finish() }
+  }
+
+  @Test func `A copy is not taken if the tablet has lost an index meanwhile`() async throws {
+    let fixture = try await Self.fixture()
+    let index = Self.index(20010, on: 3)
+    try await Self.apply(.createIndex(Self.tablet, EngineFixture.accounts, index), fixture)
+    try await Self.apply(
+      .beginShadow(Self.tablet, EngineFixture.accounts, indexes: [EngineFixture.primaryKey, index]), fixture)
+    for change in [TabletChange.dropIndex(Self.tablet, index.id), .compact(Self.tablet)] {
+      try await Self.apply(change, fixture)
+    }
+    _ = try await fixture.reopenUnclosed()
+    #expect(fixture.engine.tablets[Self.tablet]?.indexes == [])
+    #expect(fixture.engine.shadowedTablets == [])
+    await fixture.finish()
+  }
+
   @Test func `Rows that contradict a unique index end the copy, and refuse the index`() async throws {
     let fixture = try await Self.fixture()
     let unique = Self.index(20010, on: 3, isUnique: true)

@@ -116,7 +116,7 @@ private final class FetchSource: BatchSource {
   private let cursor: SessionCursor
   private let direction: CursorStatement.Direction
   private let scope: StatementScope
-  /// Rows still to be returned by FETCH FORWARD; nil before the first.
+  /// Rows still to be returned; nil before the first.
   private var remaining: Int64?
 
   init(_ cursor: SessionCursor, _ direction: CursorStatement.Direction, _ scope: StatementScope) {
@@ -137,15 +137,11 @@ private final class FetchSource: BatchSource {
 
   private func rows() async throws(SQLError) -> RowBatch {
     switch direction {
-    case .forward(let count) where count > 0, .backward(let count) where count < 0 && count != .min:
-      let wanted = min(remaining ?? abs(count), Self.batchRows)
-      let batch = try await cursor.forward(Int(wanted))
-      remaining = Int64(batch.rowCount) < wanted ? 0 : (remaining ?? abs(count)) - wanted
-      return batch
-    case .forward(let count), .backward(let count):
+    case .forward(0), .backward(0):
       remaining = 0
-      if count == 0 { return try cursor.current() }
-      return try cursor.backward(Int(clamping: count.magnitude))
+      return try await cursor.current()
+    case .forward(let count): return try await step(count, isForward: count > 0)
+    case .backward(let count): return try await step(count, isForward: count < 0)
     case .absolute(let number):
       remaining = 0
       return try await cursor.absolute(Int(number))
@@ -153,6 +149,14 @@ private final class FetchSource: BatchSource {
       remaining = 0
       return try await cursor.relative(Int(distance))
     }
+  }
+
+  private func step(_ count: Int64, isForward: Bool) async throws(SQLError) -> RowBatch {
+    let left = remaining ?? Int64(clamping: count.magnitude)
+    let wanted = Int(min(left, Self.batchRows))
+    let batch = try await isForward ? cursor.forward(wanted) : cursor.backward(wanted)
+    remaining = batch.rowCount < wanted ? 0 : left - Int64(wanted)
+    return batch
   }
 
   func close() { remaining = 0 }

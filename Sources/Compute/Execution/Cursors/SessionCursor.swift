@@ -5,8 +5,8 @@ import SessionModel
 
 /// An open cursor: the rows of a query, and a place among them.
 ///
-/// It reads the query's rows as they are fetched. Those already returned are kept while they fit in `work_mem`, for
-/// FETCH BACKWARD; a cursor declared with SCROLL keeps them all or fails.
+/// It reads the query's rows as they are fetched. Those already returned are kept for FETCH BACKWARD: all of them
+/// with SCROLL, otherwise until they exceed `work_mem`.
 @LoopActor
 final class SessionCursor {
   let declaration: CursorStatement.Declaration
@@ -24,18 +24,15 @@ final class SessionCursor {
   private var source: (any BatchSource)?
   /// What the query holds; it lasts longer than the statement that declares the cursor.
   private let scope: StatementScope
-  private let limitBytes: Int
-  private let limitText: String
 
   /// 0 before the first row; n on row n; one more than there are rows after the last.
   private var place = 0
   /// The rows read so far.
   private var readCount = 0
-  /// The values of the last of them, which are kept.
-  private var values: [StoredValue] = []
-  private var keptCount = 0
-  private var keptBytes = 0
-  private var keepsRows: Bool
+  /// The last of them.
+  private var kept: RowStore
+  /// Returned rows are dropped once this is negative.
+  private var roomBytes: Int
 
   init(
     _ declaration: CursorStatement.Declaration, columns: [ResultColumn], text: String, source: any BatchSource,
@@ -48,9 +45,8 @@ final class SessionCursor {
     self.scope = scope
     createdMicroseconds = session.statementMicroseconds
     savepoint = session.transaction?.savepoints.last?.number ?? 0
-    limitBytes = session.settings.bytes("work_mem")
-    limitText = session.settings.known("work_mem")
-    keepsRows = declaration.isScroll != false
+    kept = RowStore(columnCount: columns.count, session)
+    roomBytes = declaration.isScroll.map { $0 ? .max : -1 } ?? session.settings.bytes("work_mem")
   }
 
   /// Reads the first rows, so that a short result holds nothing between statements.
@@ -61,8 +57,7 @@ final class SessionCursor {
     source?.close()
     source = nil
     scope.finish()
-    values = []
-    keptCount = 0
+    kept = kept.emptyCopy()
   }
 
   /// Stops the query with the statement that fetches from it.
@@ -77,15 +72,15 @@ final class SessionCursor {
     let first = place
     let taken = max(0, min(count, readCount - first))
     place = taken < count ? readCount + 1 : first + taken
-    return taken == 0 ? none : try rows(from: first, taken)
+    return try await rows(from: first, taken)
   }
 
   /// The rows before the current one, the nearest first.
-  func backward(_ count: Int) throws(SQLError) -> RowBatch {
+  func backward(_ count: Int) async throws(SQLError) -> RowBatch {
     if count > 0 { try checkScrolls() }
     let first = max(0, place - 1 - min(count, place))
     let taken = max(0, place - 1 - first)
-    let batch = taken == 0 ? none : try rows(from: first, taken)
+    let batch = try await rows(from: first, taken)
     place = taken < count ? 0 : place - taken
     let reversed = (0..<batch.rowCount).reversed().flatMap { Array(batch[$0]) }
     return RowBatch(columnCount: columns.count, rowCount: batch.rowCount, values: reversed)
@@ -100,36 +95,34 @@ final class SessionCursor {
       try checkKept(max(0, target - 1))
     }
     place = max(0, min(target, readCount + 1))
-    return try current()
+    return try await current()
   }
 
   /// One row by its distance from the current one.
   func relative(_ distance: Int) async throws(SQLError) -> RowBatch {
     let target = place.addingReportingOverflow(distance)
-    guard distance != 0 else { return try current() }
+    guard distance != 0 else { return try await current() }
     return try await absolute(target.overflow ? .max : max(0, target.partialValue))
   }
 
   /// The current row; no row before the first and behind the last.
-  func current() throws(SQLError) -> RowBatch {
-    place > 0 && place <= readCount ? try rows(from: place - 1, 1) : none
+  func current() async throws(SQLError) -> RowBatch {
+    try await rows(from: place - 1, place > 0 && place <= readCount ? 1 : 0)
   }
 
   // MARK: Rows
 
-  private var none: RowBatch { RowBatch(columnCount: columns.count, rowCount: 0, values: []) }
+  private var firstKept: Int { readCount - kept.rowCount }
 
   /// Rows by their index from 0.
-  private func rows(from first: Int, _ count: Int) throws(SQLError) -> RowBatch {
+  private func rows(from first: Int, _ count: Int) async throws(SQLError) -> RowBatch {
+    guard count > 0 else { return RowBatch(columnCount: columns.count) }
     try checkKept(first)
-    let start = first - (readCount - keptCount)
-    let width = columns.count
-    return RowBatch(
-      columnCount: width, rowCount: count, values: Array(values[(start * width)..<((start + count) * width)]))
+    return try await kept.rows((first - firstKept)..<(first - firstKept + count))
   }
 
   private func checkKept(_ row: Int) throws(SQLError) {
-    if row < readCount - keptCount { throw Self.onlyForward }
+    if row < firstKept { throw Self.onlyForward }
   }
 
   /// NO SCROLL forbids steps back, also to rows that are still there.
@@ -152,7 +145,7 @@ final class SessionCursor {
           scope.finish()
           return
         }
-        try keep(batch, from: first, isAll: count == .max)
+        try await keep(batch, from: first)
       } catch {
         let reason = scope.reason(for: error)
         close()
@@ -162,21 +155,16 @@ final class SessionCursor {
     try source?.pause()
   }
 
-  private func keep(_ batch: RowBatch, from first: Int, isAll: Bool) throws(SQLError) {
-    keptBytes += batch.values.reduce(0) { $0 + $1.memoryBytes }
-    if keptBytes > limitBytes, declaration.isScroll != true { keepsRows = false }
-    if !keepsRows {
-      // The current row stays too.
-      let dropped = min(keptCount, max(0, max(first, place) - 1 - (readCount - keptCount)))
-      values.removeFirst(dropped * columns.count)
-      keptCount -= dropped
-      keptBytes = values.reduce(0) { $0 + $1.memoryBytes } + batch.values.reduce(0) { $0 + $1.memoryBytes }
+  private func keep(_ batch: RowBatch, from first: Int) async throws(SQLError) {
+    if roomBytes >= 0 { roomBytes -= batch.values.reduce(0) { $0 + $1.memoryBytes } }
+    // The current row stays too.
+    let needed = min(readCount, max(first, place) - 1)
+    if roomBytes < 0, needed > firstKept {
+      let (rest, store) = (try await rows(from: needed, readCount - needed), kept.emptyCopy())
+      try await store.append(rest)
+      kept = store
     }
-    guard keptBytes <= limitBytes || declaration.isScroll != true && !isAll else {
-      throw SQLError.outOfWorkMemory(limitText)
-    }
-    values.append(contentsOf: batch.values)
-    keptCount += batch.rowCount
+    try await kept.append(batch)
     readCount += batch.rowCount
   }
 }

@@ -96,7 +96,7 @@ extension Event {
     case .attachment(.set(let attachment)) where attachment.isStatistics:
       false
     case .tableAltered(_, let changesTablets): changesTablets
-    case .migration(.routed), .transaction(.definitionsAdded): true
+    case .migration(.routed), .transaction(.definitionsAdded), .shard(.fullsyncSet): true
     default: family == .catalog || family == .placement
     }
   }

@@ -17,14 +17,27 @@ final class RowStore {
   private(set) var rowCount = 0
   private let thread: WorkerThread
   private var pieces: [Piece] = []
+  /// The number of each piece's first row.
+  private var starts: [Int] = []
+  /// The piece that `rows` has read last.
+  private var recent: (place: Int, batch: RowBatch)?
   private var file: TemporaryFile?
+  private let limitBytes: Int
   private var roomBytes: Int
   private var fileBytes = 0
 
-  init(columnCount: Int, _ session: ComputeSession) {
-    (self.columnCount, thread) = (columnCount, session.services.spoolThread)
-    roomBytes = min(Self.memoryBytes, session.statementSettings.workMemoryBytes)
+  convenience init(columnCount: Int, _ session: ComputeSession) {
+    self.init(
+      columnCount: columnCount, session.services.spoolThread,
+      limitBytes: min(Self.memoryBytes, session.statementSettings.workMemoryBytes))
   }
+
+  private init(columnCount: Int, _ thread: WorkerThread, limitBytes: Int) {
+    (self.columnCount, self.thread, self.limitBytes, roomBytes) = (columnCount, thread, limitBytes, limitBytes)
+  }
+
+  /// Another store for such rows.
+  func emptyCopy() -> RowStore { RowStore(columnCount: columnCount, thread, limitBytes: limitBytes) }
 
   /// Freeing a large file takes long.
   deinit { if let file { thread.post { extendLifetime(file) } } }
@@ -41,6 +54,7 @@ final class RowStore {
     if roomBytes >= 0 { roomBytes -= batch.values.reduce(0) { $0 + $1.memoryBytes } }
     guard roomBytes >= 0 else { return try await write(RowCodec.encode(batch.values), rowCount: batch.rowCount) }
     pieces.append(.memory(batch))
+    starts.append(rowCount)
     rowCount += batch.rowCount
   }
 
@@ -65,6 +79,7 @@ final class RowStore {
       return file
     }
     pieces.append(.file(rowCount: count, fileBytes..<(fileBytes + bytes.count)))
+    starts.append(rowCount)
     (fileBytes, rowCount) = (fileBytes + bytes.count, rowCount + count)
   }
 
@@ -75,6 +90,24 @@ final class RowStore {
   ///   - firstColumns: how many columns to return; nil: all.
   func source(_ range: Range<Int>? = nil, firstColumns: Int? = nil) -> any BatchSource {
     StoredSource(store: self, pieces: pieces[range ?? pieces.indices], columnCount: firstColumns ?? columnCount)
+  }
+
+  /// Rows by their numbers, from 0.
+  func rows(_ range: Range<Int>) async throws(SQLError) -> RowBatch {
+    var (place, above) = (0, starts.count)
+    while above - place > 1 {
+      let middle = (place + above) / 2
+      if starts[middle] <= range.lowerBound { place = middle } else { above = middle }
+    }
+    var (values, next) = ([StoredValue](), range.lowerBound)
+    while next < range.upperBound {
+      let batch = if let recent, recent.place == place { recent.batch } else { try await read(pieces[place]) }
+      recent = (place, batch)
+      let count = min(range.upperBound, starts[place] + batch.rowCount) - next
+      values += batch.slice(next - starts[place], count).values
+      (next, place) = (next + count, place + 1)
+    }
+    return RowBatch(columnCount: columnCount, rowCount: range.count, values: values)
   }
 
   fileprivate func read(_ piece: Piece) async throws(SQLError) -> RowBatch {

@@ -62,6 +62,11 @@ struct RoutineRequests {
     case .cursorNumber:
       session.routines.lastCursor += 1
       return RoutineAnswer(count: session.routines.lastCursor)
+    case .nextRows(let pending):
+      guard let pending = pending as? StoredAnswer, let batch = try await pending.source.next() else { break }
+      var answer = RoutineAnswer()
+      (answer.rows, answer.rest) = (batch.rows, pending)
+      return answer
     }
     return RoutineAnswer()
   }
@@ -132,17 +137,29 @@ struct RoutineRequests {
     if case .done(let outcome) = result { return RoutineAnswer(count: outcome.rowCount) }
     guard case .rows(let source) = result else { return RoutineAnswer() }
     defer { source.close() }
-    var (answer, room) = (RoutineAnswer(), session.settings.bytes("work_mem"))
+    var (answer, rest) = (RoutineAnswer(), RowStore?.none)
     answer.columns = source.columns.map { .init(name: $0.name, type: $0.type) }
     while let batch = try await source.nextBatch(maximumRows: WriteExecution.sliceRows) {
       answer.count += batch.rowCount
       guard answer.rows.count < limit else { continue }
-      answer.rows += batch.rows.prefix(limit)
-      room -= batch.values.reduce(0) { $0 + $1.memoryBytes }
-      guard room >= 0 else { throw .outOfWorkMemory(session.settings.known("work_mem")) }
+      if answer.rows.isEmpty {
+        answer.rows = Array(batch.rows.prefix(limit))
+      } else {
+        if rest == nil { rest = RowStore(columnCount: batch.columnCount, session) }
+        try await rest?.append(batch)
+      }
     }
+    answer.rest = rest.map { StoredAnswer($0.source()) }
     return answer
   }
+}
+
+/// The rows of a routine's query behind the first batch.
+@LoopActor
+private final class StoredAnswer: PendingRows {
+  let source: any BatchSource
+
+  init(_ source: any BatchSource) { self.source = source }
 }
 
 extension Statement {

@@ -291,12 +291,16 @@ package final class ComputeSession: SessionBackend {
       let mode = TableLock.Mode(rawValue: mode) ?? .accessExclusive
       try await lockCommands.lockTables(names, mode: mode, isNoWait: isNoWait, text: command.text)
       return .done(.command("LOCK TABLE"))
-    case .maintenance(let name, let tables):
-      if isInBlock, name == "VACUUM" {
-        throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block")
-      }
-      if let tables { try await AnalyzeCommand(session: self).run(tables, text: command.text) }
-      return .done(.command(name))
+    case .maintenance(let name): return .done(.command(name))
+    case .analyze(let names):
+      try await AnalyzeCommand(session: self).analyze(catalog.maintainedTables(names, "analyze", text: command.text))
+      return .done(.command("ANALYZE"))
+    case .vacuum(let names, let isFull, let analyzes):
+      guard !isInBlock else { throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block") }
+      let tables = try catalog.maintainedTables(names, "vacuum", text: command.text)
+      try await VacuumCommand(session: self).vacuum(tables, isFull: isFull)
+      if analyzes { try await AnalyzeCommand(session: self).analyze(tables) }
+      return .done(.command("VACUUM"))
     case .unsupported(let name, let location):
       throw SQLError(
         .featureNotSupported, "\(name) is not supported", position: command.text.characterPosition(of: location))

@@ -21,40 +21,6 @@ package struct AnalyzeCommand {
 
   package init(session: ComputeSession) { self.session = session }
 
-  /// - Parameter names: none stands for all tables of the database that the role owns.
-  func run(_ names: [RelationName], text: String) async throws(SQLError) {
-    let image = session.image
-    var tables: [ObjectID] = []
-    for name in names {
-      // The catalog's relations have no statistics.
-      guard name.schema != "pg_catalog",
-        try session.catalog.optionalRelation(name) != nil || !name.name.hasPrefix("pg_")
-      else { continue }
-      guard case .table(let table) = try session.catalog.relation(name, text: text) else {
-        session.report(
-          .warning(.warning, "skipping \"\(name.name)\" --- cannot analyze non-tables or special system tables"))
-        continue
-      }
-      if owns(table) {
-        tables += image.family(of: table.id).map(\.id)
-      } else {
-        session.report(.warning(.warning, "skipping \"\(name.name)\" --- only table or database owner can analyze it"))
-      }
-    }
-    if names.isEmpty {
-      tables = image.tables.values.filter { table in
-        image.schemas[table.schemaID].map { $0.session == nil || $0.session == session.reference } == true
-          && owns(table)
-      }.map(\.id).sorted()
-    }
-    try await analyze(tables)
-  }
-
-  private func owns(_ table: TableDefinition) -> Bool {
-    (try? session.catalog.checkOwner(of: .table(table))) != nil
-      || session.image.databases[session.databaseID].map { session.image.acts(session.roleID, as: $0.ownerID) } == true
-  }
-
   /// The caller has checked the role's rights.
   ///
   /// - Parameter isAutomatic: statistics that have hardly changed are then not recorded.

@@ -71,7 +71,7 @@ package final class StatisticsKeeper: SessionClient {
     }
     return sums.filter { id, count in
       guard let table = image.tables[id], image.schemas[table.schemaID]?.session == nil,
-        table.options["autovacuum_enabled"].flatMap(SettingDefinition.boolean) != false
+        table.hasAutovacuum
       else { return false }
       return count >= Self.leastChanges + Double(image.statistics(of: id)?.rowCount ?? 0) / 10
     }.keys.sorted()

@@ -45,6 +45,14 @@ package protocol ShardAccess: AnyObject {
     on shardID: ShardID
   ) async throws(ShardFailure)
 
+  /// Returns once all that the shard has committed has reached its fullsync level.
+  func confirm(on shardID: ShardID) async throws(ShardFailure)
+
+  /// Compacts tablets of a shard. Returns why some were left as they were.
+  func vacuum(_ tablets: [TabletID], isFull: Bool, on shardID: ShardID, metadataIndex: UInt64)
+    async throws(ShardFailure)
+    -> [TabletID: String]
+
   /// Not before any commit that an answer of a shard has shown or confirmed. Later commits come after it.
   var clock: Timestamp { get }
 

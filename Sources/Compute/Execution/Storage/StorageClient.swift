@@ -155,6 +155,33 @@ package final class StorageClient: ShardAccess {
     }
   }
 
+  package func confirm(on shardID: ShardID) async throws(ShardFailure) {
+    let request = Kunlog_Storage_V1_CommitRequest.with {
+      ($0.clusterID, $0.shardID) = (Data(clusterID.rawValue), shardID.rawValue)
+    }
+    try await askLeader(of: shardID, StorageMethods.confirm, request) { response in
+      switch response.kind {
+      case .committedIndex: .answer(.success(()))
+      case .failure(let failure): .answer(.failure(.statement(StorageMessages.error(failure), nil)))
+      case .notLeader(let redirect): .elsewhere(redirect)
+      case .unknownTransaction, nil: nil
+      }
+    }
+  }
+
+  package func vacuum(_ tablets: [TabletID], isFull: Bool, on shardID: ShardID, metadataIndex: UInt64)
+    async throws(ShardFailure) -> [TabletID: String]
+  {
+    let request = Kunlog_Storage_V1_VacuumRequest.with {
+      ($0.clusterID, $0.shardID, $0.metadataIndex) = (Data(clusterID.rawValue), shardID.rawValue, metadataIndex)
+      ($0.tabletIds, $0.isFull) = (tablets.map(\.rawValue), isFull)
+    }
+    return try await askLeader(of: shardID, StorageMethods.vacuum, request, patienceMilliseconds: 86_400_000) {
+      if $0.hasNotLeader { return .elsewhere($0.notLeader) }
+      return .answer(.success(Dictionary(uniqueKeysWithValues: $0.skipped.map { (TabletID(rawValue: $0), $1) })))
+    }
+  }
+
   package func observe(_ timestamp: Timestamp) { clock = max(clock, timestamp) }
 
   package func askedTerm(of shardID: ShardID) -> UInt64? { askedTerms[shardID] }
@@ -169,7 +196,7 @@ package final class StorageClient: ShardAccess {
   /// safely.
   private func askLeader<Request, Response, Value>(
     of shardID: ShardID, _ method: RPCMethod<Request, Response>, _ request: Request,
-    read: (Response) -> LeaderAnswer<Value>?
+    patienceMilliseconds: Int = commitPatienceMilliseconds, read: (Response) -> LeaderAnswer<Value>?
   ) async throws(ShardFailure) -> Value {
     let search = LeaderSearch(deadlineMilliseconds: Self.electionPatienceMilliseconds)
     var wasAsked = false
@@ -180,7 +207,7 @@ package final class StorageClient: ShardAccess {
       let response: Response
       let askedAt = Loop.now
       do throws(RPCError) {
-        response = try await channel.unary(method, request, timeoutMilliseconds: Self.commitPatienceMilliseconds)
+        response = try await channel.unary(method, request, timeoutMilliseconds: patienceMilliseconds)
       } catch {
         search.extend(byNanoseconds: Loop.now - askedAt)
         wasAsked = wasAsked || error.code != .unavailable

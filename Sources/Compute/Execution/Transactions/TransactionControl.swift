@@ -255,15 +255,22 @@ package struct TransactionControl {
       let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
         () async -> Result<Void, SQLError> in
         do throws(SQLError) {
-          return .success(
-            try await session.services.coordinator.commit(
-              id, on: written, onlyLocked: onlyLocked, definitions: definitions, failure: self.commitError))
+          try await session.services.coordinator.commit(
+            id, on: written, onlyLocked: onlyLocked, definitions: definitions, failure: self.commitError)
+          return .success(try await self.awaitFullsync(on: written.subtracting(onlyLocked)))
         } catch {
           return .failure(error)
         }
       }
       guard let answer else { throw scope.unknownOutcome(Self.whetherCommitted, of: "the cluster") }
       try answer.get()
+    }
+  }
+
+  /// After the decision, so that no locks are held while a follower is late.
+  private func awaitFullsync(on shards: Set<ShardID>) async throws(SQLError) {
+    for shard in shards.sorted() where session.image.shards[shard]?.fullsync.level ?? 0 > 0 {
+      do { try await session.services.shards.confirm(on: shard) } catch { throw commitError(error, shard: shard) }
     }
   }
 

@@ -36,9 +36,10 @@ final class RowwiseWrite {
   var removed: RowStore?
   private(set) var batchRows = WriteExecution.sliceRows
   private var armed: [[UInt32]: [ArmedTrigger]] = [:]
-  private var after: [(event: Trigger.Kind, firing: Firing)] = []
+  private var after: AfterRows?
   /// nil if no trigger has a transition table.
   private var transitions: [Trigger.Kind: (old: [[StoredValue]], new: [[StoredValue]])]?
+  /// For the rows that stay in memory: those of transition tables, deferrable triggers and ON CONFLICT.
   private var roomBytes: Int
   private lazy var hasTriggers = ([plan.table] + session.image.leaves(of: plan.table.id)).contains {
     !session.image.triggers(of: $0.id).isEmpty
@@ -119,10 +120,15 @@ final class RowwiseWrite {
     for keys in [Trigger.Kind.delete, .update, .insert].compactMap({ keys[$0] }) {
       try await session.foreignKeyChecks.check(keys, scope)
     }
+    try await after?.forEachBatch { (rows) throws(SQLError) in try await fireAfter(.row, rows) }
+    try await fireAfter([], plan.events.reversed().map { AfterRows.Row(event: $0, tableID: plan.table.id) })
+  }
+
+  private func fireAfter(_ level: Trigger.Kind, _ rows: [AfterRows.Row]) async throws(SQLError) {
     try await session.triggers.fireOrDefer(
-      (after + plan.events.reversed().map { ($0, Firing(triggers([], $0, on: plan.table.id))) }).map { event, given in
-        var firing = given
-        if let rows = transitions?[event] { (firing.oldRows, firing.newRows) = rows }
+      rows.map { row in
+        var firing = Firing(triggers(level, row.event, on: row.tableID), old: row.old, new: row.new)
+        if let all = transitions?[row.event] { (firing.oldRows, firing.newRows) = all }
         return firing
       })
   }
@@ -189,14 +195,17 @@ final class RowwiseWrite {
   }
 
   func noteTriggers(of change: Change) throws {
-    let firing = firing(.row, change)
-    guard !firing.triggers.isEmpty else { return }
-    after.append((change.event, firing))
-    try keep(change)
+    let tableID = change.leaf?.tableID ?? plan.table.id
+    let armed = triggers(.row, change.event, on: tableID)
+    guard !armed.isEmpty else { return }
+    if after == nil { after = AfterRows(columnCount: plan.table.columns.count, session) }
+    after?.append(AfterRows.Row(event: change.event, tableID: tableID, old: change.old, new: change.new))
+    if armed.contains(where: \.trigger.isDeferrable) { try keep(change) }
   }
 
   /// Counts written rows, and keeps what the end of the statement needs of them.
   func record(_ changes: [Change]) async throws {
+    try await after?.flush()
     guard !changes.isEmpty else { return }
     try await check(.written, changes)
     for change in changes {

@@ -5,7 +5,7 @@ import SQLPlan
 import SQLTypes
 import SessionModel
 
-/// Sends writing fragments to their shards. Every change and every row lock of a compute node goes this way.
+/// Sends writing fragments to their shards. Every change of rows goes this way.
 ///
 /// Statements wait for locks in the order of the shards, so that they do not deadlock. The first copy of a mirror table comes
 /// first: its locks decide. Shards work side by side as long as nobody has to wait. If one must, it and the later ones undo the
@@ -187,7 +187,7 @@ struct ShardWrites {
         failure, request, chunk, reader, isFirst: isFirst, isComplete: finished == chunk.fragments.count)
     } catch {
       reader.close()
-      throw .failed(error as? SQLError ?? SQLError(.internalError, "\(error)"))
+      throw AttemptFailure(error)
     }
   }
 

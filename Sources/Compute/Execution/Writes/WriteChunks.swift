@@ -27,7 +27,7 @@ struct WriteFragment {
   var strength = RowLockStrength.keyShare
   var lockWait = LockWait.block
 
-  /// Each run changes a row that is locked already.
+  /// Each run changes one row, which it finds by its key.
   var isByKey = false
 
   /// Whether each run writes or locks at most one row.

@@ -13,7 +13,7 @@ package enum AccessPolicy {
     switch kind {
     case .createCluster, .setAccessSetting: Rule(always: .admin)
     case .setSetting, .raiseFeatureLevel, .removeNode, .drainShard, .undrainShard, .removeShard,
-      .setShardClass, .drainNode:
+      .setShardClass, .setShardFullsync, .drainNode:
       Rule(always: [.admin, .operator])
     case .registerNode, .updateNodeAddress: Rule(always: [.admin, .operator], own: .nodes)
     case .recordNote: Rule(always: [.meta, .storage, .manager, .admin, .operator])
@@ -127,6 +127,8 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case commit = "kunlog.storage.v1.Storage/Commit"
   case prepare = "kunlog.storage.v1.Storage/Prepare"
   case finish = "kunlog.storage.v1.Storage/Finish"
+  case confirm = "kunlog.storage.v1.Storage/Confirm"
+  case vacuum = "kunlog.storage.v1.Storage/Vacuum"
   case hold = "kunlog.storage.v1.Storage/Hold"
   case touched = "kunlog.storage.v1.Changes/Touched"
   case transactions = "kunlog.storage.v1.Storage/Transactions"
@@ -169,7 +171,7 @@ extension AccessPolicy {
     case .changeMembers, .transferLeadership: [.manager, .admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)
     case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify, .touched: .compute
-    case .lockTables, .join: .compute
+    case .confirm, .vacuum, .lockTables, .join: .compute
     case .moveStep: [.manager, .admin]
     case .readMovedRows, .readMovedChanges, .readTablet: .storage
     case .tabletChecksums, .markShardLog, .rebuildTablet: [.manager, .admin, .operator]

@@ -113,6 +113,7 @@ extension Command {
     case .createIndex(let draft) where !draft.isPlain: (FeatureLevel.indexOptions, "indexes with such options")
     case .setTableOptions: (FeatureLevel.shardClasses, "changes of a table's options")
     case .alterTable, .alterObject: (FeatureLevel.alterations, "changes of definitions")
+    case .shard(.setFullsync): (FeatureLevel.fullsync, "fullsync levels")
     case .shard(.setClass): (FeatureLevel.shardClasses, "shard classes")
     case .shard: (FeatureLevel.coordination, "draining and removing shards and their replicas")
     case .node: (FeatureLevel.coordination, "marking and draining nodes")

@@ -82,6 +82,7 @@ package enum CommandKind: String, Sendable, Hashable, CaseIterable {
   case removeShard = "RemoveShard"
   case removeReplica = "RemoveReplica"
   case setShardClass = "SetShardClass"
+  case setShardFullsync = "SetShardFullsync"
   case markNodeFailed = "MarkNodeFailed"
   case markNodeWell = "MarkNodeWell"
   case drainNode = "DrainNode"
@@ -169,6 +170,7 @@ extension Command {
     case .shard(.remove): .removeShard
     case .shard(.removeReplica): .removeReplica
     case .shard(.setClass): .setShardClass
+    case .shard(.setFullsync): .setShardFullsync
     case .node(.markFailed): .markNodeFailed
     case .node(.markWell): .markNodeWell
     case .node(.drain): .drainNode

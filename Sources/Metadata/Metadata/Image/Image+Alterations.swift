@@ -9,8 +9,7 @@ extension Image {
         table.conversions[place].recordIndex = recordIndex
       }
     }
-    // A table's group is that of its creation.
-    table.options[TableDefinition.groupOption] = old.options[TableDefinition.groupOption]
+    regroup(old, by: table.options)
     forgetName(old.id, old.name, in: old.schemaID)
     tables[table.id] = described(table)
     if old.foreignKeys != table.foreignKeys {
@@ -24,6 +23,15 @@ extension Image {
     guard let parent = table.partition?.parentID else { return }
     // By id, as an image from a snapshot has them.
     partitionsOfTable[parent] = ((partitionsOfTable[parent] ?? []) + [table.id]).sorted()
+  }
+
+  /// Lists a table in the group that its new options name.
+  mutating func regroup(_ table: TableDefinition, by options: [String: String]) {
+    let (old, new) = (table.options[TableDefinition.groupOption], options[TableDefinition.groupOption])
+    guard old != new else { return }
+    if let old { remove(table.id, from: \.tablesOfGroup, of: old) }
+    // By id, as an image from a snapshot has them.
+    if let new { tablesOfGroup[new] = ((tablesOfGroup[new] ?? []) + [table.id]).sorted() }
   }
 
   mutating func applyAlteration(_ index: IndexDefinition, at recordIndex: UInt64) {

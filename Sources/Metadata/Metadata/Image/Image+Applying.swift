@@ -100,6 +100,7 @@ extension Image {
     case .shard(.drainBegun(let id, _)): shards[id]?.isDraining = true
     case .shard(.drainCancelled(let id)): shards[id]?.isDraining = false
     case .shard(.classSet(let id, let name)): shards[id]?.shardClass = name
+    case .shard(.fullsyncSet(let id, let fullsync)): shards[id]?.fullsync = fullsync
     case .shard(.removed(let id)):
       shards[id] = nil
       removedShards.insert(id)
@@ -234,10 +235,9 @@ extension Image {
       if let group = table.options[TableDefinition.groupOption] { remove(id, from: \.tablesOfGroup, of: group) }
       if !table.foreignKeys.isEmpty { unlink(table) }
     case .tableOptionsChanged(let id, let options):
-      guard let old = tables[id]?.options else { return }
+      guard let old = tables[id] else { return }
+      regroup(old, by: options)
       tables[id]?.options = options
-      // A table's group never changes.
-      tables[id]?.options[TableDefinition.groupOption] = old[TableDefinition.groupOption]
       touch(id, recordIndex)
     case .columnDefaultChanged(let id, let column, let expression):
       guard var table = tables[id], column > 0, column <= table.columns.count else { return }

@@ -194,7 +194,7 @@ extension ImageTree {
         ImageEntry("tablets", .number(image.tabletCounts[shard.id] ?? 0)),
         ImageEntry("draining", .flag(shard.isDraining)),
         ImageEntry("class", .text(shard.shardClass)),
-      ]
+      ] + (shard.fullsync == Fullsync() ? [] : [ImageEntry("fullsync", .text(shard.fullsync.description))])
     }
   }
 

@@ -123,6 +123,7 @@ extension Event {
     case .noteRecorded: FeatureLevel.notes
     case .clusterRestored: FeatureLevel.restoration
     case .tableOptionsChanged: FeatureLevel.shardClasses
+    case .shard(.fullsyncSet): FeatureLevel.fullsync
     case .tableAltered, .indexAltered, .schemaAltered: FeatureLevel.alterations
     case .databaseDropped, .commentChanged: FeatureLevel.comments
     case .type: FeatureLevel.userTypes

@@ -1,7 +1,7 @@
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 11
+  package static let newest: UInt32 = 12
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -53,6 +53,12 @@ package enum FeatureLevel {
   package static let keyOptions: UInt32 = 10
   /// Storage nodes compute a `NumericFormula`.
   package static let numericFormulas: UInt32 = 11
+  /// Commits that wait for more followers than a majority (`Fullsync`).
+  package static let fullsync: UInt32 = 12
+  /// Storage nodes compact tablets and compress snapshots.
+  package static let compaction: UInt32 = 12
+  /// Tables that join or leave a table group.
+  package static let regrouping: UInt32 = 12
 
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4

@@ -28,6 +28,12 @@ extension TableDefinition {
   /// Storage parameters of PostgreSQL's heap: stored for display, without effect.
   package static let heapOptions: Set<String> = ["fillfactor", "autovacuum_enabled", "parallel_workers"]
 
+  /// Whether the table is analysed and compacted without being asked for.
+  package var hasAutovacuum: Bool {
+    guard let text = options["autovacuum_enabled"]?.lowercased(), !text.isEmpty else { return true }
+    return !["false", "no", "off", "0"].contains { $0.hasPrefix(text) }
+  }
+
   /// The type of the key if partitions are ranges of time; nil: they are not.
   package var timeKeyType: SQLType? {
     guard let partitioning, partitioning.strategy == .range, let column = partitioning.columns.first,

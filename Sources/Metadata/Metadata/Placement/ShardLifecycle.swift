@@ -8,10 +8,13 @@ package enum ShardEvent: Sendable, Hashable {
   case removed(ShardID)
   /// It has this class from now on (`ShardClass`).
   case classSet(ShardID, String)
+  case fullsyncSet(ShardID, Fullsync)
 
   package var shardID: ShardID {
     switch self {
-    case .drainBegun(let id, _), .drainCancelled(let id), .removed(let id), .classSet(let id, _): id
+    case .drainBegun(let id, _), .drainCancelled(let id), .removed(let id), .classSet(let id, _),
+      .fullsyncSet(let id, _):
+      id
     }
   }
 
@@ -22,11 +25,14 @@ package enum ShardEvent: Sendable, Hashable {
     case .drainCancelled: "ShardDrainCancelled"
     case .removed: "ShardRemoved"
     case .classSet: "ShardClassSet"
+    case .fullsyncSet: "ShardFullsyncSet"
     }
   }
 
   /// All kinds.
-  package static let kinds = ["ShardDrainBegun", "ShardDrainCancelled", "ShardRemoved", "ShardClassSet"]
+  package static let kinds = [
+    "ShardDrainBegun", "ShardDrainCancelled", "ShardRemoved", "ShardClassSet", "ShardFullsyncSet",
+  ]
 }
 
 /// Commands about a shard after its creation (topology.proto).
@@ -41,6 +47,8 @@ package enum ShardCommand: Sendable, Hashable {
   case removeReplica(ShardID, NodeID)
   /// Changes nothing if it already has that class. Refused for the last hot shard that accepts tablets.
   case setClass(ShardID, String)
+  /// Changes nothing if it already has these values. Refused if it has fewer followers than the level.
+  case setFullsync(ShardID, Fullsync)
 }
 
 extension Image {

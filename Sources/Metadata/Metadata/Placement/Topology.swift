@@ -33,6 +33,7 @@ package struct ShardDefinition: Sendable, Hashable {
   package var isDraining: Bool
   /// The class of its storage (`ShardClass`). Since feature level 3.
   package var shardClass: String
+  package var fullsync = Fullsync()
   package init(
     id: ShardID, name: String, replicas: [NodeID], isDraining: Bool = false, shardClass: String = ShardClass.hot
   ) {

@@ -11,7 +11,24 @@ extension ClusterDecider {
     case .remove(let id): try removeShard(id)
     case .removeReplica(let id, let replica): try removeReplica(id, replica)
     case .setClass(let id, let name): try PlacementDecider(decision).setClass(id, name)
+    case .setFullsync(let id, let fullsync): try setFullsync(id, fullsync)
     }
+  }
+
+  private func setFullsync(_ id: ShardID, _ fullsync: Fullsync) throws(Rejection) {
+    let shard = try decision.shard(id)
+    let (followers, range) = (shard.replicas.count - 1, Fullsync.timeoutRange)
+    guard fullsync.level <= followers else {
+      throw Rejection(
+        .invalidParameterValue, "fullsync level \(fullsync.level) is above the \(followers) followers of shard \(id)",
+        hint: "Add replicas first: kunlog storage add --shard \(id).")
+    }
+    guard range.contains(fullsync.timeoutMilliseconds) else {
+      throw Rejection(
+        .invalidParameterValue,
+        "the fullsync timeout must be between \(range.lowerBound) ms and \(range.upperBound / 1000) s")
+    }
+    if shard.fullsync != fullsync { decision.emit(.shard(.fullsyncSet(id, fullsync))) }
   }
 
   private func drain(_ id: ShardID, _ reason: String) throws(Rejection) {

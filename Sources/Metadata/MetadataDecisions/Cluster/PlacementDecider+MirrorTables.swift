@@ -10,11 +10,6 @@ extension PlacementDecider {
     guard table.partitioning == nil, table.partition == nil else {
       throw Rejection(.featureNotSupported, "partitioned tables and partitions cannot be mirror tables")
     }
-    guard table.options[TableDefinition.groupOption] == nil else {
-      throw Rejection(
-        .invalidObjectDefinition, "mirror table \"\(table.name)\" cannot be in a table group",
-        hint: "It is on every shard, so joins with it are always local.")
-    }
     guard draft.keys.contains(where: { $0.kind == .primaryKey }) else {
       throw Rejection(
         .featureNotSupported, "mirror tables without a primary key are not supported",

@@ -139,11 +139,34 @@ extension PlacementDecider {
     try decision.checkIsPlainTable(id)
     try checkMayBeSet(Array(set.keys) + Array(reset))
     try setOptions(of: table, set, reset)
+    if let changed = decision.image.tables[id],
+      changed.options[TableDefinition.groupOption] != table.options[TableDefinition.groupOption]
+    {
+      return try checkNewGroup(of: changed)
+    }
     let isOfClass = { (name: String) in name == TableDefinition.classOption || name == TableDefinition.coldAfterOption }
     for other in decision.image.counterparts(of: table) {
       let hasRule = other.timeKeyType != nil
       let applies = { (name: String) in isOfClass(name) && (hasRule || name != TableDefinition.coldAfterOption) }
       try setOptions(of: other, set.filter { applies($0.key) }, reset.filter(applies))
+    }
+  }
+
+  /// The manager then brings the group's tablets together, which it can only do within one class.
+  private func checkNewGroup(of table: TableDefinition) throws(Rejection) {
+    try decision.require(FeatureLevel.regrouping, "changes of a table's group")
+    try checkGroup(of: table)
+    let image = decision.image
+    for member in decision.family(of: table.id).compactMap({ image.tables[$0] }) {
+      for other in image.counterparts(of: member) {
+        guard image.statedClass(of: member) == image.statedClass(of: other) else {
+          throw differs(from: other, member, TableDefinition.classOption)
+        }
+        let rules = [member, other].map { $0.options[TableDefinition.coldAfterOption].flatMap(Self.interval) }
+        guard member.timeKeyType == nil || other.timeKeyType == nil || rules[0] == rules[1] else {
+          throw differs(from: other, member, TableDefinition.coldAfterOption)
+        }
+      }
     }
   }
 
@@ -161,12 +184,10 @@ extension PlacementDecider {
   private func checkMayBeSet(_ names: [String]) throws(Rejection) {
     for name in names.sorted() {
       switch name {
-      case TableDefinition.classOption, TableDefinition.coldAfterOption: break
-      case TableDefinition.groupOption, TableDefinition.shardOption:
+      case TableDefinition.classOption, TableDefinition.coldAfterOption, TableDefinition.groupOption: break
+      case TableDefinition.shardOption:
         throw Rejection(
-          .featureNotSupported, "\"\(name)\" cannot be changed",
-          hint: name == TableDefinition.shardOption
-            ? "To move a table: kunlog table move." : "Name the group when the table is created.")
+          .featureNotSupported, "\"\(name)\" cannot be changed", hint: "To move a table: kunlog table move.")
       default:
         guard TableDefinition.heapOptions.contains(name) || name.hasPrefix(TableDefinition.mysqlOptionPrefix) else {
           throw Rejection(.invalidParameterValue, "unrecognized parameter \"\(name)\"")

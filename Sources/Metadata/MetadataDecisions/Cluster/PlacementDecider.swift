@@ -7,11 +7,16 @@ struct PlacementDecider {
 
   init(_ decision: Decision) { self.decision = decision }
 
-  /// Checks the group named by a new table.
+  /// Checks the group that a table names.
   func checkGroup(of table: TableDefinition) throws(Rejection) {
     guard let group = table.options[TableDefinition.groupOption] else { return }
     try decision.checkName(group)
     try decision.require(FeatureLevel.tableGroups, "table groups")
+    guard !table.isMirror else {
+      throw Rejection(
+        .invalidObjectDefinition, "mirror table \"\(table.name)\" cannot be in a table group",
+        hint: "It is on every shard, so joins with it are always local.")
+    }
     guard table.partition == nil else {
       throw Rejection(
         .invalidObjectDefinition, "cannot name a table group for partition \"\(table.name)\"",

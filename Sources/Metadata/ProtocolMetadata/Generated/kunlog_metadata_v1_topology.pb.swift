@@ -230,9 +230,86 @@ package nonisolated struct Kunlog_Metadata_V1_Shard: Sendable {
   /// What its storage is for: `cold`. Empty: hot. Since feature level 3.
   package var shardClass: String = String()
 
+  /// Missing: a majority confirms commits. Since feature level 12.
+  package var fullsync: Kunlog_Metadata_V1_Fullsync {
+    get {_fullsync ?? Kunlog_Metadata_V1_Fullsync()}
+    set {_fullsync = newValue}
+  }
+  /// Returns true if `fullsync` has been explicitly set.
+  package var hasFullsync: Bool {self._fullsync != nil}
+  /// Clears the value of `fullsync`. Subsequent reads from it will return its default value.
+  package mutating func clearFullsync() {self._fullsync = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _fullsync: Kunlog_Metadata_V1_Fullsync? = nil
+}
+
+/// How many followers of a shard must have a commit on disk before a client is told of it.
+package nonisolated struct Kunlog_Metadata_V1_Fullsync: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// 0: a majority of the replicas, which is always needed.
+  package var consistencyLevel: UInt32 = 0
+
+  /// After this time the client is told that the outcome is unknown.
+  package var timeoutMilliseconds: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// SetShardFullsync.
+package nonisolated struct Kunlog_Metadata_V1_ShardFullsyncSet: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var shardID: UInt32 = 0
+
+  package var fullsync: Kunlog_Metadata_V1_Fullsync {
+    get {_fullsync ?? Kunlog_Metadata_V1_Fullsync()}
+    set {_fullsync = newValue}
+  }
+  /// Returns true if `fullsync` has been explicitly set.
+  package var hasFullsync: Bool {self._fullsync != nil}
+  /// Clears the value of `fullsync`. Subsequent reads from it will return its default value.
+  package mutating func clearFullsync() {self._fullsync = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _fullsync: Kunlog_Metadata_V1_Fullsync? = nil
+}
+
+/// Changes nothing if the shard has these values already. Refused if it has fewer followers than the level.
+package nonisolated struct Kunlog_Metadata_V1_SetShardFullsync: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var shardID: UInt32 = 0
+
+  package var fullsync: Kunlog_Metadata_V1_Fullsync {
+    get {_fullsync ?? Kunlog_Metadata_V1_Fullsync()}
+    set {_fullsync = newValue}
+  }
+  /// Returns true if `fullsync` has been explicitly set.
+  package var hasFullsync: Bool {self._fullsync != nil}
+  /// Clears the value of `fullsync`. Subsequent reads from it will return its default value.
+  package mutating func clearFullsync() {self._fullsync = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _fullsync: Kunlog_Metadata_V1_Fullsync? = nil
 }
 
 /// SetShardClass. Placement counts it with that class from now on; managers move what belongs elsewhere.
@@ -690,7 +767,7 @@ nonisolated extension Kunlog_Metadata_V1_RemoveReplica: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Metadata_V1_Shard: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Shard"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}name\0\u{1}replicas\0\u{1}draining\0\u{3}shard_class\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}name\0\u{1}replicas\0\u{1}draining\0\u{3}shard_class\0\u{1}fullsync\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -703,12 +780,17 @@ nonisolated extension Kunlog_Metadata_V1_Shard: SwiftProtobuf.Message, SwiftProt
       case 3: try { try decoder.decodeRepeatedUInt64Field(value: &self.replicas) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.draining) }()
       case 5: try { try decoder.decodeSingularStringField(value: &self.shardClass) }()
+      case 6: try { try decoder.decodeSingularMessageField(value: &self._fullsync) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.id != 0 {
       try visitor.visitSingularUInt32Field(value: self.id, fieldNumber: 1)
     }
@@ -724,6 +806,9 @@ nonisolated extension Kunlog_Metadata_V1_Shard: SwiftProtobuf.Message, SwiftProt
     if !self.shardClass.isEmpty {
       try visitor.visitSingularStringField(value: self.shardClass, fieldNumber: 5)
     }
+    try { if let v = self._fullsync {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -733,6 +818,120 @@ nonisolated extension Kunlog_Metadata_V1_Shard: SwiftProtobuf.Message, SwiftProt
     if lhs.replicas != rhs.replicas {return false}
     if lhs.draining != rhs.draining {return false}
     if lhs.shardClass != rhs.shardClass {return false}
+    if lhs._fullsync != rhs._fullsync {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Fullsync: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Fullsync"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}consistency_level\0\u{3}timeout_milliseconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.consistencyLevel) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.timeoutMilliseconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.consistencyLevel != 0 {
+      try visitor.visitSingularUInt32Field(value: self.consistencyLevel, fieldNumber: 1)
+    }
+    if self.timeoutMilliseconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.timeoutMilliseconds, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Fullsync, rhs: Kunlog_Metadata_V1_Fullsync) -> Bool {
+    if lhs.consistencyLevel != rhs.consistencyLevel {return false}
+    if lhs.timeoutMilliseconds != rhs.timeoutMilliseconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_ShardFullsyncSet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ShardFullsyncSet"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{1}fullsync\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._fullsync) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.shardID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 1)
+    }
+    try { if let v = self._fullsync {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_ShardFullsyncSet, rhs: Kunlog_Metadata_V1_ShardFullsyncSet) -> Bool {
+    if lhs.shardID != rhs.shardID {return false}
+    if lhs._fullsync != rhs._fullsync {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SetShardFullsync: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SetShardFullsync"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{1}fullsync\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._fullsync) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.shardID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 1)
+    }
+    try { if let v = self._fullsync {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SetShardFullsync, rhs: Kunlog_Metadata_V1_SetShardFullsync) -> Bool {
+    if lhs.shardID != rhs.shardID {return false}
+    if lhs._fullsync != rhs._fullsync {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

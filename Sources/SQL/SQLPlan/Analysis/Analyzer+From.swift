@@ -9,13 +9,13 @@ extension Analyzer {
     var nodes: [FromNode] = []
     for item in items {
       let (node, named) = try fromItem(item, scope, outer: outer)
-      for entry in named { try add(entry, to: scope, at: location(item)) }
+      for entry in named { try add(entry, to: scope, at: start(of: item)) }
       nodes.append(node)
     }
     return nodes
   }
 
-  private func location(_ item: FromItem) -> SourceLocation {
+  private func start(of item: FromItem) -> SourceLocation {
     switch item {
     case .table(let name, _): name.location
     case .subquery(_, _, _, let location), .function(_, _, _, _, _, let location): location
@@ -88,7 +88,7 @@ extension Analyzer {
     case .setFunction, .lockstep, .single:
       isScalar = columns.count == 1 && columns[0].expression.type.composite == nil
       // The fields of a function's records are its columns.
-      columns = columns.flatMap { self.columns(of: $0.expression) ?? [$0] }
+      columns = columns.flatMap { self.typing.columns(of: $0.expression) ?? [$0] }
     default: break
     }
     if mysql != nil, case .table(let table) = rangeTable[id].source {
@@ -175,9 +175,9 @@ extension Analyzer {
     let outerClause = clause
     clause = .from
     defer { clause = outerClause }
-    let routine = calls.count == 1 ? try routine(calls[0], scope) : nil
+    let routine = calls.count == 1 ? try expressions.routine(calls[0], scope) : nil
     let records: RangeTable.SetFunction? =
-      if let routine { try rows(of: routine, typedColumns, at: location) } else {
+      if let routine { try expressions.rows(of: routine, typedColumns, at: location) } else {
         calls.count == 1 ? try recordsOfJSON(calls[0], typedColumns, scope) : nil
       }
     guard typedColumns.isEmpty || records != nil else {
@@ -206,7 +206,7 @@ extension Analyzer {
       if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }
       id = rangeTable.add(RangeTable.Entry(name: name, columns: columns, source: .setFunction(function)))
     } else {
-      let value = try self.function(call, scope)
+      let value = try self.expressions.function(call, scope)
       var columns = [RangeTable.Column(name: alias?.name ?? name, type: value.type)]
       if hasOrdinality { columns.append(RangeTable.Column(name: "ordinality", type: .int8)) }
       id = rangeTable.add(
@@ -235,7 +235,7 @@ extension Analyzer {
         throw unsupported("function \(name) in ROWS FROM", at: call.location)
       }
       functions.append(function)
-      let own = Self.columnName(name, try routine(call, scope)) ?? name
+      let own = Self.columnName(name, try expressions.routine(call, scope)) ?? name
       columns.append(RangeTable.Column(name: own, type: function.type))
     }
     try checkLockstep(functions, at: location)
@@ -255,9 +255,9 @@ extension Analyzer {
   func partitionAncestors(
     _ call: FunctionCall, _ scope: Scope, hasOrdinality: Bool = false
   ) throws(SQLError) -> Int {
-    let arguments = try all(call.arguments, scope)
-    guard arguments.count == 1 else { throw noFunction(call, arguments.map(\.type)) }
-    let argument = try coerce(arguments[0], to: .regclass, .implicit, at: call.location)
+    let arguments = try expressions.all(call.arguments, scope)
+    guard arguments.count == 1 else { throw typing.noFunction(call, arguments.map(\.type)) }
+    let argument = try typing.coerce(arguments[0], to: .regclass, .implicit, at: call.location)
     var value = StoredValue.null
     if case .constant(let constant, _) = argument {
       value = constant
@@ -300,7 +300,9 @@ extension Analyzer {
 
   /// The set-returning function of a call; nil if it is not one.
   func setFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> RangeTable.SetFunction? {
-    if routines(named: call.name).contains(where: \.returnsSet), let routine = try routine(call, scope) {
+    if expressions.routines(named: call.name).contains(where: \.returnsSet),
+      let routine = try expressions.routine(call, scope)
+    {
       return routine.function.returnsSet
         ? setFunction(.elements(routine.expression(asSet: true)), of: routine.result.withoutDomain) : nil
     }
@@ -311,26 +313,30 @@ extension Analyzer {
       let (start, stop, step, next) = try series(call, scope)
       return setFunction(.series(start: start, stop: stop, step: step, next: next), of: start.type)
     case "unnest":
-      guard call.arguments.count < 2 else { throw noFunction(call, try all(call.arguments, scope).map(\.type)) }
+      guard call.arguments.count < 2 else {
+        throw typing.noFunction(call, try expressions.all(call.arguments, scope).map(\.type))
+      }
       let array = try arrayArgument(call, scope)
       return setFunction(.elements(array), of: array.type.elementType?.withoutDomain.base ?? .text)
     case "generate_subscripts":
       let array = try arrayArgument(call, scope)
       if call.arguments.count > 1 {
-        let dimension = try coerce(analyze(call.arguments[1], scope), to: .int4, .implicit, at: call.location)
+        let dimension = try typing.coerce(
+          expressions.analyze(call.arguments[1], scope), to: .int4, .implicit, at: call.location)
         if case .constant(let value, _) = dimension, value != .integer(1) {
           throw unsupported("generate_subscripts of another dimension than the first", at: call.location)
         }
       }
       // The catalog's vectors have subscripts from 0.
-      let written = try analyze(call.arguments[0], scope).type.oid
+      let written = try expressions.analyze(call.arguments[0], scope).type.oid
       let first = written == SQLType.int2vector.oid || written == SQLType.oidvector.oid ? 0 : 1
       return setFunction(.subscripts(array, first: first), of: .int4)
     case "jsonb_array_elements", "jsonb_array_elements_text", "json_array_elements", "json_array_elements_text":
       guard call.arguments.count == 1, let name = call.name.last else { return nil }
       let type = name.hasPrefix("jsonb") ? SQLType.jsonb : .json
-      let document = try coerce(analyze(call.arguments[0], scope), to: type, .implicit, at: call.location)
-      let element = try operatorCandidate(name.hasSuffix("text") ? "->>" : "->", type, .int4, at: call.location)
+      let document = try typing.coerce(
+        expressions.analyze(call.arguments[0], scope), to: type, .implicit, at: call.location)
+      let element = try typing.operatorCandidate(name.hasSuffix("text") ? "->>" : "->", type, .int4, at: call.location)
         .signature
       return setFunction(.jsonElements(document, element), of: element.resultType)
     case "jsonb_each", "jsonb_each_text", "json_each", "json_each_text": return try members(call, scope)
@@ -351,12 +357,12 @@ extension Analyzer {
     guard let argument = call.arguments.first else {
       throw failure(.undefinedFunction, "function \(call.name.last ?? "")() does not exist", at: call.location)
     }
-    var array = try arrayOfVector(analyze(argument, scope))
-    if array.type.oid == SQLType.unknown.oid { array = try coerce(array, to: .textArray, .implicit) }
+    var array = try expressions.arrayOfVector(expressions.analyze(argument, scope))
+    if array.type.oid == SQLType.unknown.oid { array = try typing.coerce(array, to: .textArray, .implicit) }
     guard array.type.isArray else {
       throw failure(
         .undefinedFunction, "function \(call.name.last ?? "")(\(array.type.displayName)) does not exist",
-        at: call.location, hint: Self.functionHint)
+        at: call.location, hint: TypeResolver.functionHint)
     }
     return array
   }
@@ -364,8 +370,8 @@ extension Analyzer {
   private func series(
     _ call: FunctionCall, _ scope: Scope
   ) throws(SQLError) -> (TypedExpression, TypedExpression, TypedExpression, FunctionSignature) {
-    let arguments = try all(call.arguments, scope)
-    guard (2...3).contains(arguments.count) else { throw noFunction(call, arguments.map(\.type)) }
+    let arguments = try expressions.all(call.arguments, scope)
+    guard (2...3).contains(arguments.count) else { throw typing.noFunction(call, arguments.map(\.type)) }
     let kinds: [[SQLType]] = [
       [.int4, .int4, .int4], [.int8, .int8, .int8], [.numeric, .numeric, .numeric],
       [.timestamp, .timestamp, .interval], [.timestamptz, .timestamptz, .interval],
@@ -376,9 +382,11 @@ extension Analyzer {
         kind: .function, name: "generate_series", argumentTypes: Array(types.prefix(arguments.count)),
         resultType: types[0], implementation: .sqlite("generate_series"))
     }
-    guard case .one(let candidate) = choose(candidates(signatures, count: arguments.count), arguments.map(\.type))
-    else { throw noFunction(call, arguments.map(\.type)) }
-    let typed = try makeCall(candidate, arguments, at: call.location).arguments
+    guard
+      case .one(let candidate) = typing.choose(
+        typing.candidates(signatures, count: arguments.count), arguments.map(\.type))
+    else { throw typing.noFunction(call, arguments.map(\.type)) }
+    let typed = try typing.makeCall(candidate, arguments, at: call.location).arguments
     let type = typed[0].type
     let one: TypedExpression =
       type.oid == SQLType.numeric.oid ? .constant(.text("1"), .numeric) : .constant(.integer(1), type)
@@ -386,7 +394,7 @@ extension Analyzer {
     if case .constant(.integer(0), _) = step {
       throw failure(.invalidParameterValue, "step size cannot equal zero", at: -1)
     }
-    let next = try operatorCandidate("+", type, step.type, at: call.location).signature
+    let next = try typing.operatorCandidate("+", type, step.type, at: call.location).signature
     return (typed[0], typed[1], step, next)
   }
 
@@ -422,15 +430,15 @@ extension Analyzer {
         tests.append(test)
         merged.append(column)
       }
-      condition = conjunction(tests)
+      condition = typing.conjunction(tests)
     } else if let written = join.condition {
       let outerClause = clause
       clause = .joinOn
       defer { clause = outerClause }
       let joinScope = Scope(parent: outer)
       joinScope.items = leftItems + rightItems
-      let typed = try analyze(written, joinScope)
-      condition = try coerceToBoolean(typed, clause: "JOIN/ON", at: location(written, join.location))
+      let typed = try expressions.analyze(written, joinScope)
+      condition = try typing.coerceToBoolean(typed, clause: "JOIN/ON", at: expressions.location(written, join.location))
     }
     var items = leftItems + rightItems
     for index in items.indices {
@@ -479,11 +487,11 @@ extension Analyzer {
     let left = try only(leftColumns, "left")
     let right = try only(rightColumns, "right")
     requireReading([left, right])
-    let test = try operatorCall(["="], left.expression, right.expression, at: join.location)
-    let type = try commonType(
+    let test = try typing.operatorCall(["="], left.expression, right.expression, at: join.location)
+    let type = try typing.commonType(
       [left.expression, right.expression], context: "JOIN/USING", at: join.location)
-    let a = try coerceToCommon(left.expression, type, context: "JOIN/USING", at: join.location)
-    let b = try coerceToCommon(right.expression, type, context: "JOIN/USING", at: join.location)
+    let a = try typing.coerceToCommon(left.expression, type, context: "JOIN/USING", at: join.location)
+    let b = try typing.coerceToCommon(right.expression, type, context: "JOIN/USING", at: join.location)
     var column = join.kind == .right ? right : left
     switch join.kind {
     case .inner, .left: column.expression = a

@@ -42,6 +42,7 @@ extension Analyzer {
       throw failure(.tooManyArguments, "GROUPING must have fewer than 32 arguments", at: call.location)
     }
     return .call(
-      TypedExpression.Call(signature: GroupingSets.signature, arguments: try all(call.arguments, scope), type: .int4))
+      TypedExpression.Call(
+        signature: GroupingSets.signature, arguments: try expressions.all(call.arguments, scope), type: .int4))
   }
 }

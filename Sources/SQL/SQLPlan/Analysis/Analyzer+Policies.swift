@@ -34,12 +34,12 @@ extension Analyzer {
     for policy in policies where policy.command == command || policy.command == "all" {
       let text = isCheck && !policy.check.isEmpty ? policy.check : policy.condition
       guard !text.isEmpty else { continue }
-      let test = try inStoredText { () throws(SQLError) in
-        try coerceToBoolean(analyze(parseExpression(text), scope), clause: "POLICY", at: -1)
+      let test = try expressions.inStoredText { () throws(SQLError) in
+        try typing.coerceToBoolean(expressions.analyze(parseExpression(text), scope), clause: "POLICY", at: -1)
       }
       if policy.isPermissive { any.append(test) } else { all.append(test) }
     }
-    return any.isEmpty ? .constant(.boolean(false), .bool) : conjunction([disjunction(any)] + all)
+    return any.isEmpty ? .constant(.boolean(false), .bool) : typing.conjunction([typing.disjunction(any)] + all)
   }
 
   /// A table that is read: itself, or a subquery with the rows that policies let the role see.
@@ -78,7 +78,7 @@ extension Analyzer {
       let tests = (select.condition?.conjuncts ?? []).filter { $0.relations == [id] }.map {
         $0.substituting(id, body.targets)
       }.filter(\.isLeakproof)
-      body.condition = conjunction((body.condition?.conjuncts ?? []) + tests)
+      body.condition = typing.conjunction((body.condition?.conjuncts ?? []) + tests)
       inner.body = .select(body)
       rangeTable.replace(id, .subquery(inner))
     }

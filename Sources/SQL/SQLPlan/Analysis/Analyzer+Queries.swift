@@ -42,19 +42,19 @@ extension Analyzer {
   ) throws(SQLError) -> TypedExpression? {
     guard let expression else { return nil }
     clause = kind
-    let typed = try analyze(expression, scope)
+    let typed = try expressions.analyze(expression, scope)
     let place = location(expression)
     let own = Set(scope.items.flatMap { $0.columns.flatMap { $0.expression.relations } })
     guard typed.relations.isDisjoint(with: own) || typed.hasSubquery else {
       throw failure(
         .invalidColumnReference, "argument of \(kind.name) must not contain variables", at: place)
     }
-    guard canCoerce(typed.type, .int8, .assignment) else {
+    guard typing.canCoerce(typed.type, .int8, .assignment) else {
       throw failure(
         .datatypeMismatch, "argument of \(kind.name) must be type bigint, not type \(typed.type.displayName)",
         at: place)
     }
-    let count = try coerce(typed, to: .int8, .assignment, at: place)
+    let count = try typing.coerce(typed, to: .int8, .assignment, at: place)
     if case .constant(.null, _) = count { return nil }
     if case .constant(.integer(let number), _) = count, number < 0 {
       throw failure(
@@ -124,7 +124,7 @@ extension Analyzer {
         throw failure(
           .syntaxError, "VALUES lists must all be the same length", at: row.first.map { location($0) } ?? -1)
       }
-      typed.append(try all(row, scope))
+      typed.append(try expressions.all(row, scope))
     }
     var columns: [Query.Column] = []
     for index in 0..<width {
@@ -133,9 +133,9 @@ extension Analyzer {
         columns.append(Query.Column(name: "column\(index + 1)", type: .unknown))
         continue
       }
-      let type = try commonType(items, context: "VALUES", at: location(rows[0][index]))
+      let type = try typing.commonType(items, context: "VALUES", at: location(rows[0][index]))
       for row in typed.indices {
-        typed[row][index] = try coerceToCommon(
+        typed[row][index] = try typing.coerceToCommon(
           typed[row][index], type, context: "VALUES", at: location(rows[row][index]))
       }
       columns.append(Query.Column(name: "column\(index + 1)", type: type))
@@ -161,7 +161,7 @@ extension Analyzer {
     var types: [SQLType] = []
     for index in first.columns.indices {
       let pair = [sample(first, index), sample(second, index)]
-      types.append(try commonType(pair, context: name, at: firstLocation(right)))
+      types.append(try typing.commonType(pair, context: name, at: firstLocation(right)))
     }
     first = try coerceColumns(first, types, context: name)
     second = try coerceColumns(second, types, context: name)
@@ -190,7 +190,7 @@ extension Analyzer {
 
   private func firstLocation(_ statement: SelectStatement) -> SourceLocation {
     switch statement.body {
-    case .select(let core): core.targets.first.map { location($0.expression, $0.location) } ?? -1
+    case .select(let core): core.targets.first.map { expressions.location($0.expression, $0.location) } ?? -1
     case .values(let rows): rows.first?.first.map { location($0) } ?? -1
     case .setOperation(_, _, let left, _): firstLocation(left)
     }
@@ -211,14 +211,14 @@ extension Analyzer {
     switch query.body {
     case .select(var select) where select.distinct == .no:
       for (index, type) in types.enumerated() where select.targets[index].type != type {
-        select.targets[index] = try coerceToCommon(select.targets[index], type, context: context, at: -1)
+        select.targets[index] = try typing.coerceToCommon(select.targets[index], type, context: context, at: -1)
       }
       result.body = .select(select)
       return result
     case .values(var rows) where query.orderBy.isEmpty:
       for row in rows.indices {
         for (index, type) in types.enumerated() where rows[row][index].type != type {
-          rows[row][index] = try coerceToCommon(rows[row][index], type, context: context, at: -1)
+          rows[row][index] = try typing.coerceToCommon(rows[row][index], type, context: context, at: -1)
         }
       }
       result.body = .values(rows)
@@ -228,7 +228,7 @@ extension Analyzer {
       var targets: [TypedExpression] = []
       for (index, type) in types.enumerated() {
         let column = TypedExpression.column(relation: id, index: index, query.columns[index].type)
-        targets.append(try coerceToCommon(column, type, context: context, at: -1))
+        targets.append(try typing.coerceToCommon(column, type, context: context, at: -1))
       }
       return Query(
         body: .select(Select(targets: targets, from: [.relation(id)])), columns: result.columns,
@@ -242,7 +242,7 @@ extension Analyzer {
   ) throws(SQLError) -> [SortKey] {
     var keys: [SortKey] = []
     for item in items {
-      let place = location(item.expression, item.location)
+      let place = expressions.location(item.expression, item.location)
       var index: Int?
       switch item.expression {
       case .constant(.integer(let position), _):
@@ -266,7 +266,7 @@ extension Analyzer {
       }
       let column = TypedExpression.column(
         relation: query.outputRelation, index: index, query.columns[index].type)
-      keys.append(try sortKey(item, column))
+      keys.append(try expressions.sortKey(item, column))
     }
     return keys
   }
@@ -311,7 +311,7 @@ extension Analyzer {
   private func compared(
     _ test: Expression, _ name: QualifiedName, isAll: Bool, _ subquery: Subquery, _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
-    let typed = try analyze(test, scope)
+    let typed = try expressions.analyze(test, scope)
     var tests = [typed]
     if case .row(let items) = typed { tests = items }
     let query = try analyzeQuery(subquery.query, parent: scope)
@@ -331,15 +331,15 @@ extension Analyzer {
     for (index, var value) in tests.enumerated() {
       var column = query.columns[index]
       if mysql != nil {
-        let pair = try comparable([value, sample(query, index)])
+        let pair = try typing.comparable([value, sample(query, index)])
         (value, column.type) = (pair[0], pair[1].type)
       }
-      let candidate = try operatorCandidate(symbol, value.type, column.type, at: subquery.location)
+      let candidate = try typing.operatorCandidate(symbol, value.type, column.type, at: subquery.location)
       operators.append(
-        try collated(candidate.signature, [value, .constant(.null, column.type)], at: subquery.location)
+        try typing.collated(candidate.signature, [value, .constant(.null, column.type)], at: subquery.location)
           ?? candidate.signature)
-      values.append(try coerce(value, to: candidate.types[0], .implicit, at: subquery.location))
-      types.append(isArrayPolymorphic(candidate.types[1]) ? column.type : candidate.types[1])
+      values.append(try typing.coerce(value, to: candidate.types[0], .implicit, at: subquery.location))
+      types.append(typing.isArrayPolymorphic(candidate.types[1]) ? column.type : candidate.types[1])
     }
     let coerced = try coerceColumns(query, types, context: "subquery")
     return .subquery(TypedSubquery(kind: .compare(values, operators, isAll: isAll), query: coerced))

@@ -11,10 +11,14 @@ extension Analyzer {
     guard let function = RecordFunction.all.first(where: { $0.name == call.name.last && $0.schema == schema }) else {
       return nil
     }
-    guard call.arguments.count == 1 else { throw noFunction(call, try all(call.arguments, scope).map(\.type)) }
-    var argument = try arrayOfVector(analyze(call.arguments[0], scope))
-    if argument.type.oid == SQLType.unknown.oid { argument = try coerce(argument, to: function.argument, .implicit) }
-    guard argument.type.isArray else { throw noFunction(call, [argument.type]) }
+    guard call.arguments.count == 1 else {
+      throw typing.noFunction(call, try expressions.all(call.arguments, scope).map(\.type))
+    }
+    var argument = try expressions.arrayOfVector(expressions.analyze(call.arguments[0], scope))
+    if argument.type.oid == SQLType.unknown.oid {
+      argument = try typing.coerce(argument, to: function.argument, .implicit)
+    }
+    guard argument.type.isArray else { throw typing.noFunction(call, [argument.type]) }
     return (function, argument)
   }
 

@@ -25,7 +25,7 @@ extension Analyzer {
     var types: [SQLType] = []
     for (index, column) in first.columns.enumerated() {
       let pair: [TypedExpression] = [.constant(.null, column.type), .constant(.null, second.columns[index].type)]
-      let type = try commonType(pair, context: "UNION", at: -1)
+      let type = try typing.commonType(pair, context: "UNION", at: -1)
       guard mysql != nil || type.oid == column.type.oid else {
         throw failure(
           .datatypeMismatch,

@@ -85,7 +85,7 @@ extension Analyzer {
   /// Records that the plan depends on a table, with its partitions and routes.
   func use(_ table: TableDefinition) {
     dependencies.tables[table.id] = table.version
-    for column in table.columns { use(column.type) }
+    for column in table.columns { typing.use(column.type) }
     guard table.partitioning != nil else {
       if let tablet = planner.image.tablet(of: table.id) { dependencies.tablets[tablet.id] = tablet }
       return
@@ -156,5 +156,41 @@ extension Analyzer {
     }
     let isBarrier = appliesPolicies && planner.image.option("security_barrier", of: view.id) == "true"
     return isBarrier ? addBarrier(query, name: name) : rangeTable.add(query, name: name)
+  }
+
+  /// Parses an expression from the catalog.
+  func parseExpression(_ text: String) throws(SQLError) -> Expression {
+    let statements = try planner.parse("SELECT \(text)")
+    guard statements.count == 1, case .select(let select) = statements[0].statement,
+      case .select(let core) = select.body, core.targets.count == 1
+    else { throw failure(.internalError, "expression \"\(text)\" of the catalog cannot be read") }
+    let expression = core.targets[0].expression
+    return mysql == nil
+      ? expression : .function(FunctionCall(name: ExpressionAnalyzer.postgresExpression, arguments: [expression]))
+  }
+
+  /// Whose privileges and policies count for what a view reads; nil: those of the session's role.
+  func user(of view: ViewDefinition) -> ObjectID? {
+    planner.image.option("security_invoker", of: view.id) == "true" ? nil : view.ownerID
+  }
+
+  func transitionTable(_ name: RelationName) -> VirtualRelation? {
+    if name.schema == VirtualRelation.given, let columns = planner.givenRelations[name.name] {
+      return VirtualRelation(
+        given: name.name, columns.enumerated().map { .init(name: "c\($0 + 1)", type: $1.type.withoutDomain) })
+    }
+    guard name.schema == nil, viewDepth == 0,
+      let table = variables?.tables[name.name].flatMap({ planner.image.tables[$0] })
+    else { return nil }
+    use(table)
+    return VirtualRelation(given: name.name, table.columns.map { .init(name: $0.name, type: $0.type.withoutDomain) })
+  }
+
+  /// Runs the body in a dialect; nil is PostgreSQL's.
+  func inDialect<Result>(_ mode: MySQLMode?, _ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
+    let outer = mysql
+    mysql = mode
+    defer { mysql = outer }
+    return try body()
   }
 }

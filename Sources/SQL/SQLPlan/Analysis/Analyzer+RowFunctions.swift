@@ -34,13 +34,13 @@ extension Analyzer {
   func elementsFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> RangeTable.SetFunction? {
     guard let function = ElementsFunction.all[call.name.last ?? ""] else { return nil }
     let call = ArgumentNames.positional(call) ?? call
-    var arguments = try all(call.arguments, scope)
+    var arguments = try expressions.all(call.arguments, scope)
     guard arguments.count >= function.minimumCount, arguments.count <= function.argumentTypes.count,
-      zip(arguments, function.argumentTypes).allSatisfy({ canCoerce($0.type, $1, .implicit) })
-    else { throw noFunction(call, arguments.map(\.type)) }
+      zip(arguments, function.argumentTypes).allSatisfy({ typing.canCoerce($0.type, $1, .implicit) })
+    else { throw typing.noFunction(call, arguments.map(\.type)) }
     for (index, type) in function.argumentTypes.enumerated() where index < arguments.count {
-      arguments[index] = try coerce(
-        arguments[index], to: type, .implicit, at: location(call.arguments[index], call.location))
+      arguments[index] = try typing.coerce(
+        arguments[index], to: type, .implicit, at: expressions.location(call.arguments[index], call.location))
     }
     return elements(function.implementation, arguments, of: function.type)
   }
@@ -94,7 +94,9 @@ extension Analyzer {
     var type = arguments[0].type
     if !columns.isEmpty {
       let listed = SQLType.record(
-        of: try columns.map { (column) throws(SQLError) in .init(name: column.name, type: try self.type(column.type)) })
+        of: try columns.map { (column) throws(SQLError) in
+          .init(name: column.name, type: try self.typing.type(column.type))
+        })
       guard listed.hasFields(of: type) else {
         throw failure(
           .datatypeMismatch, "function return row and query-specified return row do not match", at: call.location)
@@ -112,19 +114,19 @@ extension Analyzer {
       kind: .function, name: name, argumentTypes: arguments.map(\.type), resultType: isSet ? arrayType : type,
       isStrict: false, volatility: .stable,
       implementation: .inline("\(isSet ? "pg_json_records" : "pg_json_record")(\(type.argument), $1, $2)"))
-    return try checkingParts(
+    return try typing.checkingParts(
       of: .call(TypedExpression.Call(signature: signature, arguments: arguments, type: signature.resultType)))
   }
 
   /// The arguments of a call. The last one is json or jsonb, as the function's name says.
   private func jsonArguments(_ call: FunctionCall, count: Int, _ scope: Scope) throws(SQLError) -> [TypedExpression] {
     let type: SQLType = call.name.last?.hasPrefix("jsonb") == true ? .jsonb : .json
-    var arguments = try all(call.arguments, scope)
-    guard arguments.count == count, canCoerce(arguments[count - 1].type, type, .implicit) else {
-      throw noFunction(call, arguments.map(\.type))
+    var arguments = try expressions.all(call.arguments, scope)
+    guard arguments.count == count, typing.canCoerce(arguments[count - 1].type, type, .implicit) else {
+      throw typing.noFunction(call, arguments.map(\.type))
     }
-    arguments[count - 1] = try coerce(
-      arguments[count - 1], to: type, .implicit, at: location(call.arguments[count - 1], call.location))
+    arguments[count - 1] = try typing.coerce(
+      arguments[count - 1], to: type, .implicit, at: expressions.location(call.arguments[count - 1], call.location))
     return arguments
   }
 }

@@ -11,7 +11,7 @@ extension Analyzer {
       })
     else { throw unsupported("SEARCH or CYCLE with the recursive reference in a subquery", at: table.location) }
     let (names, source) = (commonTables[id].columns.map(\.name), rangeTable.add(first, name: table.name))
-    var start = Select(targets: names.indices.map { column($0, of: source) }, from: [.relation(source)])
+    var start = Select(targets: names.indices.map { writes.column($0, of: source) }, from: [.relation(source)])
     for tracking in table.tracking {
       let keys = try tracking.columns.map { (name) throws(SQLError) in
         guard let place = names.firstIndex(of: name) else {
@@ -25,7 +25,9 @@ extension Analyzer {
           names.indices.map { Scope.Column(name: "c\($0)", expression: term.targets[$0]) }
           + (former.map { [Scope.Column(name: "former", expression: $0)] } ?? [])
         scope.items = [Scope.Item(name: "", columns: columns, visibleColumns: columns)]
-        return try inStoredText { () throws(SQLError) in try analyze(parseExpression(sql), scope) }
+        return try expressions.inStoredText { () throws(SQLError) in
+          try expressions.analyze(parseExpression(sql), scope)
+        }
       }
       /// Returns the column in the row that the step comes from.
       func add(_ name: String, initially value: TypedExpression) throws(SQLError) -> TypedExpression {
@@ -36,15 +38,15 @@ extension Analyzer {
         commonTables[id].columns.append(.init(name: name, type: value.type))
         rangeTable.extend(prior, with: [.init(name: name, type: value.type)])
         start.targets.append(value)
-        return column(start.targets.count - 1, of: prior)
+        return writes.column(start.targets.count - 1, of: prior)
       }
-      var marks = try all(tracking.marks, Scope(parent: nil))
+      var marks = try expressions.all(tracking.marks, Scope(parent: nil))
       if let name = tracking.markName {
-        let type = try commonType(marks, context: "CYCLE", at: table.location)
-        marks = try marks.map { (value) throws(SQLError) in try coerce(value, to: type, .implicit) }
-        step.condition = conjunction(
+        let type = try typing.commonType(marks, context: "CYCLE", at: table.location)
+        marks = try marks.map { (value) throws(SQLError) in try typing.coerce(value, to: type, .implicit) }
+        step.condition = typing.conjunction(
           (step.condition?.conjuncts ?? []) + [
-            try operatorCall(["<>"], add(name, initially: marks[1]), marks[0], at: -1)
+            try typing.operatorCall(["<>"], add(name, initially: marks[1]), marks[0], at: -1)
           ])
       }
       let former = try add(

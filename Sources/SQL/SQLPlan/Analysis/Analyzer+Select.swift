@@ -18,7 +18,7 @@ extension Analyzer {
     let targetLocations = columnLocations
     if !keepsUnknown {
       for index in targets.indices {
-        targets[index] = try resolveUnknown(targets[index])
+        targets[index] = try typing.resolveUnknown(targets[index])
         columns[index].type = targets[index].type
       }
     }
@@ -27,20 +27,21 @@ extension Analyzer {
     var condition: TypedExpression?
     if let written = core.condition {
       clause = .whereClause
-      condition = try coerceToBoolean(analyze(written, scope), clause: "WHERE", at: location(written))
+      condition = try typing.coerceToBoolean(
+        expressions.analyze(written, scope), clause: "WHERE", at: location(written))
     }
     if mysql != nil { scope.outputs = zip(columns, targets).map { Scope.Column(name: $0.name, expression: $1) } }
     var having: TypedExpression?
     columnLocations = [:]
     if let written = core.having {
       clause = .having
-      having = try coerceToBoolean(analyze(written, scope), clause: "HAVING", at: location(written))
+      having = try typing.coerceToBoolean(expressions.analyze(written, scope), clause: "HAVING", at: location(written))
     }
     clause = .orderBy
     var orderBy: [SortKey] = []
     for item in statement.orderBy {
       let key = try targetOrInput(item.expression, .orderBy, core, targets, columns, scope)
-      orderBy.append(try sortKey(item, key))
+      orderBy.append(try expressions.sortKey(item, key))
     }
     let otherLocations = columnLocations
     clause = .groupBy
@@ -58,7 +59,7 @@ extension Analyzer {
     if !scope.aggregates.isEmpty { hasAggregates = true }
     // In MySQL's dialect HAVING alone makes no group.
     if mysql != nil, core.groupBy.isEmpty, !hasAggregates, let filter = having {
-      (condition, having) = (conjunction((condition?.conjuncts ?? []) + [filter]), nil)
+      (condition, having) = (typing.conjunction((condition?.conjuncts ?? []) + [filter]), nil)
     }
     var select = Select(
       targets: targets, from: from, condition: condition, groupBy: groupBy, having: having,
@@ -135,8 +136,8 @@ extension Analyzer {
     var typed: [TypedExpression] = []
     var columns: [Query.Column] = []
     for target in targets {
-      if let all = try expanded(target.expression, scope) {
-        let location = location(target.expression)
+      if let all = try expressions.expanded(target.expression, scope) {
+        let location = self.location(target.expression)
         for column in all {
           typed.append(column.expression)
           columnLocations[column.expression] = columnLocations[column.expression] ?? location
@@ -150,13 +151,13 @@ extension Analyzer {
       var output = Query.Column(name: target.alias ?? OutputName.name(of: target.expression), type: .unknown)
       let value: TypedExpression
       if case .column(let name, false, let location) = target.expression {
-        let column = try self.column(name, scope, at: location)
+        let column = try self.expressions.column(name, scope, at: location)
         value = column.expression
         columnLocations[value] = columnLocations[value] ?? location
         output.tableOID = column.tableOID
         output.columnNumber = column.columnNumber
       } else {
-        value = try analyze(target.expression, scope)
+        value = try expressions.analyze(target.expression, scope)
       }
       output.type = value.type
       typed.append(value)
@@ -182,18 +183,18 @@ extension Analyzer {
       if found.contains(where: { targets[$0] != targets[first] }) {
         throw failure(.ambiguousColumn, "\(kind.name) \"\(name[0])\" is ambiguous", at: location)
       }
-      return try resolveUnknown(targets[first])
+      return try typing.resolveUnknown(targets[first])
     case .constant(.integer(let position), let location):
       guard position >= 1, position <= targets.count else {
         throw failure(
           .invalidColumnReference, "\(kind.name) position \(position) is not in select list", at: location)
       }
-      return try resolveUnknown(targets[Int(position) - 1])
+      return try typing.resolveUnknown(targets[Int(position) - 1])
     case .constant(let constant, let location) where constant != .null && mysql == nil:
       throw failure(.syntaxError, "non-integer constant in \(kind.name)", at: location)
     default: break
     }
-    return try resolveUnknown(analyze(expression, scope))
+    return try typing.resolveUnknown(expressions.analyze(expression, scope))
   }
 
   private func distinct(

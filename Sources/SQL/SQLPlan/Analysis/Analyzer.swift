@@ -2,10 +2,10 @@ import Metadata
 import SQLTree
 import SQLTypes
 
-/// Resolves the names and types of one statement, like PostgreSQL's parse analysis. Used once, by one thread.
-final class Analyzer {
+/// Resolves the queries and relations of one statement, like PostgreSQL's parse analysis, and holds what its parts find out.
+/// Used once, by one thread.
+final class Analyzer: AnalyzerPart {
   let planner: Planner
-  var catalog: FunctionCatalog { planner.functions }
   /// The text to which locations refer; nil within a view or a default, whose text the user does not see.
   var text: String?
   /// The dialect of what is being analysed; nil: PostgreSQL's. MySQL's rules are in the folder `MySQL`.
@@ -70,25 +70,8 @@ final class Analyzer {
     self.parameterTypes = parameterTypes
   }
 
-  /// An error with its position.
-  func failure(
-    _ state: SQLState, _ message: String, at location: SourceLocation = -1, detail: String? = nil, hint: String? = nil
-  ) -> SQLError {
-    SQLError(state, message, detail: detail, hint: hint, position: position(location))
-  }
-
-  /// SQLSTATE 0A000 for unsupported features.
-  func unsupported(_ construct: String, at location: SourceLocation = -1, hint: String? = nil) -> SQLError {
-    failure(.featureNotSupported, "\(construct) is not supported", at: location, hint: hint)
-  }
-
-  /// Converts a byte offset to a position in characters, from 1; nil if there is none.
-  func position(_ location: SourceLocation) -> Int? {
-    guard location >= 0, let text else { return nil }
-    let bytes = text.utf8
-    guard location <= bytes.count else { return nil }
-    return bytes.prefix(location).reduce(into: 1) { count, byte in if byte & 0xC0 != 0x80 { count += 1 } }
-  }
+  var analyzer: Analyzer { self }
+  var writes: WriteAnalyzer { WriteAnalyzer(analyzer: self) }
 }
 
 /// The clause that contains an expression.

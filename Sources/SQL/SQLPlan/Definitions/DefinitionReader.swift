@@ -81,8 +81,8 @@ package struct DefinitionReader {
       planner: Planner(image: names.image, session: names.session, parse: parse), text: nil)
     analyzer.clause = .check
     let scope = Scope(parent: nil)
-    _ = analyzer.addWritten(table, alias: nil, scope)
-    return (analyzer, try analyzer.analyze(analyzer.parseExpression(text), scope))
+    _ = analyzer.writes.addWritten(table, alias: nil, scope)
+    return (analyzer, try analyzer.expressions.analyze(analyzer.parseExpression(text), scope))
   }
 }
 

@@ -70,7 +70,7 @@ extension DefinitionWriter {
   }
 
   /// Functions that the planner makes of other syntax.
-  private static let ofThePlanner: Set<String> = ["array_subscript", "name_subscript", Analyzer.rowFunction]
+  private static let ofThePlanner: Set<String> = ["array_subscript", "name_subscript", TypeResolver.rowFunction]
   private static let keywords: Set<String> = [
     "current_date", "current_time", "current_timestamp", "localtime", "localtimestamp", "current_user", "session_user",
     "user", "current_role", "current_catalog", "current_schema",
@@ -119,7 +119,7 @@ extension DefinitionWriter {
       case .table(let table) = analyzer.rangeTable[relation].source, table.columns.indices.contains(index),
       table.columns[index].type.oid != type.oid
     else { return value }
-    return analyzer.retyped(value, type.base)
+    return analyzer.typing.retyped(value, type.base)
   }
 
   mutating func aggregate(_ call: TypedExpression.AggregateCall) throws(SQLError) {

@@ -8,7 +8,7 @@ extension Planner {
   package func isVolatile(_ expression: Expression, text: String) throws(SQLError) -> Bool {
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = .defaultValue
-    let typed = try analyzer.analyze(expression, Scope(parent: nil))
+    let typed = try analyzer.expressions.analyze(expression, Scope(parent: nil))
     return typed.isVolatile
   }
 

@@ -29,13 +29,13 @@ extension Planner {
     let analyzer = Analyzer(planner: self, text: using == nil ? nil : text)
     analyzer.clause = .check
     let scope = Scope(parent: nil)
-    let id = analyzer.addWritten(table, alias: nil, scope)
+    let id = analyzer.writes.addWritten(table, alias: nil, scope)
     let expression = using ?? .column([old.name], isStar: false, location: -1)
-    let typed = try analyzer.analyze(expression, scope)
+    let typed = try analyzer.expressions.analyze(expression, scope)
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1")
     }
-    guard analyzer.canCoerce(typed.type, type, .assignment) else {
+    guard analyzer.typing.canCoerce(typed.type, type, .assignment) else {
       let subject = using == nil ? "column \"\(old.name)\"" : "result of USING clause for column \"\(old.name)\""
       throw analyzer.failure(
         .datatypeMismatch, "\(subject) cannot be cast automatically to type \(type.displayName)",
@@ -44,7 +44,7 @@ extension Planner {
           : "You might need to add an explicit cast.")
     }
     let source = expression.withoutCast(to: type, analyzer)
-    let isCast = (try? analyzer.analyze(source, scope)) == analyzer.column(column - 1, of: id)
+    let isCast = (try? analyzer.expressions.analyze(source, scope)) == analyzer.writes.column(column - 1, of: id)
     var conversion = ValueConversion(
       expression: assignment(of: try ExpressionText.text(expression), to: type), keepsConstraints: false,
       keepsValuesDistinct: isCast && old.type.staysDistinct(as: type))
@@ -53,7 +53,7 @@ extension Planner {
       conversion.keepsValuesDistinct = true
       return conversion
     }
-    let value = try analyzer.coerce(typed, to: type, .assignment, at: -1)
+    let value = try analyzer.typing.coerce(typed, to: type, .assignment, at: -1)
     guard !value.mustStayLocal, !value.isVolatile else {
       throw analyzer.unsupported("a volatile function, or one of the catalog, in ALTER COLUMN TYPE")
     }
@@ -69,7 +69,7 @@ extension Planner {
       throw analyzer.unsupported("a subquery in ALTER COLUMN TYPE")
     }
     let storage = try storageText(of: value, columns, id, by: session)
-    let unchanged = try storageText(of: analyzer.column(column - 1, of: id), columns, id, by: session)
+    let unchanged = try storageText(of: analyzer.writes.column(column - 1, of: id), columns, id, by: session)
     if storage != unchanged || !old.type.isStored(as: type) { conversion.storageExpression = storage }
     return conversion
   }
@@ -86,7 +86,7 @@ extension Planner {
 
   /// SQL for an expression that is converted as in an assignment. Unlike a cast, that refuses texts that are too long.
   package func assignment(of expression: String, to type: SQLType) -> String {
-    let name = Analyzer.assignmentFunction.joined(separator: ".")
+    let name = ExpressionAnalyzer.assignmentFunction.joined(separator: ".")
     return "\(name)(\(expression), \(type.oid), \(type.modifier), \(type.collation?.oid ?? 0))"
   }
 
@@ -98,21 +98,21 @@ extension Planner {
   ) throws(SQLError) -> String {
     let (analyzer, former, converted) = (Analyzer(planner: self, text: nil), Scope(parent: nil), Scope(parent: nil))
     analyzer.clause = .check
-    let id = analyzer.addWritten(old, alias: nil, former)
+    let id = analyzer.writes.addWritten(old, alias: nil, former)
     var tests: [TypedExpression] = []
     var columns: [Scope.Column] = []
     for column in new.columns where old.columnNumber(column.name) != nil || values[column.name] != nil {
-      let value = try analyzer.analyze(
+      let value = try analyzer.expressions.analyze(
         analyzer.parseExpression(values[column.name] ?? quoteIdentifier(column.name)), former)
       columns.append(Scope.Column(name: column.name, expression: value))
       guard values[column.name] != nil else { continue }
       let test = column.isNotNull ? "(pg_num_nulls($1) = 0)" : "(pg_num_nulls($1) >= 0)"
-      tests.append(analyzer.call(Analyzer.rowFunction, [value], .bool, .inline(test)))
+      tests.append(analyzer.typing.call(TypeResolver.rowFunction, [value], .bool, .inline(test)))
     }
     converted.items = [Scope.Item(name: new.name, columns: columns, visibleColumns: columns)]
     for check in new.checks {
-      let test = try analyzer.analyze(analyzer.parseExpression(check.expression), converted)
-      tests.append(try analyzer.coerceToBoolean(test, clause: "CHECK", at: -1))
+      let test = try analyzer.expressions.analyze(analyzer.parseExpression(check.expression), converted)
+      tests.append(try analyzer.typing.coerceToBoolean(test, clause: "CHECK", at: -1))
     }
     return try storageText(of: .and(tests), analyzer.rangeTable, id, by: session)
   }
@@ -143,7 +143,7 @@ extension Planner {
   }
 }
 
-extension Analyzer {
+extension ExpressionAnalyzer {
   /// The function of `Planner.assignment(of:to:)`: the value, then the type's oid, modifier and collation.
   static let assignmentFunction = ["kunlog", "assigned"]
 
@@ -159,10 +159,11 @@ extension Analyzer {
     var type = planner.image.described(SQLType(oid: oid, modifier: modifier))
     guard type.entry != nil else { return nil }
     if collation != 0 { type = type.with(collation: TextCollation(oid: collation)) }
-    use(type)
-    let value = try coerceForAssignment(analyze(call.arguments[0], scope), to: type, column: "", at: call.location)
+    typing.use(type)
+    let value = try typing.coerceForAssignment(
+      analyze(call.arguments[0], scope), to: type, column: "", at: call.location)
     // The value may bring the collation of its former column along.
-    let plain = retyped(value, type.withoutDomain)
+    let plain = typing.retyped(value, type.withoutDomain)
     return type.category == .string ? .collate(plain, type.withoutDomain.collation ?? .standard) : plain
   }
 }
@@ -173,12 +174,12 @@ extension Expression {
     guard type.modifier >= 0 || type.collation != nil else { return self }
     let numbers = [Int64(type.oid), Int64(type.modifier), Int64(type.collation?.oid ?? 0)]
     let arguments = [self] + numbers.map { Expression.constant(.integer($0), location: -1) }
-    return .function(FunctionCall(name: Analyzer.assignmentFunction, arguments: arguments))
+    return .function(FunctionCall(name: ExpressionAnalyzer.assignmentFunction, arguments: arguments))
   }
 
   /// `USING a::text` for a change to `text` is `a`.
   fileprivate func withoutCast(to type: SQLType, _ analyzer: Analyzer) -> Expression {
-    guard case .cast(let value, let name, _) = self, (try? analyzer.type(name)) == type else { return self }
+    guard case .cast(let value, let name, _) = self, (try? analyzer.typing.type(name)) == type else { return self }
     return value
   }
 }

@@ -6,7 +6,7 @@ import SQLTypes
 extension Planner {
   /// The type in a column declaration.
   package func resolve(_ name: TypeName, text: String) throws(SQLError) -> SQLType {
-    try Analyzer(planner: self, text: text).type(name)
+    try Analyzer(planner: self, text: text).typing.type(name)
   }
 
   /// Translates a CHECK over a table's columns for the catalog and for the storage engine.
@@ -19,9 +19,9 @@ extension Planner {
     let definition = TableDefinition(
       id: ObjectID(rawValue: 0), schemaID: ObjectID(rawValue: 0), name: table, ownerID: ObjectID(rawValue: 0),
       columns: columns)
-    let id = analyzer.addWritten(definition, alias: nil, scope)
-    let typed = try analyzer.coerceToBoolean(
-      analyzer.analyze(expression, scope), clause: "CHECK", at: analyzer.location(expression))
+    let id = analyzer.writes.addWritten(definition, alias: nil, scope)
+    let typed = try analyzer.typing.coerceToBoolean(
+      analyzer.expressions.analyze(expression, scope), clause: "CHECK", at: analyzer.location(expression))
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: analyzer.location(expression))
     }
@@ -29,10 +29,10 @@ extension Planner {
       throw analyzer.unsupported("a function that only compute nodes can run in CHECK")
     }
     // Tablets get the values that the stored text has: `'today'` is the day of the definition.
-    let stored = try analyzer.storedText(expression, on: definition)
+    let stored = try analyzer.expressions.storedText(expression, on: definition)
     analyzer.text = nil
-    let resolved = try analyzer.coerceToBoolean(
-      analyzer.analyze(analyzer.parseExpression(stored), scope), clause: "CHECK", at: -1)
+    let resolved = try analyzer.typing.coerceToBoolean(
+      analyzer.expressions.analyze(analyzer.parseExpression(stored), scope), clause: "CHECK", at: -1)
     analyzer.text = text
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [id: .bare])
     writer.inlinesConstants = true
@@ -58,17 +58,17 @@ extension Planner {
       throw analyzer.failure(
         .featureNotSupported, "cannot use column reference in DEFAULT expression", at: location)
     }
-    let typed = try analyzer.analyze(expression, Scope(parent: nil))
+    let typed = try analyzer.expressions.analyze(expression, Scope(parent: nil))
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: analyzer.location(expression))
     }
-    guard analyzer.canCoerce(typed.type, type, .assignment) else {
+    guard analyzer.typing.canCoerce(typed.type, type, .assignment) else {
       throw analyzer.failure(
         .datatypeMismatch,
         "column \"\(column)\" is of type \(type.displayName) but default expression is of type \(typed.type.displayName)",
         hint: "You will need to rewrite or cast the expression.")
     }
-    _ = try analyzer.coerce(typed, to: type, .assignment, at: analyzer.location(expression))
+    _ = try analyzer.typing.coerce(typed, to: type, .assignment, at: analyzer.location(expression))
     var written = try ExpressionText.text(expression)
     // A plain literal is shown with its type.
     if case .constant(.string, _) = expression { written += "::\(DefinitionWriter.name(of: type.base))" }
@@ -89,7 +89,7 @@ extension Planner {
           continue
         }
         let analyzer = Analyzer(planner: self, text: nil)
-        guard (try? analyzer.defaultValue(column)) != nil else { continue }
+        guard (try? analyzer.writes.defaultValue(column)) != nil else { continue }
         let called = analyzer.dependencies.sequences.intersection(sequences)
         if !called.isEmpty { uses.append(SequenceUse(table: table, column: column.name, sequences: called)) }
       }
@@ -104,16 +104,16 @@ extension Planner {
   ) throws(SQLError) -> PlanParameter {
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = .values
-    let typed = try analyzer.analyze(expression, Scope(parent: nil))
+    let typed = try analyzer.expressions.analyze(expression, Scope(parent: nil))
     let place = analyzer.location(expression)
-    guard analyzer.canCoerce(typed.type, type, .assignment) else {
+    guard analyzer.typing.canCoerce(typed.type, type, .assignment) else {
       throw analyzer.failure(
         .datatypeMismatch, "expression of type \(typed.type.displayName) cannot be cast to type \(type.displayName)",
         at: place, hint: "You will need to rewrite or cast the expression.")
     }
-    let value = try analyzer.coerce(typed, to: type, .assignment, at: place)
+    let value = try analyzer.typing.coerce(typed, to: type, .assignment, at: place)
     try analyzer.checkParameters()
-    guard let parameter = try analyzer.rowParameter(value) else {
+    guard let parameter = try analyzer.writes.rowParameter(value) else {
       throw analyzer.unsupported("a subquery over tables in this place", at: place)
     }
     return parameter

@@ -20,10 +20,10 @@ extension Planner {
     let analyzer = Analyzer(planner: self, text: text)
     analyzer.clause = place == .key ? .indexExpression : .indexPredicate
     let scope = Scope(parent: nil)
-    let id = analyzer.addWritten(table, alias: nil, scope)
+    let id = analyzer.writes.addWritten(table, alias: nil, scope)
     let location = analyzer.location(expression)
-    var typed = try analyzer.analyze(expression, scope)
-    if place == .condition { typed = try analyzer.coerceToBoolean(typed, clause: "WHERE", at: location) }
+    var typed = try analyzer.expressions.analyze(expression, scope)
+    if place == .condition { typed = try analyzer.typing.coerceToBoolean(typed, clause: "WHERE", at: location) }
     guard analyzer.parameterTypes.isEmpty else {
       throw analyzer.failure(.undefinedParameter, "there is no parameter $1", at: location)
     }
@@ -41,7 +41,7 @@ extension Planner {
       throw analyzer.unsupported("a function of the session in an \(place.words)", at: location)
     }
     return IndexExpression(
-      expression: Quoting.withoutParentheses(try analyzer.storedText(expression, on: table)),
+      expression: Quoting.withoutParentheses(try analyzer.expressions.storedText(expression, on: table)),
       storageExpression: (place == .key ? writer.indexKey(storage, typed.type) : storage).plain, type: typed.type)
   }
 }

@@ -9,7 +9,7 @@ extension Planner {
 
   /// For each column of a view, whether UPDATE can set it without a trigger; nil if nothing can be written so.
   package func writableColumns(of view: ViewDefinition) -> [Bool]? {
-    (try? analyzer.lookThrough(view, .delete)).flatMap { $0.isView ? nil : $0.places.map { $0 != nil } }
+    (try? analyzer.writes.lookThrough(view, .delete)).flatMap { $0.isView ? nil : $0.places.map { $0 != nil } }
   }
 
   /// What was written in MySQL's dialect; nil for an expression of PostgreSQL's.
@@ -32,7 +32,7 @@ extension Planner {
     guard let stored = column.defaultExpression, column.sequenceID == nil else { return nil }
     if column.isGenerated { return (mysqlText(stored), "") }
     if let text = mysqlSource(stored) { return (text, text) }
-    let typed = try? analyzer.defaultValue(column)
+    let typed = try? analyzer.writes.defaultValue(column)
     // The precision of a time is applied by a call.
     guard let literal = typed?.literal ?? (stored.hasPrefix("'") ? typed?.children.first?.literal : nil) else {
       let text = ["now()", "CURRENT_TIMESTAMP"].contains(stored) ? "current_timestamp(6)" : "(\(stored))"

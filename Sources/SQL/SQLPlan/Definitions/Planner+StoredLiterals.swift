@@ -16,8 +16,9 @@ extension Planner {
     let resolved = try resolvingLiterals(in: head + text) { (query, analyzer) throws(SQLError) in
       let scope = Scope(parent: nil)
       analyzer.clause = .whereClause
-      if let table { for name in rows { _ = analyzer.addWritten(table, alias: name, scope) } }
-      _ = try analyzer.analyze(analyzer.parseExpression(String(query.unicodeScalars.dropFirst(head.count))), scope)
+      if let table { for name in rows { _ = analyzer.writes.addWritten(table, alias: name, scope) } }
+      _ = try analyzer.expressions.analyze(
+        analyzer.parseExpression(String(query.unicodeScalars.dropFirst(head.count))), scope)
     }
     return String(resolved.unicodeScalars.dropFirst(head.count))
   }
@@ -86,14 +87,15 @@ extension Planner {
     }
     // The search path may hide a type of the schema `public`.
     let isPublic = element.displayName == quoteIdentifier(element.name)
-    let isHidden = isPublic && (try? analyzer.type(TypeName(name: [element.name])))?.oid != element.oid
+    let isHidden = isPublic && (try? analyzer.typing.type(TypeName(name: [element.name])))?.oid != element.oid
     return (isHidden ? "::public." : "::") + type.displayName
   }
 
   /// The text that means the literal's value in every session; nil if the literal needs no change.
   private func storedText(of literal: Analyzer.Literal, _ analyzer: Analyzer) -> String? {
     if literal.type.oid == SQLType.regclass.oid {
-      guard case .constant(.integer(let oid), _)? = try? analyzer.registeredConstant(literal.text, .regclass, at: -1),
+      guard
+        case .constant(.integer(let oid), _)? = try? analyzer.typing.registeredConstant(literal.text, .regclass, at: -1),
         let id = UInt32(exactly: oid).map(ObjectID.init(rawValue:)), let relation = image.relation(id)
       else { return nil }
       return qualifiedName(Analyzer.Reference(id: id, location: -1, hasAlias: true)) ?? quoteIdentifier(relation.name)

@@ -18,8 +18,8 @@ extension InsertPlanner {
   func autoIncrementCheck(of column: Int) -> InsertPlan.AutoIncrement.Check? {
     let lookups = lookups(of: column)
     guard !lookups.isEmpty else { return nil }
-    let isElsewhere = lookups == [[column]] && !analyzer.partitionColumns(table).isSubset(of: [column])
-    return .init(tableID: analyzer.root(of: table).id, missesOtherPartitions: isElsewhere)
+    let isElsewhere = lookups == [[column]] && !analyzer.writes.partitionColumns(table).isSubset(of: [column])
+    return .init(tableID: analyzer.writes.root(of: table).id, missesOtherPartitions: isElsewhere)
   }
 
   /// The value of the AUTO_INCREMENT column, which fails if it was generated and a row has it. Otherwise an upsert or

@@ -33,7 +33,7 @@ package struct InsertArbiter {
   }
 }
 
-extension Analyzer {
+extension WriteAnalyzer {
   /// The key of an upsert of several rows.
   ///
   /// - Parameter values: what DO UPDATE assigns, over the relations `id` and `excluded`.
@@ -44,9 +44,13 @@ extension Analyzer {
   ) throws(SQLError) -> InsertArbiter.Key {
     let generated = Dictionary(uniqueKeysWithValues: try generatedValues(table, of: id))
     let scope = Scope(parent: nil)
-    scope.items = [Scope.Item(name: table.name, columns: scopeColumns(id), visibleColumns: scopeColumns(id))]
+    scope.items = [
+      Scope.Item(name: table.name, columns: analyzer.scopeColumns(id), visibleColumns: analyzer.scopeColumns(id))
+    ]
     func analyzed(_ text: String) throws(SQLError) -> TypedExpression {
-      try inStoredText { () throws(SQLError) in try analyze(parseExpression(text), scope) }
+      try expressions.inStoredText { () throws(SQLError) in
+        try expressions.analyze(analyzer.parseExpression(text), scope)
+      }
     }
     var parts: [TypedExpression] = []
     for part in index.parts {

@@ -29,14 +29,14 @@ struct InsertPlanner {
     isRowwise = known != nil
     var statement = statement
     if analyzer.variables != nil, case .query(var select) = statement.source, case .values(let rows) = select.body {
-      select.body = .values(rows.map { $0.flatMap(analyzer.spread) })
+      select.body = .values(rows.map { $0.flatMap(analyzer.expressions.spread) })
       statement.source = .query(select)
     }
     remembersExisting = statement.mysql != nil && statement.resolveDuplicates(in: table, analyzer.planner.image)
     self.statement = statement
     var given: [Int] = []
     for target in statement.columns {
-      let index = try analyzer.targetColumn(target, table)
+      let index = try analyzer.writes.targetColumn(target, table)
       let earlier = zip(given, statement.columns).filter { $0.0 == index }.map(\.1)
       guard earlier.isEmpty || (earlier + [target]).allSatisfy({ !$0.indirection.isEmpty }) else {
         throw analyzer.failure(
@@ -79,7 +79,7 @@ struct InsertPlanner {
     switch statement.source {
     case .defaultValues:
       var row: [PlanParameter] = []
-      for column in table.columns { row.append(try parameter(analyzer.defaultValue(column))) }
+      for column in table.columns { row.append(try parameter(analyzer.writes.defaultValue(column))) }
       return .values([row])
     case .query(let select):
       if case .values(let rows) = select.body, select.with == nil, select.orderBy.isEmpty, select.limit == nil,
@@ -92,14 +92,14 @@ struct InsertPlanner {
   }
 
   private func parameter(_ value: TypedExpression) throws(SQLError) -> PlanParameter {
-    guard let parameter = try analyzer.rowParameter(value) else {
+    guard let parameter = try analyzer.writes.rowParameter(value) else {
       throw analyzer.unsupported("a subquery over tables in this place")
     }
     return parameter
   }
 
   private func defaultSlot(_ index: Int) throws(SQLError) -> InsertSlot {
-    .value(try parameter(analyzer.defaultValue(index, of: table)))
+    .value(try parameter(analyzer.writes.defaultValue(index, of: table)))
   }
 
   private func values(_ rows: [[Expression]], _ scope: Scope) throws(SQLError) -> InsertPlan.Source {
@@ -112,7 +112,7 @@ struct InsertPlanner {
     var defaults: [Int: TypedExpression] = [:]
     if statement.mysql != nil { try checkCount(width, extra: -1) }
     for index in table.columns.indices where !given.prefix(width).contains(index) {
-      defaults[index] = try analyzer.defaultValue(index, of: table)
+      defaults[index] = try analyzer.writes.defaultValue(index, of: table)
     }
     // The keys of an upsert's rows are compared with each other before they reach a tablet.
     let compared = rows.count > 1 && statement.onConflict != nil && statement.mysql == nil ? uniqueColumns : []
@@ -136,7 +136,7 @@ struct InsertPlanner {
       for (index, item) in typed.enumerated() {
         if !compared.contains(index), let bare = unfitted(item, index) {
           parameters.append(bare)
-        } else if let parameter = try analyzer.rowParameter(item) {
+        } else if let parameter = try analyzer.writes.rowParameter(item) {
           parameters.append(parameter)
         } else {
           readsTables = true
@@ -162,7 +162,7 @@ struct InsertPlanner {
   /// $n for a `varchar(n)` or the like: the tablet checks the length, so rows need no SQLite on the compute node.
   private func unfitted(_ value: TypedExpression, _ index: Int) -> PlanParameter? {
     guard !isRowwise, case .call(let call) = value, call.arguments.count == 3,
-      !analyzer.partitionColumns(table).contains(index),
+      !analyzer.writes.partitionColumns(table).contains(index),
       case .sqlite(let name) = call.signature.implementation,
       name == analyzer.catalog.modifierCoercion(of: table.columns[index].type),
       // An explicit cast cuts what an assignment refuses, and may have another limit.
@@ -190,15 +190,17 @@ struct InsertPlanner {
     _ source: Expression, _ index: Int, _ scope: Scope
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
-    if case .defaultValue = source { return try analyzer.defaultValue(index, of: table) }
+    if case .defaultValue = source { return try analyzer.writes.defaultValue(index, of: table) }
     // MariaDB's dumps have values for generated columns.
-    if column.isGenerated, statement.mysql?.contains(.strict) == false { return try analyzer.defaultValue(column) }
-    if column.identity != nil, statement.overriding == .userValue { return try analyzer.defaultValue(column) }
+    if column.isGenerated, statement.mysql?.contains(.strict) == false {
+      return try analyzer.writes.defaultValue(column)
+    }
+    if column.identity != nil, statement.overriding == .userValue { return try analyzer.writes.defaultValue(column) }
     try checkGenerated(column, at: analyzer.location(source))
     try checkIdentity(column, at: analyzer.location(source))
-    let typed = try analyzer.analyze(source, scope)
+    let typed = try analyzer.expressions.analyze(source, scope)
 
-    return try analyzer.assigned(typed, to: index, of: table, at: analyzer.location(source))
+    return try analyzer.writes.assigned(typed, to: index, of: table, at: analyzer.location(source))
   }
 
   /// The value of a column of which the statement names parts: `(a[1], a[2])`.
@@ -207,11 +209,12 @@ struct InsertPlanner {
     try checkGenerated(column, at: -1)
     var value = TypedExpression.constant(.null, column.type.withoutDomain)
     for place in row.indices where given[place] == index {
-      value = try analyzer.assignment(
-        of: analyzer.analyze(row[place], scope), to: statement.columns[place].indirection[...], of: value, column.type,
+      value = try analyzer.expressions.assignment(
+        of: analyzer.expressions.analyze(row[place], scope), to: statement.columns[place].indirection[...], of: value,
+        column.type,
         column: column.name, scope, at: analyzer.location(row[place]))
     }
-    return try analyzer.coerce(value, to: column.type, .assignment)
+    return try analyzer.typing.coerce(value, to: column.type, .assignment)
   }
 
   private func checkGenerated(_ column: ColumnDefinition, at location: SourceLocation) throws(SQLError) {
@@ -248,7 +251,7 @@ struct InsertPlanner {
     let locations = targetLocations(select)
     if case .select(var body) = query.body, body.distinct == .no {
       for (index, column) in targets.enumerated() {
-        body.targets[index] = try analyzer.assigned(
+        body.targets[index] = try analyzer.writes.assigned(
           body.targets[index], to: given[index], of: table, at: locations[index])
         query.columns[index].type = column.type
       }
@@ -276,7 +279,7 @@ struct InsertPlanner {
   private func targetLocations(_ select: SelectStatement) -> [SourceLocation] {
     var locations: [SourceLocation] = []
     if case .select(let core) = select.body {
-      locations = core.targets.map { analyzer.location($0.expression, $0.location) }
+      locations = core.targets.map { analyzer.expressions.location($0.expression, $0.location) }
     }
     return locations + Array(repeating: locations.first ?? -1, count: max(0, table.columns.count - locations.count))
   }
@@ -289,7 +292,7 @@ struct InsertPlanner {
     for index in targets.indices {
       let source = TypedExpression.column(relation: id, index: index, query.columns[index].type)
       values.append(
-        try analyzer.assigned(source, to: given[index], of: table, at: locations[index]))
+        try analyzer.writes.assigned(source, to: given[index], of: table, at: locations[index]))
     }
     return Query(
       body: .select(Select(targets: values, from: [.relation(id)])),
@@ -300,13 +303,15 @@ struct InsertPlanner {
 
   func finish(_ source: InsertPlan.Source) throws(SQLError) -> (InsertPlan, [Query.Column]) {
     let scope = Scope(parent: nil)
-    let id = analyzer.addWritten(table, alias: statement.alias, scope)
+    let id = analyzer.writes.addWritten(table, alias: statement.alias, scope)
     analyzer.require(.insert, on: id, columns: given)
     if statement.replaces { analyzer.require(.delete, on: id) }
     // RETURNING may add a hidden column to the table, so it is analysed before the writer is created.
-    var (returning, columns) = try analyzer.returningTargets(statement.returning, scope)
+    var (returning, columns) = try analyzer.writes.returningTargets(statement.returning, scope)
     let autoIncrement = autoIncrement
-    if let autoIncrement, autoIncrement.isReturned { returning = [analyzer.column(autoIncrement.column, of: id)] }
+    if let autoIncrement, autoIncrement.isReturned {
+      returning = [analyzer.writes.column(autoIncrement.column, of: id)]
+    }
     let hasSeveralRows = if case .values(let rows) = source { rows.count > 1 } else { true }
     // Numbers restore the order of rows that partitions return, and tell which rows a conditional upsert has written.
     var numbersRows = hasSeveralRows && table.partitioning != nil && !returning.isEmpty
@@ -324,15 +329,16 @@ struct InsertPlanner {
     // COPY gives values as they are read: those of domains are checked here.
     if case .rows = source {
       for (index, column) in table.columns.enumerated() {
-        let read = analyzer.column(index, of: id)
+        let read = analyzer.writes.column(index, of: id)
         let value =
           try column.type.withoutDomain != column.type || column.type.hasConstraints
-          ? analyzer.coerce(read, to: column.type, .assignment)
-          : analyzer.withinDeclared(read, index, table, statement.mysql?.contains(.strict) == false ? [] : .strict)
+          ? analyzer.typing.coerce(read, to: column.type, .assignment)
+          : analyzer.writes.withinDeclared(
+            read, index, table, statement.mysql?.contains(.strict) == false ? [] : .strict)
         if value != read { places[index] = try generatedPlace(value, places, id, writer) }
       }
     }
-    for (index, value) in try analyzer.generatedValues(table, of: id) {
+    for (index, value) in try analyzer.writes.generatedValues(table, of: id) {
       places[index] = try generatedPlace(value, places, id, writer)
     }
     if let autoIncrement, autoIncrement.check != nil {
@@ -349,12 +355,12 @@ struct InsertPlanner {
       text += clause
       arbiter = key
     }
-    guard analyzer.staysAtTablet(returning) else { throw analyzer.unsupported("a subquery in RETURNING") }
+    guard analyzer.writes.staysAtTablet(returning) else { throw analyzer.unsupported("a subquery in RETURNING") }
     let checks = ReferenceChecks(writing: table, assigned: nil, image: analyzer.planner.image)
-    let returned = returning + (checks?.written ?? []).map { analyzer.column($0, of: id) }
+    let returned = returning + (checks?.written ?? []).map { analyzer.writes.column($0, of: id) }
     text += try writer.returning(returned)
     if numbersRows { text += "\(trusted: returned.isEmpty ? " RETURNING" : ",") \(parameter: rowWidth + 1)" }
-    let root = analyzer.root(of: table)
+    let root = analyzer.writes.root(of: table)
     if root.id != table.id { analyzer.use(root) }
     let router = PartitionRouter(
       tree: PartitionTree(root.id, image: analyzer.planner.image),
@@ -389,7 +395,7 @@ struct InsertPlanner {
   ) throws(SQLError) -> SQLText {
     var writer = writer
     writer.inlinesConstants = true
-    for index in table.columns.indices { writer.replacements[analyzer.column(index, of: id)] = places[index] }
+    for index in table.columns.indices { writer.replacements[analyzer.writes.column(index, of: id)] = places[index] }
     return try writer.expression(value)
   }
 
@@ -427,8 +433,8 @@ struct InsertPlanner {
     updateScope.items = scope.items
     // Unqualified names refer to the existing row.
     updateScope.items.append(Scope.Item(name: "excluded", columns: columns, visibleColumns: []))
-    let values = try analyzer.assignments(items, table, updateScope)
-    let keyColumns = analyzer.partitionColumns(table)
+    let values = try analyzer.writes.assignments(items, table, updateScope)
+    let keyColumns = analyzer.writes.partitionColumns(table)
     // The existing and the new row have equal values in the conflict columns.
     func staysAsItWas(_ column: Int, _ value: TypedExpression) -> Bool {
       guard case .column(let relation, column, _) = value.unwrapped else { return false }
@@ -441,8 +447,9 @@ struct InsertPlanner {
     var filter: TypedExpression?
     if let condition {
       analyzer.clause = .whereClause
-      filter = try analyzer.coerceToBoolean(
-        analyzer.analyze(condition, updateScope), clause: "ON CONFLICT WHERE", at: analyzer.location(condition))
+      filter = try analyzer.typing.coerceToBoolean(
+        analyzer.expressions.analyze(condition, updateScope), clause: "ON CONFLICT WHERE",
+        at: analyzer.location(condition))
     }
     let references = analyzer.planner.image.references(to: table.id).map(\.key)
     let referenced = Set(references.flatMap(\.referencedColumns).map { $0 - 1 })
@@ -453,7 +460,7 @@ struct InsertPlanner {
     if let key = values.first(where: { referenced.contains($0.column) && !staysAsItWas($0.column, $0.value) }) {
       throw changeOfKey(key.column)
     }
-    guard analyzer.staysAtTablet(values.map(\.value) + [filter].compactMap { $0 }) else {
+    guard analyzer.writes.staysAtTablet(values.map(\.value) + [filter].compactMap { $0 }) else {
       throw analyzer.unsupported("a subquery or a function of the catalog in ON CONFLICT DO UPDATE")
     }
     if table.isMirror, (values.map(\.value) + [filter].compactMap { $0 }).contains(where: \.isVolatile) {
@@ -481,7 +488,7 @@ struct InsertPlanner {
     if let filter { text += " WHERE \(try updated.expression(filter))" }
     writer = updated
     guard let index, hasSeveralRows, statement.mysql == nil else { return (text, nil) }
-    let key = try analyzer.arbiterKey(
+    let key = try analyzer.writes.arbiterKey(
       index, table, id: id, excluded: excluded, values: values, isConditional: filter != nil)
     return (text, key)
   }
@@ -509,7 +516,7 @@ struct InsertPlanner {
           continue
         }
         guard let number = table.columnNumber(name[0]) else {
-          _ = try analyzer.column(name, scope, at: location)
+          _ = try analyzer.expressions.column(name, scope, at: location)
           continue
         }
         columns.insert(number)

@@ -89,7 +89,7 @@ struct LockPlanner {
       analyzer.rangeTable.replace(id, .subquery(inner))
       analyzer.rangeTable.extend(
         id, with: inner.columns[width...].map { RangeTable.Column(name: $0.name, type: $0.type) })
-      select.targets += (width..<inner.columns.count).map { analyzer.column($0, of: id) }
+      select.targets += (width..<inner.columns.count).map { analyzer.writes.column($0, of: id) }
       for place in targets.indices {
         targets[place].tabletColumn += first - width
         targets[place].keyColumns = targets[place].keyColumns.map { $0 + first - width }
@@ -113,7 +113,7 @@ struct LockPlanner {
     }
     analyzer.rangeTable.extend(id, with: hidden)
     let keys = primaryKey?.parts.map { $0.column - 1 } ?? [width + 1]
-    return (analyzer.column(width, of: id), keys.map { analyzer.column($0, of: id) })
+    return (analyzer.writes.column(width, of: id), keys.map { analyzer.writes.column($0, of: id) })
   }
 
   /// `relation` is the id in the range table until the query is planned.

@@ -8,6 +8,8 @@ struct ModifyPlanner {
   private let rows: RowwisePlanner
   private let from: [FromNode]
   private let action: RowwisePlanner.Action
+  /// The action's new values, and those of generated columns that follow from them.
+  private var assigned: [Int: TypedExpression] = [:]
   private let condition: TypedExpression?
   /// MySQL's ORDER BY and LIMIT.
   private let orderBy: [SortKey]
@@ -37,18 +39,20 @@ struct ModifyPlanner {
     _ written: Expression?, _ targets: [SelectTarget], assignments: [Assignment]?, _ mysql: MySQLModification?
   ) throws(SQLError) {
     let (event, isAmongItems) = (assignments == nil ? Trigger.Kind.delete : .update, mysql?.targets.isEmpty == false)
-    isWatched = try analyzer.isRowwise(name, event)
+    isWatched = try analyzer.writes.isRowwise(name, event)
     let rows = try RowwisePlanner(name, alias: alias, with, event, analyzer, among: isAmongItems ? items : nil)
     from = isAmongItems ? rows.joined : try analyzer.analyzeFrom(items, rows.scope, outer: rows.outer)
     analyzer.clause = .whereClause
-    orderBy = try analyzer.sortKeys(mysql?.orderBy ?? [], rows.scope)
+    orderBy = try analyzer.expressions.sortKeys(mysql?.orderBy ?? [], rows.scope)
     limit = try analyzer.rowCount(mysql?.limit, .limit, rows.scope)
     if !from.isEmpty, limit != nil { throw analyzer.unsupported("LIMIT in a change over several tables") }
     // SET sees only the old row and FROM; RETURNING sees the new row and FROM.
     action = if let assignments { try rows.update(assignments, rows.scope) } else { rows.delete() }
     condition = written == nil ? nil : try rows.test(written, rows.scope)
-    rows.returning = try analyzer.returningTargets(targets, rows.scope)
+    rows.returning = try analyzer.writes.returningTargets(targets, rows.scope)
     self.rows = rows
+    assigned = action.values
+    if !rows.target.isView { try analyzer.writes.addGenerated(to: &assigned, table, relation: target) }
   }
 
   func plan(byRow: Bool) throws(SQLError) -> WritePlan {
@@ -57,14 +61,13 @@ struct ModifyPlanner {
     return .modify(plan)
   }
 
-  private var movesRows: Bool { !analyzer.partitionColumns(table).isDisjoint(with: action.values.keys) }
+  private var movesRows: Bool { !analyzer.writes.partitionColumns(table).isDisjoint(with: action.values.keys) }
 
   /// Whether new values of unique columns depend on the row, as in `id = id + 1`. Then a row may get a key that another
   /// row is about to lose, which SQLite refuses.
   private var shiftsKeys: Bool {
-    var values = action.values
-    try? analyzer.addGenerated(to: &values, table, relation: target)
-    let shifted = values.filter { !$1.relations.isEmpty && $1.unwrapped != analyzer.column($0, of: target) }.keys
+    let shifted = assigned.filter { !$1.relations.isEmpty && $1.unwrapped != analyzer.writes.column($0, of: target) }
+      .keys
     guard !shifted.isEmpty, !givesKey else { return false }
     return analyzer.planner.image.indexes(of: table.id).filter(\.isAlwaysUnique).flatMap(\.parts).contains { part in
       guard let expression = part.expression else { return shifted.contains(part.column - 1) }
@@ -90,17 +93,12 @@ struct ModifyPlanner {
   /// nil if the tablets cannot do it. For a mirror table, the changes must be computed once for all copies.
   private func direct() throws(SQLError) -> ModifyPlan? {
     guard !table.isMirror, limit == nil, from.isEmpty, rows.commonTables.isEmpty, !movesRows else { return nil }
-    var assigned = action.values
-    try analyzer.addGenerated(to: &assigned, table, relation: target)
     let (image, values) = (analyzer.planner.image, assigned.sorted { $0.key < $1.key })
-    let checks =
-      action.event == .delete
-      ? ReferenceChecks(deletingFrom: table, image: image)
-      : ReferenceChecks(writing: table, assigned: Set(assigned.keys), image: image)
+    let checks = rows.referenceChecks(action.event, values.map(\.key))
     let computed = values.map(\.value) + [condition].compactMap(\.self)
     // Tablets return changed rows only, and a changed key must be known as it was. Only a single tablet undoes a failed shift.
     guard checks?.former.isEmpty != false, table.partitioning == nil || !shiftsKeys,
-      analyzer.staysAtTablet(computed + rows.returning.values), TypedExpression.sharedSites(computed).isEmpty
+      analyzer.writes.staysAtTablet(computed + rows.returning.values), TypedExpression.sharedSites(computed).isEmpty
     else { return nil }
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [target: .written(0)])
     var sets: [SQLText] = []
@@ -111,12 +109,12 @@ struct ModifyPlanner {
       action.event == .delete
       ? "DELETE FROM \(slot: .table(0))" : "UPDATE \(slot: .table(0)) SET " + sets.joined(separator: ", ")
     if let condition { text += " WHERE \(try writer.filter(condition))" }
-    let returned = rows.returning.values + (checks?.written ?? []).map { analyzer.column($0, of: target) }
+    let returned = rows.returning.values + (checks?.written ?? []).map { analyzer.writes.column($0, of: target) }
     text += try writer.returning(returned)
     var plan = ModifyPlan(
       relation: RelationAccess(table: table, image: image, relation: target, conditions: condition?.conjuncts ?? []),
       template: writer.template(text, columnCount: returned.count), isKeyed: givesKey, checks: checks)
-    plan.template.counting = analyzer.updateCounting
+    plan.template.counting = analyzer.writes.updateCounting
     return plan
   }
 
@@ -127,7 +125,7 @@ struct ModifyPlanner {
     let joined = Set(from.flatMap(\.relations)).subtracting([target])
     rows.others = analyzer.rangeTable.columns(in: rows.returning.values, of: joined)
     rows.reinsertsRows = !rows.target.isView && shiftsKeys
-    rows.counting = analyzer.updateCounting
+    rows.counting = analyzer.writes.updateCounting
     rows.isOneOfSeveral = isOneOfSeveral
     if !isWatched, !movesRows, !rows.reinsertsRows, !analyzer.dependencies.runsRoutines { try rows.narrow(to: action) }
     let commands = [action.event == .delete ? "delete" : "update"] + (rows.reads ? ["select"] : [])

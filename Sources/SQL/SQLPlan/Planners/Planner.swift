@@ -77,7 +77,7 @@ package struct Planner: Sendable {
       columns = query.columns
     case .insert(let insert):
       let events: Trigger.Kind = insert.onConflict == nil && !insert.replaces ? .insert : [.insert, .update, .delete]
-      if try analyzer.isRowwise(insert.table, events) || byRow {
+      if try analyzer.writes.isRowwise(insert.table, events) || byRow {
         let planner = try RowwisePlanner(insert.table, alias: insert.alias, insert.with, .insert, analyzer)
         plan = .write(.rowwise(try planner.plan(insert)))
         columns = planner.returning.columns
@@ -93,7 +93,7 @@ package struct Planner: Sendable {
       (plan, columns) = (.write(try ModifyPlanner.plan(planners, byRow: byRow)), planners[0].columns)
     case .merge(let merge):
       // The plan depends on the table's triggers and policies, also if there are none.
-      _ = try (analyzer.isRowwise(merge.table, []), analyzer.writtenTable(merge.table))
+      _ = try (analyzer.writes.isRowwise(merge.table, []), analyzer.writtenTable(merge.table))
       let planner = try RowwisePlanner(merge.table, alias: merge.alias, merge.with, .update, analyzer)
       (plan, columns) = (.write(.rowwise(try planner.plan(merge))), [])
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
@@ -121,7 +121,7 @@ package struct Planner: Sendable {
     statement.overriding = .systemValue
     analyzer.appliesPolicies = true
     let (plan, named): (WritePlan, TableDefinition)
-    if try analyzer.isRowwise(table, .insert) {
+    if try analyzer.writes.isRowwise(table, .insert) {
       let planner = try RowwisePlanner(table, alias: nil, nil, .insert, analyzer)
       (plan, named) = (.rowwise(try planner.plan(statement, isCopy: true)), planner.target.named)
     } else {
@@ -178,8 +178,9 @@ extension Planner {
     let scope = Scope(parent: nil)
     scope.items = [Scope.Item(name: table.name, columns: columns, visibleColumns: columns)]
     let place = analyzer.location(condition)
-    let typed = try analyzer.coerceToBoolean(analyzer.analyze(condition, scope), clause: "WHERE", at: place)
-    guard analyzer.parameterTypes.isEmpty, let test = try analyzer.rowParameter(typed) else {
+    let typed = try analyzer.typing.coerceToBoolean(
+      analyzer.expressions.analyze(condition, scope), clause: "WHERE", at: place)
+    guard analyzer.parameterTypes.isEmpty, let test = try analyzer.writes.rowParameter(typed) else {
       throw analyzer.unsupported("a parameter or subquery in the condition of COPY FROM", at: place)
     }
     return test

@@ -73,8 +73,13 @@ struct QueryPlanner {
         )
         .apply(to: query)
       else { return nil }
-      return joined == query ? nil : ReduceOuterJoins(rewriter: rewriter).apply(to: joined) ?? joined
+      return joined == query ? nil : reducingOuterJoins(of: joined, rewriter)
     }
+  }
+
+  /// A rule that brings conditions and joins together may let an outer join become an inner one.
+  private func reducingOuterJoins(of query: Query, _ rewriter: Rewriter) -> Query {
+    rewriter.rules.contains(.reduceOuterJoins) ? ReduceOuterJoins(rewriter: rewriter).apply(to: query) ?? query : query
   }
 
   /// LIMIT and OFFSET given by parameters.
@@ -111,9 +116,8 @@ struct QueryPlanner {
     var query = query
     if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty {
       query = rewriter.rewrite(query) { query, _ in
-        let merged = MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
-        return rules.contains(.reduceOuterJoins)
-          ? merged.flatMap(ReduceOuterJoins(rewriter: rewriter).apply) ?? merged : merged
+        MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
+          .map { reducingOuterJoins(of: $0, rewriter) }
       }
     }
     let merged = shards(rewriter.rangeTable)

@@ -48,9 +48,9 @@ extension Analyzer {
     for text in (index.parts.map(\.expression) + [index.options.condition]).compactMap({ $0?.expression }) {
       // Another analyzer, which records nothing for this statement.
       let (other, scope) = (Analyzer(planner: planner, text: nil), Scope(parent: nil))
-      _ = other.addWritten(table, alias: nil, scope)
-      let expression = try other.inStoredText { () throws(SQLError) in
-        try other.analyze(other.parseExpression(text), scope)
+      _ = other.writes.addWritten(table, alias: nil, scope)
+      let expression = try other.expressions.inStoredText { () throws(SQLError) in
+        try other.expressions.analyze(other.parseExpression(text), scope)
       }
       expression.visit { if case .column(_, let column, _) = $0 { columns.append(column) } }
     }

@@ -25,11 +25,12 @@ extension Planner {
   package func expression(_ tree: Statement, as target: SQLType?) throws(SQLError) -> RoutineExpression? {
     let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
     var value: TypedExpression
-    if case .update(let update) = tree, let whole = try analyzer.variable([Program.assignedName]),
+    if case .update(let update) = tree, let whole = try analyzer.expressions.variable([Program.assignedName]),
       let item = update.assignments.first
     {
-      value = try analyzer.assignment(
-        of: analyzer.analyze(item.value, scope), to: item.targets[0].indirection[...], of: whole, whole.type,
+      value = try analyzer.expressions.assignment(
+        of: analyzer.expressions.analyze(item.value, scope), to: item.targets[0].indirection[...], of: whole,
+        whole.type,
         column: "", scope, at: -1)
       guard !value.hasSubquery else {
         throw analyzer.unsupported(
@@ -37,17 +38,18 @@ extension Planner {
       }
     } else {
       guard let expression = tree.onlyExpression else { return nil }
-      value = try analyzer.analyze(expression, scope)
+      value = try analyzer.expressions.analyze(expression, scope)
     }
     guard !value.hasSubquery, !analyzer.hasAggregates, !analyzer.hasWindows, analyzer.setReturningRelations.isEmpty
     else { return nil }
     if let target, value.type.composite == nil || target.composite == nil, target.category != .pseudo {
-      let hasCast = analyzer.canCoerce(value.type, target, .assignment)
-      value = try analyzer.coerce(
-        hasCast ? value : analyzer.cast(analyzer.cast(value, to: .text, at: -1), to: target.base, at: -1), to: target,
+      let hasCast = analyzer.typing.canCoerce(value.type, target, .assignment)
+      value = try analyzer.typing.coerce(
+        hasCast ? value : analyzer.typing.cast(analyzer.typing.cast(value, to: .text, at: -1), to: target.base, at: -1),
+        to: target,
         .assignment)
     }
-    value = try analyzer.resolveUnknown(value)
+    value = try analyzer.typing.resolveUnknown(value)
     let local = try SQLWriter(rangeTable: analyzer.rangeTable, place: .compute, tables: [:]).localExpression(
       value, isStable: false)
     return RoutineExpression(
@@ -93,7 +95,7 @@ extension Planner {
       case .relation(let found)? = try analyzer.findRelation(relation), let row = image.rowType(of: found.id)
     else {
       if name.isOfColumn { throw analyzer.noRelation(relation) }
-      return try analyzer.type(name)
+      return try analyzer.typing.type(name)
     }
     guard name.isOfColumn else {
       return (name.arrayDimensions > 0 ? SQLType.recordArray : .record).with(
@@ -111,7 +113,7 @@ extension Planner {
     func fits(_ arguments: [FunctionDefinition.Argument]) -> Bool {
       types?.elementsEqual(arguments) { $0.oid == $1.type.oid && $0.rowRelation == $1.type.rowRelation } ?? true
     }
-    let found = Analyzer(planner: self, text: nil).routines(named: reference.name).filter {
+    let found = Analyzer(planner: self, text: nil).expressions.routines(named: reference.name).filter {
       fits($0.inputs) || $0.isProcedure && fits($0.arguments)
     }
     let name =
@@ -131,7 +133,9 @@ extension Planner {
 
   /// The arguments of CALL that take the procedure's results.
   package func outputs(of call: FunctionCall) throws(SQLError) -> [Expression?] {
-    guard let routine = try Analyzer(planner: self, text: nil).routine(call, Scope(parent: nil), isProcedure: true)
+    guard
+      let routine = try Analyzer(planner: self, text: nil).expressions.routine(
+        call, Scope(parent: nil), isProcedure: true)
     else { return [] }
     return zip(routine.function.arguments, routine.places).filter(\.0.isOutput).map { $1.map { call.arguments[$0] } }
   }
@@ -139,9 +143,9 @@ extension Planner {
   /// Throws 42P13 unless a function in SQL can return these columns.
   package func checkResult(_ columns: [SQLType], of function: FunctionDefinition) throws(SQLError) {
     let analyzer = Analyzer(planner: self, text: nil)
-    let result = try analyzer.result(of: function) { $0 }
+    let result = try analyzer.expressions.result(of: function) { $0 }
     func fits(_ types: [SQLType]?) -> Bool {
-      types?.elementsEqual(columns) { $1 == .text || analyzer.canCoerce($1, $0, .assignment) } ?? false
+      types?.elementsEqual(columns) { $1 == .text || analyzer.typing.canCoerce($1, $0, .assignment) } ?? false
     }
     guard result.category != .pseudo, !fits([result]), !fits(result.composite?.attributes.map(\.type)) else { return }
     throw SQLError(
@@ -159,9 +163,9 @@ extension Planner {
     let text = try resolvingLiterals(inExpression: text, on: table, rows: rows)
     let (analyzer, scope) = (Analyzer(planner: self, text: nil), Scope(parent: nil))
     analyzer.clause = .whereClause
-    for name in rows { _ = analyzer.addWritten(table, alias: name, scope) }
-    _ = try analyzer.coerceToBoolean(
-      analyzer.analyze(analyzer.parseExpression(text), scope), clause: "the condition", at: -1)
+    for name in rows { _ = analyzer.writes.addWritten(table, alias: name, scope) }
+    _ = try analyzer.typing.coerceToBoolean(
+      analyzer.expressions.analyze(analyzer.parseExpression(text), scope), clause: "the condition", at: -1)
     guard analyzer.parameterTypes.isEmpty else { throw SQLError(.undefinedParameter, "there is no parameter $1") }
     let read = Set(analyzer.dependencies.access.prefix(rows.count).flatMap(\.columns.keys))
     let words = text.lowercased()
@@ -181,17 +185,18 @@ extension Analyzer {
   func query(of call: FunctionCall) throws(SQLError) -> Query {
     let scope = Scope(parent: nil)
     clause = .values
-    guard let routine = try routine(call, scope, isProcedure: true) else {
+    guard let routine = try expressions.routine(call, scope, isProcedure: true) else {
       throw failure(
         .undefinedFunction,
-        "procedure \(signatureText(call, try all(call.arguments, scope).map(\.type))) does not exist", at: call.location
+        "procedure \(typing.signatureText(call, try expressions.all(call.arguments, scope).map(\.type))) does not exist",
+        at: call.location
       )
     }
     let id = rangeTable.add(
       .init(
         name: "call", columns: [.init(name: "call", type: routine.result)],
-        source: .setFunction(try rows(of: routine, [], at: -1))))
-    let fields = columns(of: column(0, of: id)) ?? scopeColumns(id)
+        source: .setFunction(try expressions.rows(of: routine, [], at: -1))))
+    let fields = typing.columns(of: writes.column(0, of: id)) ?? scopeColumns(id)
     return Query(Select(targets: fields.map(\.expression), from: [.relation(id)]), names: fields.map(\.name))
   }
 }

@@ -42,7 +42,7 @@ extension VirtualRelation {
   }
 }
 
-extension Analyzer {
+extension ExpressionAnalyzer {
   /// The variable, or the field of one, that a name means; nil if none.
   func variable(_ name: QualifiedName) throws(SQLError) -> TypedExpression? {
     guard let (slot, rest) = slot(name), rest.count <= 1 else { return nil }
@@ -71,7 +71,7 @@ extension Analyzer {
   }
 
   private func fields(ofVariable name: QualifiedName) throws(SQLError) -> [CompositeForm.Attribute]? {
-    guard let (slot, rest) = slot(name), rest.isEmpty, let type = variables?.types[slot].withoutDomain else {
+    guard let (slot, rest) = slot(name), rest.isEmpty, let type = analyzer.variables?.types[slot].withoutDomain else {
       return nil
     }
     guard type.oid != SQLType.record.oid || type.composite != nil else {
@@ -81,7 +81,8 @@ extension Analyzer {
   }
 
   private func slot(_ name: QualifiedName) -> (slot: Int, rest: ArraySlice<String>)? {
-    guard let variables, viewDepth == variableDepth, clause != .defaultValue, clause != .generation, clause != .check
+    guard let variables = analyzer.variables, analyzer.viewDepth == analyzer.variableDepth,
+      analyzer.clause != .defaultValue, analyzer.clause != .generation, analyzer.clause != .check
     else { return nil }
     if name.count > 1, let found = variables.names.last(where: { $0.label == name[0] && $0.name == name[1] }) {
       return (found.slot, name.dropFirst(2))
@@ -90,11 +91,14 @@ extension Analyzer {
   }
 
   private func value(_ slot: Int, field: Int? = nil) -> TypedExpression {
-    if let arguments = inlinedArguments { return field.flatMap { fields(of: arguments[slot])?[$0] } ?? arguments[slot] }
+    if let arguments = analyzer.inlinedArguments {
+      return field.flatMap { typing.fields(of: arguments[slot])?[$0] } ?? arguments[slot]
+    }
     let (whole, place) = (
-      variables!.types[slot].withoutDomain, variables!.places.firstIndex { $0.slot == slot && $0.field == field }!
+      analyzer.variables!.types[slot].withoutDomain,
+      analyzer.variables!.places.firstIndex { $0.slot == slot && $0.field == field }!
     )
-    dependencies.variables.insert(place)
+    analyzer.dependencies.variables.insert(place)
     let type = field.flatMap { whole.composite?.attributes[$0].type.withoutDomain } ?? whole
     return .parameter(place + 1, type.oid == SQLType.unknown.oid ? .text : type)
   }
@@ -106,8 +110,8 @@ extension Analyzer {
       guard let value = try variable(name) else { return try tableColumn(name, scope, at: location) }
       return Scope.Column(name: name[name.count - 1], expression: value)
     }
-    guard variables?.conflict != .column, let value = try? variable(name) else { return own }
-    guard variables?.conflict == .variable else {
+    guard analyzer.variables?.conflict != .column, let value = try? variable(name) else { return own }
+    guard analyzer.variables?.conflict == .variable else {
       throw failure(
         .ambiguousColumn, "column reference \"\(name.joined(separator: "."))\" is ambiguous",
         detail: "It could refer to either a PL/pgSQL variable or a table column.")
@@ -115,15 +119,4 @@ extension Analyzer {
     return Scope.Column(name: own.name, expression: value)
   }
 
-  func transitionTable(_ name: RelationName) -> VirtualRelation? {
-    if name.schema == VirtualRelation.given, let columns = planner.givenRelations[name.name] {
-      return VirtualRelation(
-        given: name.name, columns.enumerated().map { .init(name: "c\($0 + 1)", type: $1.type.withoutDomain) })
-    }
-    guard name.schema == nil, viewDepth == 0,
-      let table = variables?.tables[name.name].flatMap({ planner.image.tables[$0] })
-    else { return nil }
-    use(table)
-    return VirtualRelation(given: name.name, table.columns.map { .init(name: $0.name, type: $0.type.withoutDomain) })
-  }
 }

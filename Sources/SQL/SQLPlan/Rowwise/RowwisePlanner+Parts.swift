@@ -9,7 +9,7 @@ extension RowwisePlanner {
   /// Without triggers and the like, only RETURNING, foreign keys and MySQL's count of changed rows look at a row.
   func narrow(to action: Action) throws(SQLError) {
     let assigned = try assigned(by: Array(action.values.keys))
-    let checks = checks(action.event, assigned)
+    let checks = referenceChecks(action.event, assigned)
     var needed = Set((checks?.written ?? []) + (counting == nil ? [] : assigned))
     for case .column(_, let index, _) in analyzer.rangeTable.columns(in: returning.values, of: [target.relation]) {
       needed.insert(index)
@@ -79,7 +79,7 @@ extension RowwisePlanner {
     (statement.onConflict, statement.mysql) = (conflictClause, analyzer.mysql)
     statement.onConflict?.action = .nothing
     statement.returning = [SelectTarget(expression: .column([], isStar: true, location: -1))]
-    analyzer.use(analyzer.root(of: table))
+    analyzer.use(analyzer.writes.root(of: table))
     // Another analyzer: the statement needs no privilege to read what this returns.
     return try InsertPlanner(statement, Analyzer(planner: analyzer.planner, text: analyzer.text), into: table).finish(
       .rows(slots: [])
@@ -172,11 +172,11 @@ extension RowwisePlanner {
 
   /// These columns, and the generated ones that follow them.
   private func assigned(by named: [Int]) throws(SQLError) -> [Int] {
-    let generated = try analyzer.generatedValues(table, of: target.relation)
+    let generated = try analyzer.writes.generatedValues(table, of: target.relation)
     return Set(named + generated.filter { $0.1.reads(named, of: target.relation) }.map(\.0)).sorted()
   }
 
-  private func checks(_ event: Trigger.Kind, _ assigned: [Int]) -> ReferenceChecks? {
+  func referenceChecks(_ event: Trigger.Kind, _ assigned: [Int]) -> ReferenceChecks? {
     event == .delete
       ? ReferenceChecks(deletingFrom: table, image: image)
       : ReferenceChecks(writing: table, assigned: Set(assigned), image: image)
@@ -195,7 +195,7 @@ extension RowwisePlanner {
         && (isOpen && neededColumns == nil
           || search.actions.contains { $0.event == .update && $0.columns.contains(table.columns[index].name) })
     }
-    // The row is locked. Only the statement's own triggers and routines can have changed it since.
+    // If the row is locked, only the statement's own triggers and routines can have changed it since it was read.
     let (compared, assigned) = (neededColumns == nil ? Array(row.indices) : [], try assigned(by: named))
     let number = keys.count + compared.count + named.count + 1
     var writer = SQLWriter(
@@ -203,7 +203,7 @@ extension RowwisePlanner {
       firstParameter: number + 1)
     var text: SQLText = "DELETE FROM \(slot: .table(0))"
     if event == .update {
-      let generated = Dictionary(uniqueKeysWithValues: try analyzer.generatedValues(table, of: target.relation))
+      let generated = Dictionary(uniqueKeysWithValues: try analyzer.writes.generatedValues(table, of: target.relation))
       var overNew = writer
       overNew.inlinesConstants = true
       for (place, index) in named.enumerated() {
@@ -232,7 +232,7 @@ extension RowwisePlanner {
     }
     return RowwisePlan.KeyedChange(
       oldColumns: compared, newColumns: named, returnedColumns: returns ? returned : nil,
-      checks: checks(event, assigned),
+      checks: referenceChecks(event, assigned),
       template: writer.template(text, columnCount: returns ? returned.count + 1 : 0))
   }
 }

@@ -31,7 +31,7 @@ final class RowwisePlanner {
   var counting: RowCounting?
 
   var table: TableDefinition { target.table }
-  var row: [TypedExpression] { table.columns.indices.map { analyzer.column($0, of: target.relation) } }
+  var row: [TypedExpression] { table.columns.indices.map { analyzer.writes.column($0, of: target.relation) } }
 
   init(
     _ name: RelationName, alias: String?, _ with: WithClause?, _ event: Trigger.Kind, _ analyzer: Analyzer,
@@ -43,9 +43,9 @@ final class RowwisePlanner {
     if let items {
       if let with { commonTables = try analyzer.commonTables(with, outer) }
       joined = try analyzer.analyzeFrom(items, scope, outer: outer)
-      target = try analyzer.writeTarget(name, alias: alias, in: scope)
+      target = try analyzer.writes.writeTarget(name, alias: alias, in: scope)
     } else {
-      target = try analyzer.writeTarget(name, event)
+      target = try analyzer.writes.writeTarget(name, event)
       scope.items = [target.item(alias)]
       if let alias { analyzer.aliases[target.relation] = alias }
       // RETURNING * follows MySQL's FIRST and AFTER.
@@ -56,7 +56,7 @@ final class RowwisePlanner {
     }
     guard !target.isView else { return }
     if analyzer.rangeTable[target.relation].columns.count == table.columns.count {
-      analyzer.rangeTable.extend(target.relation, with: [.init(name: Analyzer.tableOIDColumn, type: .oid)])
+      analyzer.rangeTable.extend(target.relation, with: [.init(name: ExpressionAnalyzer.tableOIDColumn, type: .oid)])
     }
     let (tablet, keys) = LockPlanner(analyzer: analyzer).identify(target.relation, table)
     identity = [tablet] + keys
@@ -111,7 +111,8 @@ final class RowwisePlanner {
         statement.columns = target.columns.prefix(width).map { AssignmentTarget(column: $0.name) }
       }
       for (place, column) in statement.columns.enumerated() {
-        statement.columns[place].column = table.columns[try base(analyzer.targetColumn(column, target.named))].name
+        statement.columns[place].column =
+          table.columns[try base(analyzer.writes.targetColumn(column, target.named))].name
       }
       if case .columns(let keys, let condition)? = insert.onConflict?.target {
         statement.onConflict?.target = .columns(try keys.map(baseName), condition: condition)
@@ -124,7 +125,7 @@ final class RowwisePlanner {
       throw analyzer.unsupported("REPLACE or ON CONFLICT with these triggers")
     }
     let source = try isCopy ? inserter.copySource() : inserter.source(outer, commonTables)
-    returning = try analyzer.returningTargets(insert.returning, scope)
+    returning = try analyzer.writes.returningTargets(insert.returning, scope)
     let rows = RowwisePlan.Source.rows(source, inserter.autoIncrement)
     conflictClause = conflict
     let arbiter = if let conflict { try inserter.arbiter(conflict, scope) } else { IndexDefinition?.none }
@@ -148,7 +149,7 @@ final class RowwisePlanner {
     var proposed = Dictionary(
       uniqueKeysWithValues: row.enumerated().map { ($0, TypedExpression.parameter(count + $0 + 1, $1.type)) })
     // The proposed row has no values for generated columns yet.
-    for (column, value) in try analyzer.generatedValues(table, of: target.relation) {
+    for (column, value) in try analyzer.writes.generatedValues(table, of: target.relation) {
       proposed[column] = value.replacingColumns(of: target.relation, proposed)
     }
     let (seen, own) = (Scope(parent: outer), Scope(parent: nil))
@@ -165,30 +166,32 @@ final class RowwisePlanner {
     ]
     var action = try update(assignments, seen)
     action.condition = try test(condition, seen)
-    let matches = try analyzer.inStoredText { () throws(SQLError) in
+    let matches = try analyzer.expressions.inStoredText { () throws(SQLError) in
       try indexes.map { (index) throws(SQLError) in
         var tests = try index.parts.map { (part) throws(SQLError) in
           let key =
-            if let text = part.expression?.expression { try analyzer.analyze(analyzer.parseExpression(text), own) } else
-            { row[part.column - 1] }
-          return try analyzer.operatorCall(["="], key, key.replacingColumns(of: target.relation, proposed), at: -1)
+            if let text = part.expression?.expression {
+              try analyzer.expressions.analyze(analyzer.parseExpression(text), own)
+            } else { row[part.column - 1] }
+          return try analyzer.typing.operatorCall(
+            ["="], key, key.replacingColumns(of: target.relation, proposed), at: -1)
         }
         if let text = index.options.condition?.expression {
           tests.append(try test(analyzer.parseExpression(text), own))
         }
-        return analyzer.conjunction(tests)
+        return analyzer.typing.conjunction(tests)
       }
     }
     // If keys lead to different rows, the earlier key wins.
     let order = matches.dropLast().map {
       SortKey(expression: .booleanTest($0, .isTrue), isDescending: true, nullsFirst: false)
     }
-    let (from, match) = ([FromNode.relation(target.relation)], analyzer.disjunction(matches))
+    let (from, match) = ([FromNode.relation(target.relation)], analyzer.typing.disjunction(matches))
     guard let policies = target.policies else {
       return (try search([action], from: from, where: match, order: order), count)
     }
     // A hidden row must not meet the statement's expressions.
-    let refusal = analyzer.call(
+    let refusal = analyzer.typing.call(
       "refusal", [.constant(.text(policyViolation(.old).message), .text)], .bool, .inline("pg_raise('42501', $1)"))
     action.condition = .caseWhen(
       [.init(condition: try allowed(policies, for: ["update", "select"]), result: action.condition!)],
@@ -200,7 +203,7 @@ final class RowwisePlanner {
 
   func update(_ assignments: [Assignment], _ scope: Scope) throws(SQLError) -> Action {
     var action = Action(event: .update)
-    for (column, value) in try analyzer.assignments(assignments, target.named, scope, generates: false) {
+    for (column, value) in try analyzer.writes.assignments(assignments, target.named, scope, generates: false) {
       guard action.values.updateValue(value, forKey: try base(column)) == nil else {
         throw analyzer.failure(
           .syntaxError, "multiple assignments to same column \"\(table.columns[try base(column)].name)\"")
@@ -209,7 +212,7 @@ final class RowwisePlanner {
     require(
       .update,
       try assignments.flatMap(\.targets).map { (name) throws(SQLError) in
-        try base(analyzer.targetColumn(name, target.named))
+        try base(analyzer.writes.targetColumn(name, target.named))
       })
     return action
   }
@@ -270,15 +273,15 @@ final class RowwisePlanner {
   func test(_ condition: Expression?, _ scope: Scope) throws(SQLError) -> TypedExpression {
     guard let condition else { return .constant(.boolean(true), .bool) }
     analyzer.clause = .whereClause
-    return try analyzer.coerceToBoolean(
-      analyzer.analyze(condition, scope), clause: "WHERE", at: analyzer.location(condition))
+    return try analyzer.typing.coerceToBoolean(
+      analyzer.expressions.analyze(condition, scope), clause: "WHERE", at: analyzer.location(condition))
   }
 
   func allowed(_ policies: [Policy], for commands: [String], isCheck: Bool = false) throws(SQLError) -> TypedExpression
   {
     let outer = exchange(&analyzer.viewOwner, with: target.owner)
     defer { analyzer.viewOwner = outer }
-    return analyzer.conjunction(
+    return analyzer.typing.conjunction(
       try commands.map { (command) throws(SQLError) in
         try analyzer.condition(policies, for: command, isCheck: isCheck && command != "select", on: target.relation)
       })
@@ -288,10 +291,12 @@ final class RowwisePlanner {
   func visible(_ test: TypedExpression, for commands: [String]) throws(SQLError) -> TypedExpression {
     var tests = target.conditions.map(\.test) + [test]
     if let policies = target.policies { tests.insert(try allowed(policies, for: commands), at: 0) }
-    guard target.isBarrier || target.policies != nil else { return analyzer.conjunction(tests.flatMap(\.conjuncts)) }
+    guard target.isBarrier || target.policies != nil else {
+      return analyzer.typing.conjunction(tests.flatMap(\.conjuncts))
+    }
     let inOrder = tests.dropLast().reversed().reduce(test) {
       .caseWhen([.init(condition: $1, result: $0)], otherwise: nil, .bool)
     }
-    return analyzer.conjunction(tests.flatMap(\.conjuncts).filter(\.isLeakproof) + [inOrder])
+    return analyzer.typing.conjunction(tests.flatMap(\.conjuncts).filter(\.isLeakproof) + [inOrder])
   }
 }

@@ -25,42 +25,42 @@ struct WriteTarget {
   }
 }
 
-extension Analyzer {
+extension WriteAnalyzer {
   /// Whether a write must go row by row, because of what it names.
   func isRowwise(_ name: RelationName, _ events: Trigger.Kind) throws(SQLError) -> Bool {
-    guard case .relation(let relation)? = try findRelation(name) else { return false }
+    guard case .relation(let relation)? = try analyzer.findRelation(name) else { return false }
     guard case .table(let table) = relation else { return planner.image.views[relation.id] != nil }
     let image = planner.image
     for above in sequence(first: table, next: { $0.partition.flatMap { image.tables[$0.parentID] } }) {
-      dependencies.attachments[above.id] = image.attachments[above.id] ?? []
+      analyzer.dependencies.attachments[above.id] = image.attachments[above.id] ?? []
     }
     guard !image.attachments.isEmpty else { return false }
     // A row that moves to another partition is deleted and inserted.
     let events = table.partitioning != nil && events.contains(.update) ? events.union([.insert, .delete]) : events
-    return policies(of: table) != nil
+    return analyzer.policies(of: table) != nil
       || ([table] + image.leaves(of: table.id)).flatMap { image.triggers(of: $0.id) }.compactMap(\.trigger).contains {
         $0.firing != "D" && !$0.kind.isDisjoint(with: events)
       }
   }
 
   func writeTarget(_ name: RelationName, _ event: Trigger.Kind) throws(SQLError) -> WriteTarget {
-    guard case .relation(.view(let view))? = try findRelation(name) else {
-      let table = try writtenTable(name)
+    guard case .relation(.view(let view))? = try analyzer.findRelation(name) else {
+      let table = try analyzer.writtenTable(name)
       if !name.includesDescendants, table.partitioning != nil {
         throw unsupported("ONLY on a partitioned table", at: name.location)
       }
-      var target = target(table, addTable(table, name: table.name))
-      (target.policies, target.owner) = (policies(of: table), viewOwner)
+      var target = target(table, analyzer.addTable(table, name: table.name))
+      (target.policies, target.owner) = (analyzer.policies(of: table), analyzer.viewOwner)
       return target
     }
-    dependencies.views[view.id] = view
+    analyzer.dependencies.views[view.id] = view
     var named = planner.image.asTable(view)
     if planner.image.triggers(of: view.id).contains(where: { $0.trigger?.kind.contains([.instead, event]) == true }) {
-      var target = target(named, try addView(view, name: view.name, at: name.location))
+      var target = target(named, try analyzer.addView(view, name: view.name, at: name.location))
       target.isView = true
       return target
     }
-    var target = try inStoredText { () throws(SQLError) in try lookThrough(view, event) }
+    var target = try expressions.inStoredText { () throws(SQLError) in try lookThrough(view, event) }
     for (place, base) in target.places.enumerated() {
       guard let base else { continue }
       if let own = named.columns[place].defaultExpression { target.table.columns[base].defaultExpression = own }
@@ -74,24 +74,26 @@ extension Analyzer {
   /// One of the tables that MySQL's UPDATE or DELETE joins. It becomes the first of the scope.
   func writeTarget(_ name: RelationName, alias: String?, in scope: Scope) throws(SQLError) -> WriteTarget {
     guard let place = scope.items.firstIndex(where: { $0.hasName && $0.name == alias }),
-      case .column(let id, _, _)? = scope.items[place].columns.first?.expression, case .table = rangeTable[id].source
+      case .column(let id, _, _)? = scope.items[place].columns.first?.expression,
+      case .table = analyzer.rangeTable[id].source
     else { throw unsupported("a change over several tables of a view, a subquery or a table with policies") }
     scope.items.swapAt(0, place)
-    return target(try writtenTable(name), id)
+    return target(try analyzer.writtenTable(name), id)
   }
 
   private func target(_ table: TableDefinition, _ id: Int) -> WriteTarget {
     guarded(
       WriteTarget(
-        table: table, relation: id, named: table, columns: Array(scopeColumns(id).prefix(table.columns.count)),
+        table: table, relation: id, named: table, columns: Array(analyzer.scopeColumns(id).prefix(table.columns.count)),
         places: Array(table.columns.indices),
         access: []))
   }
 
   /// The target with the privileges of its outermost level.
   private func guarded(_ given: WriteTarget) -> WriteTarget {
-    var (target, attributes, place) = (given, [Int: Int](), dependencies.access.count)
-    dependencies.access.append(RequiredAccess(relation: target.named.id, viewOwner: viewOwner, privileges: []))
+    var (target, attributes, place) = (given, [Int: Int](), analyzer.dependencies.access.count)
+    analyzer.dependencies.access.append(
+      RequiredAccess(relation: target.named.id, viewOwner: analyzer.viewOwner, privileges: []))
     for (index, base) in target.places.enumerated() {
       let attribute = target.named.attributeNumber(ofColumn: index + 1)
       target.columns[index].access = (place, attribute)
@@ -115,11 +117,11 @@ extension Analyzer {
     while case .subquery(let query, _, let named, _) = item, let inner = query.coreOverOneItem, inner.condition == nil {
       (item, alias, layers) = (inner.from[0], alias ?? named, [inner.targets] + layers)
     }
-    guard case .table(let name, let own) = item, case .relation(let base)? = try findRelation(name),
+    guard case .table(let name, let own) = item, case .relation(let base)? = try analyzer.findRelation(name),
       planner.image.rowType(of: base.id) != nil
     else { throw refusal }
-    let outer = exchange(&viewOwner, with: user(of: view))
-    defer { viewOwner = outer }
+    let outer = exchange(&analyzer.viewOwner, with: analyzer.user(of: view))
+    defer { analyzer.viewOwner = outer }
     var target = try writeTarget(name, event)
     for targets in layers {
       target.columns = try targets.map { (item) throws(SQLError) in
@@ -134,10 +136,10 @@ extension Analyzer {
     for (place, name) in (alias?.columnNames ?? []).enumerated() { target.columns[place].name = name }
     let scope = Scope(parent: nil)
     scope.items = [target.item(alias?.name)]
-    mysql = select.mysql
+    analyzer.mysql = select.mysql
     if let condition = core.condition {
       target.conditions.append(
-        (view.name, try coerceToBoolean(analyze(condition, scope), clause: "WHERE", at: -1), false))
+        (view.name, try typing.coerceToBoolean(expressions.analyze(condition, scope), clause: "WHERE", at: -1), false))
     }
     guard let values = try? returningTargets(core.targets, scope).0 else { throw refusal }
     let option = planner.image.option("check_option", of: view.id)
@@ -158,10 +160,6 @@ extension Analyzer {
     return target
   }
 
-  /// Whose privileges and policies count for what a view reads; nil: those of the session's role.
-  func user(of view: ViewDefinition) -> ObjectID? {
-    planner.image.option("security_invoker", of: view.id) == "true" ? nil : view.ownerID
-  }
 }
 
 extension SelectStatement {

@@ -7,15 +7,8 @@ extension SQLWriter {
     let source: SQLText = "o\(orderedSources)"
     orderedSources += 1
     let own = Set(select.from.flatMap(\.relations))
-    var used: [TypedExpression] = []
-    var walker = QueryWalker(rangeTable: rangeTable)
-    walker.onExpression = { expression in
-      expression.visit(intoQueries: false) {
-        if case .column(let relation, _, _) = $0, own.contains(relation), !used.contains($0) { used.append($0) }
-      }
-    }
-    for expression in select.targets + [select.having].compactMap({ $0 }) + select.groupBy { walker.walk(expression) }
-    for key in query.orderBy { walker.walk(key.expression) }
+    let values = select.targets + [select.having].compactMap(\.self) + select.groupBy + query.orderBy.map(\.expression)
+    let used = rangeTable.columns(in: values, of: own)
     var columns: [SQLText] = []
     for (index, column) in used.enumerated() { columns.append("\(try expression(column)) AS x\(index + 1)") }
     if columns.isEmpty { columns = ["1 AS x1"] }

@@ -114,7 +114,7 @@ struct SQLWriter {
     case .table, .virtual:
       if let slot = slot(of: relation), case .table(let table) = entry.source, index >= table.columns.count {
         if entry.columns[index].name == RangeTable.tabletColumn { return SQLText(slot: .tabletID(slot)) }
-        if entry.columns[index].name == Analyzer.tableOIDColumn {
+        if entry.columns[index].name == ExpressionAnalyzer.tableOIDColumn {
           // In GROUP BY and ORDER BY, a number alone is a position.
           guard nullable.contains(relation) else { return "(\(slot: .tableOID(slot)) + 0)" }
           let present = table.columns.first(where: \.isNotNull)?.name ?? RangeTable.rowColumn

@@ -12,7 +12,7 @@ enum FrameFunctions {
         let units = Int64(exactly: value.units(atScale: scale)), units.magnitude < 1 << 62
       else {
         throw SQLError(
-          .featureNotSupported, "RANGE with an offset is not supported for the numeric \(a.text(0))",
+          .programLimitExceeded, "RANGE with an offset is not supported for the numeric \(a.text(0))",
           hint:
             "Round it to \(scale) decimal places and \(18 - scale) digits before them, or cast it to double precision.")
       }
@@ -24,11 +24,11 @@ enum FrameFunctions {
       if type == .time { return .integer(offset.microseconds) }
       guard offset.months == 0 else {
         throw SQLError(
-          .featureNotSupported, "RANGE with an offset of months or years is not supported", hint: "Give it in days.")
+          .programLimitExceeded, "RANGE with an offset of months or years is not supported", hint: "Give it in days.")
       }
       guard offset.days == 0 || type != .timestamptz || context.conversion.timeZone.isFixed else {
         throw SQLError(
-          .featureNotSupported, "RANGE with an offset of days is not supported in a time zone whose clocks change",
+          .programLimitExceeded, "RANGE with an offset of days is not supported in a time zone whose clocks change",
           hint: "Give it in hours, or cast the column to timestamp.")
       }
       return .integer(Int64(clamping: Int128(offset.days) * Int128(microsecondsPerDay) + Int128(offset.microseconds)))

@@ -686,6 +686,15 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
     set {kind = .dropConflicts(newValue)}
   }
 
+  /// A copy with the tablet's present definition takes its place. Since feature level 12.
+  package var compact: Bool {
+    get {
+      if case .compact(let v)? = kind {return v}
+      return false
+    }
+    set {kind = .compact(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -702,6 +711,8 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
     case endShadow(Bool)
     /// Drops this many of the conflicts for which the tablet is set aside.
     case dropConflicts(UInt64)
+    /// A copy with the tablet's present definition takes its place. Since feature level 12.
+    case compact(Bool)
 
   }
 
@@ -2091,7 +2102,7 @@ nonisolated extension Kunlog_Storage_V1_SchemaEntry: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_LoggedTabletChange: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedTabletChange"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}create\0\u{1}drop\0\u{3}create_index\0\u{3}drop_index\0\u{1}clear\0\u{1}alter\0\u{3}begin_shadow\0\u{3}end_shadow\0\u{3}drop_conflicts\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}create\0\u{1}drop\0\u{3}create_index\0\u{3}drop_index\0\u{1}clear\0\u{1}alter\0\u{3}begin_shadow\0\u{3}end_shadow\0\u{3}drop_conflicts\0\u{1}compact\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2192,6 +2203,14 @@ nonisolated extension Kunlog_Storage_V1_LoggedTabletChange: SwiftProtobuf.Messag
           self.kind = .dropConflicts(v)
         }
       }()
+      case 11: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .compact(v)
+        }
+      }()
       default: break
       }
     }
@@ -2241,6 +2260,10 @@ nonisolated extension Kunlog_Storage_V1_LoggedTabletChange: SwiftProtobuf.Messag
     case .dropConflicts?: try {
       guard case .dropConflicts(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
+    }()
+    case .compact?: try {
+      guard case .compact(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 11)
     }()
     case nil: break
     }

@@ -1514,11 +1514,63 @@ package nonisolated struct Kunlog_Storage_V1_StatusResponse: @unchecked Sendable
     set {_uniqueStorage()._setAsideTabletIds = newValue}
   }
 
+  /// At the leader: the followers because of which commits do not reach the shard's fullsync level.
+  package var awaitedNodeIds: [UInt64] {
+    get {_storage._awaitedNodeIds}
+    set {_uniqueStorage()._awaitedNodeIds = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+package nonisolated struct Kunlog_Storage_V1_VacuumRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var clusterID: Data = Data()
+
+  package var shardID: UInt32 = 0
+
+  package var tabletIds: [UInt64] = []
+
+  /// Also those that would gain little.
+  package var isFull: Bool = false
+
+  /// The shard first catches up to this record of the metadata log.
+  package var metadataIndex: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Storage_V1_VacuumResponse: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var notLeader: Kunlog_Storage_V1_NotLeader {
+    get {_notLeader ?? Kunlog_Storage_V1_NotLeader()}
+    set {_notLeader = newValue}
+  }
+  /// Returns true if `notLeader` has been explicitly set.
+  package var hasNotLeader: Bool {self._notLeader != nil}
+  /// Clears the value of `notLeader`. Subsequent reads from it will return its default value.
+  package mutating func clearNotLeader() {self._notLeader = nil}
+
+  /// Why tablets were left as they were, by their ids.
+  package var skipped: Dictionary<UInt64,String> = [:]
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _notLeader: Kunlog_Storage_V1_NotLeader? = nil
 }
 
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
@@ -3717,7 +3769,7 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}shard_id\0\u{3}node_id\0\u{1}role\0\u{1}term\0\u{3}leader_node_id\0\u{3}commit_index\0\u{3}applied_index\0\u{3}last_index\0\u{3}metadata_index\0\u{1}tablets\0\u{3}size_bytes\0\u{3}open_transactions\0\u{1}usage\0\u{3}disk_free_bytes\0\u{3}disk_total_bytes\0\u{4}\u{5}feature_level\0\u{3}set_aside_tablet_ids\0\u{3}awaited_node_ids\0")
 
   fileprivate class _StorageClass {
     var _shardID: UInt32 = 0
@@ -3737,6 +3789,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
     var _diskTotalBytes: UInt64 = 0
     var _featureLevel: UInt32 = 0
     var _setAsideTabletIds: [UInt64] = []
+    var _awaitedNodeIds: [UInt64] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -3764,6 +3817,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       _diskTotalBytes = source._diskTotalBytes
       _featureLevel = source._featureLevel
       _setAsideTabletIds = source._setAsideTabletIds
+      _awaitedNodeIds = source._awaitedNodeIds
     }
   }
 
@@ -3799,6 +3853,7 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         case 15: try { try decoder.decodeSingularUInt64Field(value: &_storage._diskTotalBytes) }()
         case 20: try { try decoder.decodeSingularUInt32Field(value: &_storage._featureLevel) }()
         case 21: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._setAsideTabletIds) }()
+        case 22: try { try decoder.decodeRepeatedUInt64Field(value: &_storage._awaitedNodeIds) }()
         default: break
         }
       }
@@ -3858,6 +3913,9 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
       if !_storage._setAsideTabletIds.isEmpty {
         try visitor.visitPackedUInt64Field(value: _storage._setAsideTabletIds, fieldNumber: 21)
       }
+      if !_storage._awaitedNodeIds.isEmpty {
+        try visitor.visitPackedUInt64Field(value: _storage._awaitedNodeIds, fieldNumber: 22)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -3884,10 +3942,100 @@ nonisolated extension Kunlog_Storage_V1_StatusResponse: SwiftProtobuf.Message, S
         if _storage._diskTotalBytes != rhs_storage._diskTotalBytes {return false}
         if _storage._featureLevel != rhs_storage._featureLevel {return false}
         if _storage._setAsideTabletIds != rhs_storage._setAsideTabletIds {return false}
+        if _storage._awaitedNodeIds != rhs_storage._awaitedNodeIds {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_VacuumRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".VacuumRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}tablet_ids\0\u{3}is_full\0\u{3}metadata_index\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
+      case 3: try { try decoder.decodeRepeatedUInt64Field(value: &self.tabletIds) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isFull) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.clusterID.isEmpty {
+      try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
+    }
+    if self.shardID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 2)
+    }
+    if !self.tabletIds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.tabletIds, fieldNumber: 3)
+    }
+    if self.isFull != false {
+      try visitor.visitSingularBoolField(value: self.isFull, fieldNumber: 4)
+    }
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_VacuumRequest, rhs: Kunlog_Storage_V1_VacuumRequest) -> Bool {
+    if lhs.clusterID != rhs.clusterID {return false}
+    if lhs.shardID != rhs.shardID {return false}
+    if lhs.tabletIds != rhs.tabletIds {return false}
+    if lhs.isFull != rhs.isFull {return false}
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_VacuumResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".VacuumResponse"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}not_leader\0\u{1}skipped\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._notLeader) }()
+      case 2: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufUInt64,SwiftProtobuf.ProtobufString>.self, value: &self.skipped) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._notLeader {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.skipped.isEmpty {
+      try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMap<SwiftProtobuf.ProtobufUInt64,SwiftProtobuf.ProtobufString>.self, value: self.skipped, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_VacuumResponse, rhs: Kunlog_Storage_V1_VacuumResponse) -> Bool {
+    if lhs._notLeader != rhs._notLeader {return false}
+    if lhs.skipped != rhs.skipped {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

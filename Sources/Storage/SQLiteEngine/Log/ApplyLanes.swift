@@ -145,7 +145,7 @@ extension EngineEntry {
       changes.contains {
         switch $0 {
         case .create, .drop, .dropConflicts: false
-        case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow: true
+        case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow, .compact: true
         }
       }
     }
@@ -156,7 +156,7 @@ extension EngineEntry {
     return changes.contains {
       switch $0 {
       case .create, .drop: true
-      case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow, .dropConflicts: false
+      case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow, .compact, .dropConflicts: false
       }
     }
   }

@@ -240,6 +240,7 @@ extension SQLiteEngine {
     case .beginShadow(_, let table, let indexes):
       if summary != nil { try await beginShadow(id, table, indexes, at: index) }
     case .endShadow: if summary != nil { try await endShadow(of: id, at: index) }
+    case .compact: if let summary { try await compact(id, summary, at: index) }
     case .dropConflicts(_, let count):
       guard let summary, summary.conflicts > 0 else { break }
       let left = try await alter(id, at: index) { (connection) throws(EngineFailure) in

@@ -6,14 +6,23 @@ import StorageEngine
 
 extension SQLiteEngine {
   package func writeSnapshot(
-    to path: String, index: UInt64, nodeState: [UInt8], onFixed: @escaping @LoopActor () -> Void
+    to path: String, index: UInt64, nodeState: [UInt8], isCompressed: Bool,
+    onFixed: @escaping @LoopActor () -> Void
   ) async throws(SQLError) {
-    var size = 0
+    var writer = SnapshotBytes.Writer(path: path, isCompressed: isCompressed)
     try await readSnapshot(of: nil, index: index, nodeState: nodeState, scratch: path + ".tablet", onFixed: onFixed) {
       (bytes) async throws(SQLError) in
-      try await onWorker { [size] () throws(FileError) in try FileSystem.writeSteadily(path, bytes, at: size) }
-      size += bytes.count
+      writer = try await onWorker { [writer] () throws(FileError) in
+        var writer = writer
+        try writer.append(bytes)
+        return writer
+      }
     }
+    try await onWorker { [writer] () throws(FileError) in try writer.finish() }
+  }
+
+  package func stateBytes(inSnapshot path: String) async -> Int? {
+    await workers.run { SnapshotBytes.contentBytes(of: path) }
   }
 
   package func readSnapshot(

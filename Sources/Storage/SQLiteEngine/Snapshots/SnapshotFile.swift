@@ -11,16 +11,16 @@ import StorageEngine
 ///     CRC-32C of all that (4)
 ///     per tablet: id (8), length (8), the SQLite file, CRC-32C of all that (4)
 ///
-/// Numbers are little-endian.
+/// Numbers are little-endian. The file may be compressed (`SnapshotBytes`).
 enum SnapshotFile {
   static let magic: [UInt8] = Array("KLSNAP01".utf8)
   private static let chunkBytes = 1 << 20
 
   static func header(_ state: EngineState, tablets: Int) -> [UInt8] {
     var bytes = magic
-    for number in [state.index, UInt64(state.nodeState.count), UInt64(tablets)] { bytes.append(number) }
+    for number in [state.index, UInt64(state.nodeState.count), UInt64(tablets)] { bytes.append(number: number) }
     bytes += state.nodeState
-    bytes.append(bytes.withUnsafeBytes { CRC32C.checksum($0) })
+    bytes.append(number: bytes.withUnsafeBytes { CRC32C.checksum($0) })
     return bytes
   }
 
@@ -38,12 +38,12 @@ enum SnapshotFile {
       var bytes = content
       if offset == 0 {
         bytes = []
-        for number in [id.rawValue, UInt64(length)] { bytes.append(number) }
+        for number in [id.rawValue, UInt64(length)] { bytes.append(number: number) }
         bytes += content
       }
       bytes.withUnsafeBytes { checksum.update($0) }
       offset += content.count
-      if offset == length { bytes.append(checksum.value) }
+      if offset == length { bytes.append(number: checksum.value) }
       return bytes
     }
   }
@@ -69,39 +69,39 @@ enum SnapshotFile {
     } catch {
       throw .file(error)
     }
-    let source = open(path, O_RDONLY | O_CLOEXEC)
-    guard source >= 0 else { throw .file(FileError("open", path)) }
-    defer { Glibc.close(source) }
-    let fixed = try exactly(32, source, path)
+    var source = SnapshotBytes.Reader(path: path)
+    let fixed = try source.read(32)
     guard Array(fixed.prefix(8)) == magic else { throw .damaged("it does not begin as one") }
-    let (index, stateLength, count) = (fixed.number(at: 8), fixed.number(at: 16), fixed.number(at: 24))
+    let (index, stateLength, count) = (
+      fixed.number(at: 8, as: UInt64.self), fixed.number(at: 16, as: UInt64.self), fixed.number(at: 24, as: UInt64.self)
+    )
     guard stateLength <= 1 << 30, count <= 1 << 32 else { throw .damaged("its header") }
-    let state = try exactly(Int(stateLength), source, path)
+    let state = try source.read(Int(stateLength))
     var checksum = CRC32C()
     fixed.withUnsafeBytes { checksum.update($0) }
     state.withUnsafeBytes { checksum.update($0) }
-    try verify(checksum, source, path, "its header")
+    try verify(checksum, &source, "its header")
     for _ in 0..<count {
-      let start = try exactly(16, source, path)
-      let id = TabletID(rawValue: start.number(at: 0))
+      let start = try source.read(16)
+      let id = TabletID(rawValue: start.number(at: 0, as: UInt64.self))
       var checksum = CRC32C()
       start.withUnsafeBytes { checksum.update($0) }
       let target = directory.restoringPath(id)
-      try copy(start.number(at: 8), from: source, path, to: target, &checksum)
-      try verify(checksum, source, path, "tablet \(id)")
+      try copy(start.number(at: 8, as: UInt64.self), from: &source, to: target, &checksum)
+      try verify(checksum, &source, "tablet \(id)")
     }
     return EngineState(index: index, nodeState: state)
   }
 
   private static func copy(
-    _ length: UInt64, from source: Int32, _ path: String, to target: String, _ checksum: inout CRC32C
+    _ length: UInt64, from source: inout SnapshotBytes.Reader, to target: String, _ checksum: inout CRC32C
   ) throws(Failure) {
     let descriptor = open(target, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { throw .file(FileError("create", target)) }
     defer { Glibc.close(descriptor) }
     var left = length
     while left > 0 {
-      let chunk = try exactly(Int(min(left, UInt64(chunkBytes))), source, path)
+      let chunk = try source.read(Int(min(left, UInt64(chunkBytes))))
       chunk.withUnsafeBytes { checksum.update($0) }
       var offset = 0
       while offset < chunk.count {
@@ -115,42 +115,8 @@ enum SnapshotFile {
   }
 
   private static func verify(
-    _ checksum: CRC32C, _ source: Int32, _ path: String, _ what: String
+    _ checksum: CRC32C, _ source: inout SnapshotBytes.Reader, _ what: String
   ) throws(Failure) {
-    let stored = try exactly(4, source, path)
-    let value = stored.withUnsafeBytes { UInt32(littleEndian: $0.loadUnaligned(as: UInt32.self)) }
-    guard value == checksum.value else { throw .damaged(what) }
-  }
-
-  private static func exactly(_ count: Int, _ source: Int32, _ path: String) throws(Failure) -> [UInt8] {
-    let bytes: [UInt8]
-    do throws(FileError) { bytes = try read(source, count, path) } catch { throw .file(error) }
-    guard bytes.count == count else { throw .damaged("it ends early") }
-    return bytes
-  }
-
-  /// Reads up to `count` bytes; fewer only at the end of the file.
-  private static func read(_ source: Int32, _ count: Int, _ path: String) throws(FileError) -> [UInt8] {
-    var bytes = [UInt8](repeating: 0, count: count)
-    var filled = 0
-    while filled < count {
-      let got = bytes.withUnsafeMutableBytes { Glibc.read(source, $0.baseAddress! + filled, count - filled) }
-      if got < 0, errno == EINTR { continue }
-      guard got >= 0 else { throw FileError("read", path) }
-      if got == 0 { break }
-      filled += got
-    }
-    if filled < count { bytes.removeLast(count - filled) }
-    return bytes
-  }
-}
-
-extension [UInt8] {
-  fileprivate mutating func append(_ number: some FixedWidthInteger) {
-    Swift.withUnsafeBytes(of: number.littleEndian) { append(contentsOf: $0) }
-  }
-
-  fileprivate func number(at offset: Int) -> UInt64 {
-    withUnsafeBytes { UInt64(littleEndian: $0.loadUnaligned(fromByteOffset: offset, as: UInt64.self)) }
+    guard try source.read(4).number(at: 0, as: UInt32.self) == checksum.value else { throw .damaged(what) }
   }
 }

@@ -5,8 +5,8 @@ import StorageEngine
 
 /// Fills a tablet's `ShadowFile` in the background.
 ///
-/// It works in pieces and rests in between. A copy for nothing but indexes also leaves the processor to others, since
-/// nobody waits for it but the statement that creates them.
+/// It works in pieces and rests in between. A copy that keeps the table's definition also leaves the processor to others,
+/// since nobody waits for it but the statement that has asked for it.
 @LoopActor
 final class ShadowBuilder {
   /// How long a piece should take.
@@ -16,15 +16,16 @@ final class ShadowBuilder {
   private static let followMilliseconds = 50
 
   let file: ShadowFile
+  /// The copy has the definition that the tablet had when it began.
+  let compacts: Bool
   private let worker: WorkerThread
   private let maker: TabletMaker
   private(set) var state = TabletShadow()
   var isPaused = false
   private var task: Task<Void, Never>?
 
-  init(_ file: ShadowFile, _ maker: TabletMaker) {
-    self.file = file
-    self.maker = maker
+  init(_ file: ShadowFile, _ maker: TabletMaker, compacts: Bool) {
+    (self.file, self.maker, self.compacts) = (file, maker, compacts)
     let isForIndexes = file.table.definitionIndex == file.former.definitionIndex
     worker = WorkerThread(name: "shadow", isBackground: isForIndexes)
     task = LoopActor.start { [weak self] in await self?.build() }
@@ -132,7 +133,7 @@ final class ShadowBuilder {
   }
 }
 
-// Copies of tablets for schema changes.
+// Copies of tablets, for schema changes or to compact them.
 extension SQLiteEngine {
   /// How long a replaced file keeps its name, for readers that are about to open it.
   private static let replacedMilliseconds = 10_000
@@ -152,7 +153,12 @@ extension SQLiteEngine {
   func beginShadow(
     _ id: TabletID, _ table: TableDefinition, _ indexes: [IndexDefinition], at index: UInt64
   ) async throws(SQLError) {
-    if let present = shadows[id], present.state.failure == nil, present.file.fits(table, indexes) != nil { return }
+    let compacts = tablets[id]?.isDefined(as: table, indexes) == true
+    if let present = shadows[id], present.state.failure == nil, present.compacts == compacts,
+      present.file.fits(table, indexes) != nil
+    {
+      return
+    }
     await abandonShadow(of: id)
     let former = try await change(id, at: index) { (connection) throws(EngineFailure) in
       try ShadowFile.noteChanges(connection, id)
@@ -161,7 +167,7 @@ extension SQLiteEngine {
     let file = ShadowFile(
       id: id, former, table: table, indexes: indexes, path: directory.nextPath(id),
       presentPath: directory.tabletPath(id))
-    shadows[id] = ShadowBuilder(file, maker)
+    shadows[id] = ShadowBuilder(file, maker, compacts: compacts)
   }
 
   func endShadow(of id: TabletID, at index: UInt64) async throws(SQLError) {
@@ -180,13 +186,34 @@ extension SQLiteEngine {
   func takeShadow(
     of id: TabletID, _ table: TableDefinition, _ indexes: [IndexDefinition], at index: UInt64
   ) async throws(SQLError) -> Bool {
-    guard let builder = shadows.removeValue(forKey: id), var summary = tablets[id] else { return false }
-    guard summary.isUsable, let secondary = builder.file.fits(table, indexes) else {
+    guard let builder = shadows.removeValue(forKey: id), let summary = tablets[id] else { return false }
+    // A copy that only compacts may be far from complete, and the change is then quicker in place.
+    guard summary.isUsable, !builder.compacts, let secondary = builder.file.fits(table, indexes)
+    else {
       await builder.abandon()
       return false
     }
-    summary.appliedIndex = index
-    summary.definitionIndex = table.definitionIndex
+    return try await replace(id, by: builder, indexes: secondary, definitionIndex: table.definitionIndex, at: index)
+  }
+
+  func compact(_ id: TabletID, _ summary: TabletSummary, at index: UInt64) async throws(SQLError) {
+    guard let builder = shadows[id], summary.isUsable, summary.isDefined(as: builder.file.table, builder.file.indexes)
+    else {
+      return try await endShadow(of: id, at: index)
+    }
+    shadows[id] = nil
+    let indexes = builder.file.secondary
+    if try await !replace(id, by: builder, indexes: indexes, definitionIndex: summary.definitionIndex, at: index) {
+      try await endShadow(of: id, at: index)
+    }
+  }
+
+  private func replace(
+    _ id: TabletID, by builder: ShadowBuilder, indexes secondary: [IndexDefinition], definitionIndex: UInt64,
+    at index: UInt64
+  ) async throws(SQLError) -> Bool {
+    guard var summary = tablets[id] else { return false }
+    (summary.appliedIndex, summary.definitionIndex) = (index, definitionIndex)
     guard await builder.complete(indexes: secondary, summary) else { return false }
     let (directory, path) = (directory, builder.file.path)
     let replaced = try await onWorker { () throws(FileError) in try directory.replaceTablet(id, by: path) }

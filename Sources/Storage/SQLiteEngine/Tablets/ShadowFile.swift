@@ -50,7 +50,7 @@ final class ShadowFile: @unchecked Sendable {
     conversion = RowConversion(former, table, indexes)
   }
 
-  private var secondary: [IndexDefinition] { indexes.filter { !$0.isRowKey } }
+  var secondary: [IndexDefinition] { indexes.filter { !$0.isRowKey } }
   private var name: String { TabletSchema.quoted(TabletSchema.tableName(id)) }
   private var keys: String { Self.list(former.keyNames) }
 

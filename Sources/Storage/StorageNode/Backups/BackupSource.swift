@@ -9,19 +9,26 @@ import StorageWire
 /// Gives the shard's state and log to backups, and keeps the entries that they have not fetched yet.
 @LoopActor
 final class BackupSource {
-  private static let keepNanoseconds: UInt64 = 3600 * 1_000_000_000
+  private static let keepMicroseconds: Int64 = 3600 * 1_000_000
   private static let stallMilliseconds = 600_000
   private static let messageBytes = 256 << 10
 
   private unowned let service: StorageService
-  private var holds: [Int64: (after: UInt64, until: UInt64)] = [:]
+  /// By backup; `until` is in microseconds on the wall clock.
+  private var holds: [Int64: (after: UInt64, until: Int64)] = [:]
+  /// Has a line for each hold, so that a node that starts again does not trim its log.
+  private var holdsPath: String { service.configuration.dataDirectory + "/backup-holds" }
   private var isSending = false
   private var scratch: String { service.configuration.dataDirectory + "/backup" }
 
   init(_ service: StorageService) {
     self.service = service
     service.machine.neededIndexes.append { [weak self] in
-      self?.holds.values.filter { $0.until > Loop.now }.map { $0.after &+ 1 }.min()
+      self?.holds.values.filter { $0.until > Loop.wallClockMicroseconds() }.map { $0.after &+ 1 }.min()
+    }
+    for line in ((try? FileSystem.readText(holdsPath)) ?? "").split(separator: "\n") {
+      let numbers = line.split(separator: " ").compactMap { Int64($0) }
+      if numbers.count == 3 { holds[numbers[0]] = (UInt64(clamping: numbers[1]), numbers[2]) }
     }
     try? FileSystem.remove(scratch)
   }
@@ -46,8 +53,14 @@ final class BackupSource {
   }
 
   private func keep(after index: UInt64, for backup: Int64) {
-    holds = holds.filter { $0.value.until > Loop.now }
-    holds[backup] = (index, Loop.now + Self.keepNanoseconds)
+    let now = Loop.wallClockMicroseconds()
+    // A snapshot calls this for each of its parts.
+    if let hold = holds[backup], hold.after == index, hold.until > now + Self.keepMicroseconds - 1_000_000 { return }
+    holds = holds.filter { $0.value.until > now }
+    holds[backup] = (index, now + Self.keepMicroseconds)
+    let lines = holds.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value.after) \($0.value.until)\n" }
+    // Without the file, the holds last as long as the process.
+    service.machine.encoder.post { [holdsPath] in try? FileSystem.atomicReplace(holdsPath, Array(lines.joined().utf8)) }
   }
 
   private func catchUp(_ request: BackupMethods.Request) async throws(RPCError) {

@@ -77,6 +77,8 @@ package final class ShardStateMachine: StateMachine {
   var neededIndexes: [@LoopActor () -> UInt64?] = []
   /// The last record of the metadata log that this node has.
   var knownMetadataIndex: @LoopActor () -> UInt64 = { 0 }
+  /// The cluster's, as far as this node knows.
+  var featureLevel: @LoopActor () -> UInt32 = { 0 }
 
   /// Entries that the engine still applies in the background, with their waiters.
   private var underWay: [UInt64: [@LoopActor (ReplicaError?) -> Void]] = [:]
@@ -338,12 +340,16 @@ package final class ShardStateMachine: StateMachine {
 
   package func writeSnapshot(to path: String) async throws -> UInt64 {
     let index = try await snapshot { (index, nodeState, onFixed) async throws(SQLError) in
-      try await engine.writeSnapshot(to: path, index: index, nodeState: nodeState, onFixed: onFixed)
+      try await engine.writeSnapshot(
+        to: path, index: index, nodeState: nodeState, isCompressed: featureLevel() >= FeatureLevel.compaction,
+        onFixed: onFixed)
     }
     // Else a restart would find the tablets behind the snapshot and restore it.
     await checkpoint()
     return index
   }
+
+  package func stateBytes(inSnapshot path: String) async -> Int? { await engine.stateBytes(inSnapshot: path) }
 
   /// Lets the engine take a snapshot: no entry is applied until it calls `onFixed`. Returns the snapshot's index.
   ///

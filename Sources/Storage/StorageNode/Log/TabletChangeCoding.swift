@@ -29,6 +29,7 @@ enum TabletChangeCoding {
         $0.beginShadow.table = message(table)
         $0.beginShadow.indexes = indexes.map(message)
       case .endShadow: $0.endShadow = true
+      case .compact: $0.compact = true
       case .dropConflicts(_, let count): $0.dropConflicts = UInt64(count)
       }
     }
@@ -54,6 +55,7 @@ enum TabletChangeCoding {
       let definition = try redefinition(shadow)
       return .beginShadow(id, definition.table, indexes: definition.indexes)
     case .endShadow: return .endShadow(id)
+    case .compact: return .compact(id)
     case .dropConflicts(let count): return .dropConflicts(id, count: Int(clamping: count))
     case nil:
       throw DamagedEntry(reason: "it has a change of tablet \(id) that this version does not know")

@@ -8,7 +8,7 @@ extension TabletChange {
   /// Whether it concerns this shard's replicas alone.
   fileprivate var concernsShadow: Bool {
     switch self {
-    case .beginShadow, .endShadow: true
+    case .beginShadow, .endShadow, .compact: true
     default: false
     }
   }

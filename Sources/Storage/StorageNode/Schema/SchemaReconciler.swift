@@ -164,7 +164,7 @@ package final class SchemaReconciler {
     changing[tablet] = changes.allSatisfy {
       switch $0 {
       case .createIndex, .dropIndex: true
-      case .create, .drop, .clear, .alter, .beginShadow, .endShadow, .dropConflicts: false
+      case .create, .drop, .clear, .alter, .beginShadow, .endShadow, .compact, .dropConflicts: false
       }
     }
     LoopActor.start {
@@ -300,7 +300,7 @@ extension TabletChange {
   fileprivate var isLong: Bool {
     switch self {
     case .create, .drop, .dropConflicts: false
-    case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow: true
+    case .createIndex, .dropIndex, .clear, .alter, .beginShadow, .endShadow, .compact: true
     }
   }
 }

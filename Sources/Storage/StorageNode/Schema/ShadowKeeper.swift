@@ -29,8 +29,12 @@ final class ShadowKeeper {
   private var timer: LoopTimer?
   private var isWorking = false
   private var isStopped = false
+  /// Tablets for which a change is being proposed.
+  private var changing: Set<TabletID> = []
   /// Copies that this leader has had begun, with the change.
   private var begun: [TabletID: SchemaChangeID] = [:]
+  /// The tablet whose copy belongs to the `TabletCompactor`. What that leaves behind is dropped here.
+  var compacting: TabletID? { didSet { look() } }
 
   init(
     feed: any MetadataFeed, machine: ShardStateMachine, reconciler: SchemaReconciler, shardID: ShardID, logger: Logger,
@@ -80,6 +84,9 @@ final class ShadowKeeper {
     }
   }
 
+  /// Whether a schema change needs a copy of the tablet.
+  func isWanted(_ tablet: TabletID) -> Bool { wanted(feed.image)[tablet] != nil }
+
   private func wanted(_ image: Image) -> [TabletID: Wanted] {
     var wanted: [TabletID: Wanted] = [:]
     for change in image.schemaChanges.open.values {
@@ -110,8 +117,8 @@ final class ShadowKeeper {
     }
     // The last record may have made the copy the tablet: the shard follows it first.
     guard feed.image.index == index, reconciler.hasReached(index) else { return }
-    for tablet in machine.engine.shadowedTablets.subtracting(wanted.keys).sorted() {
-      _ = await carryOut(.endShadow(tablet))
+    for tablet in machine.engine.shadowedTablets.subtracting(wanted.keys).sorted() where tablet != compacting {
+      _ = await carryOut(.endShadow(tablet)) { compacting != tablet }
       begun[tablet] = nil
     }
   }
@@ -137,11 +144,17 @@ final class ShadowKeeper {
   }
 
   /// Proposes a change and returns once it has taken effect here; false: it has not.
-  private func carryOut(_ change: TabletChange) async -> Bool {
+  ///
+  /// - Parameter isWanted: asked again when the tablet is locked.
+  func carryOut(_ change: TabletChange, if isWanted: @LoopActor () -> Bool = { true }) async -> Bool {
     let tablet = change.tabletID
+    // The lock has one owner for all copies of a tablet.
+    while !changing.insert(tablet).inserted { try? await loopSleep(milliseconds: 5) }
+    defer { changing.remove(tablet) }
+    guard isWanted() else { return false }
     await machine.engine.lockShared(tablet)
     defer { machine.engine.releaseShared(tablet) }
-    guard machine.isLeader else { return false }
+    guard machine.isLeader, isWanted() else { return false }
     do {
       _ = try await propose(machine.schemaEntry(metadataIndex: machine.state.metadataIndex, [change]))
       return true

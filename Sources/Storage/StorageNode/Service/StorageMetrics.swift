@@ -94,6 +94,12 @@ extension StorageService {
     set.gauge(
       "kunlog_storage_schema_index", "The metadata log's record up to which the tablets' schema is current.",
       machine.isLeader ? reconciler.consumedIndex : machine.state.metadataIndex)
+    set.gauge(
+      "kunlog_storage_fullsync_waiting_commits", "Commits that wait for followers beyond a majority.",
+      fullsync.waitingCount)
+    set.counter(
+      "kunlog_storage_fullsync_timeouts_total", "Commits that did not reach the fullsync level in time.",
+      fullsync.timeouts)
     moves.addMetrics(to: &set)
     let tablets = await engine.statistics()
     set.gauge("kunlog_storage_tablets", "Tablets of this replica.", tablets.tablets)
@@ -118,6 +124,7 @@ extension StorageNode {
     set.gauge(
       "kunlog_storage_shard_info", "The shard that this node serves; always 1.", 1,
       ("shard", "\(configuration.shardID)"))
+    space?.addMetrics(to: &set)
     if let replica { set.add(replica.metrics) }
     set.add(server.metrics)
     return set

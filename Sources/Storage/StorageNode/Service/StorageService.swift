@@ -28,6 +28,7 @@ final class StorageService {
   let prepared: PreparedTransactions
   let moves: MoveDesk
   let clock: ShardClock
+  let fullsync: FullsyncGate
   private(set) var batcher: WriteBatcher!
   /// Running single writes. A retry waits for the original.
   var writesAtWork: Set<TransactionName> = []
@@ -59,6 +60,7 @@ final class StorageService {
     moves = MoveDesk(
       configuration: configuration, feed: feed, machine: machine, replica: replica, reconciler: reconciler,
       logger: logger)
+    fullsync = FullsyncGate(configuration.shardID, feed: feed, replica: replica)
     clock = machine.clock
     clock.metadataIndex = { [unowned machine] in max(feed.image.index, machine.state.decisionIndex) }
     transactions = OpenTransactions(engine: machine.engine)
@@ -104,9 +106,16 @@ final class StorageService {
       try check(request.clusterID, request.shardID)
       clock.observe(Timestamp(wire: request.clock))
       var response = await commit(TransactionName(Array(request.transactionID)))
-      await machine.waitUntilEffective(response.committedIndex)
+      if let error = await confirm(response.committedIndex) { response.failure = Failures.message(error) }
       response.clock = clock.last.wire
       return response
+    }
+    server.handle(StorageMethods.confirm) { [unowned self] request, _ in
+      try check(request.clusterID, request.shardID)
+      guard machine.isLeader, await leadsStill() else { return .with { $0.notLeader = notLeader } }
+      let index = replica.commitIndex
+      guard let error = await fullsync.pass(index) else { return .with { $0.committedIndex = index } }
+      return .with { $0.failure = Failures.message(error) }
     }
     server.handle(StorageMethods.prepare) { [unowned self] request, _ in
       try check(request.clusterID, request.shardID)
@@ -270,6 +279,13 @@ final class StorageService {
     }
   }
 
+  /// Waits until a client may be told of a committed entry; returns its error if it may not. A retry can be answered before
+  /// the changes of the original request are visible to readers.
+  func confirm(_ index: UInt64) async -> SQLError? {
+    await machine.waitUntilEffective(index)
+    return await fullsync.pass(index)
+  }
+
   /// The answer to a commit whose proposal has failed.
   func replicaFailure(_ error: any Error) -> Kunlog_Storage_V1_CommitResponse {
     switch error as? ReplicaError {
@@ -331,6 +347,7 @@ final class StorageService {
       $0.tablets = UInt64(statistics.tablets)
       $0.sizeBytes = statistics.sizeBytes
       $0.setAsideTabletIds = engine.tablets.filter { $0.value.conflicts > 0 }.keys.map(\.rawValue).sorted()
+      $0.awaitedNodeIds = fullsync.awaitedNodes.map(\.rawValue)
       $0.openTransactions = UInt32(clamping: transactions.count)
       if usage {
         $0.usage = statistics.sizes.sorted { $0.key < $1.key }.map { tablet, size in

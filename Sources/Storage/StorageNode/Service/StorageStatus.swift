@@ -27,6 +27,8 @@ package struct StorageStatus: Sendable, Hashable {
   package var featureLevel: UInt32?
   /// Tablets that serve no statements, because logged changes conflict with them.
   package var setAside: [TabletID]
+  /// At the leader: the followers because of which commits do not reach the shard's fullsync level.
+  package var awaitedNodes: [NodeID]
 
   /// Asks a storage node.
   @LoopActor
@@ -39,6 +41,7 @@ package struct StorageStatus: Sendable, Hashable {
       metadataIndex: wire.metadataIndex, tablets: wire.tablets, sizeBytes: wire.sizeBytes,
       openTransactions: Int(wire.openTransactions), space: DiskSpace(wire),
       featureLevel: wire.featureLevel == 0 ? nil : wire.featureLevel,
-      setAside: wire.setAsideTabletIds.map { TabletID(rawValue: $0) })
+      setAside: wire.setAsideTabletIds.map { TabletID(rawValue: $0) },
+      awaitedNodes: wire.awaitedNodeIds.map { NodeID(rawValue: $0) })
   }
 }

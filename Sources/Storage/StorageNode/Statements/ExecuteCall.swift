@@ -124,8 +124,10 @@ final class ExecuteCall {
         return
       }
     }
-    // A retry may be answered before the changes of the original request are visible to readers.
-    if pending.hasCommitted { await service.machine.waitUntilEffective(pending.committed.committedIndex) }
+    if pending.hasCommitted, let error = await service.confirm(pending.committed.committedIndex) {
+      pending.clearCommitted()
+      (result, pending.failure) = (.failed, Failures.message(error))
+    }
     pending.isLast = isInSeries
     pending.clock = service.clock.last.wire
     do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }

@@ -52,6 +52,14 @@ final class ClusterProbe {
     ).judged()
   }
 
+  private static func fullsyncOutage(of shard: ShardDefinition, awaiting nodes: [NodeID], _ image: Image) -> String {
+    let names = nodes.map { image.nodes[$0]?.name ?? "node \($0)" }.joined(separator: ", ")
+    return
+      "Shard \(shard.id) confirms no commits: its fullsync level is \(shard.fullsync.level), and it waits for \(names). "
+      + "Bring that back, replace it (kunlog storage rebuild), or lower the level: kunlog shard set \(shard.id) "
+      + "--fullsync-consistency-level \(max(0, shard.replicas.count - 1 - nodes.count))"
+  }
+
   private func ask(_ definition: NodeDefinition, in image: Image, _ timeout: Int) async -> ClusterReport.Node {
     let shard = image.shards.values.first { $0.replicas.contains(definition.id) }
     var node = ClusterReport.Node(
@@ -83,6 +91,9 @@ final class ClusterProbe {
         node.tablets = status.tablets
         node.sizeBytes = status.sizeBytes
         node.setAside = status.setAside.map { image.tableName(of: $0) ?? "tablet \($0)" }
+        if let shard, !status.awaitedNodes.isEmpty {
+          node.outages.append(Self.fullsyncOutage(of: shard, awaiting: status.awaitedNodes, image))
+        }
         if let space = status.space, space.isLow {
           node.warnings.append("The disk of \(node.name) is nearly full: \(ByteText.size(space.freeBytes)) are free.")
         }

@@ -33,6 +33,8 @@ struct ClusterReport: Codable, Sendable {
     var version: String?
     /// What is wrong with its disk or its clock.
     var warnings: [String] = []
+    /// What it does not serve.
+    var outages: [String] = []
     /// Tables that it has set aside, because logged changes conflict with their rows.
     var setAside: [String] = []
 
@@ -87,7 +89,7 @@ struct ClusterReport: Codable, Sendable {
   /// The report with what follows from the nodes' answers.
   func judged() -> ClusterReport {
     var report = self
-    report.outages = groups.filter { !$0.hasLeader }.map(\.outage)
+    report.outages = groups.filter { !$0.hasLeader }.map(\.outage) + nodes.flatMap(\.outages)
     if !nodes.contains(where: { $0.role == "compute" && $0.state == "up" }) {
       report.outages.append("No compute node takes clients.")
     }

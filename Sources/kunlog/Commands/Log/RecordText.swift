@@ -85,6 +85,7 @@ enum EventText {
     case .type(let event): return text(event, names)
     case .schemaChange(let event): return text(event, names)
     case .shard(.drainBegun(let id, let reason)): return "shard \(id)" + (reason.isEmpty ? "" : ": \(reason)")
+    case .shard(.fullsyncSet(let id, let fullsync)): return "shard \(id): \(fullsync)"
     case .shard(.classSet(let id, let name)): return "shard \(id): \(name)"
     case .shard(let event): return "shard \(event.shardID)"
     case .node(.failed(let id, let reason)): return "\(names[id]): \(reason)"

@@ -12,7 +12,7 @@ struct ShardCommand: AsyncParsableCommand {
     abstract: "Look at shards, now or as they were; add, drain, verify and remove them, say what they are for.",
     subcommands: [
       ShardList.self, ShardShow.self, ShardAdd.self, ShardDrain.self, ShardUndrain.self, ShardRemove.self,
-      ShardSetClass.self, ShardTransfer.self, ShardVerify.self,
+      ShardSet.self, ShardSetClass.self, ShardTransfer.self, ShardVerify.self,
     ])
 }
 
@@ -125,6 +125,7 @@ struct ShardShow: AsyncParsableCommand {
     var lines = [
       "shard \(details.shard.id) (\(details.shard.name)), class \(details.shard.shardClass)"
         + (details.shard.draining ? ", draining" : "")
+        + (details.shard.fullsyncLevel.map { ", fullsync level \($0)" } ?? "")
     ]
     for replica in details.replicas { lines.append("  replica \(replica.name) (\(replica.id)) at \(replica.address)") }
     for tablet in details.tablets { lines.append("  " + text(tablet)) }

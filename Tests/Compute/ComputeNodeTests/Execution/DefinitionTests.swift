@@ -99,7 +99,7 @@ import Testing
         "alter table t set (shard_class = cold, shard_class = hot)",
         "parameter \"shard_class\" specified more than once"
       ),
-      ("alter table t set (tablegroup = g)", "\"tablegroup\" cannot be changed"),
+      ("alter table t set (shard = 2)", "\"shard\" cannot be changed"),
       ("alter table t set (speed = 3)", "unrecognized parameter \"speed\""),
       ("alter table t set (cold_after)", "parameter \"cold_after\" needs a value"),
       (

@@ -11,7 +11,7 @@ import Testing
   private let manyTexts = "length(concat(\(Array(repeating: "current_user", count: 200).joined(separator: ", "))))"
 
   private func check(_ error: SQLError?, _ relation: String) {
-    #expect(error?.sqlState == .featureNotSupported)
+    #expect(error?.sqlState == .statementTooComplex)
     #expect(error?.message == "the definition of relation \"\(relation)\" is not supported")
     #expect(error?.detail == "statement is too complex: too many arguments on function pg_num_nulls")
   }

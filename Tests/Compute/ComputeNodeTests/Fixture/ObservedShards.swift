@@ -100,6 +100,12 @@ final class ObservedShards: ShardAccess {
     -> Kunlog_Storage_V1_TouchedResponse?
   { await real.touched(request, on: shard) }
 
+  func confirm(on shardID: ShardID) async throws(ShardFailure) { try await real.confirm(on: shardID) }
+
+  func vacuum(_ tablets: [TabletID], isFull: Bool, on shardID: ShardID, metadataIndex: UInt64)
+    async throws(ShardFailure) -> [TabletID: String]
+  { try await real.vacuum(tablets, isFull: isFull, on: shardID, metadataIndex: metadataIndex) }
+
   func rollback(_ transactionID: [UInt8], on shardID: ShardID) { real.rollback(transactionID, on: shardID) }
 }
 

@@ -64,7 +64,7 @@ SELECT id, sum(id) OVER (ORDER BY day RANGE '1 month' PRECEDING) FROM sale;
 --> 4 | 4
 --> 5 | 5
 -- differs: months have no fixed length, and SQLite measures RANGE in numbers
---< ERROR 0A000: RANGE with an offset of months or years is not supported
+--< ERROR 54000: RANGE with an offset of months or years is not supported
 -- A date is compared with a timestamp as a date.
 SELECT id FROM sale WHERE day < timestamp '2025-05-08 00:00' OR timestamp '2025-05-08 00:01' <= day AND day <
   'infinity'::timestamp;

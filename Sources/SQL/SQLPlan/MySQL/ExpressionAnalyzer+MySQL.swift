@@ -1,0 +1,160 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+extension ExpressionAnalyzer {
+  /// One of MySQL's aggregates, made of PostgreSQL's; nil for another function.
+  func mysqlAggregate(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    let (name, a) = (call.name[0], call.arguments)
+    func aggregate(_ name: String, _ arguments: Expression...) throws(SQLError) -> TypedExpression {
+      var other = call
+      (other.name, other.arguments) = ([name], arguments)
+      return try typing.collated(function(other, scope))
+    }
+    switch (name, a.count) {
+    case ("count", 2...):
+      return try aggregate(
+        name,
+        .caseWhen(
+          operand: nil,
+          branches: [
+            CaseBranch(
+              condition: .and(a.map { .isNull($0, isNegated: true, location: -1) }, location: -1),
+              result: Self.call("concat", a.map { Self.call("quote", [$0]) }))
+          ], otherwise: nil, location: -1))
+    case ("sum", 1), ("avg", 1):
+      var sum = try aggregate("sum", Self.call("_number", a))
+      if sum.kind != .double {
+        sum = typing.retyped(try typing.converted(sum, to: .numeric), .decimal([sum.children.first?.scale]))
+      }
+      return name == "sum" ? sum : try typing.arithmetic("/", sum, aggregate("count", a[0]))
+    case ("min", 1), ("max", 1), ("any_value", 1):
+      return try extreme(name == "max" ? name : "min", like: aggregate("count", a[0]))
+    case ("std", 1), ("stddev", 1), ("stddev_pop", 1), ("stddev_samp", 1), ("variance", 1), ("var_pop", 1),
+      ("var_samp", 1):
+      return try aggregate(
+        (name.first == "s" ? "stddev" : "var") + (name.hasSuffix("samp") ? "_samp" : "_pop"), Self.cast(a[0], .double))
+    case ("bit_and", 1), ("bit_or", 1), ("bit_xor", 1):
+      return try typing.mysqlFunction(
+        "_unsigned",
+        [.coalesce([aggregate(name, Self.cast(a[0], .bigint)), .integer(name == "bit_and" ? -1 : 0)], .int8)])
+    case ("group_concat", 2...):
+      return try joined(Self.cast(Self.call("concat", a.dropLast()), .longtext), by: a[a.count - 1], call, scope)
+    case ("json_arrayagg", 1), ("json_objectagg", 2):
+      let isArray = a.count == 1
+      let item = Self.call(
+        "concat",
+        (isArray ? [] : [Self.call("json_quote", [a[0]]), Self.string(":")]) + [Self.call("json_text", a.suffix(1))])
+      return try typing.apply(
+        "concat",
+        [
+          .text(isArray ? "[" : "{"), joined(item, by: Self.string(isArray ? "," : ", "), call, scope),
+          .text(isArray ? "]" : "}"),
+        ], .json)
+    default:
+      return name == "grouping" || catalog.functions(named: name).contains { $0.kind != .function }
+        ? try function(call, scope) : nil
+    }
+  }
+
+  /// MIN or MAX of any type, over the argument of this COUNT.
+  private func extreme(_ name: String, like count: TypedExpression) -> TypedExpression {
+    let type = count.children.first?.type ?? .text
+    let signature = FunctionSignature(
+      kind: .aggregate, name: name, argumentTypes: [type], resultType: type, isStrict: false,
+      implementation: .sqlite(name), parts: AggregateParts(partial: .sqlite(name), combine: .sqlite(name))
+    ).ordered(as: type)
+    switch count {
+    case .aggregate(var call):
+      (call.signature, call.type, call.isDistinct) = (signature, type, false)
+      return .aggregate(call)
+    case .window(var call):
+      (call.signature, call.type) = (signature, type)
+      return .window(call)
+    default: return count
+    }
+  }
+
+  private func joined(_ item: Expression, by separator: Expression, _ call: FunctionCall, _ scope: Scope)
+    throws(SQLError) -> TypedExpression
+  {
+    var other = call
+    (other.name, other.arguments, other.isDistinct) =
+      call.isDistinct ? (["array_agg"], [item], false) : (["string_agg"], [item, separator], false)
+    if call.isDistinct, call.orderBy.isEmpty { other.orderBy = [SortItem(expression: call.arguments[0])] }
+    let value = try function(other, scope)
+    guard call.isDistinct else { return value }
+    let type = value.children.first?.type ?? .text
+    return try typing.apply(
+      "_join_distinct", [.integer(type.isFolded ? 1 : 0), value, analyze(separator, scope)], type)
+  }
+
+  private static func call(_ name: String, _ arguments: [Expression]) -> Expression {
+    .function(FunctionCall(name: [name], arguments: arguments))
+  }
+  private static func string(_ text: String) -> Expression { .constant(.string(text), location: -1) }
+  private static func cast(_ value: Expression, _ name: MySQLType.Name) -> Expression {
+    call("_cast", [value, string(MySQLType(name).encoded)])
+  }
+
+  /// The expressions that mean something else in MySQL's dialect; nil for the others.
+  func mysqlExpression(_ expression: Expression, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    switch expression {
+    case .constant(.bitString(let digits), _):
+      return .constant(.blob(try ByteaText.parseHexadecimal(Array(digits.utf8).dropFirst())), .hexadecimalLiteral)
+    case .constant(.decimal(let text), _) where text.lowercased().contains("e"):
+      return .constant(.float(try FloatText.parseDouble(text)), .float8)
+    case .constant(.decimal(let text), _) where Int64(text) == nil:
+      return UInt64(text).map { .constant(.text(String($0)), .unsignedInteger) }
+    case .inList(let value, let items, let isNegated, _):
+      if case .row = value { return nil }
+      let values = try typing.comparable(all([value] + items, scope))
+      return .inList(values[0], Array(values.dropFirst()), isNegated: isNegated)
+    case .function(let call) where call.name == Self.postgresExpression:
+      return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }
+    case .function(let call) where call.name.count == 1: return try mysqlCall(call, scope)
+    default: return nil
+    }
+  }
+
+  /// Encloses an expression of the catalog within a statement of MySQL's dialect.
+  static let postgresExpression = ["pg_catalog", "expression"]
+
+  /// The catalog keeps expressions in PostgreSQL's syntax. Those with MySQL's meaning are enclosed:
+  ///
+  ///     mysql.expression(value, 'its text')  and with a third argument, converted to that one's type
+  ///     mysql.fitted(value, 'MySQLType', 'column', mode)
+  func enclosedMySQL(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    let others = try all(Array(call.arguments.dropFirst()), scope)
+    return try analyzer.inDialect([]) { () throws(SQLError) in
+      if call.name[1] == "expression", !others.isEmpty {
+        let value = try analyze(call.arguments[0], scope)
+        return others.count == 1
+          ? value
+          : try typing.converted(
+            value, to: MySQLValue.Kind(others[1].type).isTemporal ? others[1].type : others[1].type.wide)
+      }
+      guard call.name[1] == "fitted", others.count == 3,
+        let type = others[0].literal?.textValue.flatMap(MySQLType.init(encoded:))
+      else { throw typing.noFunction(call, others.map(\.type)) }
+      let mode = MySQLMode(rawValue: UInt16(clamping: others[2].literal?.integerValue ?? 0))
+      var value = try analyze(call.arguments[0], scope)
+      // MODIFY keeps leading zeros, unlike an assignment.
+      if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try typing.zeroFilled(value) ?? value }
+      return try typing.fitted(value, type, type.stored, column: others[1].literal?.textValue ?? "", mode)
+    }
+  }
+
+  func mysqlCall(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    if let value = try mysqlAggregate(call, scope) { return value }
+    guard call.over == nil else { return nil }
+    if let other = try typing.rewritten(call) { return try analyze(other, scope) }
+    let name = call.name[0]
+    let arguments = try all(call.arguments, scope)
+    if let value = try typing.numberCall(name, arguments) { return value }
+    if let value = try typing.dateCall(name, arguments) { return value }
+    if let value = try typing.otherCall(name, arguments) { return value }
+    guard MySQLFunction.named(name).isEmpty else { return try typing.mysqlFunction(name, arguments) }
+    return try plainCall(name, catalog.functions(named: name), arguments, call)
+  }
+}

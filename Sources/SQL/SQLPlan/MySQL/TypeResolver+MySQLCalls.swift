@@ -1,0 +1,194 @@
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// Calls in MySQL's dialect. Most functions are a `MySQLFunction`; here are those whose result's type depends on the
+// arguments. Names that MySQL does not have are PostgreSQL's functions.
+extension TypeResolver {
+
+  /// Functions that are other words for an expression.
+  func rewritten(_ call: FunctionCall) throws(SQLError) -> Expression? {
+    let a = call.arguments
+    func other(_ name: String, _ arguments: Expression...) -> Expression {
+      .function(FunctionCall(name: [name], arguments: arguments))
+    }
+    func number(_ value: Int) -> Expression { .constant(.integer(Int64(value)), location: -1) }
+    switch (call.name[0], a.count) {
+    case ("_value", 1): return a[0]
+    case ("if", 3):
+      return .caseWhen(
+        operand: nil, branches: [CaseBranch(condition: a[0], result: a[1])], otherwise: a[2], location: -1)
+    case ("ifnull", 2), ("nvl", 2), ("coalesce", 1...): return .coalesce(a, location: -1)
+    case ("isnull", 1): return .isNull(a[0], isNegated: false, location: -1)
+    case ("_xor", 2):
+      return .binary(["<>"], left: .not(a[0], location: -1), right: .not(a[1], location: -1), location: -1)
+    case ("mod", 2): return .binary(["%"], left: a[0], right: a[1], location: -1)
+    case ("field", 2...):
+      return .caseWhen(
+        operand: a[0], branches: (1..<a.count).map { CaseBranch(condition: a[$0], result: number($0)) },
+        otherwise: number(0), location: -1)
+    case ("timestampadd", 3): return other("_date_add", a[2], a[1], a[0], number(1))
+    case ("date_add", 2), ("date_sub", 2), ("adddate", 2), ("subdate", 2):
+      var interval = [a[1], .constant(.string("day"), location: -1)]
+      if case .function(let inner) = a[1], inner.name == ["_interval"], inner.arguments.count == 2 {
+        interval = inner.arguments
+      }
+      return other("_date_add", a[0], interval[0], interval[1], number(call.name[0].contains("sub") ? -1 : 1))
+    case ("_interval", _): throw failure(.syntaxError, "an INTERVAL can only be added to a date or subtracted from it")
+    case ("from_unixtime", 2): return other("date_format", other("from_unixtime", a[0]), a[1])
+    case ("unix_timestamp", 0): return other("unix_timestamp", other("now"))
+    case ("rand", 0...1): return other("random")
+    case ("database", 0), ("schema", 0): return other("current_schema")
+    default: return nil
+    }
+  }
+
+  func mysqlFunction(_ name: String, _ arguments: [TypedExpression]) throws(SQLError) -> TypedExpression {
+    guard let function = MySQLFunction.named(name).first(where: { $0.letters(count: arguments.count) != nil }),
+      let letters = function.letters(count: arguments.count)
+    else {
+      throw SQLError(mysql: 1582, "Incorrect parameter count in the call to native function '\(name)'")
+    }
+    let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
+    let collation = isBinary ? nil : try mysqlCollation(arguments)
+    var values: [TypedExpression] = function.needsCollation ? [.integer(collation == .folded ? 1 : 0)] : []
+    for (letter, argument) in zip(letters, arguments) {
+      switch letter {
+      case "s" where isBinary: values.append(try apply("_characters", [converted(argument, to: .bytea)], .text))
+      case "s" where argument.kind == .bytes: values.append(try apply("_text", [argument, .integer(1)], .text))
+      case "j": values.append(try json(argument))
+      default:
+        values.append(
+          try converted(letter == "n" || letter == "f" ? argument.unrounded : argument, to: Self.types[letter] ?? .text)
+        )
+      }
+    }
+    let type = Self.types[function.result] ?? .text.with(collation: collation)
+    let result =
+      if let sql = function.sql { call(name, values, type, .inline(sql)) } else {
+        try apply(function.name, values, type)
+      }
+    return isBinary && function.result == "s" ? try apply("_bytes", [result], .bytea) : result
+  }
+
+  private static let types: [Character: SQLType] = [
+    "i": .int8, "u": .unsignedInteger, "n": .numeric, "f": .float8, "b": .bytea, "j": .json, "d": .date, "h": .time,
+    "m": .timestamp,
+  ]
+
+  /// A value as the text of a JSON document.
+  private func json(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    if value.type == .bool {
+      return call("json", [value], .text, .inline("(CASE $1 WHEN 1 THEN 'true' WHEN 0 THEN 'false' END)"))
+    }
+    let text = try converted(value, to: .text)
+    return value.kind.isNumber || value.type == .json || value.type == .jsonb
+      ? text : try apply("json_quote", [text], .text)
+  }
+
+  func numberCall(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    switch (name, a.count) {
+    case ("_number", 1): return try a[0].type == .int4 ? a[0] : number(a[0])
+    case ("abs", 1):
+      let value = try number(a[0])
+      return retyped(try builtIn(name, value), value.type)
+    case ("ceil", 1), ("ceiling", 1), ("floor", 1):
+      let value = try number(a[0].unrounded)
+      if value.kind != .decimal { return value.kind == .integer ? value : try builtIn(name, value) }
+      let digits = value.literal?.textValue?.count ?? value.type.numericPrecision?.precision ?? 0
+      return retyped(try builtIn(name, value), (19..<65).contains(digits) ? .decimal([0]) : .wholeNumber)
+    case ("round", 1...2), ("truncate", 2):
+      let value = try number(a[0].unrounded)
+      if value.kind == .double, a.count == 1 { return try builtIn(name, value) }
+      let digits = try converted(a.count == 2 ? a[1] : .integer(0), to: .int8)
+      let rounded = try mysqlFunction("_" + name, [value, digits])
+      guard value.kind == .decimal else { return try converted(rounded, to: value.type) }
+      return retyped(rounded, .decimal([digits.literal?.integerValue.map { max(0, Int($0)) }]))
+    case ("hex", 1) where a[0].kind.isNumber: return try mysqlFunction("_hex", a)
+    default: return nil
+    }
+  }
+
+  func otherCall(_ name: String, _ a: [TypedExpression]) throws(SQLError) -> TypedExpression? {
+    switch (name, a.count) {
+    case ("_cast", 2):
+      return try a[1].literal?.textValue.flatMap(MySQLType.init(encoded:)).map { type throws(SQLError) in
+        try mysqlCast(a[0], to: type)
+      }
+    case ("_binary", 1): return a[0].literal?.blobValue.map { .constant(.blob($0), .binaryLiteral) }
+    case ("_latin1", 1): return a[0].literal?.textValue.map { .constant(.text($0), .latin1Literal) }
+    case ("nullif", 2):
+      let value = try resolveUnknown(a[0])
+      return .caseWhen(
+        [.init(condition: try mysqlOperator("=", value, a[1]), result: .constant(.null, value.type))], otherwise: value,
+        value.type)
+    case ("greatest", 2...), ("least", 2...):
+      var type = try a.allSatisfy(\.kind.isNumber) ? mysqlCommonType(a) : comparisonType(a)
+      if type == .numeric, a.contains(where: { !$0.kind.isNumber && !$0.isInteger && $0.type != .unknown }) {
+        type = .float8
+      }
+      let values = try a.map { value throws(SQLError) in try converted(value, to: type) }
+      let others = (2...a.count).map { ", $\($0)" }.joined()
+      return call(
+        name, values, type,
+        .inline("\(name == "least" ? "min" : "max")($1 COLLATE \(type.sqliteOrderCollation ?? "BINARY")\(others))"))
+    case ("like", 2...3): return .and(try prefixRange(a) + [retyped(mysqlFunction(name, a), .bool)])
+    case ("uuid", 0): return try converted(builtIn("gen_random_uuid"), to: .text)
+    case ("sleep", 1):
+      return call(name, [try builtIn("pg_sleep", converted(a[0], to: .float8))], .int8, .inline("length($1)"))
+    case ("_assign", 2):
+      let value = try a[1].kind.isNumber ? number(a[1]) : converted(a[1], to: a[1].kind == .bytes ? .bytea : .text)
+      if !value.isNullLiteral { analyzer.variableTypes[a[0]] = value.type.base }
+      return sessionCall(name, [a[0], value] + value.type.base.literals, value.type)
+    case ("_variable", 2):
+      let type = analyzer.variableTypes[a[0]] ?? (a[1].type == .unknown ? .text : a[1].type.wide)
+      return sessionCall(name, [a[0]] + type.literals, type)
+    case ("last_insert_id", 1): return sessionCall(name, [try converted(a[0], to: .int8)], .int8)
+    case ("get_lock", 2), ("release_lock", 1), ("is_free_lock", 1), ("release_all_locks", 0):
+      return sessionCall(name, try a.map { value throws(SQLError) in try converted(value, to: .text) }, .int8)
+    default: return nil
+    }
+  }
+
+  /// A function that the compute node's session answers.
+  private func sessionCall(_ name: String, _ arguments: [TypedExpression], _ type: SQLType) -> TypedExpression {
+    let signature = FunctionSignature(
+      kind: .function, name: name, argumentTypes: [], resultType: type, isStrict: false, volatility: .volatile,
+      implementation: .sqlite("mysql_session"))
+    return .call(.init(signature: signature, arguments: [.text(name)] + arguments, type: type))
+  }
+
+  /// For `column LIKE 'abc%'`, the range that an index can find.
+  private func prefixRange(_ a: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
+    guard case .column = a[0], a[0].kind == .text || a[0].kind == .bytes, a[0].type.collation?.locale == nil,
+      a[1].type == .unknown,
+      let pattern = a[1].literal?.textValue, let escape = a.count > 2 ? a[2].literal?.textValue : "\\"
+    else { return [] }
+    var prefix = LikePattern.literalPrefix(of: try LikePattern.replacingEscape(pattern, escape))
+    if a[0].type.isFolded { prefix = FoldedText.key(prefix) }
+    guard let end = LikePattern.successor(of: prefix), !a[0].type.isFolded || FoldedText.key(end) == end else {
+      return []
+    }
+    return [
+      try mysqlOperator(">=", a[0], .constant(.text(prefix), .unknown)),
+      try mysqlOperator("<", a[0], .constant(.text(end), .unknown)),
+    ]
+  }
+
+  private func mysqlCast(_ value: TypedExpression, to type: MySQLType) throws(SQLError) -> TypedExpression {
+    switch type.name {
+    case .bigint where type.isUnsigned:
+      return try mysqlFunction(
+        "_unsigned", [value.kind == .text ? mysqlFunction("_truncate", [value, .integer(0)]) : value])
+    case .longblob: return retyped(try converted(value, to: .bytea), .bytea)
+    case .bigint where value.type == .unsignedInteger: return try apply("_signed", [value], .int8)
+    case .longtext:
+      let text = try converted(value, to: .text)
+      guard let order = type.collation?.order else { return text }
+      return text.type.isFolded && order != .folded ? .collate(text, order) : retyped(text, type.stored)
+    case .varchar, .binary, .decimal, .json, .uuid, .year:
+      return try fitted(value, type, type.stored, column: "CAST", [])
+    default: return try converted(value, to: type.stored.modifier < 0 ? type.stored.wide : type.stored)
+    }
+  }
+}

@@ -1,0 +1,271 @@
+import Metadata
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// MySQL converts every type to every other one. These functions make the conversions explicit, so that the rest of the
+// planner sees only what PostgreSQL's rules allow.
+extension TypeResolver {
+  func converted(_ value: TypedExpression, to target: SQLType) throws(SQLError) -> TypedExpression {
+    let (source, kind) = (value.type, MySQLValue.Kind(target))
+    if value.isNullLiteral { return .constant(.null, target) }
+    if case .parameter = value, source == .unknown {
+      // The session converts the text, if nothing is lost; see `MySQLValue.exactly`.
+      let isDirect = target.modifier < 0 && kind != .text && (kind != .integer || target == .int8)
+      return try converted(coerce(value, to: isDirect ? target : .text, .implicit), to: target)
+    }
+    guard source.oid != SQLType.record.oid else { throw SQLError(mysql: 1241, "Operand should contain 1 column(s)") }
+    if source == target || source.base == target { return value }
+    if kind == .other { return try cast(source == .unknown ? value : converted(value, to: .text), to: target, at: -1) }
+    if value.kind == .other { return try converted(cast(value, to: .text, at: -1), to: target) }
+    if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
+    if kind == .text || kind == .bytes, let text = try zeroFilled(value) { return try converted(text, to: target) }
+    if value.kind == kind, kind == .text || kind == .bytes || target == .int8 || target == .float8 {
+      return try collated(retyped(value, target.with(collation: target.collation ?? source.collation)))
+    }
+    return try apply("_convert", [value] + source.literals + target.literals, target)
+  }
+
+  /// A call of a `MySQLFunction` with a body, or its result if that is known now.
+  func apply(_ name: String, _ arguments: [TypedExpression], _ type: SQLType) throws(SQLError) -> TypedExpression {
+    let values = arguments.compactMap { if case .constant(let value, _) = $0 { value } else { nil } }
+    let readsSession =
+      ["from_unixtime", "convert_tz"].contains(name) || type.base == .timestamptz
+      || arguments.first.map { $0.type.base == .timestamptz || $0.kind == .time } == true
+    if values.count == arguments.count, !readsSession {
+      do { return .constant(try MySQLFunction.call(name, values, .standard), type) } catch {
+        // A value of SET is an error only if a row gets it.
+        guard analyzer.clause == .updateSource else { throw error }
+      }
+    }
+    return call(name, [.text(name)] + arguments, type, name == "_fit" ? .mysqlBrief : .mysqlCall)
+  }
+
+  /// A call of one of PostgreSQL's functions.
+  func builtIn(_ name: String, _ arguments: TypedExpression...) throws(SQLError) -> TypedExpression {
+    guard
+      case .one(let candidate) = choose(
+        candidates(catalog.functions(named: name), count: arguments.count), arguments.map(\.type))
+    else {
+      throw noFunction(FunctionCall(name: [name], arguments: []), arguments.map(\.type))
+    }
+    return .call(try makeCall(candidate, arguments, at: -1))
+  }
+
+  /// The type that MySQL's dialect has declared, if the value is such a column.
+  func declaredType(of value: TypedExpression) -> MySQLType? {
+    guard case .column(let relation, let index, _) = value,
+      case .table(let table) = analyzer.rangeTable[relation].source
+    else {
+      return nil
+    }
+    return MySQLTable(table, planner.image).declared(index)
+  }
+
+  /// A column of ENUM or SET as the number by which it sorts and computes.
+  func labelNumber(_ value: TypedExpression) throws(SQLError) -> TypedExpression? {
+    guard value.kind == .text, let type = declaredType(of: value), !type.labels.isEmpty else { return nil }
+    return try apply("_label_number", [value, .text(type.encoded)], .int8)
+  }
+
+  /// A column of YEAR or with ZEROFILL as the text that results show.
+  func zeroFilled(_ value: TypedExpression) throws(SQLError) -> TypedExpression? {
+    guard value.kind.isNumber, let type = declaredType(of: value), type.isZeroFilled || type.name == .year,
+      let width = type.width
+    else { return nil }
+    let digits = try apply("_convert", [value] + value.type.literals + SQLType.text.literals, .text)
+    let zeros = TypedExpression.text(String(repeating: "0", count: width))
+    return call("zerofill", [digits, zeros], .text, .inline("(substr($2, length($1) + 1) || $1)"))
+  }
+
+  /// The value as a bigint, a decimal or a double.
+  func number(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    if value.kind == .decimal { return value }
+    if let number = try labelNumber(value) { return number }
+    return try converted(
+      value, to: value.isInteger ? .int8 : !value.kind.isTemporal ? .float8 : value.type.modifier > 0 ? .numeric : .int8
+    )
+  }
+
+  func truth(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
+    guard value.kind == .integer, value.type != .bool else { return try converted(value, to: .bool) }
+    return try operatorCall(["pg_catalog", "<>"], converted(value, to: .int8), .integer(0), at: -1)
+  }
+
+  // MARK: Several values
+
+  /// The collation in which texts are compared. Columns of PostgreSQL's dialect keep theirs, so that their indexes apply.
+  func mysqlCollation(_ values: [TypedExpression]) throws(SQLError) -> TextCollation? {
+    let texts = values.filter { $0.kind == .text }
+    let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation }
+    let found = try collations(of: strong)
+    return found.first { $0 != .folded } ?? found.first ?? (strong.isEmpty ? .folded : nil)
+  }
+
+  /// The type of the branches of CASE, COALESCE or UNION.
+  func mysqlCommonType(_ all: [TypedExpression]) throws(SQLError) -> SQLType {
+    let values = all.filter { !$0.isNullLiteral || $0.type != .unknown }
+    let kinds = Set(values.map(\.kind))
+    guard let first = values.first else { return .text }
+    if first.kind != .text, first.type != .numeric,
+      values.allSatisfy({ $0.type == first.type && $0.scale == first.scale })
+    {
+      return first.type
+    }
+    if kinds == [.integer] { return .int8 }
+    if kinds.allSatisfy(\.isNumber) {
+      return kinds.contains(.double) ? .float8 : .decimal(values.map(\.scale)) { $0.max() ?? 0 }
+    }
+    if kinds == [.time] { return .time }
+    if kinds.allSatisfy(\.isTemporal) { return .timestamp }
+    if kinds.contains(.bytes) { return .bytea }
+    return values.allSatisfy { $0.type == .json } ? .json : .text.with(collation: try mysqlCollation(values))
+  }
+
+  /// The values in a type in which they can be compared. Literals give way to columns.
+  func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
+    let type = try comparisonType(values)
+    return try values.enumerated().map { place, value throws(SQLError) in
+      var value = value
+      if MySQLValue.Kind(type).isTemporal {
+        return try compared(value, as: type, MissingDay(symbol, isLeft: place == 0))
+      }
+      if MySQLValue.Kind(type) == .text, value.kind == .bytes {
+        value = try apply("_text", [value, .integer(0)], .text)
+      }
+      if type == .int8, value.type == .int2 || value.type == .int4 { return value }
+      if type == .text, value.type == .json, !value.isColumn {
+        value = try apply("json_unquote", [value], .text)
+      }
+      value = try converted(value, to: type.base)
+      guard let collation = type.collation, value.type.isFolded != type.isFolded else { return value }
+      return .collate(value, collation)
+    }
+  }
+
+  /// A value as the date or time that it is compared with.
+  private func compared(_ value: TypedExpression, as type: SQLType, _ missing: MissingDay) throws(SQLError)
+    -> TypedExpression
+  {
+    // The session binds a parameter only if it is a valid date.
+    let isOpen = value.type == .unknown && value.literal == nil
+    if isOpen || value.isNullLiteral || value.kind.isTemporal || type == .date { return try converted(value, to: type) }
+    if mysql?.contains(.strictComparisons) == true, let literal = value.literal.map({ MySQLValue($0, value.type) }),
+      literal.isTruncated(as: type, .standard)
+    {
+      throw SQLError(
+        .invalidDatetimeFormat, "Truncated incorrect \(type == .time ? "time" : "datetime") value: '\(literal.text())'")
+    }
+    if let literal = value.literal, value.type == .unknown,
+      MySQLValue(literal, .unknown).exactly(as: type, .standard) != nil
+    {
+      return try converted(value, to: type)
+    }
+    let source = try value.kind == .other ? converted(value, to: .text) : value
+    return try apply(
+      "_compared", [source] + source.type.literals + type.literals + [.integer(Int(missing.rawValue))], type)
+  }
+
+  /// Whether texts are taken as bytes beside these values. Literals and parameters of bytes give way to a text column.
+  func areBinary(_ values: [TypedExpression]) -> Bool {
+    let bytes = values.filter { $0.kind == .bytes }
+    guard values.contains(where: { $0.kind == .text && !$0.relations.isEmpty }) else { return !bytes.isEmpty }
+    return bytes.contains { value in
+      if case .parameter = value { return false }
+      guard value.type == .hexadecimalLiteral || value.type == .binaryLiteral, let literal = value.literal?.blobValue
+      else { return true }
+      return String(validating: literal, as: UTF8.self) == nil
+    }
+  }
+
+  func comparisonType(_ values: [TypedExpression]) throws(SQLError) -> SQLType {
+    let known = values.filter { $0.type != .unknown }
+    let kinds = Set(known.map(\.kind))
+    func takesLiterals(_ type: SQLType) -> Bool {
+      values.allSatisfy {
+        if case .constant(let value, .unknown) = $0 {
+          MySQLValue(value, .unknown).exactly(as: type, .standard) != nil
+        } else {
+          true
+        }
+      }
+    }
+    if kinds == [.other] || kinds == [.date], known.allSatisfy({ $0.type == known[0].type }),
+      takesLiterals(known[0].type)
+    {
+      return known[0].type.base
+    }
+    if kinds.contains(.moment) || kinds.contains(.date) {
+      return known.contains { $0.type.base == .timestamptz && !$0.relations.isEmpty } ? .timestamptz : .timestamp
+    }
+    if kinds.contains(.time) { return .time }
+    if kinds.contains(where: \.isNumber) {
+      if known.allSatisfy(\.isInteger), takesLiterals(.int8) { return .int8 }
+      // As in MariaDB, a text and an integer are compared exactly; a text and a decimal only if the text is constant.
+      let hasDecimal = known.contains { $0.kind == .decimal && $0.type != .unsignedInteger && $0.type != .wholeNumber }
+      let hasTextColumn = known.contains { !$0.kind.isNumber && !$0.relations.isEmpty }
+      return kinds.contains(.double) || hasDecimal && hasTextColumn ? .float8 : .numeric
+    }
+    if areBinary(values) { return .bytea }
+    return .text.with(collation: try mysqlCollation(values))
+  }
+
+  func fitted(_ value: TypedExpression, _ type: MySQLType, _ stored: SQLType, column: String, _ mode: MySQLMode)
+    throws(SQLError) -> TypedExpression
+  {
+    var source = try value.type == .unknown || value.kind == .other ? converted(value, to: .text) : value
+    if MySQLValue.Kind(stored).isNumber { source = try labelNumber(source) ?? source.unrounded }
+    // Most updates of counters need no call.
+    if source.type == .int8, !source.relations.isEmpty, let range = type.range, type.name != .year, type.name != .bit {
+      if range.lowerBound == .min { return source }
+      if mode.contains(.strict), !source.isVolatile, !source.hasSubquery {
+        let sql =
+          "(CASE WHEN $1 NOT BETWEEN \(range.lowerBound) AND \(range.upperBound) THEN pg_raise('22003', $2) ELSE $1 END)"
+        return call("within", [source, .text("Out of range value for column '\(column)'")], stored, .inline(sql))
+      }
+    }
+    let fit = ColumnFit(
+      type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
+    return try apply(
+      "_fit",
+      [source] + source.type.literals + fit.arguments.map { .constant($0, $0.textValue == nil ? .int8 : .text) }, stored
+    )
+  }
+}
+
+extension FunctionImplementation {
+  static let mysqlCall = sqlite("mysql_call")
+  /// The same for functions that a storage node may run on its loop.
+  static let mysqlBrief = sqlite("mysql_brief")
+}
+
+extension SQLType {
+  /// Oid and modifier as arguments.
+  var literals: [TypedExpression] { [.integer(Int(oid)), .integer(Int(modifier))] }
+
+  /// A decimal whose scale follows from others, if all of them are known.
+  static func decimal(_ scales: [Int?], _ combine: ([Int]) -> Int = { $0[0] }) -> SQLType {
+    scales.contains(nil)
+      ? .numeric
+      : .numeric.with(modifier: numericModifier(precision: 65, scale: min(38, combine(scales.compactMap { $0 }))))
+  }
+}
+
+extension TypedExpression {
+  static func text(_ text: String) -> TypedExpression { .constant(.text(text), .text) }
+  static func integer(_ value: Int) -> TypedExpression { .constant(.integer(Int64(value)), .int8) }
+
+  var kind: MySQLValue.Kind { MySQLValue.Kind(type) }
+  var isInteger: Bool { kind == .integer || type == .hexadecimalLiteral }
+  var literal: StoredValue? { if case .constant(let value, _) = self { value } else { nil } }
+  fileprivate var isColumn: Bool { if case .column = self { true } else { false } }
+  var isNullLiteral: Bool { literal == .null }
+
+  /// The digits behind the point of an exact number, if they are known.
+  var scale: Int? {
+    if kind == .integer { return 0 }
+    guard kind == .decimal else { return nil }
+    return type.numericPrecision.map { max(0, $0.scale) }
+      ?? literal?.textValue.map { $0.drop { $0 != "." }.dropFirst().count }
+  }
+}

@@ -1,0 +1,138 @@
+import Metadata
+import MySQLValues
+import SQLTree
+import SQLTypes
+
+// Values for columns, where the statement or the column is of MySQL's dialect.
+extension WriteAnalyzer {
+  /// A value for a column of a table, in either dialect.
+  func assigned(_ value: TypedExpression, to index: Int, of table: TableDefinition, at location: SourceLocation)
+    throws(SQLError) -> TypedExpression
+  {
+    let column = table.columns[index]
+    guard let mode = mysql else {
+      return try withinDeclared(
+        typing.coerceForAssignment(value, to: column.type, column: column.name, at: location), index, table)
+    }
+    let seen = MySQLTable(table, planner.image)
+    let replacesNull = column.isNotNull && column.sequenceID == nil && mode.isDisjoint(with: [.strict, .refusesNull])
+    if replacesNull, value.isNullLiteral { return implicitDefault(index, seen) }
+    let fitting = try fitted(value, to: index, of: seen, mode)
+    // A text that is no uuid becomes NULL.
+    guard replacesNull, !value.relations.isEmpty || column.type == .uuid else { return fitting }
+    return .coalesce([fitting, implicitDefault(index, seen)], fitting.type)
+  }
+
+  /// A value for a column, by the rules of MySQL's dialect.
+  func fitted(_ value: TypedExpression, to index: Int, of seen: MySQLTable, _ mode: MySQLMode)
+    throws(SQLError) -> TypedExpression
+  {
+    let column = seen.table.columns[index]
+    let stored = column.type.withoutDomain
+    if case .column(let relation, index, _) = value, case .excluded = analyzer.rangeTable[relation].source {
+      return value
+    }
+    if let declared = seen.declared(index), declared == typing.declaredType(of: value) { return value }
+    let hasTwin =
+      seen.declared(index) != nil || MySQLValue.Kind(stored) != .other && ![.bool, .numeric, .name].contains(stored)
+    let fitting =
+      try hasTwin
+      ? typing.fitted(value, seen.type(index), stored, column: column.name, mode) : typing.converted(value, to: stored)
+    return try typing.coerce(fitting, to: column.type, .assignment)
+  }
+
+  /// PostgreSQL's dialect keeps to the limits of UNSIGNED, ENUM and the like too.
+  func withinDeclared(
+    _ value: TypedExpression, _ index: Int, _ table: TableDefinition, _ mode: MySQLMode = .strict
+  ) throws(SQLError) -> TypedExpression {
+    let column = table.columns[index]
+    guard let declared = MySQLTable(table, planner.image).declared(index),
+      !declared.contains(MySQLType(showing: column.type))
+    else { return value }
+    return try typing.fitted(value, declared, column.type, column: column.name, mode)
+  }
+
+  private func implicitDefault(_ index: Int, _ seen: MySQLTable) -> TypedExpression {
+    let type = seen.table.columns[index].type
+    return .constant(
+      MySQLValue.Kind(type) == .other && seen.declared(index) == nil
+        ? .null : ColumnFit(seen.type(index), column: "", isStrict: false).implicitDefault, type)
+  }
+
+  /// The default of a table's column, in either dialect.
+  func defaultValue(_ index: Int, of table: TableDefinition) throws(SQLError) -> TypedExpression {
+    let column = table.columns[index]
+    guard let mode = mysql else { return try defaultValue(column) }
+    let seen = MySQLTable(table, planner.image)
+    // The session fills it: see `InsertPlan.AutoIncrement`.
+    if seen.autoIncrement?.column == index { return .constant(.null, column.type) }
+    let value = try defaultValue(column)
+    guard value.isNullLiteral, column.isNotNull, !column.isGenerated else { return value }
+    guard !mode.contains(.strict) || seen.declared(index)?.name == .enumeration else {
+      throw SQLError(mysql: 1364, "Field '\(column.name)' doesn't have a default value")
+    }
+    return implicitDefault(index, seen)
+  }
+
+  /// SET in MySQL's dialect: each value sees those assigned before it.
+  func mysqlAssignments(_ items: [Assignment], _ table: TableDefinition, _ scope: Scope) throws(SQLError) -> [Int:
+    TypedExpression]
+  {
+    var values: [Int: TypedExpression] = [:]
+    guard case .column(let relation, _, _)? = scope.items.first?.columns.first?.expression else { return values }
+    for item in items {
+      let index = try targetColumn(item.targets[0], table)
+      values[index] = try assignedValue(item.value, index, table, scope, at: -1).replacingColumns(of: relation, values)
+    }
+    return values
+  }
+
+  /// ON UPDATE CURRENT_TIMESTAMP, in either dialect: for rows of which something else changes. As in MySQL, neither
+  /// ALTER TABLE nor the action of a foreign key counts.
+  func addUpdateTimes(to values: inout [Int: TypedExpression], _ table: TableDefinition, _ scope: Scope)
+    throws(SQLError)
+  {
+    guard !planner.session.ignoresPolicies else { return }
+    let seen = MySQLTable(table, planner.image)
+    let following = table.columns.indices.filter {
+      values[$0] == nil && MySQLValue.Kind(table.columns[$0].type) == .moment
+        && seen.declared($0)?.followsUpdates == true
+    }
+    guard !following.isEmpty, case .column(let relation, _, _)? = scope.items.first?.columns.first?.expression else {
+      return
+    }
+    let changes = values.sorted { $0.key < $1.key }.map { index, value in
+      value.isVolatile
+        ? .constant(.boolean(true), .bool)
+        : typing.call(
+          "differs", [value, column(index, of: relation)], .bool, .inline("(($1 COLLATE BINARY) IS NOT $2)"))
+    }
+    for index in following {
+      let now = try typing.converted(typing.builtIn("statement_timestamp"), to: table.columns[index].type)
+      values[index] = .caseWhen(
+        [.init(condition: .or(changes), result: now)], otherwise: column(index, of: relation), now.type)
+    }
+  }
+
+  /// A call of a `MySQLFunction` on values and parameters, which needs no SQLite.
+  func directCall(_ value: TypedExpression) -> PlanParameter? {
+    guard case .call(let call) = value.unwrapped, [.mysqlCall, .mysqlBrief].contains(call.signature.implementation)
+    else { return nil }
+    let arguments = call.arguments.dropFirst().compactMap { $0.planParameter ?? directCall($0) }
+    return arguments.count == call.arguments.count - 1 ? .mysqlCall(call.signature.name, arguments) : nil
+  }
+}
+
+extension WriteAnalyzer {
+  /// MySQL's UPDATE counts only the rows that it changes, unless the client has asked for those that it finds.
+  var updateCounting: RowCounting? {
+    mysql?.contains(.foundRows) == false ? RowCounting(changed: 1, unchanged: 0) : nil
+  }
+}
+
+extension InsertStatement {
+  /// MySQL counts a row twice that an upsert changes.
+  var counting: RowCounting? {
+    mysql.map { RowCounting(changed: 2, unchanged: replaces || $0.contains(.foundRows) ? 1 : 0) }
+  }
+}

@@ -1,0 +1,340 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// A call of a function or procedure that users have defined.
+struct RoutineCall {
+  var function: FunctionDefinition
+  /// One for each input.
+  var arguments: [TypedExpression]
+  /// For each of the function's parameters, where the call gives it.
+  var places: [Int?]
+  var result: SQLType
+
+  /// The name of a single OUT parameter.
+  var columnName: String? {
+    function.outputs.count == 1 && !function.outputs[0].name.isEmpty ? function.outputs[0].name : nil
+  }
+
+  /// The call by SQLite: the function's id, the types of its result and arguments as those of a record, and the arguments. A
+  /// set is an array of texts.
+  func expression(asSet: Bool) -> TypedExpression {
+    let types = SQLType.record(of: ([result] + arguments.map(\.type)).map { .init(name: "", type: $0) })
+    let list = ["\(function.id)", asSet ? "1" : "0", types.argument] + arguments.indices.map { "$\($0 + 1)" }
+    let signature = FunctionSignature(
+      kind: .function, name: function.name, argumentTypes: arguments.map(\.type),
+      resultType: asSet ? .textArray : result.withoutDomain,
+      isStrict: false, volatility: function.volatility == .volatile ? .volatile : .stable,
+      implementation: .inline("pg_routine(\(list.joined(separator: ", ")))"))
+    return .call(.init(signature: signature, arguments: arguments, type: signature.resultType))
+  }
+}
+
+extension TypedExpression.Call {
+  var isRoutine: Bool {
+    if case .inline(let text) = signature.implementation { text.hasPrefix("pg_routine(") } else { false }
+  }
+}
+
+extension TypedExpression {
+  var callsRoutine: Bool { contains { if case .call(let call) = $0 { call.isRoutine } else { false } } }
+}
+
+extension ExpressionAnalyzer {
+  /// The routines of a name, in the order of the search path.
+  func routines(named name: QualifiedName) -> [FunctionDefinition] {
+    let all = planner.image.functions(named: name.last ?? "")
+    analyzer.dependencies.functions[name.last ?? ""] = all
+    guard !all.isEmpty else { return [] }
+    var seen: Set<[UInt32]> = []
+    // Anybody may create temporary functions, so they are never found without their schema.
+    return (name.dropLast().last.map { [$0] } ?? analyzer.effectiveSearchPath.filter { !$0.hasPrefix("pg_temp") })
+      .compactMap(
+        planner.image.schema
+      )
+      .flatMap { schema in all.filter { $0.schemaID == schema.id } }.filter {
+        seen.insert($0.key.argumentTypes).inserted
+      }
+  }
+
+  /// nil if the call means no routine of users.
+  func routine(_ call: FunctionCall, _ scope: Scope, isProcedure: Bool = false) throws(SQLError) -> RoutineCall? {
+    // The catalog's texts name users' functions with their schemas. No later function may take a built-in one's place there.
+    let isOfColumn = analyzer.text == nil && [.defaultValue, .generation, .check].contains(analyzer.clause)
+    guard
+      call.name.count > 1
+        || analyzer.viewDepth == analyzer.variableDepth
+          && (!isOfColumn || catalog.functions(named: call.name[0]).isEmpty)
+    else { return nil }
+    let known = routines(named: call.name)
+    guard !known.isEmpty, !call.isStar, !call.isDistinct, call.over == nil, call.orderBy.isEmpty, call.filter == nil
+    else { return nil }
+    // JDBC passes parameters of type void in the places of a function's results.
+    let given = try all(call.arguments, scope).filter {
+      if case .parameter(_, .void) = $0 { isProcedure } else { true }
+    }
+    let types = given.map(\.type)
+    let matches = known.compactMap { match($0, call, types) }.sorted {
+      !$0.candidate.signature.isVariadic && $1.candidate.signature.isVariadic
+    }
+    let builtIn =
+      call.name.count == 1 && !isProcedure
+      ? typing.candidates(catalog.functions(named: call.name[0]), count: given.count) : []
+    switch typing.choose(
+      matches.map(\.candidate).reduce(builtIn) { known, own in
+        known.contains { $0.types == own.types } ? known : known + [own]
+      }, types)
+    {
+    case .none where builtIn.isEmpty: throw typing.noFunction(call, types)
+    case .none: return nil
+    case .several: throw notUnique(call, types)
+    case .one(let chosen):
+      guard let (function, targets, _) = matches.first(where: { $0.candidate.signature === chosen.signature }) else {
+        return nil
+      }
+      // Through defaults, several functions of one schema can take the same types.
+      let equal = matches.count {
+        $0.function.schemaID == function.schemaID && $0.candidate.types == chosen.types
+          && $0.candidate.signature.isVariadic == chosen.signature.isVariadic
+      }
+      guard equal == 1 else { throw notUnique(call, types) }
+      guard function.isProcedure == isProcedure else {
+        throw failure(
+          .wrongObjectType, "\(typing.signatureText(call, types)) is \(isProcedure ? "not " : "")a procedure",
+          at: call.location,
+          hint: isProcedure ? "To call a function, use SELECT." : "To call a procedure, use CALL.")
+      }
+      analyzer.dependencies.called.insert(function.id)
+      if analyzer.viewDepth == analyzer.variableDepth, analyzer.clause != .defaultValue {
+        analyzer.dependencies.routineSchemas.insert(function.schemaID)
+      }
+      if analyzer.viewDepth == 0 { analyzer.routineReferences[call.location] = function.id }
+      return try bind(function, given, to: targets, chosen, at: call.location)
+    }
+  }
+
+  private func notUnique(_ call: FunctionCall, _ types: [SQLType]) -> SQLError {
+    failure(
+      .ambiguousFunction, "function \(typing.signatureText(call, types)) is not unique", at: call.location,
+      hint: "Could not choose a best candidate function. You might need to add explicit type casts.")
+  }
+
+  /// The parameter for each argument, if the function can be called so.
+  private func match(_ function: FunctionDefinition, _ call: FunctionCall, _ types: [SQLType]) -> (
+    function: FunctionDefinition, targets: [Int], candidate: TypeResolver.Candidate
+  )? {
+    let parameters = function.arguments.indices.filter { function.isProcedure || function.arguments[$0].isInput }
+    let spread = call.isVariadic ? nil : parameters.last.flatMap { function.arguments[$0].mode == .variadic ? $0 : nil }
+    var (targets, wanted) = ([Int](), [SQLType]())
+    for (place, type) in types.enumerated() {
+      let named = call.argumentNames[place].map { name in parameters.first { function.arguments[$0].name == name } }
+      guard let target = named ?? (place < parameters.count ? parameters[place] : spread),
+        target == spread || !targets.contains(target)
+      else { return nil }
+      var declared = resolved(function.arguments[target].type).withoutDomain.base
+      if target == spread {
+        declared = declared.elementType ?? (declared.oid == SQLType.anyarray.oid ? .anyelement : .anycompatible)
+      }
+      if let fields = declared.composite?.attributes, let others = type.composite?.attributes,
+        fields.count != others.count
+      {
+        return nil
+      }
+      if declared.isPolymorphicRange { declared = type.category == .range ? type : .void }
+      targets.append(target)
+      wanted.append(function.arguments[target].isInput ? declared : type)
+    }
+    guard parameters.allSatisfy({ targets.contains($0) || function.arguments[$0].defaultExpression != nil }) else {
+      return nil
+    }
+    let signature = FunctionSignature(
+      kind: .function, name: function.name, argumentTypes: wanted, isVariadic: spread != nil, resultType: .void,
+      implementation: .inline(""))
+    return (function, targets, TypeResolver.Candidate(signature: signature, types: wanted))
+  }
+
+  func resolved(_ type: SQLType) -> SQLType {
+    if let table = type.rowRelation.flatMap({ planner.image.tables[$0] }) {
+      analyzer.dependencies.tables[table.id] = table.version
+    }
+    typing.use(planner.image.resolved(type))
+    return planner.image.resolved(type)
+  }
+
+  private func bind(
+    _ function: FunctionDefinition, _ given: [TypedExpression], to targets: [Int], _ chosen: TypeResolver.Candidate,
+    at location: SourceLocation
+  ) throws(SQLError) -> RoutineCall {
+    var inputs: [(type: SQLType, values: [TypedExpression], isSpread: Bool)] = []
+    for (place, parameter) in function.arguments.enumerated() where parameter.isInput {
+      var values = zip(targets, given).filter { $0.0 == place }.map(\.1)
+      let isSpread = parameter.mode == .variadic && chosen.signature.isVariadic && !values.isEmpty
+      if values.isEmpty {
+        values = [
+          try inStoredText { () throws(SQLError) in
+            try analyze(analyzer.parseExpression(parameter.defaultExpression ?? "NULL"), Scope(parent: nil))
+          }
+        ]
+      }
+      inputs.append((resolved(parameter.type), values, isSpread))
+    }
+    for (target, value) in zip(targets, given) where !function.arguments[target].isInput {
+      _ = try typing.resolveUnknown(value)
+    }
+    func concrete(_ declared: SQLType) throws(SQLError) -> SQLType {
+      guard declared.isPolymorphic else { return declared }
+      let family = inputs.filter { $0.type.isPolymorphic && $0.type.isCompatibleFamily == declared.isCompatibleFamily }
+      if declared.isPolymorphicRange, let range = family.first(where: \.type.isPolymorphicRange) {
+        return range.values[0].type
+      }
+      let elements = family.flatMap { input in
+        input.values.compactMap {
+          input.type.isPolymorphicRange
+            ? $0.type.rangeElement
+            : typing.isArrayPolymorphic(input.type) && !input.isSpread ? $0.type.elementType : $0.type
+        }
+      }.filter { $0.oid != SQLType.unknown.oid }
+      guard !elements.isEmpty || declared.isCompatibleFamily else {
+        throw failure(.datatypeMismatch, "could not determine polymorphic type because input has type unknown")
+      }
+      let element =
+        elements.isEmpty
+        ? .text
+        : try typing.commonType(elements.map { .constant(.null, $0) }, context: function.name, at: location).base
+      guard let type = typing.isArrayPolymorphic(declared) ? element.arrayType : element else {
+        throw failure(.undefinedObject, "could not find array type for data type \(element.displayName)")
+      }
+      return type
+    }
+    let arguments = try inputs.map { (input) throws(SQLError) -> TypedExpression in
+      let type = try concrete(input.type)
+      let values = try input.values.map { (value) throws(SQLError) in
+        try typing.coerce(value, to: input.isSpread ? type.elementType ?? type : type, .assignment, at: location)
+      }
+      return input.isSpread ? .array(values, type) : values[0]
+    }
+    return RoutineCall(
+      function: function, arguments: arguments, places: function.arguments.indices.map(targets.firstIndex),
+      result: try result(of: function, concrete))
+  }
+
+  func result(of function: FunctionDefinition, _ concrete: (SQLType) throws(SQLError) -> SQLType) throws(SQLError)
+    -> SQLType
+  {
+    guard function.outputs.count > (function.isProcedure ? 0 : 1) else {
+      return try concrete(resolved(function.result ?? .void))
+    }
+    return .record(
+      of: try function.outputs.enumerated().map { (place, output) throws(SQLError) in
+        .init(name: output.name.isEmpty ? "column\(place + 1)" : output.name, type: try concrete(resolved(output.type)))
+      })
+  }
+
+  /// An analysed expression over a table as the catalog keeps it: users' functions have their schemas.
+  func storedText(_ expression: Expression, on table: TableDefinition) throws(SQLError) -> String {
+    let written = try planner.resolvingLiterals(
+      inExpression: ExpressionText.text(expression), on: table, rows: [table.name])
+    guard !analyzer.dependencies.called.isEmpty else { return written }
+    return String(
+      try planner.condition("(\(written)) ISNULL", on: table, rows: [table.name]).text.dropFirst().dropLast(
+        ") ISNULL".count))
+  }
+
+  /// Analyses text of the catalog, which sees no variables and has no positions.
+  func inStoredText<Result>(_ body: () throws(SQLError) -> Result) throws(SQLError) -> Result {
+    guard analyzer.viewDepth < 32 else {
+      throw failure(.invalidObjectDefinition, "infinite recursion detected in a policy, a view or a default")
+    }
+    let outer = (analyzer.text, analyzer.clause, mysql, analyzer.viewDepth)
+    (analyzer.text, analyzer.clause, analyzer.mysql, analyzer.viewDepth) = (
+      nil, .whereClause, nil, analyzer.viewDepth + 1
+    )
+    defer { (analyzer.text, analyzer.clause, analyzer.mysql, analyzer.viewDepth) = outer }
+    return try body()
+  }
+
+  /// The value of a call that returns one.
+  func value(of call: RoutineCall, at location: SourceLocation) throws(SQLError) -> TypedExpression {
+    guard !call.function.returnsSet else {
+      throw failure(
+        .featureNotSupported, "set-returning functions are not allowed in \(analyzer.clause.name)", at: location)
+    }
+    if let value = inlined(call) { return value }
+    guard ![.indexExpression, .indexPredicate, .generation].contains(analyzer.clause) else {
+      throw unsupported(
+        "function \(call.function.name) in \(analyzer.clause.name)",
+        hint: "Shards can only run functions in SQL that consist of one expression.")
+    }
+    analyzer.dependencies.runsRoutines = true
+    if call.function.volatility == .stable { analyzer.dependencies.runsStableRoutines = true }
+    return call.expression(asSet: false)
+  }
+
+  /// The expression of a function in SQL that consists of one, so that shards can compute it and indexes can serve it.
+  private func inlined(_ call: RoutineCall) -> TypedExpression? {
+    let (function, arguments) = (call.function, call.arguments)
+    let body = function.body.lowercased().hasPrefix("return") ? "SELECT " + function.body.dropFirst(6) : function.body
+    analyzer.dependencies.grants[function.id] = planner.image.grants[function.id] ?? []
+    guard !function.isProcedural, !function.isSecurityDefiner, function.settings.isEmpty,
+      call.result.category != .pseudo, call.result.composite == nil,
+      analyzer.viewDepth < 4, !arguments.contains(where: { $0.isVolatile || $0.hasSubquery || $0.callsRoutine }),
+      planner.image.grants[function.id]?.contains(where: { $0.grantee == nil }) == true,
+      let parsed = try? planner.parse(body), parsed.count == 1, let expression = parsed[0].statement.onlyExpression
+    else { return nil }
+    let outer = (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth)
+    defer { (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth) = outer }
+    let names = function.inputs.enumerated().flatMap { place, input in
+      ["$\(place + 1)", input.name].map { Program.Name($0, label: function.name, slot: place) }
+    }
+    (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth) = (
+      RoutineVariables(names, arguments.map(\.type)), arguments, analyzer.viewDepth + 1
+    )
+    let before = analyzer.dependencies.access
+    guard
+      let value = try? inStoredText({ () throws(SQLError) in
+        try typing.coerce(analyze(expression, Scope(parent: nil)), to: call.result, .assignment)
+      }),
+      !value.hasSubquery, !value.callsRoutine, function.volatility == .volatile || !value.isVolatile
+    else {
+      analyzer.dependencies.access = before
+      return nil
+    }
+    guard function.isStrict, !arguments.isEmpty else { return value }
+    return .caseWhen(
+      [.init(condition: typing.conjunction(arguments.map { .isNull($0, isNegated: true) }), result: value)],
+      otherwise: nil,
+      value.type)
+  }
+
+  /// The rows of a call in FROM.
+  func rows(of call: RoutineCall, _ columns: [ColumnTypeAlias], at location: SourceLocation) throws(SQLError)
+    -> RangeTable.SetFunction
+  {
+    var call = call
+    analyzer.dependencies.runsRoutines = true
+    if call.function.volatility == .stable { analyzer.dependencies.runsStableRoutines = true }
+    guard (call.result.oid == SQLType.record.oid && call.result.composite == nil) != columns.isEmpty else {
+      throw failure(
+        .syntaxError,
+        "a column definition list is \(columns.isEmpty ? "required" : "only allowed") for functions returning \"record\"",
+        at: location)
+    }
+    if !columns.isEmpty {
+      call.result = .record(
+        of: try columns.map { (column) throws(SQLError) in .init(name: column.name, type: try typing.type(column.type))
+        })
+    }
+    return analyzer.setFunction(.elements(call.expression(asSet: true)), of: call.result.withoutDomain)
+  }
+}
+
+extension SQLType {
+  package var isPolymorphic: Bool {
+    category == .pseudo && oid != SQLType.any.oid && entry?.name.hasPrefix("any") == true
+  }
+  package var isCompatibleFamily: Bool { entry?.name.hasPrefix("anycompatible") == true }
+  fileprivate var isPolymorphicRange: Bool { isPolymorphic && entry?.name.hasSuffix("range") == true }
+  fileprivate var rangeElement: SQLType? {
+    FunctionCatalog.standard.functions(named: "lower").first { $0.argumentTypes == [base] }?.resultType
+  }
+}

@@ -1,0 +1,8 @@
+/// How well a tablet uses its file.
+package struct TabletOccupancy: Sendable, Equatable {
+  package var fileBytes: Int
+  /// The part of it that rows and indexes take, from 0 to 1. An estimate.
+  package var fill: Double
+
+  package init(fileBytes: Int, fill: Double) { (self.fileBytes, self.fill) = (fileBytes, fill) }
+}
