@@ -51,6 +51,7 @@ extension Replica {
   }
 
   private func apply(_ entries: [Entry]) async {
+    if snapshots.latest?.metadata.index != measuredSnapshot { await measureSnapshot() }
     var commands: [CommittedEntry] = []
     commands.reserveCapacity(entries.count)
     var size = 0
@@ -63,6 +64,7 @@ extension Replica {
     do {
       let outputs = commands.isEmpty ? [] : try await machine.apply(commands)
       if outputs.count == commands.count {
+        // Nothing may suspend from here to `rest`: any other event would drop the outputs.
         applied = AppliedBatch(commands, outputs)
       } else {
         fail("the state machine returned \(outputs.count) outputs for \(commands.count) entries")
@@ -70,7 +72,6 @@ extension Replica {
     } catch {
       fail("the state machine cannot apply entries \(entries[0].index) to \(last): \(error)")
     }
-    if snapshots.latest?.metadata.index != measuredSnapshot { await measureSnapshot() }
     rest(.applied(through: last, sizeBytes: size))
   }
 

@@ -21,7 +21,7 @@ extension Replica {
   /// Drops the log's files before the snapshot, unless a follower or an operation under way needs them.
   package func trimLog() {
     guard let log else { return }
-    core.heldIndex = machine.heldIndex ?? .max
+    core.heldIndex = max(1, machine.heldIndex ?? .max)
     handle(.trimLog(through: log.droppable(before: core.raft.snapshot.index, keptBytes: 0)))
   }
 

@@ -167,18 +167,13 @@ package final class SQLiteEngine: StorageEngine {
   }
 
   package func statistics() async -> EngineStatistics {
-    let paths = tablets.keys.map { ($0, directory.tabletPath($0)) }
-    let (sizes, total) = await workers.run {
-      var sizes: [TabletID: UInt64] = [:]
-      var total: UInt64 = 0
-      for (tablet, path) in paths {
-        sizes[tablet] = UInt64((try? FileSystem.size(path)) ?? 0)
-        total += (sizes[tablet] ?? 0) + UInt64((try? FileSystem.size(path + "-wal")) ?? 0)
-      }
-      return (sizes, total)
-    }
+    let (sizes, total) = await workers.run { [directory, ids = Array(tablets.keys)] in directory.sizes(of: ids) }
     return EngineStatistics(
       tablets: tablets.count, sizeBytes: total, openTransactions: transactions.count, sizes: sizes)
+  }
+
+  package func occupancy(of tablet: TabletID) async -> TabletOccupancy? {
+    await workers.run { [path = directory.tabletPath(tablet)] in TabletFile.occupancy(path, tablet) }
   }
 
   package func stopWaiting() { isEnding = true }

@@ -296,7 +296,10 @@ package final class ComputeSession: SessionBackend {
       try await AnalyzeCommand(session: self).analyze(catalog.maintainedTables(names, "analyze", text: command.text))
       return .done(.command("ANALYZE"))
     case .vacuum(let names, let isFull, let analyzes):
-      guard !isInBlock else { throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block") }
+      // Earlier statements of a pipeline may hold locks, for which the copy would wait.
+      guard !isInBlock, transaction?.written.isEmpty != false else {
+        throw SQLError(.activeSQLTransaction, "VACUUM cannot run inside a transaction block")
+      }
       let tables = try catalog.maintainedTables(names, "vacuum", text: command.text)
       try await VacuumCommand(session: self).vacuum(tables, isFull: isFull)
       if analyzes { try await AnalyzeCommand(session: self).analyze(tables) }

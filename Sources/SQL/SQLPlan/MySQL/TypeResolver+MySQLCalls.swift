@@ -5,7 +5,6 @@ import SQLTypes
 // Calls in MySQL's dialect. Most functions are a `MySQLFunction`; here are those whose result's type depends on the
 // arguments. Names that MySQL does not have are PostgreSQL's functions.
 extension TypeResolver {
-
   /// Functions that are other words for an expression.
   func rewritten(_ call: FunctionCall) throws(SQLError) -> Expression? {
     let a = call.arguments

@@ -3,7 +3,6 @@ import SQLTree
 import SQLTypes
 
 extension TypeResolver {
-
   func mysqlOperator(_ symbol: String, _ left: TypedExpression?, _ right: TypedExpression) throws(SQLError)
     -> TypedExpression
   {

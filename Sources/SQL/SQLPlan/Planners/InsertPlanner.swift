@@ -460,16 +460,7 @@ struct InsertPlanner {
     if let key = values.first(where: { referenced.contains($0.column) && !staysAsItWas($0.column, $0.value) }) {
       throw changeOfKey(key.column)
     }
-    guard analyzer.writes.staysAtTablet(values.map(\.value) + [filter].compactMap { $0 }) else {
-      throw analyzer.unsupported("a subquery or a function of the catalog in ON CONFLICT DO UPDATE")
-    }
-    if table.isMirror, (values.map(\.value) + [filter].compactMap { $0 }).contains(where: \.isVolatile) {
-      throw analyzer.unsupported(
-        "a volatile function in ON CONFLICT DO UPDATE of a mirror table", at: conflict.location)
-    }
-    guard TypedExpression.sharedSites(values.map(\.value)).isEmpty else {
-      throw analyzer.unsupported("a volatile value for several columns in ON CONFLICT DO UPDATE")
-    }
+    try checkRunsOnTablet(values.map(\.value), filter, at: conflict.location)
     var updated = SQLWriter(copying: writer, rangeTable: analyzer.rangeTable)
     updated.tables[excluded] = .excluded
     var sets: [SQLText] = []
@@ -491,6 +482,21 @@ struct InsertPlanner {
     let key = try analyzer.writes.arbiterKey(
       index, table, id: id, excluded: excluded, values: values, isConditional: filter != nil)
     return (text, key)
+  }
+
+  private func checkRunsOnTablet(_ values: [TypedExpression], _ filter: TypedExpression?, at location: SourceLocation)
+    throws(SQLError)
+  {
+    let all = values + [filter].compactMap(\.self)
+    guard analyzer.writes.staysAtTablet(all) else {
+      throw analyzer.unsupported("a subquery or a function of the catalog in ON CONFLICT DO UPDATE")
+    }
+    if table.isMirror, all.contains(where: \.isVolatile) {
+      throw analyzer.unsupported("a volatile function in ON CONFLICT DO UPDATE of a mirror table", at: location)
+    }
+    guard TypedExpression.sharedSites(values).isEmpty else {
+      throw analyzer.unsupported("a volatile value for several columns in ON CONFLICT DO UPDATE")
+    }
   }
 
   /// The unique index that the clause refers to; nil if it names none.

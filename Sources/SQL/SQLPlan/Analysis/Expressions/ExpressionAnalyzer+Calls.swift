@@ -4,7 +4,6 @@ import SQLTypes
 
 // Calls of functions, aggregates and window functions.
 extension ExpressionAnalyzer {
-
   /// A call in an expression.
   func function(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
     if call.name.count == 2, call.name[0] == "mysql" { return try enclosedMySQL(call, scope) }

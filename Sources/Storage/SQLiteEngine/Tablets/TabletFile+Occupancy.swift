@@ -3,15 +3,14 @@ import Metadata
 import SQLite
 import StorageEngine
 
-extension SQLiteEngine {
-  package func occupancy(of tablet: TabletID) async -> TabletOccupancy? {
-    let path = directory.tabletPath(tablet)
-    return await workers.run {
-      guard let connection = try? TabletConnection(path: path, tablet: tablet, purpose: .reader, hasFunctions: false)
-      else { return nil }
-      defer { connection.close() }
-      return try? connection.occupancy(writtenBytes: FileSystem.size(path))
+extension TabletFile {
+  /// nil if the file cannot be read. Blocks.
+  static func occupancy(_ path: String, _ id: TabletID) -> TabletOccupancy? {
+    guard let connection = try? TabletConnection(path: path, tablet: id, purpose: .reader, hasFunctions: false) else {
+      return nil
     }
+    defer { connection.close() }
+    return try? connection.occupancy(writtenBytes: FileSystem.size(path))
   }
 }
 
