@@ -336,7 +336,8 @@ let package = Package(
         target(
           "TestCluster",
           [
-            "BinaryCoding", "SegmentedLog", "ComputeNode", "Passwords", "EventLoop", "Metadata", "MetadataClient",
+            "BinaryCoding", "SegmentedLog", "ClusterManager", "ComputeNode", "Passwords", "EventLoop", "Metadata",
+            "MetadataClient",
             "MetadataService", "SQLiteEngine",
             "StorageNode",
             logging,
@@ -344,7 +345,9 @@ let package = Package(
       support(.systemLibrary(name: "CLibPQ", providers: [.apt(["libpq-dev"])])),
       support(.systemLibrary(name: "CMariaDB", providers: [.apt(["libmariadb-dev"])])),
       tests(
-        "SQLTests", ["BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "TestCluster"], exclude: ["Files", "README.md"]),
+        "SQLTests",
+        ["BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "SQLTypes", "TestCluster"],
+        exclude: ["Files", "README.md"]),
       target("Coordination", ["Metadata", "SQLTypes"]),
       tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes"]),
       target(

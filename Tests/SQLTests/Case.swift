@@ -10,7 +10,11 @@ enum Folder: String, CaseIterable {
   /// SQL that only Kunlog has. These files place their tables themselves.
   case kunlog
 
-  var layouts: [Layout] { self == .kunlog ? [.spread] : Layout.allCases }
+  /// Splits take their time, so `pieces` is for the file of that name, unless it is asked for.
+  func layouts(of name: String) -> [Layout] {
+    let hasPieces = name == "pieces" || ProcessInfo.processInfo.environment["KUNLOG_SQL_LAYOUTS"] == "pieces"
+    return self == .kunlog ? [.spread] : Layout.allCases.filter { $0 != .pieces || hasPieces }
+  }
 }
 
 /// A file in a layout.
@@ -27,7 +31,7 @@ struct Case: Sendable, CustomTestStringConvertible {
     return files.sorted().compactMap { $0.hasSuffix(".sql") ? String($0.dropLast(4)) : nil }
       .filter { selects("KUNLOG_SQL_FILES", $0, "\(folder)", "\(folder)/\($0)") }
       .flatMap { name in
-        folder.layouts.filter { selects("KUNLOG_SQL_LAYOUTS", $0.rawValue) }
+        folder.layouts(of: name).filter { selects("KUNLOG_SQL_LAYOUTS", $0.rawValue) }
           .map { Case(folder: folder, name: name, layout: $0) }
       }
   }
@@ -50,10 +54,11 @@ struct Case: Sendable, CustomTestStringConvertible {
     let cluster = try await TestCluster(shards: layout.shards)
     let node = cluster.computeNodes[0].configuration
     let address = Address(host: TestCluster.host, port: folder == .mysql ? node.mysql?.port ?? 0 : node.postgresPort)
+    let splitter = layout == .pieces ? try await Splitter(cluster) : nil
     let thread = WorkerThread(name: "client")
     defer { thread.shutdown() }
     let result = try await thread.run {
-      Result { try body(Sessions(folder, at: address, layout: layout, isPrepared: isPrepared)) }
+      Result { try body(Sessions(folder, at: address, layout: layout, isPrepared: isPrepared, splitter: splitter)) }
     }
     await cluster.stop()
     #expect(cluster.failures == [])

@@ -5,6 +5,8 @@ enum Layout: String, CaseIterable {
   case spread
   /// Each table has hash partitions on both shards, if its keys allow that.
   case partitions
+  /// Each table is split into pieces on both shards (`Splitter`).
+  case pieces
 
   var shards: Int { self == .oneShard ? 1 : 2 }
 

@@ -33,7 +33,7 @@ struct RunnerTests {
 
   @Test(
     "Each layout places tables as it says",
-    arguments: [(Layout.oneShard, "2 | 1"), (.spread, "2 | 2"), (.partitions, "4 | 2")])
+    arguments: [(Layout.oneShard, "2 | 1"), (.spread, "2 | 2"), (.partitions, "4 | 2"), (.pieces, "2 | 1")])
   func layouts(layout: Layout, tabletsAndShards: String) async throws {
     let text = """
       CREATE TABLE a (id int PRIMARY KEY);
@@ -44,7 +44,13 @@ struct RunnerTests {
       --> [count int8 | count int8]
       --> \(tabletsAndShards)
       """
-    #expect(try await failures(text, layout) == [])
+    let pieces = """
+
+      SELECT count(*), count(DISTINCT shard) FROM kunlog.pieces;
+      --> [count int8 | count int8]
+      --> \(layout == .pieces ? "6 | 2" : "0 | 0")
+      """
+    #expect(try await failures(text + pieces, layout) == [])
   }
 
   @Test("Each file is written back as it was read")

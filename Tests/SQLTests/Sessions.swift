@@ -4,9 +4,14 @@ final class Sessions {
   private let address: Address
   private let layout: Layout
   private let isPrepared: Bool
+  private let splitter: Splitter?
+  private var waiting = 0
   private var clients: [String: any SQLClient] = [:]
 
-  init(_ folder: Folder, at address: Address, layout: Layout = .spread, isPrepared: Bool = false) {
+  init(
+    _ folder: Folder, at address: Address, layout: Layout = .spread, isPrepared: Bool = false, splitter: Splitter? = nil
+  ) {
+    self.splitter = splitter
     (self.folder, self.address, self.layout, self.isPrepared) = (folder, address, layout, isPrepared)
   }
 
@@ -21,7 +26,13 @@ final class Sessions {
 
   func run(_ statement: SQLFile.Statement) throws(ClientFailure) -> Answer {
     let client = try client(of: statement)
+    defer { waiting += statement.isLateAnswer ? -1 : statement.isExpectedToWait ? 1 : 0 }
     if statement.isLateAnswer { return try client.lateAnswer() }
+    if waiting == 0, !["create", "insert"].contains(statement.text.prefix(6).lowercased()),
+      !clients.values.contains(where: \.isInBlock)
+    {
+      splitter?.splitNewTables()
+    }
     if layout == .partitions, !statement.staysUnpartitioned, let answer = try partition(statement.text, client) {
       return answer
     }
@@ -34,8 +45,8 @@ final class Sessions {
   private func partition(_ sql: String, _ client: any SQLClient) throws(ClientFailure) -> Answer? {
     guard let (name, key) = Layout.createdTable(sql) else { return nil }
     let statements = client.partitioned(sql, name: name, key: key)
-    // A refusal must not fail the block.
-    let hasSavepoint = client.isInBlock
+    // A refusal must not fail the block. In MySQL's dialect a definition commits first.
+    let hasSavepoint = client.isInBlock && folder != .mysql
     if hasSavepoint, try client.run("SAVEPOINT layout").isError { return nil }
     let answer = try client.run(statements[0], isPrepared: isPrepared)
     if answer.isError {

@@ -43,6 +43,9 @@ def arguments() -> argparse.Namespace:
         "--move-every", type=float, default=0, metavar="SECONDS",
         help="move a table to the other shard; 0: never (default: %(default)s)")
     parser.add_argument(
+        "--split-every", type=float, default=0, metavar="SECONDS",
+        help="split a table over both shards, or merge it; 0: never (default: %(default)s)")
+    parser.add_argument(
         "--clock-skew", type=int, default=0, metavar="MILLISECONDS",
         help="spread the nodes' wall clocks over this range; needs libfaketime (default: %(default)s)")
     parser.add_argument("--seed", type=int, default=1, help="what sessions do and who is killed (default: %(default)s)")
@@ -103,7 +106,8 @@ def main() -> int:
             server = Server(cluster.addresses, True, given.statement_seconds)
             disturbances = Disturbances(
                 cluster, random.Random(f"{given.seed} disturbances"),
-                Intervals(given.kill_every, given.pause_every, given.move_every))
+                Intervals(given.kill_every, given.pause_every, given.move_every, given.split_every))
+            stack.callback(disturbances.end)
             is_right = Runner(options, server, disturbances).run()
             if clocks and is_right:
                 print(clocks.verify(cluster), flush=True)

@@ -1,4 +1,4 @@
-"""What happens to the cluster while sessions work: processes are killed or stand still, tables move to the other shard."""
+"""What happens to the cluster while sessions work: processes are killed or stand still, tables move, split and merge."""
 
 from __future__ import annotations
 
@@ -6,9 +6,11 @@ import contextlib
 import os
 import random
 import signal
+import subprocess
 from dataclasses import dataclass, field
 
 from .cluster import Cluster, Failure, Process
+from .guards import NAMES
 from .report import Event
 from .statements import PARTITIONS
 from .workload import DOMAINS
@@ -32,6 +34,7 @@ class Intervals:
     kill: float = 0
     pause: float = 0
     move: float = 0
+    split: float = 0
 
 
 @dataclass(slots=True)
@@ -44,6 +47,13 @@ class Disturbances:
     _places: dict[str, int] = field(default_factory=places)
     # Who stands still, and until when.
     _paused: tuple[Process, float] | None = None
+    # The commands that split or merge a table, while they run, and the tables that they have split.
+    _reshaping: dict[str, subprocess.Popen[str]] = field(default_factory=dict)
+    _split: set[str] = field(default_factory=set)
+
+    @property
+    def moves_rows(self) -> bool:
+        return self.intervals.move > 0 or self.intervals.split > 0
 
     def act(self, now: float) -> None:
         if self._paused and now >= self._paused[1]:
@@ -57,6 +67,14 @@ class Disturbances:
             self.events.append(Event(now, f"pause {victim}"))
         if self._is_due("move", self.intervals.move, now):
             self._move(now)
+        if self._is_due("split", self.intervals.split, now):
+            self._reshape(now)
+
+    def end(self) -> None:
+        """Ends the commands that still run."""
+        for command in self._reshaping.values():
+            command.kill()
+            command.communicate()
 
     def resume(self, now: float) -> None:
         """Ends a pause."""
@@ -97,3 +115,22 @@ class Disturbances:
             return
         self._places[table] = target
         self.events.append(Event(now, f"move {table} to shard {target}"))
+
+    def _reshape(self, now: float) -> None:
+        for table, command in list(self._reshaping.items()):
+            if command.poll() is not None:
+                output, errors = self._reshaping.pop(table).communicate()
+                if errors.strip():
+                    self.events.append(Event(now, f"{table} stays: {errors.strip().splitlines()[0].rpartition('Error: ')[2]}"))
+                if "is not split" in errors or "all rows" in output:
+                    self._split.discard(table)
+                elif "split into" in output:
+                    self._split.add(table)
+        table = self.chance.choice([*sorted(self._places), *NAMES])
+        if table in self._reshaping:
+            return
+        how = ["merge", table] if table in self._split else ["split", table, "--into", str(self.chance.randint(2, 5)), "--spread"]
+        self._reshaping[table] = subprocess.Popen(
+            [self.cluster.kunlog, "table", *how, "--data", self.cluster.data],
+            stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        self.events.append(Event(now, " ".join(how)))

@@ -1,4 +1,4 @@
-"""Workers that take jobs with SKIP LOCKED, and people of whom one has to stay on duty (SERIALIZABLE)."""
+"""Workers that take jobs with SKIP LOCKED, people of whom one has to stay on duty (SERIALIZABLE), and badges with unique names."""
 
 from __future__ import annotations
 
@@ -8,15 +8,20 @@ from .wire import Result
 WORKERS = 3
 JOBS = 2000
 PAIRS = 300
+BADGES = 12
+
+NAMES = ("job", "duty", "badge")
 
 TABLES = (
     "drop table if exists job", "create table job (key int primary key, round int not null, taken int not null)",
-    "drop table if exists duty", "create table duty (key int primary key, pair int not null, is_on int not null)")
+    "drop table if exists duty", "create table duty (key int primary key, pair int not null, is_on int not null)",
+    "drop table if exists badge", "create table badge (key serial primary key, name int not null unique, worn int not null)")
 
 # What must be 0 after a round, and what it means otherwise.
 CHECKS = {
     "select count(*) from job where taken > 1": "jobs were taken by two workers",
-    "select count(*) from (select pair from duty group by pair having sum(is_on) = 0) x": "pairs have nobody on duty"}
+    "select count(*) from (select pair from duty group by pair having sum(is_on) = 0) x": "pairs have nobody on duty",
+    "select count(*) - count(distinct name) from badge": "badges share a name"}
 
 
 def fill(number: int) -> list[str]:
@@ -27,12 +32,13 @@ def fill(number: int) -> list[str]:
 
 
 class Worker(ClientThread):
-    """Takes a job, then takes somebody off duty."""
+    """Takes a job, takes somebody off duty, then competes for a name."""
 
     def work(self) -> None:
         self.client.connect()
         if not (self._take_job() and self._leave_duty()):
             self.client.execute("rollback")
+        self._change_badge()
 
     def _succeeds(self, text: str) -> Result | None:
         result = self.client.execute(text)[-1]
@@ -54,3 +60,10 @@ class Worker(ClientThread):
         if found.rows[0][0] == "2" and not self._succeeds(f"update duty set is_on = 0 where key = {2 * pair + side}"):
             return False
         return self._succeeds("commit") is not None
+
+    def _change_badge(self) -> None:
+        name, other = self.client.chance.randrange(BADGES), self.client.chance.randrange(BADGES)
+        insert = f"insert into badge (name, worn) values ({name}, 0)"
+        self.client.execute(self.client.chance.choice((
+            insert, f"{insert} on conflict do nothing", f"{insert} on conflict (name) do update set worn = badge.worn + 1",
+            f"update badge set name = {name} where name = {other}", f"delete from badge where name = {name}")))

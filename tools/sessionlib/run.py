@@ -131,7 +131,7 @@ class Runner:
         if "definitions" not in options.without:
             threads.append(definitions.Definer(self.client(f"{prefix} definitions"), until, self.catalog))
         if "reports" not in options.without:
-            observer = self.client(f"{prefix} moves") if self.disturbances and self.disturbances.intervals.move else None
+            observer = self.client(f"{prefix} moves") if self.disturbances and self.disturbances.moves_rows else None
             dumps = None if "dumps" in options.without else self.dumps
             threads.append(Reporter(self.client(f"{prefix} reports"), until, layout, observer, self.reports, dumps))
         return threads

@@ -21,7 +21,7 @@ from compatlib.mysql import scratch_mariadb
 from .builds import ROOT, build_tests, changed_targets, run, swift_tests
 
 FILES = ROOT / "Tests/SQLTests/Files"
-LAYOUTS = ["one-shard", "spread", "partitions"]
+LAYOUTS = ["one-shard", "spread", "partitions", "pieces"]
 PROTOCOLS = ["simple", "prepared"]
 
 

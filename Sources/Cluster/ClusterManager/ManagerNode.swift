@@ -72,7 +72,7 @@ package final class ManagerNode {
     mirrors = MirrorKeeper(client: client)
     election = ManagerElection(nodeID: configuration.nodeID, client: client)
     migrations = MigrationRunner(client: client) { [unowned self] in channel(to: $0) }
-    rebalancer = Rebalancer(client: client) { [unowned self] in channel(to: $0) }
+    rebalancer = Rebalancer(client: client, tls: configuration.tls) { [unowned self] in channel(to: $0) }
     keeper = ReplicaKeeper(client: client, tls: configuration.tls, starter: configuration.starter) {
       [unowned self] in channel(to: $0)
     }

@@ -190,7 +190,7 @@ final class MigrationRunner {
       shard, of: clusterID, replicas: image.shards[shard]?.replicas ?? [], timeoutMilliseconds: Self.callMilliseconds
     ) { image.nodes[$0].map(channel) }
     let long = (report?.transactions ?? []).filter { $0.ageMilliseconds > Self.longMilliseconds }
-    return Set(long.filter { $0.lockedTablets.contains(migration.plan.tabletID) }.map(\.name))
+    return Set(long.filter { $0.lockedTablets.contains(where: migration.plan.sourceTablets.contains) }.map(\.name))
   }
 
   /// Repeats a step until it has ended; nil if its result is no longer needed.

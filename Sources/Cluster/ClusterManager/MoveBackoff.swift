@@ -10,6 +10,12 @@ struct MoveBackoff<Subject: Hashable> {
 
   mutating func planned(_ id: MigrationID, for subject: Subject) { planned[id] = subject }
 
+  /// The log has refused a move.
+  mutating func refused(_ subject: Subject, _ now: UInt64) {
+    let count = (failures[subject]?.count ?? 0) + 1
+    failures[subject] = (count, now + Self.firstMilliseconds << min(count - 1, 6))
+  }
+
   /// Records moves that have ended. `now` is in milliseconds, here and below.
   mutating func noteEnded(_ image: Image, _ now: UInt64) {
     for (id, subject) in planned.sorted(by: { $0.key < $1.key }) where image.migrations.open[id] == nil {
@@ -18,8 +24,7 @@ struct MoveBackoff<Subject: Hashable> {
         failures[subject] = nil
         continue
       }
-      let count = (failures[subject]?.count ?? 0) + 1
-      failures[subject] = (count, now + Self.firstMilliseconds << min(count - 1, 6))
+      refused(subject, now)
     }
   }
 

@@ -64,8 +64,8 @@ extension DefinitionCommands {
       notice(
         "there is no shard of class \(named) yet: what belongs there stays where it is",
         hint: "kunlog shard add --class \(named)")
-    } else if !RebalanceSettings(session.image).isAutomatic {
-      notice("what has to move is moved by kunlog rebalance --apply, as automatic rebalancing is off")
+    } else if RebalanceSettings(session.image).mode != .on {
+      notice("what has to move is moved by kunlog rebalance --apply, or after kunlog rebalance --automatic on")
     }
   }
 

@@ -29,6 +29,7 @@ package struct ShardUsage: Sendable, Hashable {
   package var tablets: [TabletID: TabletUsage]
   /// From the replicas that answered and know it.
   package var spaces: [NodeID: DiskSpace]
+  package var leader: NodeID?
   package init(tablets: [TabletID: TabletUsage], spaces: [NodeID: DiskSpace] = [:]) {
     self.tablets = tablets
     self.spaces = spaces

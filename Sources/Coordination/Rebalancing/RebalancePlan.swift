@@ -35,6 +35,16 @@ package struct RebalanceCluster: Sendable {
     package var group: UInt64?
     /// It counts, but must not move.
     package var isFixed: Bool
+    /// Its table is neither split, nor merged, nor spread.
+    package var isPinned = false
+    /// Whether it may move to even out shards.
+    package var isBalanced = true
+    /// The load between the last two measurements, and the part of it that came with other uses in a transaction.
+    package var recentLoad = 0.0
+    package var recentTiedLoad = 0.0
+    /// The tablet with which it is used most, and how often per second.
+    package var partner: TabletID?
+    package var partnerLoad = 0.0
     /// The shard class to which it belongs; equal within a group.
     package var shardClass: String
     package init(

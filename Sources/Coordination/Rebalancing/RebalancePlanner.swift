@@ -361,7 +361,8 @@ package struct RebalancePlanner {
     let limit = scaled(gap, part)
     let wanted = min(limit, max(min(surplus, lack), gap / 4))
     if keys[source] == nil {
-      keys[source] = SortedKeys(unitsOfShard[source].map { key($0) })
+      keys[source] = SortedKeys(
+        unitsOfShard[source].filter { members($0).allSatisfy { cluster.tablets[$0].isBalanced } }.map { key($0) })
       unitsOfShard[source] = []
     }
     let end = wanted << Self.unitBits | (1 << Self.unitBits - 1)

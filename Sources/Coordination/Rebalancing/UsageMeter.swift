@@ -5,6 +5,11 @@ package struct TabletUsage: Sendable, Hashable {
   package var sizeBytes: UInt64
   /// Reads and writes since the leader's process started to serve.
   package var operations: UInt64
+  /// Those that came with others in one statement or transaction.
+  package var tied: UInt64 = 0
+  /// The tablet after which it was most often used in that way, and how often.
+  package var partner: TabletID?
+  package var withPartner: UInt64 = 0
   package init(sizeBytes: UInt64, operations: UInt64) {
     self.sizeBytes = sizeBytes
     self.operations = operations
@@ -21,6 +26,9 @@ package struct UsageMeter: Sendable {
     var atMilliseconds: UInt64
     /// Operations per second; nil: only one report so far.
     var load: Double?
+    /// Between the last two reports: all operations, and the tied ones.
+    var recent = (all: 0.0, tied: 0.0)
+    var partnerLoad = 0.0
   }
 
   private struct Disk: Sendable {
@@ -51,6 +59,11 @@ package struct UsageMeter: Sendable {
       let load = Double(usage.operations - entry.usage.operations) * 1000 / milliseconds
       let part = entry.load == nil ? 1 : milliseconds / (milliseconds + Self.memoryMilliseconds)
       entry.load = (entry.load ?? 0) * (1 - part) + load * part
+      func rate(_ new: UInt64, _ old: UInt64) -> Double { Double(new - min(new, old)) * 1000 / milliseconds }
+      entry.recent = (load, rate(usage.tied, entry.usage.tied))
+      if usage.partner == entry.usage.partner {
+        entry.partnerLoad += (rate(usage.withPartner, entry.usage.withPartner) - entry.partnerLoad) * part
+      }
       entry.usage = usage
       entry.atMilliseconds = now
       entries[tablet] = entry
@@ -82,29 +95,13 @@ package struct UsageMeter: Sendable {
           groups[place] = number
           group = number
         }
-        return RebalanceCluster.Tablet(
+        var result = RebalanceCluster.Tablet(
           id: tablet.id, shard: image.destination(of: tablet), sizeBytes: entry?.usage.sizeBytes ?? 0,
           load: entry?.load ?? 0, group: group, isFixed: image.migrations.open(of: tablet.id) != nil,
           shardClass: classifier.answer(for: tablet).shardClass)
+        (result.recentLoad, result.recentTiedLoad) = entry?.recent ?? (0, 0)
+        (result.partner, result.partnerLoad) = (entry?.usage.partner, entry?.partnerLoad ?? 0)
+        return result
       })
-  }
-}
-
-/// Settings for balancing the cluster, in the metadata log.
-package struct RebalanceSettings: Sendable, Equatable {
-  /// `on` or `off`.
-  package static let automaticName = "rebalance.automatic"
-  package static let migrationsName = "rebalance.migrations"
-  package static let standardMigrations = 4
-
-  /// Whether managers balance the shards automatically.
-  package var isAutomatic: Bool
-  /// Most migrations that a manager plans at a time.
-  package var maximumMigrations: Int
-
-  package init(_ image: Image) {
-    isAutomatic = image.settings[Self.automaticName] == "on"
-    let migrations = image.settings[Self.migrationsName].flatMap { Int($0) } ?? Self.standardMigrations
-    maximumMigrations = min(max(migrations, 1), 64)
   }
 }

@@ -34,8 +34,14 @@ package struct TableDetails: Sendable, Equatable, Codable {
     package var generation: UInt64
     /// Of a mirror table.
     package var copies: [UInt32]?
+    /// Of a piece: which rows it holds.
+    package var bound: String?
 
-    package init(id: UInt64, table: String, shard: UInt32, epoch: UInt64, generation: UInt64, copies: [UInt32]? = nil) {
+    package init(
+      id: UInt64, table: String, shard: UInt32, epoch: UInt64, generation: UInt64, copies: [UInt32]? = nil,
+      bound: String? = nil
+    ) {
+      self.bound = bound
       self.id = id
       self.table = table
       self.shard = shard
@@ -130,7 +136,7 @@ extension Image {
       table: describe(table), indexes: indexes(of: table.id).map(describe),
       sequences: sequences.values.filter { $0.ownerTableID == table.id }.sorted { $0.id < $1.id }.map(describe),
       partitions: partitions(of: table.id).map(describe),
-      tablets: leaves(of: table.id).compactMap { tablet(of: $0.id) }.map(summary), changedAt: versions[table.id] ?? 0)
+      tablets: leaves(of: table.id).flatMap { pieces(of: $0.id) }.map(summary), changedAt: versions[table.id] ?? 0)
   }
 
   /// All shards, by id.
@@ -169,7 +175,7 @@ extension Image {
   }
 
   private func summary(_ table: TableDefinition) -> TableSummary {
-    let tablets = leaves(of: table.id).compactMap { tablet(of: $0.id) }
+    let tablets = leaves(of: table.id).flatMap { pieces(of: $0.id) }
     return TableSummary(
       id: table.id.rawValue, name: qualified(table.name, in: table.schemaID),
       kind: table.partitioning != nil ? "partitioned table" : table.partition != nil ? "partition" : "table",
@@ -190,7 +196,8 @@ extension Image {
   private func summary(_ tablet: TabletDefinition) -> TableDetails.Tablet {
     .init(
       id: tablet.id.rawValue, table: relationName(tablet.tableID), shard: tablet.shardID.rawValue, epoch: tablet.epoch,
-      generation: tablet.generation, copies: tablet.isMirror ? tablet.copies.map(\.rawValue) : nil)
+      generation: tablet.generation, copies: tablet.isMirror ? tablet.copies.map(\.rawValue) : nil,
+      bound: boundText(of: tablet))
   }
 
   private func summary(_ shard: ShardDefinition) -> ShardSummary {

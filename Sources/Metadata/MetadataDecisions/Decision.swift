@@ -95,7 +95,7 @@ final class Decision {
     _ id: ObjectID, changesTablets: Bool, _ change: (inout TableDefinition) -> Void
   ) throws(Rejection) {
     guard var table = image.tables[id] else { return }
-    if changesTablets, let tablet = image.tablet(of: id) { try checkNotCut(tablet, table.name) }
+    for tablet in image.tablets(of: id) where changesTablets { try checkNotCut(tablet, table.name) }
     change(&table)
     table.version &+= 1
     emit(.tableAltered(table, changesTablets: changesTablets))
@@ -103,7 +103,7 @@ final class Decision {
 
   /// Refuses to change a tablet's rows through the log while it is fenced.
   func checkNotCut(_ tablet: TabletDefinition, _ table: String) throws(Rejection) {
-    guard let migration = image.migrations.open(of: tablet.id),
+    guard let migration = image.migrations.open(of: tablet.id), !migration.plan.options.givesWay,
       migration.phase == .writesCut || migration.phase == .reversing
     else { return }
     throw Rejection(

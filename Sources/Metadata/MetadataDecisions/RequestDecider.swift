@@ -15,6 +15,9 @@ package func decide(
     try decider.check(request)
     for command in request.commands { try decider.decide(command) }
     try PlacementDecider(decision).checkGroups()
+    // With a transaction's commit, its tablets have their definitions already.
+    if request.definingTransaction == nil { try PieceDecider(decision).redefineForNewIndexes() }
+    PieceDecider(decision).giveWay(since: image)
     for table in decision.events.alteredTables {
       try AttachmentDecider(decision).checkAttachments(of: table, request.definingTransaction)
     }

@@ -188,7 +188,7 @@ extension Event {
     case .roleCreated(let role): self = .roleCreated(RoleDefinition(wire: role))
     case .roleAltered(let role): self = .roleAltered(RoleDefinition(wire: role))
     case .roleDropped(let event): self = .roleDropped(ObjectID(rawValue: event.roleID))
-    case .tabletCreated(let tablet): self = .tabletCreated(TabletDefinition(wire: tablet))
+    case .tabletCreated(let tablet): self = .tabletCreated(try TabletDefinition(wire: tablet))
     case .tabletDropped(let event): self = .tabletDropped(TabletID(rawValue: event.tabletID))
     case .tabletCleared(let event):
       self = .tabletCleared(TabletID(rawValue: event.tabletID), generation: event.generation)

@@ -79,7 +79,7 @@ extension MigrationEvent {
   /// nil: not an event about migrations.
   init?(wire: Kunlog_Metadata_V1_Event.OneOf_Kind) throws(WireError) {
     switch wire {
-    case .migrationPlanned(let event): self = .planned(MigrationPlan(wire: event))
+    case .migrationPlanned(let event): self = .planned(try MigrationPlan(wire: event))
     case .migrationSnapshotTaken(let event):
       self = .snapshotTaken(MigrationID(rawValue: event.migrationID), MigrationSnapshot(wire: event))
     case .migrationTransferred(let event): self = .transferred(MigrationID(rawValue: event.migrationID))
@@ -170,11 +170,11 @@ extension MigrationPlan {
     }
   }
 
-  init(wire: Kunlog_Metadata_V1_MigrationPlanned) {
+  init(wire: Kunlog_Metadata_V1_MigrationPlanned) throws(WireError) {
     self.init(
       id: MigrationID(rawValue: wire.migrationID), tabletID: TabletID(rawValue: wire.tabletID),
       source: ShardID(rawValue: wire.sourceShardID), target: ShardID(rawValue: wire.targetShardID), epoch: wire.epoch,
-      maximumRetries: wire.maximumRetries, reason: wire.reason, options: MigrationOptions(wire: wire.options))
+      maximumRetries: wire.maximumRetries, reason: wire.reason, options: try MigrationOptions(wire: wire.options))
   }
 }
 
@@ -237,7 +237,7 @@ extension Migration {
 
   /// Converts from an image.
   init(wire: Kunlog_Metadata_V1_ImageMigrations.Migration) throws(WireError) {
-    self.init(plan: MigrationPlan(wire: wire.plan), startedIndex: wire.startedIndex)
+    self.init(plan: try MigrationPlan(wire: wire.plan), startedIndex: wire.startedIndex)
     phase = try MigrationPhase(wire: wire.phase)
     changedIndex = wire.changedIndex
     attempt = wire.attempt

@@ -82,7 +82,7 @@ extension MigrationCommand {
         TabletID(rawValue: command.tabletID), target: ShardID(rawValue: command.targetShardID),
         epoch: command.epoch == 0 ? nil : command.epoch,
         maximumRetries: command.hasMaximumRetries ? command.maximumRetries : nil, reason: command.reason,
-        options: MigrationOptions(wire: command.options))
+        options: try MigrationOptions(wire: command.options))
     case .advanceMigration(let command):
       self = .advance(
         MigrationID(rawValue: command.migrationID), attempt: command.attempt, try MigrationStep(wire: command.step))

@@ -9,6 +9,8 @@ extension MigrationOptions {
       $0.addsCopy = addsCopy
       $0.dropsCopy = dropsCopy
       $0.isUnverified = !isVerified
+      $0.isAutomatic = isAutomatic
+      if let reshaping { $0.reshaping = reshaping.wire }
       if maximumLagMilliseconds != standard.maximumLagMilliseconds {
         $0.maximumLagMilliseconds = maximumLagMilliseconds
       }
@@ -16,14 +18,41 @@ extension MigrationOptions {
     }
   }
 
-  init(wire: Kunlog_Metadata_V1_MigrationOptions) {
+  init(wire: Kunlog_Metadata_V1_MigrationOptions) throws(WireError) {
     self.init()
     keepsSource = wire.keepsSource
     addsCopy = wire.addsCopy
     dropsCopy = wire.dropsCopy
     isVerified = !wire.isUnverified
+    isAutomatic = wire.isAutomatic
+    if wire.hasReshaping { reshaping = try Reshaping(wire: wire.reshaping) }
     if wire.hasMaximumLagMilliseconds { maximumLagMilliseconds = wire.maximumLagMilliseconds }
     if wire.hasBytesPerSecond { bytesPerSecond = wire.bytesPerSecond }
+  }
+}
+
+extension Reshaping {
+  fileprivate var wire: Kunlog_Metadata_V1_Reshaping {
+    .with {
+      $0.tableID = tableID.rawValue
+      $0.sourceTabletIds = sources.map(\.rawValue)
+      $0.products = products.map { product in
+        .with {
+          $0.tabletID = product.tabletID.rawValue
+          if let piece = product.piece { $0.piece = piece.wire }
+        }
+      }
+    }
+  }
+
+  fileprivate init(wire: Kunlog_Metadata_V1_Reshaping) throws(WireError) {
+    self.init(
+      tableID: ObjectID(rawValue: wire.tableID), sources: wire.sourceTabletIds.map(TabletID.init),
+      products: try wire.products.map { (product) throws(WireError) in
+        Product(
+          tabletID: TabletID(rawValue: product.tabletID), piece: product.hasPiece ? try Piece(wire: product.piece) : nil
+        )
+      })
   }
 }
 

@@ -80,14 +80,30 @@ extension TabletDefinition {
       $0.epoch = epoch
       $0.generation = generation
       $0.copies = copies.map(\.rawValue)
+      if let piece { $0.piece = piece.wire }
+      $0.isPinned = isPinned
     }
   }
 
   /// Converts from protobuf.
-  package init(wire: Kunlog_Metadata_V1_Tablet) {
+  package init(wire: Kunlog_Metadata_V1_Tablet) throws(WireError) {
     self.init(
       id: TabletID(rawValue: wire.id), tableID: ObjectID(rawValue: wire.tableID),
       shardID: ShardID(rawValue: wire.shardID), epoch: wire.epoch, generation: wire.generation,
       copies: wire.copies.map(ShardID.init))
+    if wire.hasPiece { piece = try Piece(wire: wire.piece) }
+    isPinned = wire.isPinned
+  }
+}
+
+extension Piece {
+  var wire: Kunlog_Metadata_V1_Piece {
+    .with { ($0.keyID, $0.bound, $0.isAutomatic) = (keyID?.rawValue ?? 0, bound.wire, isAutomatic) }
+  }
+
+  init(wire: Kunlog_Metadata_V1_Piece) throws(WireError) {
+    self.init(
+      keyID: wire.keyID == 0 ? nil : ObjectID(rawValue: wire.keyID), bound: try PartitionBound(wire: wire.bound),
+      isAutomatic: wire.isAutomatic)
   }
 }

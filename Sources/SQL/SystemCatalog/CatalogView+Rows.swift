@@ -110,6 +110,7 @@ extension CatalogView {
     ],
     "kunlog": [
       "table_groups": { KunlogSchema($0).tableGroups() }, "schema_changes": { KunlogSchema($0).schemaChanges() },
+      "pieces": { KunlogSchema($0).pieces() },
     ],
   ]
 }

@@ -24,6 +24,20 @@ struct KunlogSchema: CatalogPart {
     }
   }
 
+  /// kunlog.pieces: the tablets of split tables.
+  func pieces() -> [CatalogRow] {
+    let split = image.tabletsOfTable.keys.filter(image.isSplit)
+    let shown = split.filter { image.showsActivity(of: rootTable($0), to: objects.sessionRole) }
+    return shown.sorted().flatMap(image.pieces).map { tablet -> CatalogRow in
+      [
+        "table_name": image.tableName(of: tablet.id).map { .text($0) } ?? .null,
+        "tablet": .integer(Int64(clamping: tablet.id.rawValue)), "shard": .integer(Int64(tablet.shardID.rawValue)),
+        "bound": image.boundText(of: tablet).map { .text($0) } ?? .null,
+        "is_automatic": .boolean(tablet.piece?.isAutomatic == true),
+      ]
+    }
+  }
+
   /// kunlog.schema_changes: those under way that copy or check rows, and the last that ended.
   func schemaChanges() -> [CatalogRow] {
     let all = Array(image.schemaChanges.open.values) + Array(image.schemaChanges.ended.values)

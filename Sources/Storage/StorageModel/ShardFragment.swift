@@ -55,6 +55,8 @@ package struct ShardFragment: Sendable, Equatable {
   package var isLockOnly = false
   /// Takes or releases an advisory lock and runs nothing. Then it names no tablets.
   package var advisoryLock: AdvisoryLock?
+  /// Runs nothing, and locks each of its parameters in the first tablet as if it were a row.
+  package var locksValues = false
   /// How a write counts updated rows; nil: once each.
   package var counting: RowCounting?
   /// Number of columns that it returns; 0: no rows.

@@ -16,6 +16,7 @@ extension ShardFragment {
     isLockOnly = wire.lockOnly
     movesRows = wire.movesRows
     locksGaps = wire.locksGaps
+    locksValues = wire.locksValues
     changesNothing = wire.changesNothing
     if wire.hasBeganAt { beganAt = Timestamp(wire: wire.beganAt) }
     if wire.hasCounting {
@@ -42,6 +43,7 @@ extension ShardFragment {
       $0.isWrite = isWrite
       $0.movesRows = movesRows
       $0.locksGaps = locksGaps
+      $0.locksValues = locksValues
       $0.changesNothing = changesNothing
       if let beganAt { $0.beganAt = beganAt.wire }
       $0.locking = locking.wire

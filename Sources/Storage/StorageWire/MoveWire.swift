@@ -23,7 +23,7 @@ extension MigrationDriver.Step {
     case .snapshot?: self = .snapshot
     case .load?: self = .load
     case .catchUpThrough(let index)?: self = .catchUp(through: index)
-    case .checksum?: self = migration.origin == shard ? .checksumOrigin : .checksumFollower
+    case .checksum?: self = migration.origin == shard && !request.ofFollower ? .checksumOrigin : .checksumFollower
     case .fence(let step)?: self = .fence(reads: step.reads)
     case .clean?: self = migration.plan.source == shard ? .cleanSource : .cleanTarget
     case nil: return nil
@@ -49,7 +49,7 @@ extension MigrationDriver.Step {
         case .snapshot: $0.snapshot = true
         case .load: $0.load = true
         case .catchUp(let through): $0.catchUpThrough = through
-        case .checksumOrigin, .checksumFollower: $0.checksum = true
+        case .checksumOrigin, .checksumFollower: ($0.checksum, $0.ofFollower) = (true, isOfFollower)
         case .fence(let reads): $0.fence.reads = reads
         case .cleanSource, .cleanTarget: $0.clean = true
         }

@@ -42,9 +42,12 @@ extension ShardUsage {
           timeoutMilliseconds: timeoutMilliseconds), answer.role == "leader"
       else { continue }
       for tablet in answer.usage {
-        usage.tablets[TabletID(rawValue: tablet.tabletID)] = TabletUsage(
-          sizeBytes: tablet.sizeBytes, operations: tablet.reads &+ tablet.writes)
+        var one = TabletUsage(sizeBytes: tablet.sizeBytes, operations: tablet.reads &+ tablet.writes)
+        (one.tied, one.withPartner) = (tablet.tied, tablet.withPartner)
+        one.partner = tablet.partnerID == 0 ? nil : TabletID(rawValue: tablet.partnerID)
+        usage.tablets[TabletID(rawValue: tablet.tabletID)] = one
       }
+      usage.leader = replica
       return usage
     }
     return nil

@@ -9,6 +9,13 @@ extension SQLType {
     return element.stored.arrayType ?? self
   }
 
+  /// The base type of a domain, else the type itself.
+  package var withoutDomain: SQLType {
+    guard let domain = definition?.domain, !(isArray && elementType != nil) else { return self }
+    let base = domain.base.withoutDomain
+    return base.with(collation: collation ?? base.collation)
+  }
+
   /// The type as an argument in a tablet's SQL: its oid, or all that functions need to know of a user's type.
   package var argument: String { definition.map { $0.argument(oid) } ?? String(oid) }
 

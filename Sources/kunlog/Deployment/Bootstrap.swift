@@ -18,10 +18,17 @@ struct Bootstrap {
 
   func run() async throws {
     guard let clusterID = layout.clusterIdentity else { return }
-    try await append([
-      .createCluster(
-        ClusterDraft(id: clusterID, name: layout.name ?? "quickstart", roleName: role, roleVerifier: roleVerifier))
-    ])
+    let draft = ClusterDraft(
+      id: clusterID, name: layout.name ?? "quickstart", roleName: role, roleVerifier: roleVerifier)
+    try await append([.createCluster(draft)])
+    // A cluster without shards is new. One of an earlier version goes on as it did.
+    if client.image.shards.isEmpty, client.image.settings[RebalanceSettings.automaticName] == nil,
+      client.image.featureLevel >= FeatureLevel.pieces
+    {
+      try await append([
+        .setSetting(name: RebalanceSettings.automaticName, value: RebalanceSettings.Mode.needed.rawValue)
+      ])
+    }
     // Nodes removed since (kunlog meta member remove, storage remove) are not registered again. A meta node that
     // joins is registered by its leader.
     let removed = client.image.removedNodes

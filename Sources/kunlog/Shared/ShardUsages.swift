@@ -56,7 +56,7 @@ final class ShardUsages {
     guard let usage = await ask(target) else { return }
     let image = client.image
     let coming = image.migrations.open.values.filter { $0.plan.target == target && $0.phase.isForward }
-      .compactMap { image.tablets[$0.plan.tabletID] }
+      .flatMap(\.plan.sourceTablets).compactMap { image.tablets[$0] }
     let sources = Set((tablets + coming).map(\.shardID))
     var usages: [ShardID: ShardUsage] = [:]
     for source in sources.sorted() { usages[source] = await ask(source) }

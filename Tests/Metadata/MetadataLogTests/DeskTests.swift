@@ -198,18 +198,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(12), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(13), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(13)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(14)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 12, not 13",
+            .featureNotSupported, "the leader understands feature level 13, not 14",
             hint: "Run a newer version of kunlog.")))
   }
 

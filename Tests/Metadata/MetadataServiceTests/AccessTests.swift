@@ -106,7 +106,7 @@ struct AccessTests {
           "DecideTransaction compute", "ResolveTransaction compute", "SettleTransactions compute",
           "AddDefinitions compute",
           "UndoDefinitions compute",
-          "RegisterNode manager", "UpdateNodeAddress manager", "ElectManager manager",
+          "SetSetting manager", "RegisterNode manager", "UpdateNodeAddress manager", "ElectManager manager",
         ])
     }
   }

@@ -177,6 +177,8 @@ func ownSamples(_ kind: CommandKind, _ role: AccessRole) throws -> (own: Command
   case .settleTransactions: return both { .transaction(.settle(before: transaction($0))) }
   case .addDefinitions: return both { .transaction(.addDefinitions(transaction($0), [])) }
   case .undoDefinitions: return both { .transaction(.undoDefinitions(transaction($0), after: 1)) }
+  case .setSetting:
+    return (.setSetting(name: RebalanceSettings.crowdedName, value: "1"), .setSetting(name: "a", value: "b"))
   case .electManager: return both { .manager(.elect($0, after: 0)) }
   default: throw AccessSampleMissing(kind: kind)
   }

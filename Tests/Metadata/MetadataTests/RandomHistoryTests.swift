@@ -59,11 +59,11 @@ import Testing
     var counts: [ShardID: Int] = [:]
     for tablet in image.tablets.values {
       counts[tablet.shardID, default: 0] += 1
-      #expect(image.tabletOfTable[tablet.tableID] == tablet.id)
+      #expect(image.tabletsOfTable[tablet.tableID] == [tablet.id])
       #expect(image.tables[tablet.tableID] != nil)
       #expect(image.shards[tablet.shardID] != nil)
     }
-    #expect(image.tabletOfTable.count == image.tablets.count)
+    #expect(image.tabletsOfTable.count == image.tablets.count)
     #expect(Dictionary(uniqueKeysWithValues: image.tabletCounts.map { ($0.key, $0.value) }) == counts)
     let relations =
       image.tables.values.map { RelationKey(schemaID: $0.schemaID, name: $0.name) }

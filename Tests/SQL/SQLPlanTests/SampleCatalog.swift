@@ -122,7 +122,7 @@ struct SampleCatalog {
     if partitioning == nil {
       let tablet = TabletID(rawValue: UInt64(image.tablets.count + 1))
       image.tablets[tablet] = TabletDefinition(id: tablet, tableID: id, shardID: ShardID(rawValue: shard), epoch: 1)
-      image.tabletOfTable[id] = tablet
+      image.tabletsOfTable[id] = [tablet]
     }
     return id
   }

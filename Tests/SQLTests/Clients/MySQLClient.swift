@@ -22,8 +22,8 @@ final class MySQLClient: SQLClient {
 
   deinit { mysql_close(connection) }
 
-  /// In this dialect a definition commits first.
-  var isInBlock: Bool { false }
+  /// SERVER_STATUS_IN_TRANS.
+  var isInBlock: Bool { (connection?.pointee.server_status ?? 0) & 1 != 0 }
 
   func partitioned(_ sql: String, name: String, key: String) -> [String] {
     ["\(sql) PARTITION BY KEY (\(key)) PARTITIONS 2"]

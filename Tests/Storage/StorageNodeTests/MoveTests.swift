@@ -39,7 +39,7 @@ import Testing
   @Test(
     "Changes are read at the entry with which they take effect: prepared ones with their decision, parts with the last")
   func filter() throws {
-    var filter = TabletLogFilter(Self.tablet, after: 10)
+    var filter = TabletLogFilter([Self.tablet], after: 10)
     var read: [UInt64: [TabletLogFilter.Item]] = [:]
     let parts = try ShardEntry.encoded(body(Self.tablet, 4)).read()
     let half = parts.count / 2
@@ -62,7 +62,8 @@ import Testing
     }
     #expect(
       read == [
-        11: [.rows([1])], 16: [.rows([3])], 18: [.rows([4])], 19: [.schema(.clear(Self.tablet, generation: 2))],
+        11: [.rows([1], of: Self.tablet)], 16: [.rows([3], of: Self.tablet)], 18: [.rows([4], of: Self.tablet)],
+        19: [.schema(.clear(Self.tablet, generation: 2))],
       ])
     #expect(filter.index == 21)
   }
@@ -166,7 +167,7 @@ import Testing
       var sender = TailSender(after: after)
       var all: [ArrivedChanges] = []
       for (index, lengths) in [(11, [10]), (12, [20]), (13, [200_000, 100_000, 50]), (14, [])] as [(UInt64, [Int])] {
-        if !lengths.isEmpty { all += try sender.add(.rows(LargeBytes(changes(lengths))), of: index) }
+        if !lengths.isEmpty { all += try sender.add(.rows(LargeBytes(changes(lengths)), of: Self.tablet), of: index) }
         sender.passed(index)
       }
       return all + sender.flush()

@@ -96,7 +96,7 @@ final class MadeMetadata: MetadataFeed {
       image.indexesOfTable[table] = uniqueName ? [key, name] : [key]
       let tablet = TabletID(rawValue: number)
       image.tablets[tablet] = TabletDefinition(id: tablet, tableID: table, shardID: ShardID(rawValue: 1))
-      image.tabletOfTable[table] = tablet
+      image.tabletsOfTable[table] = [tablet]
     }
   }
 }

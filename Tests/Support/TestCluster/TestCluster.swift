@@ -1,4 +1,5 @@
 import BinaryCoding
+import ClusterManager
 import ComputeNode
 import EventLoop
 import Glibc
@@ -12,7 +13,7 @@ import SegmentedLog
 import StorageNode
 
 /// A whole cluster in this process: the product's meta node, storage nodes and compute node, on sockets and files.
-/// Each group has one replica, and there is no manager. The role abc has the password abc.
+/// Each group has one replica, and there is no manager at first. The role abc has the password abc.
 @LoopActor
 package final class TestCluster {
   package static let id = ClusterID(rawValue: Array(1...16))
@@ -24,6 +25,7 @@ package final class TestCluster {
   /// Why nodes have given up.
   package private(set) var failures: [String] = []
   private let meta: MetaNode
+  private var manager: ManagerNode?
   private let endpoints: [MetadataEndpoint]
   private var clients: [MetadataClient] = []
   private let directory: String
@@ -107,8 +109,20 @@ package final class TestCluster {
     return node
   }
 
+  package func addManager() async throws {
+    let definition = NodeDefinition(
+      id: NodeID(rawValue: 201), role: .manager, name: "manager", host: Self.host, port: Self.freePort())
+    _ = try await client(named: definition.name).append([.registerNode(definition)])
+    manager = ManagerNode(
+      .init(
+        nodeID: definition.id, clusterID: Self.id, host: definition.host, port: definition.port, metadata: endpoints))
+    manager?.onFailure = { [weak self] in self?.failures.append($0) }
+    try await manager?.start()
+  }
+
   /// Stops the nodes and removes their files.
   package func stop() async {
+    await manager?.stop()
     for node in computeNodes { await node.stop() }
     for node in storageNodes { await node.stop() }
     for client in clients { client.stop() }

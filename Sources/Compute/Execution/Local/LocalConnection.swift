@@ -187,7 +187,7 @@ final class LocalConnection {
       let known: [TabletID: UInt64]
       if let sizes { known = sizes } else { known = try functions.tabletSizes() }
       sizes = known
-      let tablets = tables.compactMap { context.image.tablet(of: $0)?.id }
+      let tablets = tables.flatMap { context.image.tabletsOfTable[$0] ?? [] }
       return .integer(Int64(clamping: tablets.reduce(0) { $0 + (known[$1] ?? 0) }))
     }
   }

@@ -134,12 +134,21 @@ package struct StatementPlans {
     -> AnalyzedStatement
   {
     try await session.lockCommands.planning { () throws(SQLError) in
-      let planner = session.planner(isOwn: isOwn)
+      var planner = session.planner(isOwn: isOwn)
       let image = session.image
       let types = declaredTypes.map { $0 == 0 ? SQLType.unknown : image.described(SQLType(oid: $0)) }
-      return try await apart(bytes: text.utf8.count) { () throws(SQLError) in
-        try planner.analyze(tree, text: text, parameterTypes: types)
+      func analyze(_ planner: Planner) async throws(SQLError) -> AnalyzedStatement {
+        try await apart(bytes: text.utf8.count) { () throws(SQLError) in
+          try planner.analyze(tree, text: text, parameterTypes: types)
+        }
       }
+      var analyzed = try await analyze(planner)
+      guard let former = session.transactions.imageBeforeSplits(for: analyzed) else { return analyzed }
+      planner.image = former
+      analyzed = try await analyze(planner)
+      // It is never current.
+      analyzed.plannedAtIndex = 0
+      return analyzed
     } dependencies: {
       $0.dependencies
     } beforeWaiting: {
@@ -207,7 +216,8 @@ package struct StatementPlans {
   /// The command's own plan if it is still valid, and its table locks are free.
   package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
     guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath,
-      analyzed.dependencies.user ?? session.user == session.user, session.lockCommands.admits(analyzed.dependencies)
+      analyzed.dependencies.user ?? session.user == session.user, session.lockCommands.admits(analyzed.dependencies),
+      session.transactions.imageBeforeSplits(for: analyzed) == nil
     else { return nil }
     let index = session.hasOwnCatalog ? nil : session.services.metadata.catalogIndex
     guard index != nil && index == command.validAtIndex || analyzed.isCurrent(in: session.image) else { return nil }
@@ -221,9 +231,9 @@ package struct StatementPlans {
 
   /// nil also if the plan has to wait for table locks, after which it may be out of date.
   private func cached(_ key: PlanCache.Key) -> PlanCache.Entry? {
-    guard !session.hasOwnCatalog, let entry = session.services.planCache.plan(key, image: session.image) else {
-      return nil
-    }
+    guard !session.hasOwnCatalog, let entry = session.services.planCache.plan(key, image: session.image),
+      session.transactions.imageBeforeSplits(for: entry.analyzed) == nil
+    else { return nil }
     return session.lockCommands.admits(entry.analyzed.dependencies) ? entry : nil
   }
 

@@ -88,10 +88,10 @@ struct ClusterTables {
     func number(_ value: UInt64?) -> StoredValue { value.map { .integer(Int64(clamping: $0)) } ?? .null }
     let image = session.image
     let all = Array(image.migrations.open.values) + Array(image.migrations.ended.values)
-    let shown = all.filter { image.showsActivity(of: image.tablets[$0.plan.tabletID]?.tableID, to: session.roleID) }
+    let shown = all.filter { image.showsActivity(of: image.table(of: $0.plan)?.id, to: session.roleID) }
     return shown.sorted { $0.plan.id < $1.plan.id }.map { migration in
       let plan = migration.plan
-      let name = image.tableName(of: plan.tabletID)
+      let name = image.tableName(of: plan)
       return [
         .integer(Int64(clamping: plan.id.rawValue)), name.map { .text($0) } ?? .null,
         .integer(Int64(clamping: plan.tabletID.rawValue)), .integer(Int64(plan.source.rawValue)),

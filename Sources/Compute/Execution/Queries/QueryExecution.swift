@@ -268,7 +268,7 @@ package struct QueryExecution {
       guard case .query(let plan) = analyzed.plan else {
         throw .failed(SQLError(.internalError, "the statement is no query"))
       }
-      return (try await open(plan, values, scope), plan.columnCount)
+      return (try await openLocking(plan, values, scope), plan.rowLocks?.visibleColumns ?? plan.columnCount)
     }
   }
 

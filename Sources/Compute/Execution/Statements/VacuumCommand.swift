@@ -17,7 +17,7 @@ package struct VacuumCommand {
     let image = session.image
     guard image.featureLevel >= FeatureLevel.compaction else { return }
     var tablets: [ShardID: [TabletID]] = [:]
-    for tablet in tables.compactMap(image.tablet(of:)) {
+    for tablet in tables.flatMap(image.tablets(of:)) {
       for shard in tablet.holders { tablets[shard, default: []].append(tablet.id) }
     }
     for (shard, ids) in tablets.sorted(by: { $0.key < $1.key }) {

@@ -59,6 +59,9 @@ package protocol ShardAccess: AnyObject {
   /// The term of the last leader that has answered a `ClockQuestion` of the shard.
   func askedTerm(of shardID: ShardID) -> UInt64?
 
+  /// The clock in the shard's last answer to a `ClockQuestion`.
+  func askedClock(of shardID: ShardID) -> Timestamp
+
   /// Makes `clock` at least this.
   func observe(_ timestamp: Timestamp)
 
@@ -126,7 +129,7 @@ package struct ShardRequest: Sendable, Equatable {
   package var readsNewest = false
   /// Set in a request that only asks for the shard's clock.
   package var clockQuestion: ClockQuestion?
-  /// With `commits`: the commit gets a later timestamp. Set by `ShardAccess`.
+  /// Later commits get later timestamps. `ShardAccess` sets it with `commits`. A `clockQuestion` with it does nothing else.
   var clock: Timestamp?
   package init(
     shardID: ShardID, metadataIndex: UInt64, transactionID: [UInt8] = [], isContinuation: Bool = false,

@@ -148,7 +148,10 @@ final class StorageCall: ShardCall {
     if request.clockQuestion != nil, !response.hasClock {
       return finish(.failure(.statement(.olderStorageNode(node), nil)))
     }
-    if response.term > 0 { client.askedTerms[request.shardID] = response.term }
+    if response.term > 0 {
+      client.askedTerms[request.shardID] = response.term
+      client.askedClocks[request.shardID] = Timestamp(wire: response.clock)
+    }
     let refusal = StorageMessages.refusal(response)
     // The node may lead again, after a time in which it did not.
     if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }

@@ -42,6 +42,7 @@ package final class StorageClient: ShardAccess {
   package let statistics = StorageCallStatistics()
   package private(set) var clock = Timestamp.zero
   var askedTerms: [ShardID: UInt64] = [:]
+  var askedClocks: [ShardID: Timestamp] = [:]
 
   /// - Parameters:
   ///   - image: returns the newest known metadata.
@@ -185,6 +186,8 @@ package final class StorageClient: ShardAccess {
   package func observe(_ timestamp: Timestamp) { clock = max(clock, timestamp) }
 
   package func askedTerm(of shardID: ShardID) -> UInt64? { askedTerms[shardID] }
+
+  package func askedClock(of shardID: ShardID) -> Timestamp { askedClocks[shardID] ?? .zero }
 
   /// The result of a request that only a leader answers; nil if the response is malformed.
   private enum LeaderAnswer<Value> {

@@ -112,7 +112,7 @@ extension ComputeSession {
     guard definesInBlock, let transaction, services.metadata.image.tables[table] == nil else { return false }
     let image = self.image
     return !image.leaves(of: table).contains { leaf in
-      image.tabletOfTable[leaf.id].map(transaction.mayHaveWritten) ?? false
+      image.tabletsOfTable[leaf.id]?.contains(where: transaction.mayHaveWritten) ?? false
     }
   }
 

@@ -46,10 +46,32 @@ final class ClusterSnapshot {
     }
   }
 
-  /// Whether one of the tablets has moved since.
+  /// The image with the tablets that these tables had at the timestamp; nil if none was split or merged since. `routes` finds them.
+  ///
+  /// - Parameter isUsed: whether the transaction has used a tablet. Then it must see what is there.
+  func beforeSplits(of tables: some Sequence<ObjectID>, in present: Image, isUsed: (TabletID) -> Bool) -> Image? {
+    guard !present.hasCatalog(of: image) else { return nil }
+    var result: Image?
+    for id in tables {
+      guard let former = image.tabletsOfTable[id], former != present.tabletsOfTable[id],
+        laterImage?.tabletsOfTable[id] == former,
+        case let new = present.tablets(of: id).filter({ !former.contains($0.id) }),
+        new.allSatisfy({ $0.epoch > 1 && !isUsed($0.id) })
+      else { continue }
+      result = result ?? present
+      for tablet in new { result?.apply(.tabletDropped(tablet.id), at: present.index) }
+      for var tablet in image.tablets(of: id) where present.tablets[tablet.id] == nil {
+        tablet.epoch += 1
+        result?.apply(.tabletCreated(tablet), at: present.index)
+      }
+    }
+    return result
+  }
+
+  /// Whether one of the tablets has moved since, or comes from a later split.
   func predatesRoute(of fragments: [ShardFragment]) -> Bool {
     fragments.contains {
-      $0.tablets.contains { tablet in image.tablets[tablet.id].map { $0.epoch < tablet.epoch } ?? false }
+      $0.tablets.contains { tablet in image.tablets[tablet.id]?.epoch ?? 1 < tablet.epoch }
     }
   }
 }
@@ -104,17 +126,27 @@ final class ClusterSnapshots {
   func take(_ scope: StatementScope) async throws(SQLError) -> ClusterSnapshot {
     counter.took(.clusterSnapshot)
     defer { counter.gaveBack(.clusterSnapshot) }
-    let round = Round(waitingFor: Set(all).subtracting(silent))
-    for shard in round.waiting { ask(ClockQuestion(), shard) { round.answered(shard, isGood: $0) } }
+    let snapshot = snapshot(asked: try await ask(Set(all).subtracting(silent), scope))
+    LoopActor.start { [metadata, weak snapshot, index = snapshot.timestamp.metadataIndex] in
+      if (try? await metadata.wait(for: index)) != nil { snapshot?.laterImage = metadata.image }
+    }
+    // A shard whose clock is behind would put into the snapshot what other compute nodes commit after its first statement.
+    let behind = snapshot.asked.filter { shards.askedClock(of: $0) < snapshot.timestamp }
+    if !behind.isEmpty { _ = try await ask(behind, telling: snapshot.timestamp, scope) }
+    return snapshot
+  }
+
+  /// Returns the shards that have answered in time.
+  private func ask(_ wanted: Set<ShardID>, telling clock: Timestamp? = nil, _ scope: StatementScope)
+    async throws(SQLError) -> Set<ShardID>
+  {
+    let round = Round(waitingFor: wanted)
+    for shard in wanted { ask(ClockQuestion(), shard, telling: clock) { round.answered(shard, isGood: $0) } }
     guard await scope.answer({ await round.end(afterMilliseconds: Self.patienceMilliseconds) }) != nil else {
       throw scope.reason(for: SQLError(.queryCanceled, "canceling statement"))
     }
     for shard in round.waiting where silent.insert(shard).inserted { awaitReturn(of: shard) }
-    let snapshot = snapshot(asked: round.asked)
-    LoopActor.start { [metadata, weak snapshot, index = snapshot.timestamp.metadataIndex] in
-      if (try? await metadata.wait(for: index)) != nil { snapshot?.laterImage = metadata.image }
-    }
-    return snapshot
+    return round.asked
   }
 
   /// The snapshot that a session of any compute node has exported.
@@ -186,8 +218,13 @@ final class ClusterSnapshots {
     }
   }
 
-  private func ask(_ question: ClockQuestion, _ shard: ShardID, then: @escaping @LoopActor (_ isGood: Bool) -> Void) {
-    let call = shards.execute(request(question, shard))
+  private func ask(
+    _ question: ClockQuestion, _ shard: ShardID, telling clock: Timestamp? = nil,
+    then: @escaping @LoopActor (_ isGood: Bool) -> Void
+  ) {
+    var request = request(question, shard)
+    request.clock = clock
+    let call = shards.execute(request)
     LoopActor.start {
       do throws(ShardFailure) {
         while try await call.next() != nil {}

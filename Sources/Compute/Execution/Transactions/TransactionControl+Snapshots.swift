@@ -33,6 +33,21 @@ extension TransactionControl {
     return shared?.snapshot
   }
 
+  /// The image for which a plain query must be planned, because its tables were split or merged after the transaction's snapshot;
+  /// nil: the present one.
+  func imageBeforeSplits(for analyzed: AnalyzedStatement) -> Image? {
+    guard session.transaction != nil, case .query(let plan) = analyzed.plan, plan.locks == nil, plan.rowLocks == nil,
+      analyzed.subqueryLocks.isEmpty
+    else { return nil }
+    return imageBeforeSplits(of: analyzed.dependencies.tables.keys)
+  }
+
+  private func imageBeforeSplits(of tables: some Sequence<ObjectID>) -> Image? {
+    guard let transaction = session.transaction, !transaction.readsNewest else { return nil }
+    let snapshot = transaction.formerRoutes == nil ? transaction.querySnapshot.snapshot : transaction.snapshot
+    return snapshot?.beforeSplits(of: tables, in: session.image, isUsed: transaction.mayHaveWritten)
+  }
+
   /// MySQL's START TRANSACTION WITH CONSISTENT SNAPSHOT.
   package func takeQuerySnapshot() async throws(SQLError) {
     session.transaction?.querySnapshot.snapshot = try await newSnapshot()
@@ -118,7 +133,8 @@ extension TransactionControl {
     guard transaction.snapshot != nil, transaction.isRepeatableRead, !transaction.announcedTables.isEmpty else {
       return
     }
-    let image = session.image
+    let tables = transaction.announcedTables.flatMap { session.image.leaves(of: $0) }.map(\.id)
+    let image = imageBeforeSplits(of: tables) ?? session.image
     let kept = Set(
       transaction.announcedTables.flatMap { PartitionTree($0, image: image).leaves }.map(
         transaction.formerRoutes ?? { $0 }))

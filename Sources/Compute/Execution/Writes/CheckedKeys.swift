@@ -9,7 +9,7 @@ struct KeySet {
   mutating func insert(_ key: [StoredValue]) { if seen.insert(key).inserted { keys.append(key) } }
 }
 
-/// What a statement's rows mean for foreign keys and deferrable unique constraints, without repetitions.
+/// What a statement's rows mean for foreign keys and `UniqueKey`s, without repetitions.
 struct CheckedKeys {
   /// A key that was deleted, or changed to `new`.
   struct Change: Hashable {
@@ -20,7 +20,7 @@ struct CheckedKeys {
   let checks: ReferenceChecks
   /// Keys that must exist, by the place of their check in `checks.referencing`.
   private(set) var needed: [KeySet]
-  /// Keys that only one row may have, by the place of their check in `checks.distinct`.
+  /// The columns of values that only one row may have, by the place of their check in `checks.distinct`.
   private(set) var distinct: [KeySet]
   /// By the place of their check in `checks.referenced`.
   private(set) var changes: [[Change]]
@@ -46,7 +46,8 @@ struct CheckedKeys {
       if check.reference.key.options.isMatchFull, key.contains(where: { !$0.isNull }) { halfNull = place }
     }
     for (place, check) in checks.distinct.enumerated() {
-      if case let key = check.values.map({ values[first + $0] }), !key.contains(.null) { distinct[place].insert(key) }
+      let inputs = check.values.map { values[first + $0] }
+      if check.key.parts != nil || !inputs.contains(.null) { distinct[place].insert(inputs) }
     }
     for (place, check) in checks.referenced.enumerated() {
       let change = Change(

@@ -144,7 +144,9 @@ struct CopyCommands {
     var chain = [partition]
     while let parent = chain.last?.partition.flatMap({ image.tables[$0.parentID] }) { chain.append(parent) }
     // pg_restore --jobs empties each partition in the transaction that fills it, which would delete rows of the others.
-    let (committed, own) = (session.services.metadata.image.tablet(of: partition.id), image.tablet(of: partition.id))
+    let (committed, own) = (
+      session.services.metadata.image.tablets(of: partition.id).first, image.tablets(of: partition.id).first
+    )
     let isEmptied = committed.map { $0.id != own?.id || $0.generation != own?.generation } ?? false
     guard let top = chain.lastIndex(where: { $0.partitioning?.strategy == .hash }), top > 0, !isEmptied,
       !session.settings.flag("row_security"), columns.count == partition.columns.count(where: { !$0.isGenerated }),

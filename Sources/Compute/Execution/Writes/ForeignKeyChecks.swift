@@ -18,7 +18,7 @@ struct ForeignKeyChecks {
 
   /// Checks what a statement has done, or notes it for the end of the transaction.
   func check(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) {
-    try await DeferrableKeyChecks(session: session).check(keys, scope)
+    try await UniqueKeyChecks(session: session).check(keys, scope)
     guard let transaction = session.transaction, session.checksForeignKeys, !session.isReplica else { return }
     // The statement's changes are there: it cannot begin again if a tablet moves.
     transaction.canRestart = false
@@ -64,7 +64,7 @@ struct ForeignKeyChecks {
       for id in transaction.references.pending where keys?.contains(id) != false {
         let (needed, gone) = transaction.references.take(id)
         if let index = session.image.indexes[id] {
-          try await DeferrableKeyChecks(session: session).check(needed, index, scope)
+          try await UniqueKeyChecks(session: session).check(needed, index, scope)
         }
         guard let reference = current(id) else { continue }
         try await checkGone(gone, reference, scope)
@@ -161,7 +161,8 @@ struct ForeignKeyChecks {
     case .cascade where isDelete:
       for part in KeyCondition.parts(old) {
         let condition = self.condition(key, of: table, keys: part)
-        try await change("DELETE FROM \(text(of: table)) WHERE \(condition.sql)", condition.values, scope)
+        try await session.writes.write(
+          own: "DELETE FROM \(text(of: table)) WHERE \(condition.sql)", condition.values, scope)
       }
     case .cascade: try await cascade(changes, key, table, scope)
     case .setNull: try await set(old, "NULL", key, table, isDelete: isDelete, scope)
@@ -177,8 +178,8 @@ struct ForeignKeyChecks {
     let assignments = names(columns, of: table).map { "\($0) = \(value)" }.joined(separator: ", ")
     for part in KeyCondition.parts(old) {
       let condition = self.condition(key, of: table, keys: part)
-      try await change(
-        "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values, scope)
+      try await session.writes.write(
+        own: "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values, scope)
     }
   }
 
@@ -194,24 +195,10 @@ struct ForeignKeyChecks {
     for change in changes {
       guard let new = change.new else { continue }
       let condition = self.condition(key, of: table, keys: [change.old])
-      try await self.change(
-        "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values + new, types: types,
+      try await session.writes.write(
+        own: "UPDATE \(text(of: table)) SET \(assignments) WHERE \(condition.sql)", condition.values + new,
+        types: types,
         scope)
-    }
-  }
-
-  /// Runs a statement that changes referring rows, with the checks that it needs itself.
-  private func change(
-    _ sql: String, _ values: [StoredValue], types: [UInt32] = [], _ scope: StatementScope
-  ) async throws(SQLError) {
-    try await session.transactions.onNewestRows { () throws(SQLError) in
-      try await session.withReplanning(scope) { () throws(AttemptFailure) in
-        let analyzed = try await failingAsync { () throws(SQLError) in
-          try await session.plans.own(sql, declaredTypes: types)
-        }
-        guard case .write(let plan) = analyzed.plan else { return }
-        _ = try await session.writes.write(analyzed, plan, values, scope, mayCommit: false)
-      }
     }
   }
 

@@ -4,13 +4,13 @@ import SQLRoutines
 import SQLTypes
 import SessionModel
 
-// Updated rows that are removed and inserted again: in another partition, or because unique keys shift. Foreign keys see an
+// Updated rows that are removed and inserted again: in another partition or piece, or because unique keys shift. Foreign keys see an
 // UPDATE. For a row that changes its partition, triggers see a DELETE and an INSERT too.
 extension RowwiseWrite {
   /// Returns the changes that are complete. `reinsert` completes the others.
   func move(_ changes: [Change]) async throws -> [Change] {
     guard !changes.isEmpty else { return [] }
-    guard plan.conflict == nil else {
+    guard plan.conflict == nil || !changes.contains(where: \.leavesPartition) else {
       throw SQLError(.featureNotSupported, "ON CONFLICT DO UPDATE cannot move a row to another partition")
     }
     guard !changes.contains(where: meetsTriggers) else {
@@ -46,7 +46,8 @@ extension RowwiseWrite {
   }
 
   private func moveThroughTriggers(_ given: Change) async throws -> [Change] {
-    guard given.leavesPartition else { return try await write([given]) }
+    guard given.leavesTablet else { return try await write([given]) }
+    guard given.leavesPartition else { return try await arrive(sendChanges([given], removes: true)) }
     guard try await session.triggers.fire([firing(rowMoment, given.departure)])[0] != nil,
       var change = try await sendChanges([given], removes: true).first
     else { return [] }
@@ -58,7 +59,12 @@ extension RowwiseWrite {
   }
 
   private func arrive(_ changes: [Change]) async throws -> [Change] {
-    try await zip(changes, sendInserts(changes, isChecked: plan.table.partitioning != nil)).map { given, written in
+    let inserted = try await sendInserts(changes, isChecked: plan.table.partitioning != nil)
+    // The insertion of an upsert skips rows in conflict.
+    guard inserted.count == changes.count else {
+      throw SQLError(.uniqueViolation, "duplicate key value violates a unique constraint of \"\(plan.table.name)\"")
+    }
+    return try zip(changes, inserted).map { given, written in
       var change = given
       (change.new, change.destination) = (written.new, written.leaf)
       noteKeys(of: change)
@@ -70,7 +76,8 @@ extension RowwiseWrite {
 }
 
 extension RowwiseWrite.Change {
-  var leavesPartition: Bool { destination?.tabletID != leaf?.tabletID }
+  var leavesTablet: Bool { destination?.tabletID != leaf?.tabletID }
+  fileprivate var leavesPartition: Bool { destination?.tableID != leaf?.tableID }
   fileprivate var departure: Self { Self(event: .delete, leaf: leaf, key: key, old: old) }
   fileprivate var arrival: Self { Self(event: .insert, leaf: destination, new: new) }
 }

@@ -60,7 +60,17 @@ extension RowwiseWrite {
     try plan.insertion.map { $0.router.tree.leaves[try $0.router.leaf(for: row)] }
   }
 
-  /// - Parameter isChecked: false for rows that come back to their tablet, and are checked as updated ones.
+  /// Returns the rows that were inserted. ON CONFLICT also applies to those whose value another piece has.
+  func insertUnlessInConflict(_ changes: [Change]) async throws -> [Change] {
+    guard let insertion = plan.insertion, !insertion.spanningKeys.isEmpty,
+      try await UniqueKeyChecks(session: session).mayConflict(changes.compactMap(\.new), insertion, scope)
+    else { return try await sendInserts(changes) }
+    guard changes.count > 1 else { return [] }
+    let half = changes.count / 2
+    return try await insertUnlessInConflict(Array(changes[..<half])) + insertUnlessInConflict(Array(changes[half...]))
+  }
+
+  /// - Parameter isChecked: false for rows that come back to their table, and are checked as updated ones.
   func sendInserts(_ changes: [Change], isChecked: Bool = true) async throws -> [Change] {
     guard let insertion = plan.insertion else { return [] }
     let fragments = try await session.writes.routed(insertion, changes.compactMap(\.new), parameters)
@@ -79,7 +89,7 @@ extension RowwiseWrite {
     var fragments: [WriteFragment] = []
     // Who waits for a row that stays in its tablet will find it there again.
     let groups = Dictionary(grouping: changes.indices) {
-      [changes[$0].leaf?.tabletID.rawValue ?? 0, removes && changes[$0].leavesPartition ? 1 : 0]
+      [changes[$0].leaf?.tabletID.rawValue ?? 0, removes && changes[$0].leavesTablet ? 1 : 0]
     }
     for (group, places) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
       guard let leaf = changes[places[0]].leaf else { throw SQLError.heldMovingTable }

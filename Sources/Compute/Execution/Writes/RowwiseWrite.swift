@@ -30,6 +30,8 @@ final class RowwiseWrite {
   var keys: [Trigger.Kind: CheckedKeys] = [:]
   /// The rows that INSERT … ON CONFLICT has written.
   var upserted: Set<[StoredValue]> = []
+  /// Their values of AUTO_INCREMENT.
+  private var writtenKeys: [StoredValue] = []
   /// The rows of the search, locked.
   private var found: RowStore?
   /// Rows that `reinsertsRows` has removed.
@@ -64,8 +66,9 @@ final class RowwiseWrite {
         try await forEachSlice(of: found, search) { try await apply($0.filter { $0.event == event }) }
       }
       try await reinsert()
-    case .rows(.values(let rows), _):
+    case .rows(.values(let rows), let automatic):
       try await insert(session.writes.completed(rows.map { $0.map { $0.bound(parameters) } }))
+      if let automatic, automatic.isReturned { session.writes.note(writtenKeys: writtenKeys, outcome, automatic) }
     case .rows(.query(let query, let slots), _):
       let source = try await session.queries.openForInsert(query, parameters, scope)
       defer { source.close() }
@@ -148,7 +151,7 @@ final class RowwiseWrite {
       var (staying, moving) = ([Change](), [Change]())
       for var change in try await admit(Array(changes[start...].prefix(batchRows))) {
         if event == .update, let leaf = try change.new.flatMap(leaf),
-          leaf.tabletID != change.leaf?.tabletID || plan.reinsertsRows && batchRows > 1
+          !mayStay(change, ratherThanIn: leaf) || plan.reinsertsRows && batchRows > 1
         {
           change.destination = leaf
           moving.append(change)
@@ -158,6 +161,11 @@ final class RowwiseWrite {
       }
       try await record(write(staying) + move(moving))
     }
+  }
+
+  private func mayStay(_ change: Change, ratherThanIn leaf: TabletTarget) -> Bool {
+    leaf.tabletID == change.leaf?.tabletID
+      || leaf.tableID == change.leaf?.tableID && session.image.pieceKey(of: leaf.tableID) == nil
   }
 
   /// The changes that policies and BEFORE triggers let pass.
@@ -180,7 +188,7 @@ final class RowwiseWrite {
   /// Sends changes of one event, and notes their AFTER triggers. Returns them as they were written.
   func write(_ changes: [Change]) async throws -> [Change] {
     guard !plan.isView, !changes.isEmpty else { return changes }
-    let written = try await changes[0].event == .insert ? sendInserts(changes) : sendChanges(changes)
+    let written = try await changes[0].event == .insert ? insertUnlessInConflict(changes) : sendChanges(changes)
     for change in written {
       noteKeys(of: change)
       try noteTriggers(of: change)
@@ -208,6 +216,9 @@ final class RowwiseWrite {
     try await after?.flush()
     guard !changes.isEmpty else { return }
     try await check(.written, changes)
+    if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
+      writtenKeys += changes.compactMap { $0.new?[automatic.column] }
+    }
     for change in changes {
       let counting = change.event == .update ? plan.counting : nil
       outcome.affected += counting.map { Int(change.old == change.new ? $0.unchanged : $0.changed) } ?? 1

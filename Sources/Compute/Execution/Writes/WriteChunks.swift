@@ -19,6 +19,8 @@ struct WriteFragment {
   var movesRows = false
   /// See `ShardFragment.locksGaps`.
   var locksGaps = false
+  /// See `ShardFragment.locksValues`.
+  var locksValues = false
   /// See `ShardFragment.beganAt`.
   var beganAt: Timestamp?
   /// Locks rows and changes nothing. With `isLockOnly`: others may still lock rows.
@@ -76,7 +78,7 @@ struct WriteChunks {
         resultColumns: source.fragment.columnCount)
       fragment.isLockOnly = source.isLockOnly
       fragment.movesRows = source.movesRows
-      fragment.locksGaps = source.locksGaps
+      (fragment.locksGaps, fragment.locksValues) = (source.locksGaps, source.locksValues)
       (fragment.beganAt, fragment.changesNothing) = (source.beganAt, source.isLookup)
       fragment.counting = source.fragment.counting
       if source.isLookup { (fragment.unchangedStrength, fragment.lockWait) = (source.strength, source.lockWait) }

@@ -75,9 +75,9 @@ extension WriteExecution {
     }
   }
 
-  /// Takes the keys of the written rows from the outcome. A new value counts only if its row was inserted.
-  func takeKeys(from outcome: inout WriteOutcome, _ automatic: InsertPlan.AutoIncrement) {
-    let keys = outcome.rows.take()?.values.compactMap(\.integerValue) ?? []
+  /// Notes the keys of the written rows for the client. A new value counts only if its row was inserted.
+  func note(writtenKeys values: [StoredValue], _ outcome: WriteOutcome, _ automatic: InsertPlan.AutoIncrement) {
+    let keys = values.compactMap(\.integerValue)
     let (first, last) = (
       session.sequences.firstOfStatement ?? .max, session.sequences.values[automatic.sequence] ?? .min
     )

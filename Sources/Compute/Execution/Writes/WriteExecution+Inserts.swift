@@ -18,7 +18,7 @@ extension WriteExecution {
       let automatic = plan.autoIncrement?.isReturned == true ? plan.autoIncrement : nil
       if automatic != nil { outcome = WriteOutcome(columnCount: 1, checks: plan.checks) }
       try await insert(rows, plan, parameters, &outcome, scope, mayCommit: mayCommit)
-      if let automatic { takeKeys(from: &outcome, automatic) }
+      if let automatic { note(writtenKeys: outcome.rows.take()?.values ?? [], outcome, automatic) }
     case .query(let query, let slots):
       try await insert(query, slots, plan, parameters, &outcome, scope, mayCommit: mayCommit)
     case .rows:
@@ -48,7 +48,7 @@ extension WriteExecution {
         let slice = rows[start..<min(start + Self.sliceRows, rows.count)]
         values = try await self.completed(slice.map { row in row.map { $0.bound(parameters) } })
         if let automatic = plan.autoIncrement { try await number(&values, automatic) }
-        slices.append(try await self.slice(plan, values, parameters, &arbiter))
+        slices.append(try await self.slice(plan, values, parameters, &arbiter, scope))
       }
       return (slices, values)
     }
@@ -82,7 +82,7 @@ extension WriteExecution {
       let slice = try await failingAsync { () throws(SQLError) in
         var values = try await self.completed(batch.map { row in slots.map { $0.parameter(row, parameters) } })
         if let automatic = plan.autoIncrement { try await number(&values, automatic) }
-        return try await self.slice(plan, values, parameters, &arbiter)
+        return try await self.slice(plan, values, parameters, &arbiter, scope)
       }
       try await send(
         slice, &arbiter, &outcome, scope, mayCommit: mayCommit && plan.checks == nil && present == nil, isFirst: isFirst
@@ -99,12 +99,18 @@ extension WriteExecution {
     var openKeys: [[StoredValue]] = []
     /// Whether that check may fail even if no other rows come before.
     var repeatsKeys = false
+    /// The rows that REPLACE has deleted for them beforehand.
+    var replaced = 0
   }
 
   private func slice(
-    _ plan: InsertPlan, _ rows: [[StoredValue]], _ parameters: [StoredValue], _ arbiter: inout InsertArbiter
+    _ plan: InsertPlan, _ rows: [[StoredValue]], _ parameters: [StoredValue], _ arbiter: inout InsertArbiter,
+    _ scope: StatementScope
   ) async throws(SQLError) -> Slice {
     var slice = Slice(fragments: try await routed(plan, rows, parameters))
+    if !plan.spanningKeys.isEmpty {
+      slice.replaced = try await UniqueKeyChecks(session: session).removeRows(inTheWayOf: rows, plan, scope)
+    }
     guard let key = plan.arbiter else { return slice }
     let keys = try await completed(rows.map { row in key.parts.map { $0.bound(row) } })
     if key.isConditional {
@@ -123,6 +129,7 @@ extension WriteExecution {
     try await failingAsync { () throws(SQLError) in try await outcome.storeRows() }
     try await shards(scope).send(
       slice.fragments, &outcome, mayCommit: mayCommit && !slice.repeatsKeys, isFirst: isFirst)
+    outcome.affected += slice.replaced
     guard !slice.openKeys.isEmpty else { return }
     let written = Set(outcome.rowNumbers)
     do { try arbiter.check(slice.openKeys) { written.contains($0) } } catch { throw .failed(error) }

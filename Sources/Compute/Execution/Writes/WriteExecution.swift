@@ -46,6 +46,22 @@ package struct WriteExecution {
     return outcome
   }
 
+  /// Runs a write that the compute node itself has written, on the newest rows. Returns the number of changed rows.
+  @discardableResult
+  func write(own sql: String, _ values: [StoredValue], types: [UInt32] = [], _ scope: StatementScope)
+    async throws(SQLError) -> Int
+  {
+    try await session.transactions.onNewestRows { () throws(SQLError) in
+      try await session.withReplanning(scope) { () throws(AttemptFailure) in
+        let analyzed = try await failingAsync { () throws(SQLError) in
+          try await session.plans.own(sql, declaredTypes: types)
+        }
+        guard case .write(let plan) = analyzed.plan else { return 0 }
+        return try await write(analyzed, plan, values, scope, mayCommit: false).affected
+      }
+    }
+  }
+
   private func write(
     _ plan: ModifyPlan, _ parameters: [StoredValue], _ outcome: inout WriteOutcome, _ scope: StatementScope,
     mayCommit: Bool

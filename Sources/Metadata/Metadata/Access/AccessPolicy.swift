@@ -12,7 +12,8 @@ package enum AccessPolicy {
   package static func rule(_ kind: CommandKind) -> Rule {
     switch kind {
     case .createCluster, .setAccessSetting: Rule(always: .admin)
-    case .setSetting, .raiseFeatureLevel, .removeNode, .drainShard, .undrainShard, .removeShard,
+    case .setSetting: Rule(always: [.admin, .operator], own: .manager)
+    case .raiseFeatureLevel, .removeNode, .drainShard, .undrainShard, .removeShard,
       .setShardClass, .setShardFullsync, .drainNode:
       Rule(always: [.admin, .operator])
     case .registerNode, .updateNodeAddress: Rule(always: [.admin, .operator], own: .nodes)
@@ -72,6 +73,7 @@ package enum AccessPolicy {
     case .transaction(.resolve(let id)), .transaction(.settle(before: let id)),
       .transaction(.addDefinitions(let id, _)), .transaction(.undoDefinitions(let id, _)):
       id.coordinator == caller.nodeID
+    case .setSetting(let name, _): name == RebalanceSettings.crowdedName
     case .manager(.elect(let id, _)): id == caller.nodeID
     default: false
     }

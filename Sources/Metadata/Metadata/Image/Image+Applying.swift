@@ -47,6 +47,9 @@ extension Image {
       guard case .migration(let event) = event else { return }
       migrations.apply(event, at: recordIndex)
       if case .routed(let route) = event { apply(route) }
+      if case .planned(let plan) = event, let last = plan.options.reshaping?.products.last {
+        nextTabletID = max(nextTabletID, TabletID(rawValue: last.tabletID.rawValue &+ 1))
+      }
     case .sagas:
       if case .schemaChange(let event) = event { schemaChanges.apply(event, at: recordIndex) }
     }
@@ -132,7 +135,7 @@ extension Image {
       // It may already exist, if the reader has jumped over its move.
       removeTablet(tablet.id)
       tablets[tablet.id] = tablet
-      tabletOfTable[tablet.tableID] = tablet.id
+      tabletsOfTable[tablet.tableID] = ((tabletsOfTable[tablet.tableID] ?? []) + [tablet.id]).sorted()
       if tablet.isMirror { mirrors.insert(tablet.id) }
       for shard in tablet.holders { tabletCounts[shard, default: 0] += 1 }
       nextTabletID = max(nextTabletID, TabletID(rawValue: tablet.id.rawValue &+ 1))
@@ -146,7 +149,8 @@ extension Image {
   private mutating func removeTablet(_ id: TabletID) {
     guard let tablet = tablets[id] else { return }
     tablets[id] = nil
-    if tabletOfTable[tablet.tableID] == id { tabletOfTable[tablet.tableID] = nil }
+    let others = (tabletsOfTable[tablet.tableID] ?? []).filter { $0 != id }
+    tabletsOfTable[tablet.tableID] = others.isEmpty ? nil : others
     if tablet.isMirror { mirrors.remove(id) }
     for shard in tablet.holders { uncount(shard) }
   }

@@ -47,7 +47,7 @@ private struct ImageObjects: Sendable, Equatable {
   var relationNames: PersistentMap<RelationKey, ObjectID> = [:]
   var schemaNames: PersistentMap<String, ObjectID> = [:]
   var roleNames: PersistentMap<String, ObjectID> = [:]
-  var tabletOfTable: PersistentMap<ObjectID, TabletID> = [:]
+  var tabletsOfTable: PersistentMap<ObjectID, [TabletID]> = [:]
   var tabletCounts: PersistentMap<ShardID, Int> = [:]
   var partitionsOfTable: PersistentMap<ObjectID, [ObjectID]> = [:]
   var indexesOfTable: PersistentMap<ObjectID, [ObjectID]> = [:]
@@ -231,9 +231,10 @@ extension Image {
     get { objects.value.roleNames }
     _modify { yield &objects.value.roleNames }
   }
-  package var tabletOfTable: PersistentMap<ObjectID, TabletID> {
-    get { objects.value.tabletOfTable }
-    _modify { yield &objects.value.tabletOfTable }
+  /// Ascending.
+  package var tabletsOfTable: PersistentMap<ObjectID, [TabletID]> {
+    get { objects.value.tabletsOfTable }
+    _modify { yield &objects.value.tabletsOfTable }
   }
   /// Tablets of mirror tables.
   package var mirrors: TreeSet<TabletID> {
@@ -323,7 +324,7 @@ extension Image {
   }
 
   /// Whether nothing has changed between the two catalogs.
-  func hasCatalog(of other: Image) -> Bool { objects.isSame(as: other.objects) }
+  package func hasCatalog(of other: Image) -> Bool { objects.isSame(as: other.objects) }
 
   /// Replaces the catalog.
   mutating func takeCatalog(of other: Image) { objects = other.objects }
@@ -372,8 +373,10 @@ extension Image {
   /// The database of this name.
   package func database(named name: String) -> DatabaseDefinition? { databases.values.first { $0.name == name } }
 
-  /// The tablet with a table's rows; nil for a partitioned table.
-  package func tablet(of tableID: ObjectID) -> TabletDefinition? { tabletOfTable[tableID].flatMap { tablets[$0] } }
+  /// The tablet with all rows of a table; nil if it is partitioned or split.
+  package func tablet(of tableID: ObjectID) -> TabletDefinition? {
+    tabletsOfTable[tableID]?.last.flatMap { tablets[$0] }.flatMap { $0.piece == nil ? $0 : nil }
+  }
 
   /// Direct partitions, in order of creation.
   package func partitions(of tableID: ObjectID) -> [TableDefinition] {

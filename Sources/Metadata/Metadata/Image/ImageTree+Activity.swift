@@ -178,6 +178,11 @@ extension Migration {
       ]
       if let outcome { entries.append(ImageEntry("outcome", .text(outcome.text))) }
       entries.append(ImageEntry("options", plan.options.treeNode))
+      if plan.options.isAutomatic { entries.append(ImageEntry("is_automatic", .flag(true))) }
+      if plan.options.reshaping != nil {
+        entries.append(ImageEntry("source_tablets", .list(plan.sourceTablets.map(\.description))))
+        entries.append(ImageEntry("target_tablets", .list(plan.targetTablets.map(\.description))))
+      }
       if let wayBack { entries.append(ImageEntry("way_back", wayBack.treeNode)) }
       if let progress { entries.append(ImageEntry("progress", progress.treeNode)) }
       if let snapshot {

@@ -246,6 +246,9 @@ extension ImageTree {
         entries.append(ImageEntry("parent", .text(image.tables[partition.parentID]?.name ?? "\(partition.parentID)")))
       }
       if let tablet = image.tablet(of: table.id) { entries.append(ImageEntry("tablet", treeNode(tablet))) }
+      if image.isSplit(table.id) {
+        entries.append(ImageEntry("pieces", .list(image.pieces(of: table.id).map(\.id.description))))
+      }
       return entries
     }
   }
@@ -314,6 +317,7 @@ extension ImageTree {
         ImageEntry("shard", .number(tablet.shardID.rawValue)), ImageEntry("epoch", .number(tablet.epoch)),
         ImageEntry("generation", .number(tablet.generation)),
       ]
+      if let bound = image.boundText(of: tablet) { entries.append(ImageEntry("bound", .text(bound))) }
       if tablet.isMirror { entries.append(ImageEntry("copies", .list(tablet.copies.map(\.description)))) }
       if let migration = image.migrations.open(of: tablet.id) {
         entries.append(ImageEntry("migration", .number(migration.plan.id.rawValue)))

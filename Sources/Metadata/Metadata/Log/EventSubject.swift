@@ -119,6 +119,7 @@ private struct SubjectResolver {
     case .planned(let plan):
       tabletOfMigration[id] = plan.tabletID
       subject.shards = [plan.source, plan.target]
+      if let table = plan.options.reshaping?.tableID { tableOfTablet[plan.tabletID] = table }
       setTablet(plan.tabletID, &subject)
     case .routed(let route): setTablet(route.tabletID, &subject)
     default:
@@ -126,6 +127,7 @@ private struct SubjectResolver {
       guard let tablet = tabletOfMigration[id] ?? migration?.plan.tabletID else {
         return subject.isTableUnknown = true
       }
+      if let table = migration?.plan.options.reshaping?.tableID { tableOfTablet[tablet] = table }
       setTablet(tablet, &subject)
     }
   }

@@ -1,4 +1,4 @@
-/// A move of a tablet from one shard to another. Never reused.
+/// A move of a tablet from one shard to another, a split or a merge. Never reused.
 package struct MigrationID: RawRepresentable, Sendable, Hashable, Comparable, CustomStringConvertible {
   package var rawValue: UInt64
   package init(rawValue: UInt64) { self.rawValue = rawValue }
@@ -295,6 +295,7 @@ package struct Migration: Sendable, Hashable {
   /// For people.
   package var text: String {
     "migration \(plan.id) of tablet \(plan.tabletID) from shard \(plan.source) to shard \(plan.target), "
+      + (plan.options.reshaping.map { "a \($0.text), " } ?? "")
       + (outcome?.text ?? (isPaused ? "\(phase.text), paused" : phase.text))
   }
 
@@ -329,7 +330,8 @@ extension Image {
   package func isKept(_ tablet: TabletID, on shard: ShardID) -> Bool {
     guard let migration = migrations.open(of: tablet) else { return false }
     switch migration.phase {
-    case .planned, .snapshotTaken, .transferred, .loaded, .caughtUp, .writesCut: return migration.plan.target == shard
+    case .planned, .snapshotTaken, .transferred, .loaded, .caughtUp, .writesCut:
+      return migration.plan.target == shard && migration.plan.targetTablets.contains(tablet)
     case .routed, .reversing: return migration.plan.source == shard && migration.wayBack != nil
     case .finishing, .routedBack, .failed: return false
     }

@@ -12,9 +12,16 @@ package struct MigrationOptions: Sendable, Hashable {
   package var maximumLagMilliseconds: UInt32 = 3000
   /// The limit for copying rows, in bytes per second; it is slower while statements need the nodes; 0: no limit.
   package var bytesPerSecond: UInt64 = 48 << 20
+  /// Set for a split or merge. The migration's tablet is the first of its sources.
+  package var reshaping: Reshaping?
+  /// The manager has planned it by itself.
+  package var isAutomatic = false
   package init() {}
 
   package static let standard = MigrationOptions()
+
+  /// Whether it fails if a statement changes its table, so that no statement has to wait for it or is refused.
+  package var givesWay: Bool { isAutomatic || reshaping != nil }
 
   /// Whether copying slows down for statements, in addition to the limit; without a limit it never does.
   package var isThrottled: Bool { bytesPerSecond > 0 }

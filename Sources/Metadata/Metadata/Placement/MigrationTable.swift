@@ -21,7 +21,7 @@ package struct MigrationTable: Sendable, Equatable {
       return
     }
     open[migration.plan.id] = migration
-    ofTablet[migration.plan.tabletID] = migration.plan.id
+    for tablet in migration.plan.tablets { ofTablet[tablet] = migration.plan.id }
   }
 
   /// Applies an event; the image changes the tablets for `routed`.
@@ -38,7 +38,7 @@ package struct MigrationTable: Sendable, Equatable {
       return
     }
     open[migration.plan.id] = nil
-    ofTablet[migration.plan.tabletID] = nil
+    for tablet in migration.plan.tablets { ofTablet[tablet] = nil }
     ended[migration.plan.id] = migration
     if ended.count > MigrationTable.maximumEnded,
       let oldest = ended.values.min(by: { ($0.changedIndex, $0.plan.id) < ($1.changedIndex, $1.plan.id) })
@@ -64,7 +64,7 @@ extension Migration {
     case .caughtUp: phase = .caughtUp
     case .writesCut: phase = .writesCut
     case .routed(let route):
-      phase = route.shardID == plan.source ? .routedBack : .routed
+      phase = route.shardID == plan.source && plan.options.reshaping == nil ? .routedBack : .routed
       wayBack = phase == .routed && route.followFrom > 0 ? MigrationWayBack(shardIndex: route.followFrom) : nil
     case .finishing: phase = .finishing
     case .sourceDropped: outcome = .completed

@@ -56,6 +56,10 @@ package struct TabletDefinition: Sendable, Hashable {
   package var generation: UInt64
   /// For a mirror table, all shards with its rows, ascending, starting with `shardID`. Since feature level 3.
   package var copies: [ShardID]
+  /// nil: it has all rows of its table. Since feature level 13.
+  package var piece: Piece?
+  /// Its table has named the shard, so the manager leaves it there. Since feature level 13.
+  package var isPinned = false
   package init(
     id: TabletID, tableID: ObjectID, shardID: ShardID, epoch: UInt64 = 1, generation: UInt64 = 1, copies: [ShardID] = []
   ) {

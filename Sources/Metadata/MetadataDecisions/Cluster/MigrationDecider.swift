@@ -30,7 +30,7 @@ struct MigrationDecider {
 
   private func planMigration(
     _ tabletID: TabletID, _ target: ShardID, _ epoch: UInt64?, _ maximumRetries: UInt32?, _ reason: String,
-    _ options: MigrationOptions
+    _ asked: MigrationOptions
   ) throws(Rejection) {
     guard let tablet = decision.image.tablets[tabletID] else {
       throw Rejection(.undefinedObject, "tablet \(tabletID) does not exist")
@@ -38,8 +38,12 @@ struct MigrationDecider {
     _ = try decision.shard(target)
     try decision.checkRemark(reason)
     try checkEpoch(epoch ?? tablet.epoch, tablet)
+    var options = asked
+    if let reshaping = asked.reshaping {
+      options.reshaping = try PieceDecider(decision).checked(reshaping, tablet, asked)
+    }
     let sides = try PlacementDecider(decision).sides(of: tablet, target, options)
-    guard tablet.shardID != target || options.dropsCopy else {
+    guard tablet.shardID != target || options.dropsCopy || options.reshaping != nil else {
       throw Rejection(.objectNotInPrerequisiteState, "tablet \(tabletID) is on shard \(target) already")
     }
     if !tablet.isMirror, let table = decision.image.tables[tablet.tableID] {
@@ -145,6 +149,7 @@ struct MigrationDecider {
           TabletRoute(
             migrationID: plan.id, tabletID: tablet.id, shardID: target, epoch: tablet.epoch + 1,
             shardIndex: shardIndex, rowsChecksum: rowsChecksum, followFrom: isKept ? followFrom : 0))))
+    if let reshaping = plan.options.reshaping { PieceDecider(decision).replace(reshaping, on: target) }
   }
 
   private func check(_ snapshot: MigrationSnapshot, _ migration: Migration) throws(Rejection) {
@@ -315,9 +320,11 @@ struct MigrationDecider {
 
   // Tables with an open migration.
 
-  /// Ends the migration of a tablet that is being dropped.
+  /// Ends the migration of a tablet that is being dropped. In a transaction, one that gives way fails instead.
   func abandonMigration(of tablet: TabletID) {
-    guard let migration = decision.image.migrations.open(of: tablet) else { return }
+    guard let migration = decision.image.migrations.open(of: tablet),
+      decision.committed == nil || !migration.plan.options.givesWay
+    else { return }
     decision.emit(.migration(.abandoned(migration.plan.id)))
   }
 }

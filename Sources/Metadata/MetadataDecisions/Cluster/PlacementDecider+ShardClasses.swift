@@ -158,6 +158,11 @@ extension PlacementDecider {
     try checkGroup(of: table)
     let image = decision.image
     for member in decision.family(of: table.id).compactMap({ image.tables[$0] }) {
+      guard !image.isSplit(member.id) || image.tableGroup(of: table) == nil else {
+        throw Rejection(
+          .featureNotSupported, "table \"\(member.name)\" is split, so it cannot join a table group",
+          hint: "Merge its pieces first: kunlog table merge \(member.name).")
+      }
       for other in image.counterparts(of: member) {
         guard image.statedClass(of: member) == image.statedClass(of: other) else {
           throw differs(from: other, member, TableDefinition.classOption)

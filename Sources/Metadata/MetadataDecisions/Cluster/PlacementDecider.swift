@@ -3,6 +3,9 @@ import SQLTypes
 
 /// Chooses and checks the shards of tablets. Those of a table group are created on the same shard, and moved together.
 struct PlacementDecider {
+  /// For the sake of neighbours, a shard gets at most this many tablets more than the emptiest.
+  private static let mostExtraTablets = 1000
+
   let decision: Decision
 
   init(_ decision: Decision) { self.decision = decision }
@@ -29,7 +32,8 @@ struct PlacementDecider {
     let shardClass = decision.image.statedClass(of: table)
     if let requested { try checkClass(of: table, on: try decision.shard(requested), from: nil) }
     guard let place = decision.image.groupPlace(of: table) else {
-      return try placement(requested, table: table.name, in: shardClass)
+      let emptiest = try placement(requested, table: table.name, in: shardClass)
+      return requested == nil && table.partition == nil ? neighbourShard(of: table, ratherThan: emptiest) : emptiest
     }
     var counts: [ShardID: Int] = [:]
     for tablet in decision.image.tablets(at: place) { counts[decision.image.destination(of: tablet), default: 0] += 1 }
@@ -46,6 +50,17 @@ struct PlacementDecider {
         hint: "Leave the shard out, or move the group first: kunlog table move --group \(place.group).")
     }
     return present
+  }
+
+  /// Where the tables are with which a new one will be used, while there is room.
+  private func neighbourShard(of table: TableDefinition, ratherThan emptiest: ShardID) -> ShardID {
+    let (image, settings) = (decision.image, RebalanceSettings(decision.image))
+    guard settings.mode == .needed else { return emptiest }
+    let most = (image.tabletCounts[emptiest] ?? 0) + Self.mostExtraTablets
+    return image.neighbourShards(of: table).first { id in
+      image.shards[id]?.isDraining == false && image.shards[id]?.shardClass == image.shards[emptiest]?.shardClass
+        && !settings.crowded.contains(id) && image.tabletCounts[id] ?? 0 < most
+    } ?? emptiest
   }
 
   /// Refuses moves that would separate the tablets of a place.
@@ -93,8 +108,9 @@ struct PlacementDecider {
       try checkTakesTablets(shard)
       return shard.id
     }
-    // On shards without copies of the mirror tables, joins with them must go through the compute node.
-    let lacking = Set(decision.image.missingCopies.map(\.shard))
+    // On shards without copies of the mirror tables, joins with them must go through the compute node. Crowded ones
+    // come last too.
+    let lacking = Set(decision.image.missingCopies.map(\.shard) + RebalanceSettings(decision.image).crowded)
     let shards = decision.image.shards.values.filter { shardClass == nil || $0.shardClass == shardClass }
     let takers = shards.filter { !$0.isDraining }.map(\.id)
     let complete = takers.filter { !lacking.contains($0) }

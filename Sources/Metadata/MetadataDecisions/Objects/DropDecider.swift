@@ -196,8 +196,7 @@ struct DropDecider {
       table.version &+= 1
       decision.emit(.tableAltered(table, changesTablets: false))
     }
-    for table in removal.tables {
-      guard let tablet = decision.image.tablet(of: table) else { continue }
+    for tablet in removal.tables.flatMap(decision.image.tablets(of:)) {
       MigrationDecider(decision).abandonMigration(of: tablet.id)
       decision.emit(.tabletDropped(tablet.id))
     }

@@ -263,6 +263,10 @@ struct AlterTableDecider {
         .invalidTableDefinition,
         "cannot alter column \"\(name)\" because it is part of the partition key of relation \"\(member.name)\"")
     }
+    for leaf in decision.image.leaves(of: table.id) {
+      try PieceDecider(decision).checkType(
+        type.withoutDomain, isConverted: expression != nil, ofColumn: position, in: leaf)
+    }
     try ForeignKeyDecider(decision).checkForeignKeys(
       ofColumn: position, in: table, getting: type, isConverted: expression != nil)
     let root = table

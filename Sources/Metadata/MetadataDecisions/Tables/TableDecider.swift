@@ -51,9 +51,10 @@ struct TableDecider {
     }
     for key in draft.keys { try createKey(key, of: table) }
     if let shardID {
-      decision.emit(
-        .tabletCreated(
-          TabletDefinition(id: decision.image.nextTabletID, tableID: id, shardID: shardID, copies: copies ?? [])))
+      var tablet = TabletDefinition(
+        id: decision.image.nextTabletID, tableID: id, shardID: shardID, copies: copies ?? [])
+      tablet.isPinned = draft.shardID != nil && RebalanceSettings(decision.image).mode == .needed
+      decision.emit(.tabletCreated(tablet))
     }
   }
 
@@ -64,7 +65,7 @@ struct TableDecider {
       _ = try decision.table(id)
       try decision.checkIsPlainTable(id)
       for member in decision.family(of: id) where seen.insert(member).inserted {
-        if let tablet = decision.image.tablet(of: member) {
+        for tablet in decision.image.tablets(of: member) {
           try decision.checkNotCut(tablet, decision.image.tables[member]?.name ?? "")
           if decision.committed != nil {
             try replace(tablet)
@@ -82,16 +83,15 @@ struct TableDecider {
 
   /// TRUNCATE in a transaction: the rows stay in the old tablet until the commit, and new ones go to an empty one.
   private func replace(_ tablet: TabletDefinition) throws(Rejection) {
-    guard !decision.image.migrations.open.values.contains(where: { $0.plan.tabletID == tablet.id }) else {
+    guard decision.image.migrations.open(of: tablet.id)?.plan.options.givesWay != false else {
       throw Rejection(
         .lockNotAvailable, "a table that moves to another shard cannot be truncated in a transaction",
         hint: "Repeat the transaction once the table has moved.")
     }
     decision.emit(.tabletDropped(tablet.id))
-    decision.emit(
-      .tabletCreated(
-        TabletDefinition(
-          id: decision.image.nextTabletID, tableID: tablet.tableID, shardID: tablet.shardID, copies: tablet.copies)))
+    var empty = tablet
+    (empty.id, empty.epoch, empty.generation) = (decision.image.nextTabletID, 1, 1)
+    decision.emit(.tabletCreated(empty))
   }
 
   /// The columns of a table that is not a partition, and the sequences created with them.

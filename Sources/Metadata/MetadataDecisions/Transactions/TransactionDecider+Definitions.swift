@@ -79,6 +79,8 @@ extension TransactionDecider {
   /// Refuses changes that contradict what other undecided transactions define or drop.
   func checkDefinitions(ofOthersThan id: GlobalTransactionID?, since before: Image) throws(Rejection) {
     guard before.transactions.definitions.contains(where: { $0.key != id }) else { return }
+    // The new tablets of a split. Definitions that contradict it have ended it.
+    for case .migration(.routed) in decision.events { return }
     var own = DefinitionClaims()
     for event in decision.events {
       if case .transaction(.definitionsAdded(let id, let inner)) = event {

@@ -21,7 +21,9 @@ extension Event {
     case .indexCreated(let index):
       guard index.isPlain else { return false }
       writer.nested(field) { $0.nested(Event.indexField) { index.write(to: &$0) } }
-    case .tabletCreated(let tablet): writer.nested(field) { $0.nested(Event.tabletField) { tablet.write(to: &$0) } }
+    case .tabletCreated(let tablet):
+      guard tablet.piece == nil, !tablet.isPinned else { return false }
+      writer.nested(field) { $0.nested(Event.tabletField) { tablet.write(to: &$0) } }
     default: return false
     }
     return true

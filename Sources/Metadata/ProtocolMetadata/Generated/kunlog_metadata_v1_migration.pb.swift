@@ -154,43 +154,64 @@ package nonisolated enum Kunlog_Metadata_V1_MigrationOutcome: SwiftProtobuf.Enum
 }
 
 /// Event. Command PlanMigration, by an operator or the active manager. The manager begins with it; nobody else reacts.
-package nonisolated struct Kunlog_Metadata_V1_MigrationPlanned: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_MigrationPlanned: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var migrationID: UInt64 = 0
+  package var migrationID: UInt64 {
+    get {_storage._migrationID}
+    set {_uniqueStorage()._migrationID = newValue}
+  }
 
-  package var tabletID: UInt64 = 0
+  package var tabletID: UInt64 {
+    get {_storage._tabletID}
+    set {_uniqueStorage()._tabletID = newValue}
+  }
 
-  package var sourceShardID: UInt32 = 0
+  package var sourceShardID: UInt32 {
+    get {_storage._sourceShardID}
+    set {_uniqueStorage()._sourceShardID = newValue}
+  }
 
-  package var targetShardID: UInt32 = 0
+  package var targetShardID: UInt32 {
+    get {_storage._targetShardID}
+    set {_uniqueStorage()._targetShardID = newValue}
+  }
 
   /// The tablet's when the migration was planned.
-  package var epoch: UInt64 = 0
+  package var epoch: UInt64 {
+    get {_storage._epoch}
+    set {_uniqueStorage()._epoch = newValue}
+  }
 
   /// How often a step may be tried again before the migration fails.
-  package var maximumRetries: UInt32 = 0
+  package var maximumRetries: UInt32 {
+    get {_storage._maximumRetries}
+    set {_uniqueStorage()._maximumRetries = newValue}
+  }
 
   /// Why, for people.
-  package var reason: String = String()
+  package var reason: String {
+    get {_storage._reason}
+    set {_uniqueStorage()._reason = newValue}
+  }
 
   /// Not set: all as by default.
   package var options: Kunlog_Metadata_V1_MigrationOptions {
-    get {_options ?? Kunlog_Metadata_V1_MigrationOptions()}
-    set {_options = newValue}
+    get {_storage._options ?? Kunlog_Metadata_V1_MigrationOptions()}
+    set {_uniqueStorage()._options = newValue}
   }
   /// Returns true if `options` has been explicitly set.
-  package var hasOptions: Bool {self._options != nil}
+  package var hasOptions: Bool {_storage._options != nil}
   /// Clears the value of `options`. Subsequent reads from it will return its default value.
-  package mutating func clearOptions() {self._options = nil}
+  package mutating func clearOptions() {_uniqueStorage()._options = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _options: Kunlog_Metadata_V1_MigrationOptions? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// How a move is to be done.
@@ -233,12 +254,69 @@ package nonisolated struct Kunlog_Metadata_V1_MigrationOptions: Sendable {
   /// the tablet's copies.
   package var dropsCopy: Bool = false
 
+  /// Set for a split or merge. The migration's tablet is the first source. Since feature level 13.
+  package var reshaping: Kunlog_Metadata_V1_Reshaping {
+    get {_reshaping ?? Kunlog_Metadata_V1_Reshaping()}
+    set {_reshaping = newValue}
+  }
+  /// Returns true if `reshaping` has been explicitly set.
+  package var hasReshaping: Bool {self._reshaping != nil}
+  /// Clears the value of `reshaping`. Subsequent reads from it will return its default value.
+  package mutating func clearReshaping() {self._reshaping = nil}
+
+  /// The manager has planned it by itself. Like a split, it fails if a statement changes its table. Since feature level 13.
+  package var isAutomatic: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _maximumLagMilliseconds: UInt32? = nil
   fileprivate var _bytesPerSecond: UInt64? = nil
+  fileprivate var _reshaping: Kunlog_Metadata_V1_Reshaping? = nil
+}
+
+/// The rows of some tablets of a table, all on one shard, go to new tablets on the target. The record with TabletRouted drops
+/// the old ones and creates the new ones.
+package nonisolated struct Kunlog_Metadata_V1_Reshaping: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var tableID: UInt32 = 0
+
+  package var sourceTabletIds: [UInt64] = []
+
+  package var products: [Kunlog_Metadata_V1_Reshaping.Product] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Product: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Given by the log.
+    package var tabletID: UInt64 = 0
+
+    /// Not set: it will have all rows of the table. The log gives it its key.
+    package var piece: Kunlog_Metadata_V1_Piece {
+      get {_piece ?? Kunlog_Metadata_V1_Piece()}
+      set {_piece = newValue}
+    }
+    /// Returns true if `piece` has been explicitly set.
+    package var hasPiece: Bool {self._piece != nil}
+    /// Clears the value of `piece`. Subsequent reads from it will return its default value.
+    package mutating func clearPiece() {self._piece = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _piece: Kunlog_Metadata_V1_Piece? = nil
+  }
+
+  package init() {}
 }
 
 /// As an image holds it: the way back of a migration that is routed and whose source is kept.
@@ -984,66 +1062,116 @@ nonisolated extension Kunlog_Metadata_V1_MigrationPlanned: SwiftProtobuf.Message
   package static let protoMessageName: String = _protobuf_package + ".MigrationPlanned"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}migration_id\0\u{3}tablet_id\0\u{3}source_shard_id\0\u{3}target_shard_id\0\u{1}epoch\0\u{3}maximum_retries\0\u{1}reason\0\u{1}options\0")
 
+  fileprivate class _StorageClass {
+    var _migrationID: UInt64 = 0
+    var _tabletID: UInt64 = 0
+    var _sourceShardID: UInt32 = 0
+    var _targetShardID: UInt32 = 0
+    var _epoch: UInt64 = 0
+    var _maximumRetries: UInt32 = 0
+    var _reason: String = String()
+    var _options: Kunlog_Metadata_V1_MigrationOptions? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _migrationID = source._migrationID
+      _tabletID = source._tabletID
+      _sourceShardID = source._sourceShardID
+      _targetShardID = source._targetShardID
+      _epoch = source._epoch
+      _maximumRetries = source._maximumRetries
+      _reason = source._reason
+      _options = source._options
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.migrationID) }()
-      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
-      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.sourceShardID) }()
-      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.targetShardID) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
-      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.maximumRetries) }()
-      case 7: try { try decoder.decodeSingularStringField(value: &self.reason) }()
-      case 8: try { try decoder.decodeSingularMessageField(value: &self._options) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._migrationID) }()
+        case 2: try { try decoder.decodeSingularUInt64Field(value: &_storage._tabletID) }()
+        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._sourceShardID) }()
+        case 4: try { try decoder.decodeSingularUInt32Field(value: &_storage._targetShardID) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._epoch) }()
+        case 6: try { try decoder.decodeSingularUInt32Field(value: &_storage._maximumRetries) }()
+        case 7: try { try decoder.decodeSingularStringField(value: &_storage._reason) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._options) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.migrationID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.migrationID, fieldNumber: 1)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._migrationID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._migrationID, fieldNumber: 1)
+      }
+      if _storage._tabletID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._tabletID, fieldNumber: 2)
+      }
+      if _storage._sourceShardID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._sourceShardID, fieldNumber: 3)
+      }
+      if _storage._targetShardID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._targetShardID, fieldNumber: 4)
+      }
+      if _storage._epoch != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._epoch, fieldNumber: 5)
+      }
+      if _storage._maximumRetries != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._maximumRetries, fieldNumber: 6)
+      }
+      if !_storage._reason.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._reason, fieldNumber: 7)
+      }
+      try { if let v = _storage._options {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
     }
-    if self.tabletID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 2)
-    }
-    if self.sourceShardID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.sourceShardID, fieldNumber: 3)
-    }
-    if self.targetShardID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.targetShardID, fieldNumber: 4)
-    }
-    if self.epoch != 0 {
-      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 5)
-    }
-    if self.maximumRetries != 0 {
-      try visitor.visitSingularUInt32Field(value: self.maximumRetries, fieldNumber: 6)
-    }
-    if !self.reason.isEmpty {
-      try visitor.visitSingularStringField(value: self.reason, fieldNumber: 7)
-    }
-    try { if let v = self._options {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_MigrationPlanned, rhs: Kunlog_Metadata_V1_MigrationPlanned) -> Bool {
-    if lhs.migrationID != rhs.migrationID {return false}
-    if lhs.tabletID != rhs.tabletID {return false}
-    if lhs.sourceShardID != rhs.sourceShardID {return false}
-    if lhs.targetShardID != rhs.targetShardID {return false}
-    if lhs.epoch != rhs.epoch {return false}
-    if lhs.maximumRetries != rhs.maximumRetries {return false}
-    if lhs.reason != rhs.reason {return false}
-    if lhs._options != rhs._options {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._migrationID != rhs_storage._migrationID {return false}
+        if _storage._tabletID != rhs_storage._tabletID {return false}
+        if _storage._sourceShardID != rhs_storage._sourceShardID {return false}
+        if _storage._targetShardID != rhs_storage._targetShardID {return false}
+        if _storage._epoch != rhs_storage._epoch {return false}
+        if _storage._maximumRetries != rhs_storage._maximumRetries {return false}
+        if _storage._reason != rhs_storage._reason {return false}
+        if _storage._options != rhs_storage._options {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1051,7 +1179,7 @@ nonisolated extension Kunlog_Metadata_V1_MigrationPlanned: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Metadata_V1_MigrationOptions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".MigrationOptions"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}keeps_source\0\u{3}is_unverified\0\u{3}maximum_lag_milliseconds\0\u{3}bytes_per_second\0\u{3}adds_copy\0\u{3}drops_copy\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}keeps_source\0\u{3}is_unverified\0\u{3}maximum_lag_milliseconds\0\u{3}bytes_per_second\0\u{3}adds_copy\0\u{3}drops_copy\0\u{1}reshaping\0\u{3}is_automatic\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1065,6 +1193,8 @@ nonisolated extension Kunlog_Metadata_V1_MigrationOptions: SwiftProtobuf.Message
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self._bytesPerSecond) }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.addsCopy) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.dropsCopy) }()
+      case 7: try { try decoder.decodeSingularMessageField(value: &self._reshaping) }()
+      case 8: try { try decoder.decodeSingularBoolField(value: &self.isAutomatic) }()
       default: break
       }
     }
@@ -1093,6 +1223,12 @@ nonisolated extension Kunlog_Metadata_V1_MigrationOptions: SwiftProtobuf.Message
     if self.dropsCopy != false {
       try visitor.visitSingularBoolField(value: self.dropsCopy, fieldNumber: 6)
     }
+    try { if let v = self._reshaping {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    } }()
+    if self.isAutomatic != false {
+      try visitor.visitSingularBoolField(value: self.isAutomatic, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1103,6 +1239,87 @@ nonisolated extension Kunlog_Metadata_V1_MigrationOptions: SwiftProtobuf.Message
     if lhs._bytesPerSecond != rhs._bytesPerSecond {return false}
     if lhs.addsCopy != rhs.addsCopy {return false}
     if lhs.dropsCopy != rhs.dropsCopy {return false}
+    if lhs._reshaping != rhs._reshaping {return false}
+    if lhs.isAutomatic != rhs.isAutomatic {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Reshaping: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Reshaping"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}table_id\0\u{3}source_tablet_ids\0\u{1}products\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.tableID) }()
+      case 2: try { try decoder.decodeRepeatedUInt64Field(value: &self.sourceTabletIds) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.products) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.tableID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.tableID, fieldNumber: 1)
+    }
+    if !self.sourceTabletIds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.sourceTabletIds, fieldNumber: 2)
+    }
+    if !self.products.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.products, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Reshaping, rhs: Kunlog_Metadata_V1_Reshaping) -> Bool {
+    if lhs.tableID != rhs.tableID {return false}
+    if lhs.sourceTabletIds != rhs.sourceTabletIds {return false}
+    if lhs.products != rhs.products {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Reshaping.Product: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_Reshaping.protoMessageName + ".Product"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}piece\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._piece) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.tabletID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 1)
+    }
+    try { if let v = self._piece {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Reshaping.Product, rhs: Kunlog_Metadata_V1_Reshaping.Product) -> Bool {
+    if lhs.tabletID != rhs.tabletID {return false}
+    if lhs._piece != rhs._piece {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -448,9 +448,53 @@ package nonisolated struct Kunlog_Metadata_V1_Tablet: Sendable {
   /// Of a mirror table: all shards that have its rows, ascending; `shard_id` is the first. Since feature level 3.
   package var copies: [UInt32] = []
 
+  /// Set if the table is split: its rows are in several tablets. Since feature level 13.
+  package var piece: Kunlog_Metadata_V1_Piece {
+    get {_piece ?? Kunlog_Metadata_V1_Piece()}
+    set {_piece = newValue}
+  }
+  /// Returns true if `piece` has been explicitly set.
+  package var hasPiece: Bool {self._piece != nil}
+  /// Clears the value of `piece`. Subsequent reads from it will return its default value.
+  package mutating func clearPiece() {self._piece = nil}
+
+  /// Its table has named the shard, so the manager leaves it there. Since feature level 13.
+  package var isPinned: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _piece: Kunlog_Metadata_V1_Piece? = nil
+}
+
+/// The share of a split table's rows that one tablet holds.
+package nonisolated struct Kunlog_Metadata_V1_Piece: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The primary key by whose first column the rows were divided. If the table has no such key, a row may be in any piece.
+  package var keyID: UInt32 = 0
+
+  /// A hash (docs/design/pieces.md) or a range.
+  package var bound: Kunlog_Metadata_V1_PartitionBound {
+    get {_bound ?? Kunlog_Metadata_V1_PartitionBound()}
+    set {_bound = newValue}
+  }
+  /// Returns true if `bound` has been explicitly set.
+  package var hasBound: Bool {self._bound != nil}
+  /// Clears the value of `bound`. Subsequent reads from it will return its default value.
+  package mutating func clearBound() {self._bound = nil}
+
+  /// The manager has made it, and may merge it again.
+  package var isAutomatic: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _bound: Kunlog_Metadata_V1_PartitionBound? = nil
 }
 
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
@@ -1199,7 +1243,7 @@ nonisolated extension Kunlog_Metadata_V1_RemoveShard: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Metadata_V1_Tablet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Tablet"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}table_id\0\u{3}shard_id\0\u{1}epoch\0\u{1}generation\0\u{1}copies\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}table_id\0\u{3}shard_id\0\u{1}epoch\0\u{1}generation\0\u{1}copies\0\u{1}piece\0\u{3}is_pinned\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1213,12 +1257,18 @@ nonisolated extension Kunlog_Metadata_V1_Tablet: SwiftProtobuf.Message, SwiftPro
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.generation) }()
       case 6: try { try decoder.decodeRepeatedUInt32Field(value: &self.copies) }()
+      case 7: try { try decoder.decodeSingularMessageField(value: &self._piece) }()
+      case 8: try { try decoder.decodeSingularBoolField(value: &self.isPinned) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.id != 0 {
       try visitor.visitSingularUInt64Field(value: self.id, fieldNumber: 1)
     }
@@ -1237,6 +1287,12 @@ nonisolated extension Kunlog_Metadata_V1_Tablet: SwiftProtobuf.Message, SwiftPro
     if !self.copies.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.copies, fieldNumber: 6)
     }
+    try { if let v = self._piece {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    } }()
+    if self.isPinned != false {
+      try visitor.visitSingularBoolField(value: self.isPinned, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1247,6 +1303,52 @@ nonisolated extension Kunlog_Metadata_V1_Tablet: SwiftProtobuf.Message, SwiftPro
     if lhs.epoch != rhs.epoch {return false}
     if lhs.generation != rhs.generation {return false}
     if lhs.copies != rhs.copies {return false}
+    if lhs._piece != rhs._piece {return false}
+    if lhs.isPinned != rhs.isPinned {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Piece: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Piece"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}key_id\0\u{1}bound\0\u{3}is_automatic\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.keyID) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._bound) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isAutomatic) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.keyID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.keyID, fieldNumber: 1)
+    }
+    try { if let v = self._bound {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    if self.isAutomatic != false {
+      try visitor.visitSingularBoolField(value: self.isAutomatic, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Piece, rhs: Kunlog_Metadata_V1_Piece) -> Bool {
+    if lhs.keyID != rhs.keyID {return false}
+    if lhs._bound != rhs._bound {return false}
+    if lhs.isAutomatic != rhs.isAutomatic {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -87,7 +87,7 @@ extension Analyzer {
     dependencies.tables[table.id] = table.version
     for column in table.columns { typing.use(column.type) }
     guard table.partitioning != nil else {
-      if let tablet = planner.image.tablet(of: table.id) { dependencies.tablets[tablet.id] = tablet }
+      for tablet in planner.image.tablets(of: table.id) { dependencies.tablets[tablet.id] = tablet }
       return
     }
     let partitions = planner.image.partitions(of: table.id)

@@ -18,6 +18,7 @@ struct Colocation {
 struct PartitionKeys {
   private struct Level: Equatable {
     var strategy: PartitionStrategy?
+    var isSplit: Bool
     var types: [SQLType]
     var bounds: [PartitionBound]
   }
@@ -31,8 +32,9 @@ struct PartitionKeys {
     guard case .table(let table) = rewriter.rangeTable[id].source else { return nil }
     var nodes = [PartitionTree(table.id, image: rewriter.image).root]
     while let node = nodes.popLast() {
-      guard node.keyTypes.allSatisfy(node.canPrune) else { return nil }
-      levels.append(Level(strategy: node.strategy, types: node.keyTypes, bounds: node.children.map(\.bound)))
+      guard !node.isLoose, node.keyTypes.allSatisfy(node.canPrune) else { return nil }
+      levels.append(
+        Level(strategy: node.strategy, isSplit: node.isSplit, types: node.keyTypes, bounds: node.children.map(\.bound)))
       columns += node.keyColumns.map { .column(relation: id, index: $0, rewriter.rangeTable[id].columns[$0].type) }
       nodes += node.children.map(\.node)
     }

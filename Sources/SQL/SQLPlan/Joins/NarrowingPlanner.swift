@@ -93,7 +93,7 @@ struct NarrowingPlanner {
       source: source, sourceColumn: sourceColumn, sql: writer.key(try writer.column(id, index), column.type).plain,
       name: column.name, isBlob: column.type.sqliteColumnType == "BLOB", access: access(index, of: id, estimates),
       distinctValues: estimates.distinctValues(index))
-    guard table.partitioning != nil else { return planned }
+    guard shards.image.isDivided(table) else { return planned }
     let tree = PartitionTree(table.id, image: shards.image)
     let value = TypedExpression.parameter(1, rangeTable[link.source.relation].columns[link.source.index].type)
     let condition = TypedExpression.inList(.column(relation: id, index: index, column.type), [value], isNegated: false)

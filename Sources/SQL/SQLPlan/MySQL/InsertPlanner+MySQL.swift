@@ -18,7 +18,10 @@ extension InsertPlanner {
   func autoIncrementCheck(of column: Int) -> InsertPlan.AutoIncrement.Check? {
     let lookups = lookups(of: column)
     guard !lookups.isEmpty else { return nil }
-    let isElsewhere = lookups == [[column]] && !analyzer.writes.partitionColumns(table).isSubset(of: [column])
+    let image = analyzer.planner.image
+    let isLoose = image.leaves(of: table.id).contains { image.isSplit($0.id) && image.pieceKey(of: $0.id) == nil }
+    let isElsewhere =
+      isLoose || lookups == [[column]] && !analyzer.writes.partitionColumns(table).isSubset(of: [column])
     return .init(tableID: analyzer.writes.root(of: table).id, missesOtherPartitions: isElsewhere)
   }
 

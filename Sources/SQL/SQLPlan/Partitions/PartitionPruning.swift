@@ -104,7 +104,7 @@ package struct PartitionPruning: Sendable {
     // If all key columns are known, look up each combination, up to a limit.
     let lists = node.keyColumns.map { known.values[$0] ?? [] }
     let combinations = lists.reduce(1) { $0 * $1.count }
-    if combinations > 0, combinations <= 10_000 {
+    if !node.isLoose, combinations > 0, combinations <= 10_000 {
       var found: Set<Int> = []
       forEachCombination(lists, []) { key in
         if let child = node.child(forKey: key) { found.insert(child) }

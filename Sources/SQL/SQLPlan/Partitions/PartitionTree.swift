@@ -1,9 +1,9 @@
 import Metadata
 import SQLTypes
 
-/// A table and its partitions down to the tablets, used for routing and pruning.
+/// A table, its partitions and their pieces, down to the tablets, used for routing and pruning.
 package struct PartitionTree: Sendable {
-  /// A partitioned table, or a leaf with a tablet.
+  /// A partitioned or split table, or a leaf with a tablet.
   package struct Node: Sendable {
     package var tableID: ObjectID
     package var name: String
@@ -16,6 +16,8 @@ package struct PartitionTree: Sendable {
     package var children: [Child]
     /// Index into the tree's leaves; nil for a partitioned table.
     package var leaf: Int?
+    /// Its children are pieces. Without key columns, a row may be in any of them.
+    package var isSplit = false
   }
   package struct Child: Sendable {
     package var bound: PartitionBound
@@ -37,14 +39,18 @@ package struct PartitionTree: Sendable {
       tableID: table.id, name: table.name, strategy: table.partitioning?.strategy, keyColumns: [], keyNames: [],
       keyTypes: [], children: [])
     guard let partitioning = table.partitioning else {
-      guard let tablet = image.tablet(of: table.id) else { return nil }
-      node.leaf = leaves.count
-      leaves.append(
-        TabletTarget(
-          tableID: table.id, tabletID: tablet.id, shardID: tablet.shardID, epoch: tablet.epoch,
-          definitionIndex: table.definitionIndex, copies: tablet.copies))
-      leafNames.append(table.name)
-      return node
+      if let tablet = image.tablet(of: table.id) { return makeLeaf(node, tablet, table) }
+      let leaf = node
+      for tablet in image.pieces(of: table.id) {
+        node.children.append(Child(bound: tablet.piece?.bound ?? .standard, node: makeLeaf(leaf, tablet, table)))
+      }
+      node.isSplit = true
+      if let key = image.pieceKey(of: table.id) {
+        node.strategy = if case .range? = node.children.first?.bound { .range } else { .hash }
+        (node.keyColumns, node.keyTypes) = ([key.column - 1], [key.type])
+        node.keyNames = [table.columns[key.column - 1].name]
+      }
+      return node.children.isEmpty ? nil : node
     }
     node.keyColumns = partitioning.columns.map { $0 - 1 }
     node.keyNames = node.keyColumns.map { table.columns[$0].name }
@@ -55,15 +61,29 @@ package struct PartitionTree: Sendable {
     }
     return node
   }
+
+  private mutating func makeLeaf(_ node: Node, _ tablet: TabletDefinition, _ table: TableDefinition) -> Node {
+    var leaf = node
+    leaf.leaf = leaves.count
+    leaves.append(
+      TabletTarget(
+        tableID: table.id, tabletID: tablet.id, shardID: tablet.shardID, epoch: tablet.epoch,
+        definitionIndex: table.definitionIndex, copies: tablet.copies))
+    leafNames.append(table.name)
+    return leaf
+  }
 }
 
 extension PartitionTree.Node {
+  /// Whether a row may be in any of its children.
+  var isLoose: Bool { isSplit && keyColumns.isEmpty }
+
   /// The child that accepts rows with this key, nil if there is none.
   func child(forKey key: [StoredValue]) -> Int? {
     let exact: Int?
     switch strategy {
     case .hash:
-      let hash = PartitionHash.hash(key, types: keyTypes)
+      let hash = isSplit ? PartitionHash.ofPiece(key[0], keyTypes[0]) : PartitionHash.hash(key, types: keyTypes)
       exact = children.firstIndex {
         guard case .hash(let modulus, let remainder) = $0.bound else { return false }
         return hash % UInt64(modulus) == UInt64(remainder)
@@ -74,7 +94,8 @@ extension PartitionTree.Node {
         return values.contains { ValueOrder.compare($0, key[0], as: keyTypes[0]) == 0 }
       }
     case .range:
-      exact = key.contains(.null) ? nil : children.firstIndex { contains(key, $0.bound) }
+      // Any piece refuses a null key.
+      exact = key.contains(.null) ? (isSplit ? 0 : nil) : children.firstIndex { contains(key, $0.bound) }
     case nil: exact = nil
     }
     return exact ?? children.firstIndex { $0.bound == .standard }
@@ -84,7 +105,7 @@ extension PartitionTree.Node {
   /// types by their bytes; and equal composite values or numeric ranges may still have different bytes.
   func canPrune(by type: SQLType) -> Bool {
     let base = type.withoutDomain
-    guard base.composite == nil, ![SQLType.jsonb.oid, SQLType.numrange.oid].contains(base.oid) else { return false }
+    guard PartitionHash.isReliable(for: type), base.oid != SQLType.jsonb.oid else { return false }
     guard strategy != .hash else { return true }
     let byBytes: [SQLType] = base.oid == type.oid ? [.citext, .timetz] : [.citext, .timetz, .numeric, .interval]
     return !byBytes.contains { $0.oid == base.oid }
@@ -122,9 +143,26 @@ package struct PartitionRouter: Sendable {
 
   /// Index into the tree's leaves for a complete row of the root table. Throws 23514 if no partition accepts it.
   package func leaf(for row: [StoredValue]) throws(SQLError) -> Int {
+    try node(for: row) { _ in true }.leaf ?? 0
+  }
+
+  /// The leaves that may have a row of which only some columns are known. Those must include the partitions' keys.
+  func leaves(for row: [StoredValue], knowing columns: [Int]) throws(SQLError) -> [Int] {
+    let node = try node(for: row) { !$0.isLoose && $0.keyColumns.allSatisfy(columns.contains) }
+    return node.leaf.map { [$0] } ?? node.children.compactMap(\.node.leaf)
+  }
+
+  /// - Parameter entersPieces: whether to go on from a split table to one of its pieces.
+  private func node(for row: [StoredValue], entersPieces: (PartitionTree.Node) -> Bool) throws(SQLError)
+    -> PartitionTree.Node
+  {
     var node = tree.root
     var isBelow = onlyBelow == nil || node.tableID == onlyBelow?.id
-    while node.leaf == nil {
+    while node.leaf == nil, !node.isSplit || entersPieces(node) {
+      guard !node.isLoose else {
+        node = node.children[Int(PartitionHash.hash(bytes: RowCodec.encode(row)) % UInt64(node.children.count))].node
+        continue
+      }
       let key = node.keyColumns.map { row[$0] }
       guard let child = node.child(forKey: key) else {
         if let onlyBelow, !isBelow { throw violation(onlyBelow) }
@@ -134,7 +172,7 @@ package struct PartitionRouter: Sendable {
       isBelow = isBelow || node.tableID == onlyBelow?.id
     }
     if let onlyBelow, !isBelow { throw violation(onlyBelow) }
-    return node.leaf ?? 0
+    return node
   }
 
   private func violation(_ table: TableDefinition) -> SQLError {

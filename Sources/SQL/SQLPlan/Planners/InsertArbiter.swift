@@ -42,26 +42,7 @@ extension WriteAnalyzer {
     _ index: IndexDefinition, _ table: TableDefinition, id: Int, excluded: Int,
     values: [(column: Int, value: TypedExpression)], isConditional: Bool
   ) throws(SQLError) -> InsertArbiter.Key {
-    let generated = Dictionary(uniqueKeysWithValues: try generatedValues(table, of: id))
-    let scope = Scope(parent: nil)
-    scope.items = [
-      Scope.Item(name: table.name, columns: analyzer.scopeColumns(id), visibleColumns: analyzer.scopeColumns(id))
-    ]
-    func analyzed(_ text: String) throws(SQLError) -> TypedExpression {
-      try expressions.inStoredText { () throws(SQLError) in
-        try expressions.analyze(analyzer.parseExpression(text), scope)
-      }
-    }
-    var parts: [TypedExpression] = []
-    for part in index.parts {
-      let value =
-        if let text = part.expression?.expression { try analyzed(text) } else { column(part.column - 1, of: id) }
-      parts.append(value.replacingColumns(of: id, generated))
-    }
-    var condition: TypedExpression?
-    if let text = index.options.condition?.expression {
-      condition = try analyzed(text).replacingColumns(of: id, generated)
-    }
+    let (parts, condition) = try key(of: index, table, id: id)
     let assigned = Dictionary(uniqueKeysWithValues: values.map { ($0.column, $0.value.unwrapped) })
     for part in parts + [condition].compactMap({ $0 }) {
       // The part keeps its value if all that it reads is the existing row's, or all is the proposed row's.
@@ -79,11 +60,8 @@ extension WriteAnalyzer {
       }
     }
     let proposed = table.columns.indices.map { TypedExpression.parameter($0 + 1, column($0, of: id).type) }
-    var key = InsertArbiter.Key(parts: [], types: parts.map(\.type), isConditional: isConditional)
-    for var part in parts {
-      if let condition { part = .caseWhen([.init(condition: condition, result: part)], otherwise: nil, part.type) }
-      key.parts.append(try rowParameter(part.substituting(id, proposed)) ?? .constant(.null))
-    }
-    return key
+    return InsertArbiter.Key(
+      parts: try keyParameters(parts, condition, id: id, row: proposed), types: parts.map(\.type),
+      isConditional: isConditional)
   }
 }

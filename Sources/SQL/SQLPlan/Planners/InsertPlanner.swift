@@ -314,7 +314,7 @@ struct InsertPlanner {
     }
     let hasSeveralRows = if case .values(let rows) = source { rows.count > 1 } else { true }
     // Numbers restore the order of rows that partitions return, and tell which rows a conditional upsert has written.
-    var numbersRows = hasSeveralRows && table.partitioning != nil && !returning.isEmpty
+    var numbersRows = hasSeveralRows && analyzer.planner.image.isDivided(table) && !returning.isEmpty
     if hasSeveralRows, case .update(_, _?)? = statement.onConflict?.action { numbersRows = true }
     let rowWidth = table.columns.count + (autoIncrement?.check == nil ? 0 : 1)
     var writer = SQLWriter(
@@ -356,7 +356,7 @@ struct InsertPlanner {
       arbiter = key
     }
     guard analyzer.writes.staysAtTablet(returning) else { throw analyzer.unsupported("a subquery in RETURNING") }
-    let checks = ReferenceChecks(writing: table, assigned: nil, image: analyzer.planner.image)
+    let checks = try ReferenceChecks(writing: table, assigned: nil, analyzer.planner)
     let returned = returning + (checks?.written ?? []).map { analyzer.writes.column($0, of: id) }
     text += try writer.returning(returned)
     if numbersRows { text += "\(trusted: returned.isEmpty ? " RETURNING" : ",") \(parameter: rowWidth + 1)" }
@@ -372,7 +372,7 @@ struct InsertPlanner {
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
     (plan.checks, plan.numbersRows) = (checks, numbersRows)
     plan.isPlain = statement.onConflict == nil && !statement.replaces
-    plan.autoIncrement = autoIncrement
+    (plan.autoIncrement, plan.spanningKeys) = (autoIncrement, try spanningKeys(scope))
     plan.template.counting = statement.counting
     return (plan, columns)
   }
@@ -400,6 +400,20 @@ struct InsertPlanner {
   }
 
   // MARK: - ON CONFLICT
+
+  /// See `InsertPlan.spanningKeys`.
+  private func spanningKeys(_ scope: Scope) throws(SQLError) -> [UniqueKey] {
+    let image = analyzer.planner.image
+    guard statement.onConflict != nil || statement.replaces,
+      image.leaves(of: table.id).contains(where: { image.isSplit($0.id) })
+    else { return [] }
+    let index = if let conflict = statement.onConflict { try arbiter(conflict, scope) } else { IndexDefinition?.none }
+    let keys = try UniqueKey.spanningPieces(of: table, arbiter: index, analyzer.planner)
+    guard keys.isEmpty || isRowwise || statement.onConflict == nil else {
+      throw analyzer.unsupported("ON CONFLICT in this place, for a key by which the table is not split")
+    }
+    return keys
+  }
 
   private func onConflict(
     _ conflict: OnConflict, _ scope: Scope, _ writer: inout SQLWriter, _ id: Int, hasSeveralRows: Bool

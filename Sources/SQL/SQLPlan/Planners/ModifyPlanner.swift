@@ -94,10 +94,10 @@ struct ModifyPlanner {
   private func direct() throws(SQLError) -> ModifyPlan? {
     guard !table.isMirror, limit == nil, from.isEmpty, rows.commonTables.isEmpty, !movesRows else { return nil }
     let (image, values) = (analyzer.planner.image, assigned.sorted { $0.key < $1.key })
-    let checks = rows.referenceChecks(action.event, values.map(\.key))
+    let checks = try rows.referenceChecks(action.event, values.map(\.key))
     let computed = values.map(\.value) + [condition].compactMap(\.self)
     // Tablets return changed rows only, and a changed key must be known as it was. Only a single tablet undoes a failed shift.
-    guard checks?.former.isEmpty != false, table.partitioning == nil || !shiftsKeys,
+    guard checks?.former.isEmpty != false, !image.isDivided(table) || !shiftsKeys,
       analyzer.writes.staysAtTablet(computed + rows.returning.values), TypedExpression.sharedSites(computed).isEmpty
     else { return nil }
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [target: .written(0)])

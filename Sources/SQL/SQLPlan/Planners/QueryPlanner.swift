@@ -153,7 +153,7 @@ extension RelationAccess {
   init(table: TableDefinition, image: Image, relation: Int, conditions: [TypedExpression]) {
     let tree = PartitionTree(table.id, image: image)
     var pruning: PartitionPruning?
-    if table.partitioning != nil,
+    if image.isDivided(table),
       let alternatives = PruningBuilder(relation: relation, tree: tree).alternatives(conditions)
     {
       pruning = PartitionPruning(tree: tree, alternatives: alternatives)

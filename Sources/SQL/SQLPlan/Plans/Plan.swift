@@ -307,21 +307,12 @@ package struct MergePlan: Sendable {
 
 /// A column by which sorted rows are merged.
 package struct MergeKey: Sendable, Hashable {
-  package enum Comparison: Sendable, Hashable {
-    /// As SQLite orders integers, reals, text and blobs.
-    case stored
-    case numeric
-    /// Texts without regard to letter case.
-    case lowercase
-    /// As `FoldedText`.
-    case folded
-  }
   /// Index of the column from 0.
   package var column: Int
   package var isDescending: Bool
   package var nullsFirst: Bool
-  package var comparison: Comparison
-  package init(column: Int, isDescending: Bool, nullsFirst: Bool, comparison: Comparison) {
+  package var comparison: KeyOrder.Comparison
+  package init(column: Int, isDescending: Bool, nullsFirst: Bool, comparison: KeyOrder.Comparison) {
     self.column = column
     self.isDescending = isDescending
     self.nullsFirst = nullsFirst
@@ -369,6 +360,8 @@ package struct InsertPlan: Sendable {
   package var checks: ReferenceChecks?
   /// Whether all rows are inserted, or none: there is no ON CONFLICT.
   package var isPlain = true
+  /// The keys to which ON CONFLICT or REPLACE apply although the row in the way may be in another piece.
+  package var spanningKeys: [UniqueKey] = []
   package var autoIncrement: AutoIncrement?
 
   /// In MySQL's dialect, NULL in this column stands for the next value of its sequence, and other values advance it.

@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 import TabletSQL
 
-/// What a write must check because of foreign keys and deferrable unique constraints. Its SQL returns the values that are needed for it, behind the
+/// What a write must check because of foreign keys and `UniqueKey`s. Its SQL returns the values that are needed for it, behind the
 /// columns of RETURNING: first columns of the written row (the deleted one for DELETE), then columns as they were
 /// before an UPDATE.
 package struct ReferenceChecks: Sendable {
@@ -30,8 +30,11 @@ package struct ReferenceChecks: Sendable {
 
   /// Written rows must not share their values of an index with others.
   package struct Distinct: Sendable, Hashable {
-    package var indexID: ObjectID
+    package var key: UniqueKey
+    /// The places of the key's columns.
     package var values: [Int]
+    /// false: its values are only locked, because the index of the partitioned table is checked.
+    package var isCounted: Bool
   }
 
   package private(set) var distinct: [Distinct] = []
@@ -44,19 +47,30 @@ package struct ReferenceChecks: Sendable {
   package var columnCount: Int { written.count + former.count }
 
   /// The checks of INSERT (`assigned` is nil) or of UPDATE; nil if there is nothing to check.
-  init?(writing table: TableDefinition, assigned: Set<Int>?, image: Image) {
+  init?(writing table: TableDefinition, assigned: Set<Int>?, _ planner: Planner) throws(SQLError) {
+    let image = planner.image
     let isAssigned = { (columns: [Int]) in assigned.map { !$0.isDisjoint(with: columns.map { $0 - 1 }) } ?? true }
     let own = image.foreignKeys(of: table.id).filter { isAssigned($0.key.columns) }
     let others = assigned == nil ? [] : image.references(to: table.id).filter { isAssigned($0.key.referencedColumns) }
     // A partition's index that belongs to one of the table is checked with that one.
     let deferrable = image.indexes(ofFamily: table.id).filter { $0.options.deferral != nil }
-    let keys = deferrable.filter {
-      ($0.tableID == table.id || $0.parentID == nil) && isAssigned($0.parts.map(\.column))
+      .filter { ($0.tableID == table.id || $0.parentID == nil) && isAssigned($0.parts.map(\.column)) }
+    // A row that goes to another piece takes its values along.
+    var keys = try UniqueKey.spanningPieces(of: table, planner).filter { key in
+      let pieceKey = image.indexes[key.indexID].flatMap { image.pieceKey(of: $0.tableID) }
+      return isAssigned(key.columns.map { $0 + 1 } + [pieceKey?.column].compactMap(\.self))
+    }
+    for index in deferrable where !keys.contains(where: { $0.indexID == index.id }) {
+      keys.append(try UniqueKey(index, image.tables[index.tableID] ?? table, planner))
     }
     guard !own.isEmpty || !others.isEmpty || !keys.isEmpty else { return nil }
     let referring = own.flatMap(\.key.columns) + others.flatMap(\.key.referencedColumns)
-    written = Self.columns(referring + keys.flatMap(\.parts).map(\.column))
-    distinct = keys.map { Distinct(indexID: $0.id, values: places($0.parts.map(\.column))) }
+    written = Self.columns(referring + keys.flatMap(\.columns).map { $0 + 1 })
+    distinct = keys.map { key in
+      let isCounted =
+        image.indexes[key.indexID]?.options.deferral == nil || deferrable.contains { $0.id == key.indexID }
+      return Distinct(key: key, values: places(key.columns.map { $0 + 1 }), isCounted: isCounted)
+    }
     former = Self.columns(others.flatMap(\.key.referencedColumns))
     referencing = own.map { table, key in
       Referencing(reference: Reference(tableID: table.id, key: key), values: places(key.columns))
@@ -183,8 +197,8 @@ package struct KeyLookup: Sendable {
           row[column] = value
         }
       }
-      guard !tree.leaves.isEmpty, let leaf = try? router.leaf(for: row) else { continue }
-      byLeaf[leaf, default: []].append(index)
+      guard !tree.leaves.isEmpty, let leaves = try? router.leaves(for: row, knowing: columns) else { continue }
+      for leaf in leaves { byLeaf[leaf, default: []].append(index) }
     }
     return byLeaf.keys.sorted().map { leaf in
       var tablet = tree.leaves[leaf]

@@ -9,7 +9,7 @@ extension RowwisePlanner {
   /// Without triggers and the like, only RETURNING, foreign keys and MySQL's count of changed rows look at a row.
   func narrow(to action: Action) throws(SQLError) {
     let assigned = try assigned(by: Array(action.values.keys))
-    let checks = referenceChecks(action.event, assigned)
+    let checks = try referenceChecks(action.event, assigned)
     var needed = Set((checks?.written ?? []) + (counting == nil ? [] : assigned))
     for case .column(_, let index, _) in analyzer.rangeTable.columns(in: returning.values, of: [target.relation]) {
       needed.insert(index)
@@ -52,7 +52,7 @@ extension RowwisePlanner {
     var query = Query(Select(targets: targets, from: from, condition: condition))
     (query.commonTables, query.orderBy, query.limit) = (commonTables, order, limit)
     if from != [.relation(target.relation)], !target.isView {
-      query.orderBy = identity.dropFirst(table.partitioning == nil ? 1 : 0).map {
+      query.orderBy = identity.dropFirst(image.isDivided(table) ? 0 : 1).map {
         SortKey(expression: $0, isDescending: false, nullsFirst: true)
       }
     }
@@ -94,7 +94,7 @@ extension RowwisePlanner {
     var plan = RowwisePlan(
       table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
-    let mayMove = reinsertsRows || neededColumns == nil && (table.partitioning != nil || table.partition != nil)
+    let mayMove = reinsertsRows || neededColumns == nil && (image.isDivided(table) || table.partition != nil)
     let events = plan.events + (mayMove && plan.events.contains(.update) ? [.insert, .delete] : [])
     if events.contains(.insert), !target.isView { plan.insertion = try insertion() }
     for event in Set(events) where event != .insert && !target.isView {
@@ -176,10 +176,10 @@ extension RowwisePlanner {
     return Set(named + generated.filter { $0.1.reads(named, of: target.relation) }.map(\.0)).sorted()
   }
 
-  func referenceChecks(_ event: Trigger.Kind, _ assigned: [Int]) -> ReferenceChecks? {
-    event == .delete
+  func referenceChecks(_ event: Trigger.Kind, _ assigned: [Int]) throws(SQLError) -> ReferenceChecks? {
+    try event == .delete
       ? ReferenceChecks(deletingFrom: table, image: image)
-      : ReferenceChecks(writing: table, assigned: Set(assigned), image: image)
+      : ReferenceChecks(writing: table, assigned: Set(assigned), analyzer.planner)
   }
 
   private func change(_ event: Trigger.Kind, _ search: RowwisePlan.Search) throws(SQLError) -> RowwisePlan.KeyedChange {
@@ -232,7 +232,7 @@ extension RowwisePlanner {
     }
     return RowwisePlan.KeyedChange(
       oldColumns: compared, newColumns: named, returnedColumns: returns ? returned : nil,
-      checks: referenceChecks(event, assigned),
+      checks: try referenceChecks(event, assigned),
       template: writer.template(text, columnCount: returns ? returned.count + 1 : 0))
   }
 }

@@ -110,10 +110,12 @@ extension PostgresCatalog {
     return row
   }
 
-  /// 0 for a table without rows of its own, -1 for a mirror table, which is on every shard.
+  /// 0 for a table without rows of its own, -1 for one that is on several shards.
   private func shardNumber(of table: ObjectID) -> StoredValue {
-    guard let tablet = image.tablet(of: table) else { return .number(0) }
-    return .number(tablet.isMirror ? -1 : Int(tablet.shardID.rawValue))
+    let tablets = image.tablets(of: table)
+    guard let tablet = tablets.first else { return .number(0) }
+    return .number(
+      tablet.isMirror || tablets.contains { $0.shardID != tablet.shardID } ? -1 : Int(tablet.shardID.rawValue))
   }
 
   func attributes() -> [CatalogRow] {

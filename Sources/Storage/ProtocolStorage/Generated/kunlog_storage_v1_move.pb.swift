@@ -100,6 +100,9 @@ package nonisolated struct Kunlog_Storage_V1_MoveStepRequest: Sendable {
     set {step = .clean(newValue)}
   }
 
+  /// With `checksum`, if source and target are one shard: the target's rows are meant.
+  package var ofFollower: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Step: Equatable, Sendable {
@@ -368,7 +371,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
 
 nonisolated extension Kunlog_Storage_V1_MoveStepRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".MoveStepRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}migration_id\0\u{1}attempt\0\u{1}snapshot\0\u{1}load\0\u{3}catch_up_through\0\u{1}checksum\0\u{1}fence\0\u{1}clean\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}migration_id\0\u{1}attempt\0\u{1}snapshot\0\u{1}load\0\u{3}catch_up_through\0\u{1}checksum\0\u{1}fence\0\u{1}clean\0\u{3}of_follower\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -434,6 +437,7 @@ nonisolated extension Kunlog_Storage_V1_MoveStepRequest: SwiftProtobuf.Message, 
           self.step = .clean(v)
         }
       }()
+      case 12: try { try decoder.decodeSingularBoolField(value: &self.ofFollower) }()
       default: break
       }
     }
@@ -486,6 +490,9 @@ nonisolated extension Kunlog_Storage_V1_MoveStepRequest: SwiftProtobuf.Message, 
     }()
     case nil: break
     }
+    if self.ofFollower != false {
+      try visitor.visitSingularBoolField(value: self.ofFollower, fieldNumber: 12)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -496,6 +503,7 @@ nonisolated extension Kunlog_Storage_V1_MoveStepRequest: SwiftProtobuf.Message, 
     if lhs.migrationID != rhs.migrationID {return false}
     if lhs.attempt != rhs.attempt {return false}
     if lhs.step != rhs.step {return false}
+    if lhs.ofFollower != rhs.ofFollower {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -344,6 +344,10 @@ package nonisolated struct Kunlog_Storage_V1_BeginArrival: Sendable {
   /// at the snapshot began later.
   package var logFrom: UInt64 = 0
 
+  /// Of a split or merge: the tablets to create, of which the entries name the first. Rows and changes then come as shares:
+  /// each is a tablet's id (8 bytes), a length (4 bytes; both little-endian) and a changeset. Since feature level 13.
+  package var pieceIds: [UInt64] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1015,6 +1019,9 @@ package nonisolated struct Kunlog_Storage_V1_TabletArrival: Sendable {
 
   package var logFrom: UInt64 = 0
 
+  /// As in BeginArrival.
+  package var pieceIds: [UInt64] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1567,7 +1574,7 @@ nonisolated extension Kunlog_Storage_V1_FollowArrival: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_BeginArrival: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".BeginArrival"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablet\0\u{3}source_index\0\u{1}checksum\0\u{3}metadata_index\0\u{3}log_from\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablet\0\u{3}source_index\0\u{1}checksum\0\u{3}metadata_index\0\u{3}log_from\0\u{3}piece_ids\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1580,6 +1587,7 @@ nonisolated extension Kunlog_Storage_V1_BeginArrival: SwiftProtobuf.Message, Swi
       case 3: try { try decoder.decodeSingularBytesField(value: &self.checksum) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.logFrom) }()
+      case 6: try { try decoder.decodeRepeatedUInt64Field(value: &self.pieceIds) }()
       default: break
       }
     }
@@ -1605,6 +1613,9 @@ nonisolated extension Kunlog_Storage_V1_BeginArrival: SwiftProtobuf.Message, Swi
     if self.logFrom != 0 {
       try visitor.visitSingularUInt64Field(value: self.logFrom, fieldNumber: 5)
     }
+    if !self.pieceIds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.pieceIds, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1614,6 +1625,7 @@ nonisolated extension Kunlog_Storage_V1_BeginArrival: SwiftProtobuf.Message, Swi
     if lhs.checksum != rhs.checksum {return false}
     if lhs.metadataIndex != rhs.metadataIndex {return false}
     if lhs.logFrom != rhs.logFrom {return false}
+    if lhs.pieceIds != rhs.pieceIds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2822,7 +2834,7 @@ nonisolated extension Kunlog_Storage_V1_TabletFence: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_TabletArrival: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TabletArrival"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}migration_id\0\u{1}checksum\0\u{3}source_index\0\u{1}loaded\0\u{3}is_loaded\0\u{1}position\0\u{3}log_from\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}migration_id\0\u{1}checksum\0\u{3}source_index\0\u{1}loaded\0\u{3}is_loaded\0\u{1}position\0\u{3}log_from\0\u{3}piece_ids\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2838,6 +2850,7 @@ nonisolated extension Kunlog_Storage_V1_TabletArrival: SwiftProtobuf.Message, Sw
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isLoaded) }()
       case 7: try { try decoder.decodeSingularMessageField(value: &self._position) }()
       case 8: try { try decoder.decodeSingularUInt64Field(value: &self.logFrom) }()
+      case 9: try { try decoder.decodeRepeatedUInt64Field(value: &self.pieceIds) }()
       default: break
       }
     }
@@ -2872,6 +2885,9 @@ nonisolated extension Kunlog_Storage_V1_TabletArrival: SwiftProtobuf.Message, Sw
     if self.logFrom != 0 {
       try visitor.visitSingularUInt64Field(value: self.logFrom, fieldNumber: 8)
     }
+    if !self.pieceIds.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.pieceIds, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2884,6 +2900,7 @@ nonisolated extension Kunlog_Storage_V1_TabletArrival: SwiftProtobuf.Message, Sw
     if lhs.isLoaded != rhs.isLoaded {return false}
     if lhs._position != rhs._position {return false}
     if lhs.logFrom != rhs.logFrom {return false}
+    if lhs.pieceIds != rhs.pieceIds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

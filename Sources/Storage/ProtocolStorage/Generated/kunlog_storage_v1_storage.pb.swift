@@ -270,6 +270,12 @@ package nonisolated struct Kunlog_Storage_V1_Fragment: @unchecked Sendable {
   /// Clears the value of `advisoryLock`. Subsequent reads from it will return its default value.
   package mutating func clearAdvisoryLock() {_uniqueStorage()._advisoryLock = nil}
 
+  /// Locks the values of its parameters in the first tablet, and runs nothing. Since feature level 13.
+  package var locksValues: Bool {
+    get {_storage._locksValues}
+    set {_uniqueStorage()._locksValues = newValue}
+  }
+
   /// How a write counts updated rows; not set: once each.
   package var counting: Kunlog_Storage_V1_RowCounting {
     get {_storage._counting ?? Kunlog_Storage_V1_RowCounting()}
@@ -555,7 +561,7 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
   /// Clears the value of `clockQuestion`. Subsequent reads from it will return its default value.
   package mutating func clearClockQuestion() {_uniqueStorage()._clockQuestion = nil}
 
-  /// With `commit`: the commit gets a later timestamp than this one.
+  /// Later commits get later timestamps than this one. A `clock_question` with it does nothing else.
   package var clock: Kunlog_Storage_V1_Timestamp {
     get {_storage._clock ?? Kunlog_Storage_V1_Timestamp()}
     set {_uniqueStorage()._clock = newValue}
@@ -1413,6 +1419,14 @@ package nonisolated struct Kunlog_Storage_V1_TabletUsage: Sendable {
 
   package var writes: UInt64 = 0
 
+  /// Those of them that came with others in one statement or transaction.
+  package var tied: UInt64 = 0
+
+  /// The tablet after which it was most often used in that way, and how often.
+  package var partnerID: UInt64 = 0
+
+  package var withPartner: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1636,7 +1650,7 @@ nonisolated extension Kunlog_Storage_V1_TabletReference: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Fragment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}tablets\0\u{1}sql\0\u{1}parameters\0\u{3}parameter_columns\0\u{3}parameter_rows\0\u{3}is_write\0\u{3}result_columns\0\u{1}locking\0\u{3}lock_only\0\u{3}unchanged_strength\0\u{3}row_locks\0\u{3}lock_wait\0\u{3}advisory_lock\0\u{1}counting\0\u{3}moves_rows\0\u{3}locks_gaps\0\u{3}began_at\0\u{3}changes_nothing\0\u{3}locks_values\0")
 
   fileprivate class _StorageClass {
     var _tablets: [Kunlog_Storage_V1_TabletReference] = []
@@ -1652,6 +1666,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
     var _rowLocks: [Kunlog_Storage_V1_RowLock] = []
     var _lockWait: Kunlog_Storage_V1_LockWait = .block
     var _advisoryLock: Kunlog_Storage_V1_AdvisoryLock? = nil
+    var _locksValues: Bool = false
     var _counting: Kunlog_Storage_V1_RowCounting? = nil
     var _movesRows: Bool = false
     var _locksGaps: Bool = false
@@ -1680,6 +1695,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       _rowLocks = source._rowLocks
       _lockWait = source._lockWait
       _advisoryLock = source._advisoryLock
+      _locksValues = source._locksValues
       _counting = source._counting
       _movesRows = source._movesRows
       _locksGaps = source._locksGaps
@@ -1721,6 +1737,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         case 16: try { try decoder.decodeSingularBoolField(value: &_storage._locksGaps) }()
         case 17: try { try decoder.decodeSingularMessageField(value: &_storage._beganAt) }()
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._changesNothing) }()
+        case 19: try { try decoder.decodeSingularBoolField(value: &_storage._locksValues) }()
         default: break
         }
       }
@@ -1787,6 +1804,9 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
       if _storage._changesNothing != false {
         try visitor.visitSingularBoolField(value: _storage._changesNothing, fieldNumber: 18)
       }
+      if _storage._locksValues != false {
+        try visitor.visitSingularBoolField(value: _storage._locksValues, fieldNumber: 19)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1809,6 +1829,7 @@ nonisolated extension Kunlog_Storage_V1_Fragment: SwiftProtobuf.Message, SwiftPr
         if _storage._rowLocks != rhs_storage._rowLocks {return false}
         if _storage._lockWait != rhs_storage._lockWait {return false}
         if _storage._advisoryLock != rhs_storage._advisoryLock {return false}
+        if _storage._locksValues != rhs_storage._locksValues {return false}
         if _storage._counting != rhs_storage._counting {return false}
         if _storage._movesRows != rhs_storage._movesRows {return false}
         if _storage._locksGaps != rhs_storage._locksGaps {return false}
@@ -3724,7 +3745,7 @@ nonisolated extension Kunlog_Storage_V1_StatusRequest: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".TabletUsage"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}size_bytes\0\u{1}reads\0\u{1}writes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{3}size_bytes\0\u{1}reads\0\u{1}writes\0\u{1}tied\0\u{3}partner_id\0\u{3}with_partner\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3736,6 +3757,9 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.sizeBytes) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self.reads) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.writes) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.tied) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.partnerID) }()
+      case 7: try { try decoder.decodeSingularUInt64Field(value: &self.withPartner) }()
       default: break
       }
     }
@@ -3754,6 +3778,15 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
     if self.writes != 0 {
       try visitor.visitSingularUInt64Field(value: self.writes, fieldNumber: 4)
     }
+    if self.tied != 0 {
+      try visitor.visitSingularUInt64Field(value: self.tied, fieldNumber: 5)
+    }
+    if self.partnerID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.partnerID, fieldNumber: 6)
+    }
+    if self.withPartner != 0 {
+      try visitor.visitSingularUInt64Field(value: self.withPartner, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3762,6 +3795,9 @@ nonisolated extension Kunlog_Storage_V1_TabletUsage: SwiftProtobuf.Message, Swif
     if lhs.sizeBytes != rhs.sizeBytes {return false}
     if lhs.reads != rhs.reads {return false}
     if lhs.writes != rhs.writes {return false}
+    if lhs.tied != rhs.tied {return false}
+    if lhs.partnerID != rhs.partnerID {return false}
+    if lhs.withPartner != rhs.withPartner {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

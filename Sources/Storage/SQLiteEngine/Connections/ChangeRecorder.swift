@@ -198,7 +198,9 @@ final class ChangeRecorder {
       return
     }
     counts.changed += 1
-    var isNeeded = zip(isKey, isChanged).map { $0 || $1 }
+    // With a new key, a split may have to put the whole row into another tablet.
+    let changesKey = zip(isKey, isChanged).contains { $0 && $1 }
+    var isNeeded = zip(isKey, isChanged).map { $0 || $1 || changesKey }
     for group in columnGroups where group.contains(where: { isChanged[$0] }) {
       for column in group { isNeeded[column] = true }
     }

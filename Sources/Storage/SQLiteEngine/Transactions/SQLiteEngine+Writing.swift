@@ -35,6 +35,14 @@ extension SQLiteEngine {
     view.setSavepoints(transaction.savepoints)
     history.watchers += 1
     defer { history.watchers -= 1 }
+    guard !fragment.locksValues else {
+      view.holdsLocks = true
+      let names = ((try? RowCodec.decode(fragment.parameters)) ?? []).map {
+        UniqueIndex.noValue + RowCodec.encode([$0])
+      }
+      _ = try await claim(names.map { .init($0, .update) }, history, seen: history.last, transaction, waitsForAll: true)
+      return 0
+    }
     let (mark, movedRows) = (view.own.mark, MovedRowCheck(fragment, transaction, self))
     let written = try await change(fragment, view, history, transaction, session)
     do throws(EngineFailure) {

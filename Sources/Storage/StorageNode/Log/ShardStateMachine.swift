@@ -268,6 +268,10 @@ package final class ShardStateMachine: StateMachine {
       case .rows(let bytes)?:
         return .engine(.changes([TabletChangeset(tabletID: tablet, bytes: LargeBytes(bytes))], index: entry.index))
       case .schema(let change)?: return .engine(.schema([change], index: entry.index))
+      case .shares(let bytes)?:
+        let changesets = try TabletShares.changes(bytes).map { TabletChangeset(tabletID: $0, bytes: LargeBytes($1)) }
+        return changesets.isEmpty ? .kept : .engine(.changes(changesets, index: entry.index))
+      case .pieces(let changes)?: return .engine(.schema(changes, index: entry.index))
       case nil: return .void
       }
     case .part(let transaction, let number, let piece, let isLast):

@@ -33,7 +33,7 @@ extension ExecuteCall {
   private var isFenced: Bool {
     fragments.contains { fragment in
       fragment.tablets.enumerated().contains { place, tablet in
-        !tablet.isFormer && service.moves.refuses(tablet.id, isWrite: fragment.isWrite && place == 0)
+        !tablet.isFormer && service.moves.refuses(tablet.id, isWrite: fragment.isWrite && place == 0, in: id)
       }
     }
   }

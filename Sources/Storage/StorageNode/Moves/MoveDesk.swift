@@ -24,8 +24,11 @@ final class MoveDesk {
   let target: MoveTarget
   private let jobs = MoveJobs()
   private let logger: Logger
-  /// Tablets that already refuse transactions while their fence is being logged.
-  private var fencing: Set<TabletID> = []
+  /// Tablets that already refuse transactions while their fence is being logged, with the step that does it.
+  private var fencing: [(tablet: TabletID, step: Int)] = []
+  private var lastFenceStep = 0
+  /// Tablets of a merge that only transactions may write which have locked one of them, with the others.
+  private var closing: [TabletID: [TabletID]] = [:]
   private let changed = WakeUp()
   /// Running cuts of this shard's tablets, with the time when this leader first saw them.
   private var cuts: [MigrationID: (attempt: UInt32, since: UInt64)] = [:]
@@ -61,7 +64,7 @@ final class MoveDesk {
   }
 
   func leadershipChanged(_ isLeader: Bool) {
-    fencing = []
+    (fencing, closing) = ([], [:])
     cuts = [:]
     changed.wake()
     if isLeader { tidy() }
@@ -87,8 +90,13 @@ final class MoveDesk {
   // MARK: Statements
 
   /// Whether a statement has to wait before it touches the tablet.
-  func refuses(_ tablet: TabletID, isWrite: Bool) -> Bool {
-    if isWrite, fencing.contains(tablet) { return true }
+  func refuses(_ tablet: TabletID, isWrite: Bool, in transaction: TransactionName? = nil) -> Bool {
+    if isWrite, fencing.contains(where: { $0.tablet == tablet }) { return true }
+    if isWrite, let all = closing[tablet] {
+      guard let transaction, machine.engine.locks[transaction]?.held.contains(where: all.contains) == true else {
+        return true
+      }
+    }
     guard let fence = machine.state.fences[tablet] else { return false }
     return isWrite || fence.refusesReads
   }
@@ -116,6 +124,8 @@ final class MoveDesk {
       guard machine.isLeader else { throw RPCError(.failedPrecondition, "this replica does not lead its shard") }
       do {
         try await source.sendChanges(request, writer, context)
+      } catch let error as PieceRouter.Failure {
+        throw RPCError(.dataLoss, error.description)
       } catch let error as ReplicaError {
         if case .compacted = error {
           throw RPCError(.dataLoss, "the shard's log does not go back to the snapshot any more")
@@ -196,7 +206,7 @@ final class MoveDesk {
     case .catchUp(let index):
       return ("catch up", { [target] in try await target.catchUp(migration, through: index, $0) })
     case .checksumOrigin: return ("checksum", { [source] in try await source.checksum(migration, $0) })
-    case .checksumFollower: return ("checksum", { [target] in try await target.checksum(migration, $0) })
+    case .checksumFollower: return ("checksum of the copy", { [target] in try await target.checksum(migration, $0) })
     case .fence(let reads):
       return (reads ? "fence reads" : "fence", { [unowned self] _ in try await fence(migration, reads: reads) })
     case .cleanSource, .cleanTarget:
@@ -216,63 +226,91 @@ final class MoveDesk {
 
   // MARK: Fences
 
-  /// Closes the tablet to writers once those that are open have ended. Each attempt at a cut waits longer for them, then lets
+  /// Closes the tablets to writers once those that are open have ended. Each attempt at a cut waits longer for them, then lets
   /// those that have queued meanwhile go on.
-  private func awaitWriters(_ migration: Migration) async throws {
+  private func awaitWriters(of tablets: [TabletID], _ migration: Migration, step: Int) async -> Bool {
     let earlier = migration.phase == .reversing ? migration.wayBack?.requestedAttempt ?? 0 : 0
     let attempt = migration.attempt - min(migration.attempt, earlier)
     let grace = MoveLimits.graceMilliseconds << Int(min(attempt, 3))
-    if await machine.engine.fence(migration.plan.tabletID, graceMilliseconds: grace) { return }
-    try await loopSleep(milliseconds: MoveLimits.backOffMilliseconds)
-    throw MoveFailure("open transactions hold rows of the table")
+    let leadership = machine.leadership
+    defer { for tablet in tablets { closing[tablet] = nil } }
+    if tablets.count > 1 {
+      // Fenced one by one, a tablet would stop the transactions for which the next one waits.
+      for tablet in tablets { closing[tablet] = tablets }
+      let deadline = Loop.now + UInt64(grace) * 1_000_000
+      while machine.engine.locks.values.contains(where: { $0.held.contains(where: tablets.contains) }) {
+        guard Loop.now < deadline else { return false }
+        try? await loopSleep(milliseconds: 1)
+      }
+    }
+    for tablet in tablets {
+      guard await machine.engine.fence(tablet, graceMilliseconds: grace), machine.leadership == leadership else {
+        return false
+      }
+      fencing.append((tablet, step))
+    }
+    return true
   }
 
   private func fence(_ migration: Migration, reads: Bool) async throws -> MoveStepResult {
-    let tablet = migration.plan.tabletID
-    if let index = fenceIndex(migration, reads: reads) { return MoveStepResult(shardIndex: index) }
-    if !reads {
-      let leadership = machine.leadership
-      try await awaitWriters(migration)
-      guard machine.isLeader, machine.leadership == leadership else {
-        throw MoveFailure(.notLeader, "the shard changed its leader")
-      }
-      fencing.insert(tablet)
-      defer {
-        if machine.leadership == leadership { fencing.remove(tablet) }
-        fencesChanged()
-      }
-      // The migration may have been reversed while this waited for transactions.
-      guard let now = feed.image.migrations.open[migration.plan.id], now.isCutting(attempt: migration.attempt)
-      else {
-        throw MoveFailure("the cut was given up")
-      }
-      try await propose(tablet, fence(migration, .writes))
-    } else {
-      try await propose(tablet, fence(migration, .reads))
+    let tablets = migration.plan.sourceTablets
+    let open = tablets.filter { fenceIndex(of: $0, migration, reads: reads) == nil }
+    if reads {
+      try await propose(.reads, for: open, migration)
+    } else if !open.isEmpty, try await !fenceWrites(of: open, migration) {
+      try await loopSleep(milliseconds: MoveLimits.backOffMilliseconds)
+      throw MoveFailure("open transactions hold rows of the table")
     }
-    guard let index = fenceIndex(migration, reads: reads) else { throw MoveFailure("the fence was lifted again") }
-    return MoveStepResult(shardIndex: index)
+    let indexes = tablets.compactMap { fenceIndex(of: $0, migration, reads: reads) }
+    guard indexes.count == tablets.count else { throw MoveFailure("the fence was lifted again") }
+    return MoveStepResult(shardIndex: indexes.max() ?? 0)
   }
 
-  private func fenceIndex(_ migration: Migration, reads: Bool) -> UInt64? {
-    guard let fence = machine.state.fences[migration.plan.tabletID], fence.migrationID == migration.plan.id,
+  /// false: transactions have not ended in time.
+  private func fenceWrites(of tablets: [TabletID], _ migration: Migration) async throws -> Bool {
+    lastFenceStep += 1
+    let (leadership, step) = (machine.leadership, lastFenceStep)
+    defer {
+      fencing.removeAll { $0.step == step }
+      fencesChanged()
+    }
+    let isClosed = await awaitWriters(of: tablets, migration, step: step)
+    guard machine.isLeader, machine.leadership == leadership else {
+      throw MoveFailure(.notLeader, "the shard changed its leader")
+    }
+    guard isClosed else { return false }
+    // The migration may have been reversed while this waited for transactions.
+    guard let now = feed.image.migrations.open[migration.plan.id], now.isCutting(attempt: migration.attempt) else {
+      throw MoveFailure("the cut was given up")
+    }
+    try await propose(.writes, for: tablets, migration)
+    return true
+  }
+
+  private func fenceIndex(of tablet: TabletID, _ migration: Migration, reads: Bool) -> UInt64? {
+    guard let fence = machine.state.fences[tablet], fence.migrationID == migration.plan.id,
       fence.attempt == migration.attempt, fence.refusesReads || !reads
     else { return nil }
     return fence.index
   }
 
-  private func fence(_ migration: Migration, _ action: FenceEntry.Action) -> FenceEntry {
-    FenceEntry(
-      migrationID: migration.plan.id, attempt: migration.attempt, action: action, metadataIndex: feed.image.index,
-      epoch: feed.image.tablets[migration.plan.tabletID]?.epoch ?? 0)
-  }
-
-  private func propose(_ tablet: TabletID, _ fence: FenceEntry) async throws {
-    _ = try await replica.propose(machine.fenceEntry(tablet, fence))
+  /// Logs the entries side by side, and waits for all of them.
+  private func propose(_ action: FenceEntry.Action, for tablets: [TabletID], _ migration: Migration) async throws {
+    let proposals = tablets.map { tablet in
+      let fence = FenceEntry(
+        migrationID: migration.plan.id, attempt: migration.attempt, action: action, metadataIndex: feed.image.index,
+        epoch: feed.image.tablets[tablet]?.epoch ?? 0)
+      return Task { @LoopActor [leadership = machine.leadership] in
+        guard machine.leadership == leadership else { throw MoveFailure(.notLeader, "the shard changed its leader") }
+        _ = try await replica.propose(machine.fenceEntry(tablet, fence))
+      }
+    }
+    for proposal in proposals { _ = await proposal.result }
+    for proposal in proposals { try await proposal.value }
   }
 
   private func fencesChanged() {
-    if machine.isLeader { machine.engine.setFences(fencing.union(machine.state.fences.keys)) }
+    if machine.isLeader { machine.engine.setFences(Set(fencing.map(\.tablet) + machine.state.fences.keys)) }
     changed.wake()
     tidy()
   }
@@ -308,7 +346,6 @@ final class MoveDesk {
 
   /// Whether everything of the migration was cleaned up here.
   private func clean(_ migration: Migration, _ metadataIndex: UInt64) async throws -> MoveStepResult {
-    let tablet = migration.plan.tabletID
     switch await reconciler.catchUp(to: metadataIndex, timeoutMilliseconds: 5000) {
     case .done: break
     case .notLeader: throw MoveFailure(.notLeader, "it leads no longer")
@@ -316,15 +353,17 @@ final class MoveDesk {
     }
     let deadline = Loop.now + 5_000_000_000
     while Loop.now < deadline {
-      let isOwner = feed.image.tablets[tablet]?.isHeld(by: configuration.shardID) == true
-      let isLeft = !isOwner && machine.engine.tablets[tablet] != nil
-      if !isLeft, machine.state.fences[tablet] == nil, machine.state.arrivals[tablet] == nil {
-        return MoveStepResult()
-      }
+      if migration.plan.tablets.allSatisfy(isClean) { return MoveStepResult() }
       tidy()
       await changed.wait(milliseconds: 20)
     }
     throw MoveFailure("shard \(configuration.shardID) has not cleaned up after migration \(migration.plan.id) yet")
+  }
+
+  private func isClean(_ tablet: TabletID) -> Bool {
+    let isOwner = feed.image.tablets[tablet]?.isHeld(by: configuration.shardID) == true
+    let isLeft = !isOwner && machine.engine.tablets[tablet] != nil
+    return !isLeft && machine.state.fences[tablet] == nil && machine.state.arrivals[tablet] == nil
   }
 
   /// Cleans up according to the metadata.

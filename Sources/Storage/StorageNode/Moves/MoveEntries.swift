@@ -33,9 +33,10 @@ package struct FenceEntry: Equatable, Sendable {
 /// A log entry about a tablet that arrives from another shard (`ArrivalEntry` in shard_log.proto).
 package struct ArrivalEntry: Equatable, Sendable {
   package enum Step: Equatable, Sendable {
-    /// `tablet` creates the tablet.
+    /// The change creates the tablet. `pieces`: see `TabletArrival`.
     case begin(
-      TabletChange, sourceIndex: UInt64, logFrom: UInt64, checksum: [UInt8], metadataIndex: UInt64)
+      TabletChange, sourceIndex: UInt64, logFrom: UInt64, checksum: [UInt8], metadataIndex: UInt64,
+      pieces: [TabletID] = [])
     case rows(number: UInt64, changes: [UInt8])
     case loaded
     case changes(ArrivedChanges)
@@ -115,6 +116,8 @@ package struct TabletArrival: Equatable, Sendable {
   var loaded: UInt64 = 0
   var isLoaded = false
   package var position: MovePosition
+  /// The new tablets of a split or merge, of which this one is the first. Rows then come as `TabletShares`.
+  package var pieces: [TabletID] = []
 
   package init(
     migrationID: MigrationID, checksum: [UInt8], sourceIndex: UInt64, logFrom: UInt64, loaded: UInt64 = 0,
@@ -157,13 +160,17 @@ extension ShardState {
 
   /// Applies an arrival entry and returns the engine's part; nil if it does not continue the present state.
   package mutating func apply(_ entry: ArrivalEntry, of tablet: TabletID) -> ArrivalEffect? {
-    if case .begin(let change, let sourceIndex, let logFrom, let checksum, let metadataIndex) = entry.step {
+    if case .begin(let change, let sourceIndex, let logFrom, let checksum, let metadataIndex, let pieces) = entry.step {
       guard metadataIndex >= self.metadataIndex else { return nil }
       self.metadataIndex = metadataIndex
       arrivals[tablet] = TabletArrival(
         migrationID: entry.migrationID, checksum: checksum, sourceIndex: sourceIndex, logFrom: logFrom,
         position: MovePosition(whole: sourceIndex))
-      return .schema(change)
+      guard !pieces.isEmpty, case .create(_, let table, let indexes, let generation) = change else {
+        return .schema(change)
+      }
+      arrivals[tablet]?.pieces = pieces
+      return .pieces(pieces.map { .create($0, table, indexes: indexes, generation: generation) })
     }
     if case .follow(let from, let metadataIndex) = entry.step {
       // The tablet may have come back meanwhile and contain newer changes than the log that it would follow.
@@ -181,7 +188,7 @@ extension ShardState {
     case .rows(let number, let changes):
       guard number == arrival.loaded, !arrival.isLoaded else { return nil }
       arrival.loaded += 1
-      return .rows(changes)
+      return arrival.pieces.isEmpty ? .rows(changes) : .shares(changes)
     case .loaded:
       arrival.isLoaded = true
       return ArrivalEffect.none
@@ -191,7 +198,7 @@ extension ShardState {
       arrival.logFrom = max(arrival.logFrom, changes.logFrom)
       switch changes.kind {
       case .nothing: return ArrivalEffect.none
-      case .rows(let bytes): return .rows(bytes)
+      case .rows(let bytes): return arrival.pieces.isEmpty ? .rows(bytes) : .shares(bytes)
       case .schema(let change): return .schema(change)
       }
     case .ended(let metadataIndex):
@@ -213,6 +220,9 @@ package enum ArrivalEffect: Equatable {
   case none
   case rows([UInt8])
   case schema(TabletChange)
+  /// The same for a split or merge.
+  case shares([UInt8])
+  case pieces([TabletChange])
 }
 
 // Protocol messages.
@@ -254,7 +264,7 @@ extension ArrivalEntry {
     case .begin(let begin):
       step = .begin(
         try TabletChangeCoding.create(tablet, begin.tablet), sourceIndex: begin.sourceIndex, logFrom: begin.logFrom,
-        checksum: Array(begin.checksum), metadataIndex: begin.metadataIndex)
+        checksum: Array(begin.checksum), metadataIndex: begin.metadataIndex, pieces: begin.pieceIds.map(TabletID.init))
     case .rows(let rows): step = .rows(number: rows.number, changes: Array(rows.changes))
     case .loaded: step = .loaded
     case .changes(let changes): step = .changes(try ArrivedChanges(changes))
@@ -269,7 +279,8 @@ extension ArrivalEntry {
       $0.tabletID = tablet.rawValue
       $0.migrationID = migrationID.rawValue
       switch step {
-      case .begin(let change, let sourceIndex, let logFrom, let checksum, let metadataIndex):
+      case .begin(let change, let sourceIndex, let logFrom, let checksum, let metadataIndex, let pieces):
+        $0.begin.pieceIds = pieces.map(\.rawValue)
         $0.begin.tablet = TabletChangeCoding.message(change).create
         $0.begin.sourceIndex = sourceIndex
         $0.begin.logFrom = logFrom
@@ -353,6 +364,7 @@ extension TabletArrival {
       migrationID: MigrationID(rawValue: message.migrationID), checksum: Array(message.checksum),
       sourceIndex: message.sourceIndex, logFrom: message.logFrom, loaded: message.loaded, isLoaded: message.isLoaded,
       position: MovePosition(message.position))
+    pieces = message.pieceIds.map(TabletID.init)
   }
 
   func message(_ tablet: TabletID) -> Kunlog_Storage_V1_TabletArrival {
@@ -365,6 +377,7 @@ extension TabletArrival {
       $0.loaded = loaded
       $0.isLoaded = isLoaded
       $0.position = position.message
+      $0.pieceIds = pieces.map(\.rawValue)
     }
   }
 }

@@ -116,7 +116,7 @@ final class MoveSource {
     } catch {
       throw MoveFailure("the node does not know what its shard's log holds: \(error)")
     }
-    let (index, logFrom, rows, tablet) = try await fix(migration.plan.tabletID)
+    let (index, logFrom, rows, tablet) = try await fix(migration.plan)
     let snapshot = Snapshot(attempt: migration.attempt, index: index, logFrom: logFrom, rows: rows, tablet: tablet)
     snapshots[id] = snapshot
     do {
@@ -134,40 +134,47 @@ final class MoveSource {
 
   /// The checksum of the present rows, and their index in the log.
   func checksum(_ migration: Migration, _ progress: MoveProgress) async throws -> MoveStepResult {
-    let (index, _, rows, _) = try await fix(migration.plan.tabletID)
+    let (index, _, rows, _) = try await fix(migration.plan)
     defer { rows.close() }
-    var result = try await digest(rows, progress, migration.plan.options)
+    var result = try await comparableDigest(rows, progress, migration.plan.options)
     result.shardIndex = index
     return result
   }
 
   /// Takes the rows at a moment when no entry is being applied.
   private func fix(
-    _ tablet: TabletID
+    _ plan: MigrationPlan
   ) async throws -> (index: UInt64, logFrom: UInt64, rows: any TabletRows, tablet: TabletChange) {
     let deadline = Loop.now + UInt64(MoveLimits.quietMilliseconds) * 1_000_000
+    let tablets = plan.sourceTablets
     var reason = ""
     while Loop.now < deadline {
       // Wait before entering the gate, so that entries of other tablets are applied meanwhile.
-      try await machine.engine.settle([tablet])
+      try await machine.engine.settle(tablets)
       await machine.gate.enter()
       do {
         defer { machine.gate.leave() }
-        let definition = try definition(of: tablet)
+        let definitions = try tablets.compactMap(definition)
         // Incomplete transactions that were in the state at the start may have begun anywhere in the log.
         let isKnown = machine.partsSince != 0
-        if let definition, isKnown {
-          return (
-            machine.appliedIndex, machine.logStart(for: [tablet]), try await machine.engine.readRows(of: tablet),
-            definition
-          )
+        if definitions.count == tablets.count, isKnown {
+          return (machine.appliedIndex, machine.logStart(for: tablets), try await rows(plan), definitions[0])
         }
         reason =
           isKnown ? "its definition is changing" : "transactions that began before this node's start are under way"
       }
       try await loopSleep(milliseconds: 1)
     }
-    throw MoveFailure("no snapshot of tablet \(tablet) could be taken: \(reason)")
+    throw MoveFailure("no snapshot of tablet \(plan.tabletID) could be taken: \(reason)")
+  }
+
+  private func rows(_ plan: MigrationPlan) async throws -> any TabletRows {
+    guard let router = try router(plan) else { return try await machine.engine.readRows(of: plan.tabletID) }
+    return try await SharedRows(of: plan.sourceTablets, machine.engine, router: router)
+  }
+
+  private func router(_ plan: MigrationPlan) throws -> PieceRouter? {
+    try plan.options.reshaping.map { try PieceRouter($0, feed.image) }
   }
 
   /// The change that creates the tablet with its present definition; nil if the definition is about to change.
@@ -232,9 +239,9 @@ final class MoveSource {
     let start = request.logFrom
     let through = request.through == 0 ? machine.appliedIndex : request.through
     let after = MovePosition(request.after)
-    var tail = Tail(start: start, filter: TabletLogFilter(migration.plan.tabletID, after: start))
+    var tail = Tail(start: start, filter: TabletLogFilter(migration.plan.sourceTablets, after: start))
     if let known = tails[id], known.start <= start, MovePosition(whole: known.filter.index) <= after { tail = known }
-    var sender = TailSender(after: after)
+    var sender = TailSender(after: after, router: try router(migration.plan))
     while tail.filter.index < through {
       let entries = try await entries(after: tail.filter.index, through: through, context)
       for entry in entries {
@@ -295,8 +302,11 @@ package struct TailSender {
   private var gatheredBytes = 0
   /// The last entry, and how many of its pieces were read.
   private var met: (index: UInt64, pieces: UInt64) = (0, 0)
+  /// Set for a split or merge.
+  private let router: PieceRouter?
 
-  package init(after: MovePosition) {
+  package init(after: MovePosition, router: PieceRouter? = nil) {
+    self.router = router
     sent = after
     upTo = after
   }
@@ -307,14 +317,15 @@ package struct TailSender {
     switch item {
     case .schema(let change):
       guard let position = next(index) else { return [] }
+      guard router == nil else { throw PieceRouter.Failure(description: "the table was altered") }
       full += flush()
       full.append(ArrivedChanges(after: sent, upTo: position, kind: .schema(change)))
       sent = position
       upTo = position
-    case .rows(let changes):
+    case .rows(let changes, let tablet):
       for piece in try ChangeFormat.split(changes, pieceBytes: MoveLimits.pieceBytes) {
         guard let position = next(index) else { continue }
-        gathered.append(try piece.read())
+        gathered.append(try router?.shares(of: piece.read(), from: tablet) ?? piece.read())
         gatheredBytes += piece.count
         upTo = position
         if gatheredBytes >= MoveLimits.pieceBytes { full += flush() }
@@ -339,8 +350,8 @@ package struct TailSender {
   /// The last message, which need not be full.
   package mutating func flush() -> [ArrivedChanges] {
     guard upTo > sent else { return [] }
-    let change = ArrivedChanges(
-      after: sent, upTo: upTo, kind: gathered.isEmpty ? .nothing : .rows(ChangeFormat.join(gathered)))
+    let rows = router == nil ? ChangeFormat.join(gathered) : gathered.reduce(into: []) { $0 += $1 }
+    let change = ArrivedChanges(after: sent, upTo: upTo, kind: gathered.isEmpty ? .nothing : .rows(rows))
     sent = upTo
     gathered = []
     gatheredBytes = 0

@@ -55,7 +55,8 @@ final class MoveTarget {
   }
 
   private func arrival(_ migration: Migration) -> TabletArrival? {
-    guard let arrival = machine.state.arrivals[migration.plan.tabletID], arrival.migrationID == migration.plan.id else {
+    guard let arrival = machine.state.arrivals[migration.arrivingTablet], arrival.migrationID == migration.plan.id
+    else {
       return nil
     }
     if migration.isFollowedBack { return arrival.sourceIndex == migration.wayBack?.shardIndex ? arrival : nil }
@@ -86,7 +87,7 @@ final class MoveTarget {
       guard let first = try await reader.next(), first.hasTablet else {
         throw RPCError(.dataLoss, "the snapshot's rows begin without their tablet")
       }
-      if arrival(migration) == nil { try await begin(desk, first, snapshot, migration.plan.tabletID) }
+      if arrival(migration) == nil { try await begin(desk, first, snapshot, migration.arrivingTablet) }
       try await take(reader, desk, snapshot, progress)
     } catch {
       try? await desk.settled()
@@ -113,7 +114,8 @@ final class MoveTarget {
       try await desk.propose(
         .begin(
           change, sourceIndex: snapshot.shardIndex, logFrom: first.logFrom, checksum: snapshot.checksum,
-          metadataIndex: feed.image.index))
+          metadataIndex: feed.image.index, pieces: desk.migration.plan.options.reshaping?.products.map(\.tabletID) ?? []
+        ))
       try await desk.settled()
     } catch {
       throw RPCError(.aborted, "\(error)")
@@ -126,7 +128,7 @@ final class MoveTarget {
   ) async throws(RPCError) {
     var digest = RowsDigest()
     var number: UInt64 = 0
-    let known = machine.state.arrivals[desk.migration.plan.tabletID]?.loaded ?? 0
+    let known = machine.state.arrivals[desk.migration.arrivingTablet]?.loaded ?? 0
     let began = Loop.now
     let limit = Double(desk.migration.plan.options.bytesPerSecond)
     while let message = try await reader.next() {
@@ -162,6 +164,19 @@ final class MoveTarget {
 
   /// Applies the tablet's changes from the other shard's log up to an index; 0: up to its present end.
   func catchUp(_ migration: Migration, through: UInt64, _ progress: MoveProgress) async throws -> MoveStepResult {
+    let result = try await takeChanges(migration, through: through, progress)
+    guard migration.plan.options.reshaping != nil else { return result }
+    // The log does not say in which order a transaction has changed two tablets, between which it may have passed a unique value.
+    try await machine.engine.settle(migration.plan.targetTablets)
+    guard migration.plan.targetTablets.allSatisfy({ machine.engine.tablets[$0]?.isUsable == true }) else {
+      throw MoveFailure(.snapshotLost, "changes of the old tablets do not fit into the new ones")
+    }
+    return result
+  }
+
+  private func takeChanges(_ migration: Migration, through: UInt64, _ progress: MoveProgress) async throws
+    -> MoveStepResult
+  {
     if migration.isFollowedBack, arrival(migration) == nil { try await follow(migration) }
     guard let start = arrival(migration), start.isLoaded else {
       throw MoveFailure(.snapshotLost, "the rows of the snapshot are not here")
@@ -203,7 +218,7 @@ final class MoveTarget {
 
   /// Makes the copy that was kept here follow the target's log, from the index at which both were equal.
   private func follow(_ migration: Migration) async throws {
-    let tablet = migration.plan.tabletID
+    let tablet = migration.arrivingTablet
     // Use the present metadata: the tablet may have come back since the step was requested.
     guard let now = feed.image.migrations.open[migration.plan.id], now.isFollowedBack, let wayBack = now.wayBack else {
       throw MoveFailure("the tablet does not follow shard \(migration.plan.target) any more")
@@ -268,14 +283,23 @@ final class MoveTarget {
     do {
       defer { machine.gate.leave() }
       guard let position, position.pieces == .max else { throw MoveFailure("a step is still under way") }
-      rows = try await machine.engine.readRows(of: migration.plan.tabletID)
+      if migration.plan.options.reshaping == nil {
+        rows = try await machine.engine.readRows(of: migration.plan.tabletID)
+      } else {
+        rows = try await SharedRows(of: migration.plan.targetTablets, machine.engine, router: nil)
+      }
     }
     defer { rows.close() }
     progress.totalBytes = migration.snapshot?.lengthBytes ?? 0
-    var result = try await digest(rows, progress, migration.plan.options)
+    var result = try await comparableDigest(rows, progress, migration.plan.options)
     result.shardIndex = position?.index ?? 0
     return result
   }
+}
+
+extension Migration {
+  /// The tablet that the entries of its arrival name.
+  fileprivate var arrivingTablet: TabletID { plan.targetTablets[0] }
 }
 
 /// Proposes the entries of an arrival in order, several at a time.
@@ -314,7 +338,7 @@ private final class ArrivalDesk {
         throw MoveFailure(.notLeader, "the shard changed its leader")
       }
       let payload = try machine.arrivalEntry(
-        migration.plan.tabletID, ArrivalEntry(migrationID: migration.plan.id, step: step))
+        migration.arrivingTablet, ArrivalEntry(migrationID: migration.plan.id, step: step))
       var refusal: ReplicaError?
       var isProposed = false
       underWay += 1
@@ -371,6 +395,21 @@ func digest(
   var digest = RowsDigest()
   while let bytes = try await rows.next(limitBytes: MoveLimits.pieceBytes) {
     digest.add(bytes)
+    progress.bytes = digest.lengthBytes
+    if options.isThrottled { try await CopyPacer.rest() }
+  }
+  return MoveStepResult(lengthBytes: digest.lengthBytes, checksum: digest.checksum, rows: rows.count)
+}
+
+/// The checksum that is equal for source and target. Those of a split or merge have the rows in different orders.
+@LoopActor
+func comparableDigest(
+  _ rows: any TabletRows, _ progress: MoveProgress, _ options: MigrationOptions
+) async throws -> MoveStepResult {
+  guard options.reshaping != nil else { return try await digest(rows, progress, options) }
+  var digest = SharesDigest()
+  while let bytes = try await rows.next(limitBytes: MoveLimits.pieceBytes) {
+    try digest.add(bytes)
     progress.bytes = digest.lengthBytes
     if options.isThrottled { try await CopyPacer.rest() }
   }

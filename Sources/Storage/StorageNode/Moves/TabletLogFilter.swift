@@ -14,31 +14,32 @@ extension TabletChange {
   }
 }
 
-/// Finds the changes of one tablet in a shard's log. Changes that were logged in parts or prepared are returned at the
+/// Finds the changes of some tablets in a shard's log. Changes that were logged in parts or prepared are returned at the
 /// entry with which they take effect. So reading must begin before the first entry of every transaction that was open
 /// at the point of interest.
 package struct TabletLogFilter: Sendable {
   package enum Item: Equatable, Sendable {
-    case rows(LargeBytes)
+    case rows(LargeBytes, of: TabletID)
     case schema(TabletChange)
   }
 
-  let tablet: TabletID
+  private let tablets: Set<TabletID>
   /// The last entry read.
   package private(set) var index: UInt64
   private var parts = TransactionParts()
-  private var prepared: [GlobalTransactionID: (changes: TabletChangeset, index: UInt64)] = [:]
+  private var prepared: [GlobalTransactionID: (changes: [TabletChangeset], index: UInt64)] = [:]
   /// The entry since which there have always been incomplete transactions.
   private var partsSince: UInt64?
 
-  package init(_ tablet: TabletID, after index: UInt64) {
-    self.tablet = tablet
+  package init(_ tablets: [TabletID], after index: UInt64) {
+    self.tablets = Set(tablets)
     self.index = index
   }
 
   /// Whether the next entry may complete a large transaction.
   var isAmidTransaction: Bool {
-    !parts.isEmpty || prepared.values.contains { $0.changes.bytes.count > TransactionParts.pieceBytes }
+    !parts.isEmpty
+      || prepared.values.contains { $0.changes.reduce(0) { $0 + $1.bytes.count } > TransactionParts.pieceBytes }
   }
 
   /// To continue from here, reading must begin after this entry.
@@ -59,16 +60,10 @@ package struct TabletLogFilter: Sendable {
     case .transactions(let members, let changesets, let preparation):
       return take(ShardEntry.Body(members: members, changesets: changesets, preparation: preparation))
     case .finish(let id, let outcome, let decisionIndex):
-      guard var known = prepared.removeValue(forKey: id), outcome == .commit else { return [] }
-      known.changes.definitionIndex = decisionIndex
-      return try known.changes.steps().map { step in
-        switch step {
-        case .rows(let bytes): .rows(bytes)
-        case .definition(let definition): .schema(.alter(tablet, definition.table, indexes: definition.indexes))
-        }
-      }
+      guard let known = prepared.removeValue(forKey: id), outcome == .commit else { return [] }
+      return try known.changes.flatMap { try items(of: $0, decidedAt: decisionIndex) }
     case .schema(_, let changes):
-      return changes.filter { $0.tabletID == tablet && !$0.concernsShadow }.map { .schema($0) }
+      return changes.filter { tablets.contains($0.tabletID) && !$0.concernsShadow }.map { .schema($0) }
     case .part(let transaction, let number, let piece, let isLast):
       let key = TransactionParts.Key(
         nodeID: shardEntry.origin.nodeID, life: shardEntry.origin.life, transaction: transaction)
@@ -89,22 +84,33 @@ package struct TabletLogFilter: Sendable {
   }
 
   private mutating func take(_ body: ShardEntry.Body) -> [Item] {
-    guard let changes = body.changesets.first(where: { $0.tabletID == tablet }) else { return [] }
-    guard let preparation = body.preparation else { return [.rows(changes.bytes)] }
-    prepared[preparation.id] = (changes, index)
+    let changes = body.changesets.filter { tablets.contains($0.tabletID) }
+    guard let preparation = body.preparation else { return changes.map { .rows($0.bytes, of: $0.tabletID) } }
+    if !changes.isEmpty { prepared[preparation.id] = (changes, index) }
     return []
+  }
+
+  private func items(of prepared: TabletChangeset, decidedAt decisionIndex: UInt64) throws -> [Item] {
+    var changes = prepared
+    changes.definitionIndex = decisionIndex
+    return try changes.steps().map { step in
+      switch step {
+      case .rows(let bytes): .rows(bytes, of: changes.tabletID)
+      case .definition(let new): .schema(.alter(changes.tabletID, new.table, indexes: new.indexes))
+      }
+    }
   }
 }
 
 extension ShardStateMachine {
-  /// The entry's changes of a tablet. Large transactions are read on a worker, and their rows come in pieces.
+  /// The entry's changes of the filter's tablets. Large transactions are read on a worker, and their rows come in pieces.
   func read(_ entry: CommittedEntry, _ filter: inout TabletLogFilter) async throws -> [TabletLogFilter.Item] {
     guard filter.isAmidTransaction else { return try filter.read(entry) }
     let (next, items) = try await encoder.run { [filter, spill = engine.spill] in
       var filter = filter
       let items = try filter.read(entry, spill: spill).flatMap { item -> [TabletLogFilter.Item] in
-        guard case .rows(let changes) = item else { return [item] }
-        return try ChangeFormat.split(changes, pieceBytes: MoveLimits.pieceBytes).map { .rows($0) }
+        guard case .rows(let changes, let tablet) = item else { return [item] }
+        return try ChangeFormat.split(changes, pieceBytes: MoveLimits.pieceBytes).map { .rows($0, of: tablet) }
       }
       return (filter, items)
     }

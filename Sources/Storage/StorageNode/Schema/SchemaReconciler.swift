@@ -142,7 +142,7 @@ package final class SchemaReconciler {
       hasChanged = false
       let fenced = Set(machine.state.fences.keys)
       // Tablets that arrive from other shards may have appeared or gone since the last comparison.
-      touched?.formUnion(machine.state.arrivals.keys)
+      touched?.formUnion(machine.state.arrivals.flatMap { [$0.key] + $0.value.pieces })
       let changes = Self.changes(image, shardID, machine.engine.tablets, fenced: fenced, of: touched)
         .filter { changing[$0.tabletID] == nil }
       let long = Set(changes.lazy.filter(\.isLong).map(\.tabletID))

@@ -17,6 +17,10 @@ final class ShadowKeeper {
     var change: SchemaChange
     /// Its place among the copies of the change.
     var place: Int
+    /// The number of the table's tablets.
+    var pieces: Int
+    /// Whether its progress stands for that of the table.
+    var tells: Bool
     var copy: TableCopy { change.plan.work.copies[place] }
   }
 
@@ -94,10 +98,10 @@ final class ShadowKeeper {
       // After these steps the tables have their new definitions.
       guard change.doneSteps <= work.copies.count * work.stepsPerCopy else { continue }
       for (place, copy) in work.copies.enumerated() {
-        guard let tablet = image.tabletOfTable[copy.table.id], image.tablets[tablet]?.shardID == shardID else {
-          continue
+        let tablets = image.tablets(of: copy.table.id)
+        for tablet in tablets where tablet.shardID == shardID {
+          wanted[tablet.id] = Wanted(change: change, place: place, pieces: tablets.count, tells: tablet == tablets.last)
         }
-        wanted[tablet] = Wanted(change: change, place: place)
       }
     }
     return wanted
@@ -135,8 +139,8 @@ final class ShadowKeeper {
     let steps = item.change.plan.work.stepsPerCopy
     let first = item.place * steps
     let done = item.change.doneSteps - first
-    guard (0..<steps).contains(done) else { return }
-    let part = Double(shadow.rows) / Double(max(1, item.copy.rows))
+    guard item.tells, (0..<steps).contains(done) else { return }
+    let part = Double(shadow.rows) * Double(item.pieces) / Double(max(1, item.copy.rows))
     let reached = shadow.isReady ? steps : min(steps - 1, Int(part * Double(steps)))
     guard reached > done else { return }
     let commands = ((done + 1)...reached).map { Command.schemaChange(.completeStep(id, step: first + $0)) }

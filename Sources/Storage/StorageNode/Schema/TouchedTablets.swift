@@ -11,12 +11,13 @@ extension MetadataClient.Change {
       switch event {
       case .tabletCreated(let tablet): touched.insert(tablet.id)
       case .tabletDropped(let id), .tabletCleared(let id, _): touched.insert(id)
-      case .tableAltered(let table, true): insert(after.tabletOfTable[table.id], &touched)
-      case .indexCreated(let index): insert(after.tabletOfTable[index.tableID], &touched)
-      case .indexDropped(let id): insert(before.indexes[id].flatMap { before.tabletOfTable[$0.tableID] }, &touched)
+      case .tableAltered(let table, true): touched.formUnion(after.tabletsOfTable[table.id] ?? [])
+      case .indexCreated(let index): touched.formUnion(after.tabletsOfTable[index.tableID] ?? [])
+      case .indexDropped(let id):
+        touched.formUnion(before.indexes[id].flatMap { before.tabletsOfTable[$0.tableID] } ?? [])
       case .migration(let event):
         let id = event.migrationID
-        insert((before.migrations.open[id] ?? after.migrations.open[id])?.plan.tabletID, &touched)
+        touched.formUnion((before.migrations.open[id] ?? after.migrations.open[id])?.plan.tablets ?? [])
       case .transaction(.definitionsAdded(_, let events)): touched.formUnion(events.compactMap(\.createdTablet))
       case .transaction(.definitionsUndone(let id, _)), .transaction(.decided(let id, _, _)):
         touched.formUnion(before.transactions.definitions[id]?.tablets ?? [])
@@ -36,9 +37,5 @@ extension MetadataClient.Change {
       }
     }
     return touched
-  }
-
-  private func insert(_ tablet: TabletID?, _ touched: inout Set<TabletID>) {
-    if let tablet { touched.insert(tablet) }
   }
 }

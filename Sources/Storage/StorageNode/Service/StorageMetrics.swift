@@ -33,23 +33,9 @@ final class ExecuteStatistics {
   private(set) var readLatency = Histogram()
   private(set) var writeLatency = Histogram()
 
-  /// By tablet. Dropped tablets stay in until the process ends.
-  private(set) var uses: [TabletID: (reads: UInt64, writes: UInt64)] = [:]
+  var uses = TabletUses()
 
   nonisolated init() {}
-
-  /// Counts a request for each tablet that it has read or written.
-  func used(_ fragments: [ShardFragment]) {
-    for fragment in fragments {
-      for (place, tablet) in fragment.tabletIDs.enumerated() {
-        if fragment.isWrite && place == 0 {
-          uses[tablet, default: (0, 0)].writes &+= 1
-        } else {
-          uses[tablet, default: (0, 0)].reads &+= 1
-        }
-      }
-    }
-  }
 
   func ended(isWrite: Bool, _ result: Result, startedAt: UInt64) {
     let nanoseconds = Loop.now - min(startedAt, Loop.now)

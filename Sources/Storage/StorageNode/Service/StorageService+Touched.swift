@@ -32,7 +32,7 @@ extension StorageService {
   {
     var (last, room) = (request.after.logFrom, Self.limitBytes)
     var readers = request.watches.map {
-      (filter: TabletLogFilter(TabletID(rawValue: $0.tabletID), after: last), found: TouchedValues())
+      (filter: TabletLogFilter([TabletID(rawValue: $0.tabletID)], after: last), found: TouchedValues())
     }
     while last < end {
       let entries = try await replica.entries(from: last + 1, limitBytes: 256 << 10)
@@ -41,7 +41,7 @@ extension StorageService {
         guard room.log > 0 else { return [] }
         for (place, watch) in request.watches.enumerated() {
           for item in try await machine.read(entry, &readers[place].filter) where entry.index > request.after.index {
-            guard case .rows(let changes) = item,
+            guard case .rows(let changes, _) = item,
               try readers[place].found.add(changes.read(), watch, room: &room.values)
             else { return [] }
           }

@@ -177,7 +177,11 @@ final class StorageService {
   private func ended(_ call: ExecuteCall) {
     statistics.ended(
       isWrite: call.fragments.contains(where: \.isWrite), call.result, startedAt: call.startedAt)
-    if call.result == .ok { statistics.used(call.fragments) }
+    guard call.result == .ok else { return }
+    let open = call.id.bytes.isEmpty || call.request.commit ? nil : transactions[call.id]
+    var last = open?.lastTablet
+    statistics.uses.add(call.fragments, after: &last, isInTransaction: open != nil)
+    open?.lastTablet = last
   }
 
   func leadershipChanged(_ isLeader: Bool) {
@@ -351,12 +355,13 @@ final class StorageService {
       $0.openTransactions = UInt32(clamping: transactions.count)
       if usage {
         $0.usage = statistics.sizes.sorted { $0.key < $1.key }.map { tablet, size in
-          let uses = self.statistics.uses[tablet] ?? (0, 0)
+          let uses = self.statistics.uses.counts[tablet]
           return .with {
             $0.tabletID = tablet.rawValue
             $0.sizeBytes = size
-            $0.reads = uses.reads
-            $0.writes = uses.writes
+            guard let uses else { return }
+            ($0.reads, $0.writes, $0.tied) = (uses.reads, uses.writes, uses.tied)
+            if let (partner, count) = uses.partner { ($0.partnerID, $0.withPartner) = (partner.rawValue, count) }
           }
         }
       }

@@ -88,7 +88,9 @@ final class ExecuteCall {
       }
       try validate()
       try await catchUp()
-      if request.hasClockQuestion {
+      if request.hasClockQuestion, request.hasClock {
+        // It only tells of a snapshot, and `init` has raised the clock.
+      } else if request.hasClockQuestion {
         try await answerClockQuestion()
         pending.term = service.clock.term
       } else if id.bytes.isEmpty {

@@ -27,6 +27,8 @@ final class OpenTransactions {
     var outlivesLeader = false
     /// Tablets to which all commits up to its snapshot have been applied.
     var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])
+    /// The one that its last request has used.
+    var lastTablet: TabletID?
     fileprivate var waiters: [UnsafeContinuation<Void, Never>] = []
     init(id: TransactionName, isConnected: @escaping @LoopActor () -> Bool) {
       self.id = id

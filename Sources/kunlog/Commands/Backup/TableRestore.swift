@@ -46,7 +46,7 @@ struct TableRestore {
   }
 
   /// Only these need their data.
-  var shards: Set<ShardID> { Set(family(table).flatMap { image.tablet(of: $0.id)?.holders ?? [] }) }
+  var shards: Set<ShardID> { Set(family(table).flatMap { image.tablets(of: $0.id).flatMap(\.holders) }) }
 
   /// Starts the restored quick start for as long as it takes.
   func copy(from directory: ClusterDirectory) async throws {

@@ -29,7 +29,7 @@ extension EventText {
     switch event {
     case .planned(let plan):
       return "\(id) tablet \(names[plan.tabletID]) from shard \(plan.source) to shard \(plan.target), epoch "
-        + "\(plan.epoch)" + because(plan.reason)
+        + "\(plan.epoch)" + (plan.options.reshaping.map { ", a \($0.text)" } ?? "") + because(plan.reason)
     case .snapshotTaken(_, let snapshot):
       return "\(id) at node \(names[snapshot.nodeID]), index \(snapshot.shardIndex), \(snapshot.lengthBytes) bytes"
     case .caughtUp(_, let index): return "\(id) to index \(index)"

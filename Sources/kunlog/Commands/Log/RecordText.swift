@@ -73,6 +73,7 @@ enum EventText {
         tablet.isMirror
         ? "shards " + tablet.copies.map(\.description).joined(separator: ", ") : "shard \(tablet.shardID)"
       return "\(tablet.id) of \(names[tablet.tableID]) on \(place), epoch \(tablet.epoch)"
+        + (tablet.piece == nil ? "" : ", a piece")
     case .tabletDropped(let id): return names[id]
     case .tabletCleared(let id, let generation): return "\(names[id]), generation \(generation)"
     case .noteRecorded(let topic, let content): return "\(topic): \(text(content))"

@@ -20,6 +20,8 @@ struct MigrationDocument: Encodable {
   var tablet: UInt64
   /// With its schema; nil: the table was dropped.
   var table: String?
+  /// `split into 4 pieces`; nil for a move.
+  var reshaping: String?
   var source: UInt32
   var target: UInt32
   var state: String
@@ -48,7 +50,8 @@ struct MigrationDocument: Encodable {
     let plan = migration.plan
     id = plan.id.rawValue
     tablet = plan.tabletID.rawValue
-    table = image.tableName(of: plan.tabletID)
+    table = image.tableName(of: plan)
+    reshaping = plan.options.reshaping?.text
     source = plan.source.rawValue
     target = plan.target.rawValue
     state = migration.outcome?.text ?? migration.phase.text
@@ -175,7 +178,7 @@ struct MigrationList: AsyncParsableCommand {
       text.add([
         "\(migration.id)", migration.table ?? "", "\(migration.tablet)", "\(migration.source)", "\(migration.target)",
         migration.isPaused ? "\(migration.state), paused" : migration.state, "\(migration.percent)",
-        "\(migration.attempt + 1)", migration.remark,
+        "\(migration.attempt + 1)", migration.remark.isEmpty ? migration.reshaping ?? "" : migration.remark,
       ])
     }
     return text.text
@@ -203,6 +206,7 @@ struct MigrationShow: AsyncParsableCommand {
     guard !json else { return StandardStream.output.write(JSONDocument.textWithFormerNames(document) + "\n") }
     var lines = ["migration \(document.id)"]
     lines.append("  table     \(document.table ?? "dropped") (tablet \(document.tablet))")
+    if let reshaping = document.reshaping { lines.append("  kind      \(reshaping)") }
     lines.append("  from, to  shard \(document.source), shard \(document.target)")
     lines.append("  state     \(document.state)\(document.isPaused ? ", paused" : ""), \(document.percent) %")
     lines.append("  attempt   \(document.attempt + 1)")

@@ -15,7 +15,7 @@ struct RebalanceCommand: AsyncParsableCommand {
       Tables go to shards of their class first (shard_class, cold_after; docs/guides/placement.md), and are evened out among those.
 
       --automatic on lets the cluster's manager do it by itself, with averages over half a minute, some moves at a time \
-      (--migrations).
+      (--migrations). New clusters have --automatic needed: it splits, merges and moves only tables that are large or busy.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -32,13 +32,14 @@ struct RebalanceCommand: AsyncParsableCommand {
   @Option(name: .long, help: "How long reads and writes are counted.")
   var seconds = 2.0
 
-  @Option(name: .long, help: "on or off: whether the cluster's manager evens shards out by itself.")
-  var automatic: Switch?
+  @Option(name: .long, help: "What the cluster's manager does by itself: off, needed or on.")
+  var automatic: RebalanceSettings.Mode?
+
+  @Option(name: .long, help: "The size from which the manager may split a table, as 128MiB; at least 1MiB.")
+  var splitSize: SizeArgument?
 
   @Option(name: .long, help: "How many moves the manager plans at a time, 1 to 64.")
   var migrations: Int?
-
-  enum Switch: String, ExpressibleByArgument { case on, off }
 
   /// The highest copy rate of a move (docs/guides/scale-out.md).
   private static let bytesPerSecond = 48_000_000.0
@@ -48,6 +49,7 @@ struct RebalanceCommand: AsyncParsableCommand {
     guard !(plan && apply) else { throw ValidationError("--plan and --apply cannot be combined.") }
     guard apply || !noWait else { throw ValidationError("--no-wait requires --apply.") }
     guard (0.1...600).contains(seconds) else { throw ValidationError("--seconds must be between 0.1 and 600.") }
+    guard splitSize?.bytes ?? .max >= 1 << 20 else { throw ValidationError("--split-size must be at least 1MiB.") }
     guard migrations.map({ (1...64).contains($0) }) ?? true else {
       throw ValidationError("--migrations must be between 1 and 64.")
     }
@@ -58,7 +60,7 @@ struct RebalanceCommand: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     try await client.catchUp()
-    if automatic != nil || migrations != nil {
+    if automatic != nil || migrations != nil || splitSize != nil {
       try await configure(client)
       guard plan || apply else { return }
     }
@@ -85,12 +87,19 @@ struct RebalanceCommand: AsyncParsableCommand {
     var commands: [Command] = []
     if let automatic { commands.append(.setSetting(name: RebalanceSettings.automaticName, value: automatic.rawValue)) }
     if let migrations { commands.append(.setSetting(name: RebalanceSettings.migrationsName, value: "\(migrations)")) }
+    if let splitSize {
+      commands.append(.setSetting(name: RebalanceSettings.splitBytesName, value: "\(splitSize.bytes)"))
+    }
+    guard automatic != .needed && splitSize == nil || client.image.featureLevel >= FeatureLevel.pieces else {
+      throw CommandFailure(description: "That needs feature level \(FeatureLevel.pieces): kunlog cluster upgrade.")
+    }
     do throws(MetadataError) { _ = try await client.append(commands) } catch {
       throw CommandFailure(description: "Cannot change the settings: \(error)")
     }
     let settings = RebalanceSettings(client.image)
     print(
-      "automatic rebalancing is \(settings.isAutomatic ? "on" : "off"), \(settings.maximumMigrations) moves at a time")
+      "automatic rebalancing is \(settings.mode == .needed ? "on where needed" : settings.mode.rawValue), "
+        + "\(settings.maximumMigrations) moves at a time")
   }
 
   /// Queries all leaders twice.
@@ -194,3 +203,5 @@ struct RebalanceCommand: AsyncParsableCommand {
     }
   }
 }
+
+extension RebalanceSettings.Mode: ExpressibleByArgument {}

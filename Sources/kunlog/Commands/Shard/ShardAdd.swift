@@ -14,7 +14,7 @@ struct ShardAdd: AsyncParsableCommand {
       hand first (kunlog storage --shard N --member …, each with its certificate), and name them here: \
       --member 31=host:port --member 32=host:port --member 33=host:port
 
-      The new shard is empty: new tables go to the shard that has the fewest, and kunlog table move brings others there. A shard of \
+      The new shard is empty: the manager gives it its share of large and busy tables, and kunlog table move brings others. A shard of \
       another class than hot (--class cold) takes only what belongs to that class: tables with WITH (shard_class = cold), and \
       partitions that have expired (cold_after).
       """)

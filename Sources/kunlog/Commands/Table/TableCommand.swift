@@ -7,8 +7,8 @@ import MetadataClient
 /// `kunlog table`: tables according to the metadata.
 struct TableCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "table", abstract: "Look at tables, now or as they were; move them from shard to shard, recover them.",
-    subcommands: [TableList.self, TableShow.self, TableMove.self, TableRecover.self])
+    commandName: "table", abstract: "Look at tables, now or as they were; move, split, merge and recover them.",
+    subcommands: [TableList.self, TableShow.self, TableMove.self, TableSplit.self, TableMerge.self, TableRecover.self])
 }
 
 /// `kunlog table list`.

@@ -46,6 +46,9 @@ struct TableMove: AsyncParsableCommand {
     help: "All tables of a table group; with tables or partitions: what stands together with these.")
   var group: String?
 
+  @Option(name: .long, help: "Only this piece of a split table: the number of its tablet.")
+  var piece: UInt64?
+
   @Argument(
     help: "Tables: NAME, SCHEMA.NAME, or an id. A partitioned table stands for all of its partitions.")
   var tables: [String] = []
@@ -59,6 +62,7 @@ struct TableMove: AsyncParsableCommand {
     guard !tables.isEmpty || group != nil else {
       throw ValidationError("Specify the tables to move, or their table group (--group).")
     }
+    guard piece == nil || tables.count == 1 && group == nil else { throw ValidationError("--piece needs one table.") }
     _ = try tables.map(reference)
   }
 
@@ -73,6 +77,11 @@ struct TableMove: AsyncParsableCommand {
     let client = try await cluster.connect(principal: "operator")
     defer { client.stop() }
     try await client.catchUp()
+    if !dryRun {
+      let named = try tables.compactMap { client.image.tableDetails(try reference($0)) }.flatMap(\.tablets)
+      try await client.endAutomaticMigrations(
+        of: Set(named.compactMap { client.image.tablets[TabletID(rawValue: $0.id)]?.tableID }))
+    }
     let image = client.image
     let shard = try image.requireShard(to)
     guard image.shards[shard]?.isDraining != true else {
@@ -112,7 +121,13 @@ struct TableMove: AsyncParsableCommand {
           description: "There is no table \(reference.schema).\(reference.name)."
             + (near.isEmpty ? "" : " Did you mean \(near.joined(separator: ", "))?"))
       }
-      let tablets = details.tablets.compactMap { image.tablets[TabletID(rawValue: $0.id)] }
+      let tablets = details.tablets.filter { $0.id == piece ?? $0.id }.compactMap {
+        image.tablets[TabletID(rawValue: $0.id)]
+      }
+      if let piece, tablets.isEmpty {
+        throw CommandFailure(
+          description: "Tablet \(piece) is no piece of \(details.table.name). See kunlog table show.")
+      }
       for move in try plan(tablets, of: details.table.name, image, to: shard)
       where !planned.contains(where: { $0.tablet.id == move.tablet.id }) {
         planned.append(move)

@@ -87,7 +87,7 @@ import Testing
     #expect(cluster.metadata.image.tables.values.first?.options == [:])
     #expect(
       cluster.client.notices.last?.fields.message
-        == "what has to move is moved by kunlog rebalance --apply, as automatic rebalancing is off")
+        == "what has to move is moved by kunlog rebalance --apply, or after kunlog rebalance --automatic on")
     try await cluster.run("alter table if exists nowhere set (fillfactor = 10)")
     #expect(
       cluster.client.notices.last?.fields.message == "relation \"nowhere\" does not exist, skipping")

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Execution
 import PostgresWire
@@ -6,6 +7,15 @@ import SessionModel
 import Testing
 
 @Suite(.stopsClusters) @LoopActor struct SessionStateTests {
+  @Test func `Shards whose clocks are behind commit nothing into a snapshot that they were not read at`() async throws {
+    let cluster = try await SQLCluster()
+    let ahead = Timestamp(metadataIndex: cluster.metadata.image.index, microseconds: .max / 2)
+    cluster.shards.observe(ahead)
+    // The second snapshot asks for the clocks that the first has left.
+    for _ in 1...2 { try await cluster.run("begin isolation level repeatable read; select 1; commit") }
+    #expect(cluster.metadata.image.shards.keys.allSatisfy { cluster.shards.askedClock(of: $0) > ahead })
+  }
+
   @Test func `Settings are shown as PostgreSQL shows them`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run("set statement_timeout = 1500; show statement_timeout")

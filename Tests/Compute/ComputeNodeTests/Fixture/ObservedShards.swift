@@ -88,6 +88,8 @@ final class ObservedShards: ShardAccess {
 
   func askedTerm(of shardID: ShardID) -> UInt64? { real.askedTerm(of: shardID) }
 
+  func askedClock(of shardID: ShardID) -> Timestamp { real.askedClock(of: shardID) }
+
   func observe(_ timestamp: Timestamp) { real.observe(timestamp) }
 
   func transactions(onlyBlocking: Bool) async -> [ShardID: ShardTransactions] {

@@ -83,13 +83,6 @@ extension SQLType {
     return definition?.composite?.attributes.contains { $0.type.hasConstraints } ?? false
   }
 
-  /// The base type of a domain, else the type itself.
-  package var withoutDomain: SQLType {
-    guard let domain = definition?.domain, !(isArray && elementType != nil) else { return self }
-    let base = domain.base.withoutDomain
-    return base.with(collation: collation ?? base.collation)
-  }
-
   /// For an array of a domain the array of its base type, else the type itself.
   var ofBaseElements: SQLType { definition?.domain == nil ? self : elementType?.withoutDomain.arrayType ?? self }
 

@@ -219,13 +219,14 @@ struct WriteAnalyzer: AnalyzerPart {
     return try assigned(typed, to: index, of: table, at: self.expressions.location(source, location))
   }
 
-  /// Indexes of columns that determine a row's partition, at any level above and below the table.
+  /// Indexes of columns that determine a row's partition or piece, at any level above and below the table.
   func partitionColumns(_ table: TableDefinition) -> Set<Int> {
     var columns: Set<Int> = []
     var current: TableDefinition? = root(of: table)
     var pending: [TableDefinition] = []
     while let next = current {
       columns.formUnion((next.partitioning?.columns ?? []).map { $0 - 1 })
+      if let key = planner.image.pieceKey(of: next.id) { columns.insert(key.column - 1) }
       pending += planner.image.partitions(of: next.id)
       current = pending.popLast()
     }

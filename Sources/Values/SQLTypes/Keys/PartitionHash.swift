@@ -1,5 +1,3 @@
-import SQLTypes
-
 /// The hash function of hash partitions. It must never change: stored rows were placed by it.
 ///
 /// Values that are equal in SQL have equal hashes, whatever their stored form: 1.0 and 1.00, 0.0 and -0.0, '1 mon' and
@@ -18,6 +16,15 @@ package enum PartitionHash {
     return hash
   }
 
+  /// Whether equal values of the type have equal hashes. Composite values and numeric ranges may differ in their bytes.
+  package static func isReliable(for type: SQLType) -> Bool {
+    let base = type.withoutDomain
+    return base.composite == nil && base.oid != SQLType.numrange.oid
+  }
+
+  /// The hash by which a key finds its piece. It says nothing about the key's partition, which may be split too.
+  package static func ofPiece(_ value: StoredValue, _ type: SQLType) -> UInt64 { mix(hash(value, type) &+ seed) }
+
   private static func hash(_ value: StoredValue, _ type: SQLType) -> UInt64 {
     switch type.oid == SQLType.int4.oid || type.oid == SQLType.int8.oid ? value : KeyOrder.normalized(value, type) {
     case .null: return 0
@@ -28,7 +35,8 @@ package enum PartitionHash {
     }
   }
 
-  private static func hash(bytes: some Sequence<UInt8>) -> UInt64 {
+  /// The hash of a blob.
+  package static func hash(bytes: some Sequence<UInt8>) -> UInt64 {
     var hash: UInt64 = 0xCBF2_9CE4_8422_2325
     var count: UInt64 = 0
     for byte in bytes {

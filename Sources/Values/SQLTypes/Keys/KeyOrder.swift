@@ -1,9 +1,17 @@
-import SQLTypes
-
 /// Orders the keys by which rows of several shards are merged, and gives equal keys one form.
 package enum KeyOrder {
+  package enum Comparison: Sendable, Hashable {
+    /// As SQLite orders integers, reals, text and blobs.
+    case stored
+    case numeric
+    /// Texts without regard to letter case.
+    case lowercase
+    /// As `FoldedText`.
+    case folded
+  }
+
   /// Negative, zero or positive. Nulls are equal to each other and sort last.
-  package static func compare(_ left: StoredValue, _ right: StoredValue, by comparison: MergeKey.Comparison) -> Int {
+  package static func compare(_ left: StoredValue, _ right: StoredValue, by comparison: Comparison) -> Int {
     if comparison == .lowercase || comparison == .folded, case (.text(let left), .text(let right)) = (left, right) {
       let key = comparison == .folded ? FoldedText.key : TextFunctions.lower
       return compare(.text(key(left)), .text(key(right)), isNumeric: false)
@@ -26,7 +34,7 @@ package enum KeyOrder {
   }
 
   /// The same stored form for all equal values.
-  static func normalized(_ value: StoredValue, _ type: SQLType) -> StoredValue {
+  package static func normalized(_ value: StoredValue, _ type: SQLType) -> StoredValue {
     switch (value, type.stored.oid) {
     case (.text(let text), _) where type.isFolded: return .text(FoldedText.key(text))
     case (.text(let text), SQLType.citext.oid): return .text(TextFunctions.lower(text))

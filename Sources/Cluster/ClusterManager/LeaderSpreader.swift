@@ -1,0 +1,48 @@
+import Coordination
+import EventLoop
+import Logging
+import Metadata
+import MetadataClient
+
+/// Hands the leadership of a shard to another replica if one machine has led too many for some time (`LeaderPlacement`).
+@LoopActor
+final class LeaderSpreader {
+  private let tls: TLSConfiguration?
+  private let logger = Logger(label: "manager")
+  private var leaders: [ShardID: NodeID] = [:]
+  private var answering: Set<NodeID> = []
+  private var uneven = Persistence()
+  private var isTransferring = false
+
+  init(tls: TLSConfiguration?) { self.tls = tls }
+
+  func note(_ usage: ShardUsage, of shard: ShardID) {
+    leaders[shard] = usage.leader
+    answering.formUnion(usage.spaces.keys)
+  }
+
+  /// Call it after all shards were noted.
+  func spread(_ image: Image, isAllowed: Bool, _ now: UInt64) {
+    let changes = LeaderPlacement.changes(from: leaders, image).filter {
+      answering.contains($0.leader) && image.nodes[$0.leader]?.drainSeconds == nil
+    }
+    (leaders, answering) = ([:], [])
+    guard uneven.note(isAllowed && !changes.isEmpty, now), !isTransferring else { return }
+    (uneven, isTransferring) = (Persistence(), true)
+    LoopActor.start {
+      for (shard, leader) in changes { await self.transfer(shard, to: leader, image) }
+      self.isTransferring = false
+    }
+  }
+
+  private func transfer(_ shard: ShardID, to leader: NodeID, _ image: Image) async {
+    guard let group = ReplicationGroupClient(of: shard, in: image, tls: tls) else { return }
+    defer { group.close() }
+    do throws(MetadataError) {
+      try await group.transferLeadership(to: leader, sparesTransactions: true)
+      logger.notice("node \(leader) now leads shard \(shard), because another machine led too many shards")
+    } catch {
+      logger.warning("shard \(shard) keeps its leader: \(error)")
+    }
+  }
+}

@@ -1,0 +1,189 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+import TabletSQL
+
+/// Enforces the unique indexes that a tablet cannot: deferrable ones, and those that span the pieces of a table.
+///
+/// Written values are locked: by the tablet that has the row, and in a split table also at the piece that is the value's home.
+/// So no other transaction can commit a row with one of them, and it is enough to count the newest rows.
+@LoopActor
+struct UniqueKeyChecks {
+  typealias Value = [StoredValue]
+
+  let session: ComputeSession
+
+  /// Checks what a statement has written, or notes it for the end of the transaction.
+  func check(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) {
+    guard let transaction = session.transaction else { return }
+    for (check, written) in zip(keys.checks.distinct, keys.distinct) where !written.keys.isEmpty {
+      guard let index = session.image.indexes[check.key.indexID] else { continue }
+      transaction.canRestart = false
+      let values = try await values(of: check.key, written.keys).filter { !$0.contains(.null) }
+      try await lock(values, index, scope)
+      guard check.isCounted else { continue }
+      if let deferral = index.options.deferral,
+        transaction.references.defers(index.id, initially: deferral == .initiallyDeferred)
+      {
+        transaction.references.addNeeded(values, by: index.id)
+      } else {
+        try await self.check(values, index, scope)
+      }
+    }
+  }
+
+  /// Throws 23505 if two rows have one of the values.
+  func check(_ values: [Value], _ index: IndexDefinition, _ scope: StatementScope) async throws(SQLError) {
+    guard let table = session.image.tables[index.tableID] else { return }
+    let list = operands(index, table).joined(separator: ", ")
+    for part in KeyCondition.parts(values) {
+      let (rows, parameters) = rows(with: part, index, table)
+      let sql = "SELECT \(list) FROM \(rows) GROUP BY \(list) HAVING pg_catalog.count(*) > 1 LIMIT 1"
+      var found = try await newest(sql, parameters, scope)
+      if found != nil, session.image.spansPieces(index), session.transaction?.isRepeatableRead == false {
+        _ = try await lockRows(rows, parameters, index, scope)
+        found = try await newest(sql, parameters, scope)
+      }
+      guard let found else { continue }
+      let key = ViolationDetail(table: table, image: session.image, context: session.conversionContext)
+        .key(index.parts, found)
+      let mayRead = session.image.privileges(of: session.roleID, on: table.id).contains(.select)
+      throw SQLError(
+        .uniqueViolation, "duplicate key value violates unique constraint \"\(index.name)\"",
+        detail: mayRead ? "\(key) already exists." : nil, schema: session.image.schemas[table.schemaID]?.name,
+        table: table.name, constraint: index.name)
+    }
+  }
+
+  // MARK: Rows that are about to be inserted
+
+  /// Whether ON CONFLICT applies to one of the rows because of another piece's row, or could because of each other. Nobody else
+  /// can give a row their values afterwards.
+  func mayConflict(_ rows: [[StoredValue]], _ plan: InsertPlan, _ scope: StatementScope) async throws(SQLError) -> Bool
+  {
+    for (index, table, values) in try await claim(rows, plan, scope) {
+      guard Set(values.map { name(of: $0, index, table) }).count == values.count else { return true }
+      for part in KeyCondition.parts(values) {
+        let (found, parameters) = self.rows(with: part, index, table)
+        guard try await newest("SELECT 1 FROM \(found) LIMIT 1", parameters, scope) != nil else { continue }
+        guard rows.count == 1 else { return true }
+        // The row may be about to go, or be younger than the snapshot.
+        if try await lockRows(found, parameters, index, scope) { return true }
+        guard session.transaction?.isRepeatableRead != true else {
+          throw SQLError(.serializationFailure, "could not serialize access due to concurrent update")
+        }
+      }
+    }
+    return false
+  }
+
+  /// REPLACE: deletes the rows of all pieces that have a value of one of these rows. Returns their number.
+  func removeRows(inTheWayOf rows: [[StoredValue]], _ plan: InsertPlan, _ scope: StatementScope) async throws(SQLError)
+    -> Int
+  {
+    var count = 0
+    for (index, table, values) in try await claim(rows, plan, scope) {
+      for part in KeyCondition.parts(values) {
+        let (found, parameters) = self.rows(with: part, index, table)
+        count += try await session.writes.write(own: "DELETE FROM \(found)", parameters, scope)
+      }
+    }
+    return count
+  }
+
+  /// Locks the values that the rows have in the plan's `spanningKeys`, and returns them.
+  private func claim(_ rows: [[StoredValue]], _ plan: InsertPlan, _ scope: StatementScope) async throws(SQLError)
+    -> [(IndexDefinition, TableDefinition, [Value])]
+  {
+    session.transaction?.canRestart = false
+    let tables = try rows.map { (row) throws(SQLError) in
+      plan.router.tree.leaves[try plan.router.leaf(for: row)].tableID
+    }
+    var claimed: [(IndexDefinition, TableDefinition, [Value])] = []
+    for key in plan.spanningKeys {
+      guard let index = session.image.indexes[key.indexID], let table = session.image.tables[index.tableID] else {
+        continue
+      }
+      let inputs = zip(rows, tables).filter { $1 == table.id }.map { row, _ in key.columns.map { row[$0] } }
+      let values = try await values(of: key, inputs).filter { !$0.contains(.null) }
+      try await lock(values, index, scope)
+      claimed.append((index, table, values))
+    }
+    return claimed
+  }
+
+  // MARK: Values
+
+  private func values(of key: UniqueKey, _ inputs: [[StoredValue]]) async throws(SQLError) -> [Value] {
+    guard let parts = key.parts else { return inputs }
+    return try await session.writes.completed(inputs.map { row in parts.map { $0.bound(row) } })
+  }
+
+  /// The same number for equal values. Others that share one only wait for each other.
+  private func name(of value: Value, _ index: IndexDefinition, _ table: TableDefinition) -> UInt64 {
+    let types = index.parts.map { ($0.expression?.type ?? table.columns[$0.column - 1].type).withoutDomain }
+    let hashed = zip(value, types).filter { PartitionHash.isReliable(for: $1) && $1.stored.oid != SQLType.timetz.oid }
+    return PartitionHash.hash(
+      hashed.map(\.0) + [.integer(Int64(index.id.rawValue))], types: hashed.map(\.1) + [.int8])
+  }
+
+  /// Locks values at their homes, if the index spans pieces.
+  private func lock(_ values: [Value], _ index: IndexDefinition, _ scope: StatementScope) async throws(SQLError) {
+    guard let table = session.image.tables[index.tableID], session.image.spansPieces(index) else { return }
+    let names = values.map { name(of: $0, index, table) }.sorted()
+    try await session.transactions.onNewestRows { () throws(SQLError) in
+      try await session.withReplanning(scope) { () throws(AttemptFailure) in
+        var outcome = WriteOutcome(columnCount: 0)
+        try await session.writes.shards(scope).send(homes(of: names, in: table), &outcome)
+      }
+    }
+  }
+
+  private func homes(of names: [UInt64], in table: TableDefinition) -> [WriteFragment] {
+    let image = session.image
+    return PartitionTree(table.id, image: image).leaves.map { leaf in
+      let piece = image.tablets[leaf.tabletID]?.piece
+      var home = WriteFragment(
+        fragment: Fragment(
+          shardID: leaf.shardID, tablets: [leaf], sql: "", parameters: [], columnCount: 0, isWrite: true),
+        rows: names.filter { piece?.holds(hash: $0) ?? true }.map { [.integer(Int64(bitPattern: $0))] }, isLookup: true)
+      home.locksValues = true
+      return home
+    }.filter { !$0.rows.isEmpty }
+  }
+
+  // MARK: Queries
+
+  private func operands(_ index: IndexDefinition, _ table: TableDefinition) -> [String] {
+    index.parts.map { $0.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.name(of: $0)) }
+  }
+
+  /// What follows FROM for the rows with one of the values.
+  private func rows(with values: [Value], _ index: IndexDefinition, _ table: TableDefinition) -> (String, [StoredValue])
+  {
+    let name = [session.image.schemas[table.schemaID]?.name ?? "public", table.name].map(TabletSchema.quoted)
+    let equal = KeyCondition(operands(index, table), keys: values)
+    let partial = index.options.condition.map { " AND (\($0.expression))" } ?? ""
+    return ("\(name.joined(separator: ".")) WHERE (\(equal.sql))\(partial)", equal.values)
+  }
+
+  /// Waits for those who take these rows out of the index, as they lock no value at its home. Returns whether a row stays.
+  private func lockRows(_ rows: String, _ parameters: [StoredValue], _ index: IndexDefinition, _ scope: StatementScope)
+    async throws(SQLError) -> Bool
+  {
+    let isOfColumns = index.options.condition == nil && index.parts.allSatisfy { $0.expression == nil }
+    let sql = "SELECT 1 FROM \(rows) FOR \(isOfColumns ? "KEY SHARE" : "SHARE")"
+    return try await session.queries.rows(ofOwn: sql, parameters, scope).rowCount > 0
+  }
+
+  /// The first row of a query on the newest rows.
+  private func newest(_ sql: String, _ parameters: [StoredValue], _ scope: StatementScope) async throws(SQLError)
+    -> [StoredValue]?
+  {
+    let found = try await session.transactions.onNewestRows { () throws(SQLError) in
+      try await session.queries.rows(ofOwn: sql, parameters, scope)
+    }
+    return found.rowCount > 0 ? Array(found[0]) : nil
+  }
+}

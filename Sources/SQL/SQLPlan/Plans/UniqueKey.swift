@@ -1,0 +1,91 @@
+import Metadata
+import SQLTypes
+
+/// A unique index that tablets cannot enforce alone, and how a row's value in it is found.
+package struct UniqueKey: Sendable, Hashable {
+  package var indexID: ObjectID
+  /// The columns on which the value depends, from 0.
+  package var columns: [Int]
+  /// The parts of the value, with $1, $2 … for those columns; nil: they are the columns. A part is null if the row is not in
+  /// the index.
+  package var parts: [PlanParameter]?
+
+  init(_ index: IndexDefinition, _ table: TableDefinition, _ planner: Planner) throws(SQLError) {
+    indexID = index.id
+    columns = index.parts.map { $0.column - 1 }
+    guard index.options.condition != nil || columns.contains(where: { $0 < 0 || table.columns[$0].isGenerated }) else {
+      return
+    }
+    // An analyzer of its own: the statement needs no privilege to read the columns.
+    let analyzer = Analyzer(planner: planner, text: "")
+    let id = analyzer.addTable(table, name: table.name)
+    let (values, condition) = try analyzer.writes.key(of: index, table, id: id)
+    var read: Set<Int> = []
+    for value in values + [condition].compactMap(\.self) {
+      value.visit { if case .column(id, let column, _) = $0 { read.insert(column) } }
+    }
+    let columns = read.sorted()
+    let row = table.columns.indices.map { column in
+      TypedExpression.parameter((columns.firstIndex(of: column) ?? 0) + 1, analyzer.writes.column(column, of: id).type)
+    }
+    self.columns = columns
+    parts = try analyzer.writes.keyParameters(values, condition, id: id, row: row)
+  }
+
+  /// The keys of the table and its partitions that span pieces.
+  ///
+  /// - Parameter arbiter: only this index, and those of partitions that belong to it.
+  static func spanningPieces(of table: TableDefinition, arbiter: IndexDefinition? = nil, _ planner: Planner)
+    throws(SQLError) -> [UniqueKey]
+  {
+    let image = planner.image
+    var keys: [UniqueKey] = []
+    for leaf in image.leaves(of: table.id) where image.isSplit(leaf.id) {
+      for index in image.indexes(of: leaf.id) where image.spansPieces(index) {
+        let ancestry = sequence(first: index) { $0.parentID.flatMap { image.indexes[$0] } }
+        if arbiter == nil || ancestry.contains(where: { $0.id == arbiter?.id }) {
+          keys.append(try UniqueKey(index, leaf, planner))
+        }
+      }
+    }
+    return keys
+  }
+}
+
+extension WriteAnalyzer {
+  /// The parts and the condition of an index over the relation `id`, with generated columns replaced by their expressions.
+  func key(of index: IndexDefinition, _ table: TableDefinition, id: Int) throws(SQLError)
+    -> (parts: [TypedExpression], condition: TypedExpression?)
+  {
+    let generated = Dictionary(uniqueKeysWithValues: try generatedValues(table, of: id))
+    let scope = Scope(parent: nil)
+    scope.items = [
+      Scope.Item(name: table.name, columns: analyzer.scopeColumns(id), visibleColumns: analyzer.scopeColumns(id))
+    ]
+    func analyzed(_ text: String) throws(SQLError) -> TypedExpression {
+      try expressions.inStoredText { () throws(SQLError) in
+        try expressions.analyze(analyzer.parseExpression(text), scope)
+      }
+    }
+    var parts: [TypedExpression] = []
+    for part in index.parts {
+      let value =
+        if let text = part.expression?.expression { try analyzed(text) } else { column(part.column - 1, of: id) }
+      parts.append(value.replacingColumns(of: id, generated))
+    }
+    guard let text = index.options.condition?.expression else { return (parts, nil) }
+    return (parts, try analyzed(text).replacingColumns(of: id, generated))
+  }
+
+  /// The same as values that the compute node computes.
+  ///
+  /// - Parameter row: what stands for the columns.
+  func keyParameters(_ parts: [TypedExpression], _ condition: TypedExpression?, id: Int, row: [TypedExpression])
+    throws(SQLError) -> [PlanParameter]
+  {
+    try parts.map { (part) throws(SQLError) in
+      let value = condition.map { .caseWhen([.init(condition: $0, result: part)], otherwise: nil, part.type) } ?? part
+      return try rowParameter(value.substituting(id, row)) ?? .constant(.null)
+    }
+  }
+}

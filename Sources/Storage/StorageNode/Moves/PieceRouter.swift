@@ -1,0 +1,99 @@
+import Metadata
+import SQLTypes
+import StorageEngine
+
+/// Sorts the row changes of a split's or merge's old tablets to the new ones.
+package struct PieceRouter: Sendable {
+  /// The changes cannot be sorted, so the copy must begin again.
+  package struct Failure: Error, CustomStringConvertible { package var description: String }
+
+  private enum Rule {
+    /// By the value at this place of a row.
+    case bounds(Int, SQLType)
+    /// The table has another key than the one it was split by: any piece will do, but always the same.
+    case anyByKey(Int)
+    /// Each old tablet has numbered its rows. They are dealt out in turn, and numbered anew.
+    case numbers
+  }
+
+  private let reshaping: Reshaping
+  private let rule: Rule
+
+  package init(_ reshaping: Reshaping, _ image: Image) throws(Failure) {
+    self.reshaping = reshaping
+    guard let table = image.tables[reshaping.tableID] else { throw Failure(description: "the table was dropped") }
+    func place(_ column: Int) -> Int { table.attributeNumber(ofColumn: max(1, column)) - 1 }
+    if let key = image.splitKey(of: table.id), reshaping.products.first?.piece?.keyID == key.keyID {
+      rule = .bounds(place(key.column), key.type)
+    } else if let part = image.rowKey(of: table.id)?.parts.first {
+      rule = .anyByKey(place(part.column))
+    } else {
+      rule = .numbers
+    }
+  }
+
+  /// A changeset of one of the old tablets, as `TabletShares`.
+  package func shares(of changes: [UInt8], from source: TabletID) throws -> [UInt8] {
+    var shares = [[UInt8]](repeating: Array(changes.prefix(ChangeFormat.headerBytes)), count: reshaping.products.count)
+    let number = reshaping.sources.firstIndex(of: source) ?? 0
+    try changes.withUnsafeBytes { bytes in
+      var (reader, old, new) = (try ChangeReader(bytes), [Range<Int>](), [Range<Int>]())
+      while let kind = try reader.nextKind() {
+        guard kind != .definition else { throw Failure(description: "the table was altered") }
+        try reader.nextRow(into: &old)
+        if kind == .update { try reader.nextRow(into: &new) }
+        let (home, newNumber) = try destination(of: old, bytes, source: number)
+        if kind == .update, case let changed = zip(old, new).map({ isGiven($1, bytes) ? $1 : $0 }),
+          case let other = try destination(of: changed, bytes, source: number).place, other != home
+        {
+          guard old.allSatisfy({ isGiven($0, bytes) }) else {
+            throw Failure(description: "the log lacks columns of a row whose key has changed")
+          }
+          shares[home] += [ChangeFormat.Kind.delete.rawValue] + old.flatMap { bytes[$0] }
+          shares[other] += [ChangeFormat.Kind.insert.rawValue] + changed.flatMap { bytes[$0] }
+          continue
+        }
+        shares[home].append(kind.rawValue)
+        if let newNumber { RowCodec.append(.integer(newNumber), to: &shares[home]) }
+        shares[home] += bytes[(newNumber == nil ? old[0].lowerBound : old[0].upperBound)..<reader.offset]
+      }
+    }
+    return zip(reshaping.products, shares).filter { $1.count > ChangeFormat.headerBytes }.reduce(into: []) {
+      TabletShares.append($1.1, for: $1.0.tabletID, to: &$0)
+    }
+  }
+
+  private func isGiven(_ value: Range<Int>, _ bytes: UnsafeRawBufferPointer) -> Bool {
+    bytes[value.lowerBound] != ChangeFormat.unchangedTag
+  }
+
+  /// The place of a row's new tablet, and its number there if it has no key.
+  private func destination(of row: [Range<Int>], _ bytes: UnsafeRawBufferPointer, source: Int) throws
+    -> (place: Int, number: Int64?)
+  {
+    func value(_ place: Int) throws -> StoredValue {
+      guard row.indices.contains(place), let value = try RowCodec.decode(Array(bytes[row[place]])).first else {
+        throw Failure(description: "a row lacks its key")
+      }
+      return value
+    }
+    let count = reshaping.products.count
+    switch rule {
+    case .bounds(let place, let type):
+      let key = try value(place)
+      guard let found = reshaping.products.firstIndex(where: { $0.piece?.holds(key, as: type) ?? true }) else {
+        throw Failure(description: "a row belongs to none of the new pieces")
+      }
+      return (found, nil)
+    case .anyByKey(let place):
+      return (Int(PartitionHash.ofPiece(try value(place), .bytea) % UInt64(count)), nil)
+    case .numbers:
+      let own = try value(0).integerValue ?? -1
+      guard (0..<Int64.max / Int64(2 * Piece.maximumCount)).contains(own) else {
+        throw Failure(description: "a row has the number \(own), which is out of range")
+      }
+      let common = own * Int64(reshaping.sources.count) + Int64(source)
+      return (Int(common % Int64(count)), common / Int64(count) + 1)
+    }
+  }
+}

@@ -1,0 +1,155 @@
+import ArgumentParser
+import EventLoop
+import Metadata
+import MetadataAudit
+import MetadataClient
+
+/// What `kunlog table split` and `merge` have in common.
+struct ReshapeOptions: ParsableArguments {
+  @OptionGroup var cluster: ClusterOptions
+
+  @Option(name: .long, help: "Copy rows no faster than this, in bytes per second: 500kB, 48MiB; 0: as fast as it goes.")
+  var throttle = SizeArgument(bytes: MigrationOptions.standard.bytesPerSecond)
+
+  @Option(name: .long, help: "How often a step that failed is tried again before it is undone.")
+  var retries = MigrationPlan.standardRetries
+
+  @Option(name: .long, help: "Why, for the history.")
+  var reason = ""
+
+  @Argument(help: "The table or partition: NAME, SCHEMA.NAME, or its id.")
+  var table: String
+}
+
+/// Asks for the migrations that split or merge a table, one after another, and watches them.
+@LoopActor
+final class ReshapeRun {
+  let table: TableDefinition
+  let name: String
+  private let options: ReshapeOptions
+  private let client: MetadataClient
+  private let usages: ShardUsages
+
+  var image: Image { client.image }
+
+  init(_ options: ReshapeOptions) async throws {
+    self.options = options
+    let client = try await options.cluster.connect(principal: "operator")
+    self.client = client
+    do {
+      try await client.catchUp()
+      let details = try client.image.requireTableDetails(options.table)
+      name = details.table.name
+      guard details.partitions.isEmpty,
+        let table = details.tablets.first.flatMap({ client.image.tablets[TabletID(rawValue: $0.id)] })
+          .flatMap({ client.image.tables[$0.tableID] })
+      else { throw CommandFailure(description: "\(name) is partitioned: name one of its partitions.") }
+      self.table = table
+      try await client.endAutomaticMigrations(of: [table.id])
+      usages = try ShardUsages(client, options.cluster)
+    } catch {
+      client.stop()
+      throw error
+    }
+  }
+
+  func stop() {
+    usages.close()
+    client.stop()
+  }
+
+  /// The pieces with these tablets; all if none is named.
+  func pieces(_ named: [UInt64]) throws -> [TabletDefinition] {
+    let all = image.pieces(of: table.id)
+    guard !all.isEmpty else { throw CommandFailure(description: "\(name) was dropped.") }
+    for number in named where !all.contains(where: { $0.id.rawValue == number }) {
+      throw CommandFailure(description: "Tablet \(number) is no piece of \(name). See kunlog table show.")
+    }
+    return all.filter { named.isEmpty || named.contains($0.id.rawValue) }
+  }
+
+  func reshape(_ reshapings: [Reshaping]) async throws {
+    for reshaping in reshapings {
+      let sources = try pieces(reshaping.sources.map(\.rawValue))
+      try await usages.requireRoom(for: sources, at: sources[0].shardID)
+      try await run([plan(reshaping.sources[0], to: sources[0].shardID, reshaping)], "\(name): \(reshaping.text)")
+    }
+  }
+
+  /// Moves the pieces to the shard that has most of them.
+  func gather(_ pieces: [TabletDefinition]) async throws {
+    let counts = Dictionary(pieces.map { ($0.shardID, 1) }, uniquingKeysWith: +)
+    guard let home = takers.max(by: { (counts[$0] ?? 0, $1) < (counts[$1] ?? 0, $0) }) else { return }
+    try await move(pieces.map { ($0, home) })
+  }
+
+  /// Deals the pieces out to the shards, beginning with the first one's. Those stay that a shard may keep.
+  func spread() async throws {
+    let (pieces, takers) = (try pieces([]), takers)
+    guard !takers.isEmpty else { return }
+    let first = takers.firstIndex(of: pieces[0].shardID) ?? 0
+    var places = pieces.indices.map { takers[(first + $0) % takers.count] }
+    let leaving = pieces.filter { piece in places.firstIndex(of: piece.shardID).map { places.remove(at: $0) } == nil }
+    try await move(Array(zip(leaving, places)))
+  }
+
+  func showPieces() {
+    for tablet in image.pieces(of: table.id) {
+      print("tablet \(tablet.id) on shard \(tablet.shardID): \(image.boundText(of: tablet) ?? "all rows")")
+    }
+  }
+
+  /// The shards of the class on which the table is.
+  private var takers: [ShardID] {
+    let own = image.tablets(of: table.id).first.flatMap { image.shards[$0.shardID] }?.shardClass
+    return image.shards.values.filter { !$0.isDraining && $0.shardClass == own }.map(\.id).sorted()
+  }
+
+  private func move(_ wanted: [(piece: TabletDefinition, shard: ShardID)]) async throws {
+    let moves = wanted.filter { $0.piece.shardID != $0.shard }
+    guard !moves.isEmpty else { return }
+    for (shard, arriving) in Dictionary(grouping: moves, by: \.shard) {
+      try await usages.requireRoom(for: arriving.map(\.piece), at: shard)
+    }
+    try await run(moves.map { plan($0.piece.id, to: $0.shard, nil) }, "\(name): moves of \(moves.count) pieces")
+  }
+
+  private func plan(_ tablet: TabletID, to shard: ShardID, _ reshaping: Reshaping?) -> Command {
+    var how = MigrationOptions()
+    (how.reshaping, how.bytesPerSecond) = (reshaping, options.throttle.bytes)
+    return .migration(
+      .plan(tablet, target: shard, epoch: nil, maximumRetries: options.retries, reason: options.reason, options: how))
+  }
+
+  private func run(_ commands: [Command], _ text: String) async throws {
+    let events: [Event]
+    do throws(MetadataError) { events = try await client.append(commands).events } catch {
+      throw CommandFailure(description: "Cannot start: \(error.forOperators)")
+    }
+    print(text)
+    client.warnWithoutManager("it starts once one runs")
+    let ids = events.compactMap { if case .migration(.planned(let plan)) = $0 { plan.id } else { nil } }
+    try await MigrationWatch(client, ids).untilEnded()
+  }
+}
+
+extension MetadataClient {
+  /// Calls off what the manager has begun with these tables by itself, and waits until that has ended.
+  func endAutomaticMigrations(of tables: Set<ObjectID>) async throws {
+    while image.manager.nodeID != nil,
+      case let open = image.migrations.open.values.filter({ isAutomatic($0.plan, of: tables) }), !open.isEmpty
+    {
+      for migration in open where migration.phase.isForward {
+        // It may have gone too far meanwhile, and is about to end then.
+        _ = try? await append([
+          .migration(.fail(migration.plan.id, reason: "an operator has other plans for the table"))
+        ])
+      }
+      try await loopSleep(milliseconds: 50)
+    }
+  }
+
+  private func isAutomatic(_ plan: MigrationPlan, of tables: Set<ObjectID>) -> Bool {
+    plan.options.isAutomatic && image.table(of: plan).map { tables.contains($0.id) } == true
+  }
+}

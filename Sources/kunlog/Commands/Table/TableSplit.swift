@@ -1,0 +1,133 @@
+import ArgumentParser
+import EventLoop
+import Metadata
+import SQLTypes
+
+/// `kunlog table split`.
+struct TableSplit: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "split", abstract: "Split a table or partition into pieces, while it is read and written.",
+    discussion: """
+      To SQL it stays one table. Rows are divided by the first column of the primary key: by its hash, or into ranges (--at). \
+      Rows without a primary key are dealt out evenly. The pieces stay on their shard unless you say --spread; kunlog table show \
+      lists them.
+
+      The cluster's manager does it: this command only asks for it and watches.
+      """)
+
+  @OptionGroup var options: ReshapeOptions
+
+  @Option(name: .long, help: "How many pieces it is to have; twice as many as now if neither this nor --at is given.")
+  var into: Int?
+
+  @Option(
+    name: .long, parsing: .unconditionalSingleValue, help: "A key with which a new piece begins. May be repeated.")
+  var at: [String] = []
+
+  @Option(name: .long, help: "Split only this piece: the number of its tablet.")
+  var piece: UInt64?
+
+  @Flag(name: .long, help: "Afterwards, move the pieces so that each shard has its share.")
+  var spread = false
+
+  func validate() throws {
+    guard into == nil || at.isEmpty else { throw ValidationError("--into and --at cannot be combined.") }
+    guard (2...Piece.maximumCount).contains(into ?? 2) else {
+      throw ValidationError("--into must be between 2 and \(Piece.maximumCount).")
+    }
+  }
+
+  @LoopActor
+  func run() async throws {
+    let run = try await ReshapeRun(options)
+    defer { run.stop() }
+    let pieces = try run.pieces(piece.map { [$0] } ?? [])
+    try await run.reshape(at.isEmpty ? byHash(pieces, run) : atKeys(pieces, run))
+    if spread { try await run.spread() }
+    run.showPieces()
+  }
+
+  @LoopActor
+  private func byHash(_ pieces: [TabletDefinition], _ run: ReshapeRun) throws -> [Reshaping] {
+    let count = into ?? 2 * pieces.count
+    guard count > pieces.count, count.isMultiple(of: pieces.count) else {
+      throw CommandFailure(
+        description: "\(run.name) has \(pieces.count) pieces, so --into must be a larger multiple of that. "
+          + "Or split one of them (--piece), or merge them first.")
+    }
+    return try pieces.map { tablet in
+      guard let reshaping = Reshaping(splitting: tablet, into: count / pieces.count) else {
+        throw CommandFailure(description: "\(run.name) is split into ranges: name a key with --at, or merge it first.")
+      }
+      return reshaping
+    }
+  }
+
+  @LoopActor
+  private func atKeys(_ pieces: [TabletDefinition], _ run: ReshapeRun) throws -> [Reshaping] {
+    let (image, id) = (run.image, run.table.id)
+    guard let key = image.isSplit(id) ? image.pieceKey(of: id) : image.splitKey(of: id) else {
+      throw CommandFailure(
+        description: "\(run.name) has no primary key by which it can be split into ranges: use --into.")
+    }
+    var keys: [TabletID: [StoredValue]] = [:]
+    for text in at {
+      let value: StoredValue
+      do throws(SQLError) { value = try TypeInput.parse(text, as: key.type, context: .standard) } catch {
+        throw CommandFailure(
+          description: "'\(text)' is no value of column \(run.table.columns[key.column - 1].name): \(error.message).")
+      }
+      guard let home = pieces.first(where: { $0.piece?.holds(value, as: key.type) ?? true }) else {
+        throw CommandFailure(
+          description: "The key \(text) lies outside of that piece, which has \(image.boundText(of: pieces[0]) ?? "").")
+      }
+      let known = (keys[home.id] ?? []).map { .value($0) } + [home.piece?.range?.from ?? PartitionBound.Datum.minimum]
+      guard
+        known.allSatisfy({
+          $0.isBelow(.value(value), as: key.type) || PartitionBound.Datum.value(value).isBelow($0, as: key.type)
+        })
+      else { throw CommandFailure(description: "A piece of \(run.name) begins at \(text) already.") }
+      keys[home.id, default: []].append(value)
+    }
+    return try pieces.compactMap { tablet in
+      guard let own = keys[tablet.id]?.sorted(by: { ValueOrder.compare($0, $1, as: key.type) < 0 }) else { return nil }
+      guard let reshaping = Reshaping(splitting: tablet, at: own) else {
+        throw CommandFailure(description: "\(run.name) is split by hash: use --into, or merge it first.")
+      }
+      return reshaping
+    }
+  }
+}
+
+/// `kunlog table merge`.
+struct TableMerge: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "merge", abstract: "Merge the pieces of a table or partition, while it is read and written.",
+    discussion: "Pieces first move to the shard that has most of them.")
+
+  @OptionGroup var options: ReshapeOptions
+
+  @Option(name: .long, help: "Merge only these pieces: the numbers of their tablets. To be repeated.")
+  var piece: [UInt64] = []
+
+  func validate() throws {
+    guard Set(piece).count != 1 else { throw ValidationError("Name at least two pieces, or none for all.") }
+  }
+
+  @LoopActor
+  func run() async throws {
+    let run = try await ReshapeRun(options)
+    defer { run.stop() }
+    let pieces = try run.pieces(piece)
+    guard pieces.count > 1 else { throw CommandFailure(description: "\(run.name) is not split.") }
+    guard let reshaping = Reshaping(merging: pieces, run.image) else {
+      throw CommandFailure(
+        description:
+          "These pieces of \(run.name) do not make up one: ranges must be neighbours, and hashes must come from one "
+          + "split. See kunlog table show.")
+    }
+    try await run.gather(pieces)
+    try await run.reshape([reshaping])
+    run.showPieces()
+  }
+}

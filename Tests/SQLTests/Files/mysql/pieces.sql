@@ -1,0 +1,43 @@
+-- What a split table must go on doing. In the layout `pieces`, a table is split before the first statement that is no CREATE or INSERT.
+CREATE TABLE member (id int AUTO_INCREMENT PRIMARY KEY, name varchar(20) UNIQUE, hits int NOT NULL DEFAULT 0);
+--> OK
+CREATE TABLE word (word varchar(20) PRIMARY KEY, n int);
+--> OK
+INSERT INTO member (name) VALUES ('Ann'), ('Bob'), ('Cy'), ('Di'), ('Ed'), ('Flo');
+--> OK, 6 affected, id 1
+INSERT INTO word VALUES ('One', 1), ('Two', 2), ('Three', 3), ('Four', 4);
+--> OK, 4 affected
+SELECT n FROM word WHERE word IN ('ONE', 'two', 'tHree', 'FOUR') ORDER BY n;
+--> [n int]
+--> 1
+--> 2
+--> 3
+--> 4
+INSERT INTO word VALUES ('ONE', 0);
+--> ERROR 1062 23000: Duplicate entry 'ONE' for key 'PRIMARY'
+INSERT INTO word VALUES ('TWO', 0);
+--> ERROR 1062 23000: Duplicate entry 'TWO' for key 'PRIMARY'
+INSERT INTO member VALUES (10, 'ANN', 0);
+--> ERROR 1062 23000: Duplicate entry 'ANN' for key 'name'
+INSERT INTO member VALUES (10, 'BOB', 0);
+--> ERROR 1062 23000: Duplicate entry 'BOB' for key 'name'
+INSERT INTO member VALUES (10, 'CY', 0);
+--> ERROR 1062 23000: Duplicate entry 'CY' for key 'name'
+INSERT IGNORE INTO member VALUES (11, 'ann', 0), (12, 'bob', 0), (13, 'cy', 0), (14, 'Gus', 0), (15, 'GUS', 0), (16, 'Ida', 0);
+--> OK, 2 affected, id 16
+INSERT INTO member VALUES (21, 'ann', 0), (22, 'bob', 0), (23, 'cy', 0), (24, 'Hal', 0) ON DUPLICATE KEY UPDATE hits = hits + 1;
+--> OK, 7 affected, id 24
+REPLACE INTO member VALUES (31, 'di', 5), (32, 'ed', 5), (1, 'flo', 5);
+--> OK, 7 affected, id 1
+UPDATE member SET id = id + 100 WHERE id > 10;
+--> OK, 5 affected
+SELECT * FROM member ORDER BY id;
+--> [id int | name text | hits int]
+--> 1 | flo | 5
+--> 2 | Bob | 1
+--> 3 | Cy | 1
+--> 114 | Gus | 0
+--> 116 | Ida | 0
+--> 124 | Hal | 0
+--> 131 | di | 5
+--> 132 | ed | 5

@@ -1,0 +1,48 @@
+import Dispatch
+import EventLoop
+import Metadata
+import MetadataClient
+import SQLTypes
+import TestCluster
+
+/// Splits the tables of a file for `Layout.pieces`.
+@LoopActor
+final class Splitter {
+  private let client: MetadataClient
+  private var tried: Set<ObjectID> = []
+
+  init(_ cluster: TestCluster) async throws {
+    try await cluster.addManager()
+    client = cluster.client(named: "splitter")
+  }
+
+  /// Splits each new table into three pieces, of which one goes to the other shard. Blocks; not for the loop.
+  nonisolated func splitNewTables() {
+    let done = DispatchSemaphore(value: 0)
+    Task { @LoopActor in
+      try? await split()
+      done.signal()
+    }
+    done.wait()
+  }
+
+  private func split() async throws {
+    try await client.catchUp()
+    let whole = client.image.tablets.values.filter { $0.piece == nil && tried.insert($0.tableID).inserted }
+    try await migrate(whole.map { ($0, $0.shardID, Reshaping(splitting: $0, into: 3)) })
+    let last = whole.compactMap { client.image.tablets(of: $0.tableID).dropFirst(2).first }
+    try await migrate(last.map { ($0, ShardID(rawValue: 3 - $0.shardID.rawValue), nil) })
+  }
+
+  /// Tables that the log refuses stay as they are.
+  private func migrate(_ plans: [(tablet: TabletDefinition, target: ShardID, reshaping: Reshaping?)]) async throws {
+    for (tablet, target, reshaping) in plans {
+      var options = MigrationOptions()
+      (options.reshaping, options.isAutomatic) = (reshaping, true)
+      _ = try? await client.append([
+        .migration(.plan(tablet.id, target: target, epoch: nil, maximumRetries: 0, reason: "", options: options))
+      ])
+    }
+    for _ in 0..<2000 where !client.image.migrations.open.isEmpty { try await loopSleep(milliseconds: 2) }
+  }
+}
