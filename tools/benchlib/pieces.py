@@ -10,7 +10,7 @@ from .clusters import find_kunlog
 from .common import progress, run
 from .postgresql import Database
 from .sharded import quick_start
-from .usage import processes
+from .usage import processor_seconds
 from .watch import ROOT
 
 ROWS = 100_000
@@ -37,8 +37,7 @@ def check_arguments(parser: argparse.ArgumentParser, arguments: argparse.Namespa
 
 def used_seconds(data: str) -> float:
     """Processor time of all nodes."""
-    threads = [thread for node in processes(data).values() for thread in (node / "task").iterdir()]
-    return sum(int((thread / "schedstat").read_text().split()[0]) for thread in threads) / 1e9
+    return sum(processor_seconds(data).values())
 
 
 def idle_share(data: str) -> float:

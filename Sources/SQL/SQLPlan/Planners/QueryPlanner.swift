@@ -37,7 +37,10 @@ struct QueryPlanner {
   func plan() throws(SQLError) -> QueryPlan {
     let relations = parts.tables.map(access)
     var pushdown: SQLTemplate?
-    if !parts.tables.isEmpty, parts.virtuals.isEmpty, !parts.mustStayLocal {
+    let isHashed =
+      rules.contains(.hashLargeJoins) && areTogether(relations) && !parts.identifiesRows(rangeTable)
+      && HashLargeJoins.applies(to: query, shards(rangeTable))
+    if !parts.tables.isEmpty, parts.virtuals.isEmpty, !parts.mustStayLocal, !isHashed {
       let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
       let joined = joiningSubqueries(of: query, for: .aggregates, rewriter)
       var ordered = shards(rewriter.rangeTable).ordered(joined)
@@ -49,7 +52,8 @@ struct QueryPlanner {
     let isCertain =
       pushdown != nil && relations.count == 1 && relations[0].tablets.count == 1 && relations[0].pruning == nil
     var plan = QueryPlan(
-      relations: relations, pushdown: pushdown, distributed: isCertain ? [] : try distributed(relations),
+      relations: relations, pushdown: pushdown,
+      distributed: isCertain ? [] : try distributed(relations, isHashed: isHashed),
       columnCount: query.columns.count, rowCounts: rowCounts)
     plan.estimate = QueryEstimates(shards: shards(rangeTable)).estimate(query)
     return plan
@@ -96,17 +100,20 @@ struct QueryPlanner {
     return RelationAccess(table: table, image: image, relation: id, conditions: collector.predicates[id] ?? [])
   }
 
-  private func distributed(_ relations: [RelationAccess]) throws(SQLError) -> [DistributedPlan] {
+  /// Whether one fragment can read all tables.
+  private func areTogether(_ relations: [RelationAccess]) -> Bool {
+    relations.count <= Colocation.maximumTablets && relations.allSatisfy { $0.tablets.count == 1 }
+      && CopyChoice.nearest(0).together(relations.flatMap(\.tablets)) != nil
+  }
+
+  private func distributed(_ relations: [RelationAccess], isHashed: Bool) throws(SQLError) -> [DistributedPlan] {
     let plain = rules.subtracting([.pushSubqueries, .splitLimit, .colocateJoins, .groupJoins, .joinSubqueries])
     // Rows are locked by the columns that identify them, and islands would hide those.
     if parts.identifiesRows(rangeTable) {
       return [try distributed(by: plain.subtracting([.splitAggregates, .mergeSubqueries])).plan]
     }
-    let tablets = relations.flatMap(\.tablets)
-    let isPushedDown =
-      !parts.mustStayLocal && parts.virtuals.isEmpty && relations.count <= Colocation.maximumTablets
-      && relations.allSatisfy { $0.tablets.count == 1 } && CopyChoice.nearest(0).together(tablets) != nil
-    let best = try distributed(by: isPushedDown ? plain : rules)
+    let isPushedDown = !parts.mustStayLocal && parts.virtuals.isEmpty && areTogether(relations)
+    let best = try distributed(by: isHashed ? rules.subtracting([.colocateJoins]) : isPushedDown ? plain : rules)
     return best.isPlain ? [best.plan] : [best.plan, try distributed(by: plain).plan]
   }
 

@@ -16,6 +16,7 @@ package enum Rule: String, CaseIterable, Sendable {
   case colocateJoins = "colocate_joins"
   case groupJoins = "group_joins"
   case orderJoins = "order_joins"
+  case hashLargeJoins = "hash_large_joins"
   case fetchByKeys = "fetch_by_keys"
   case fetchFirstRows = "fetch_first_rows"
   case fuseArithmetic = "fuse_arithmetic"
@@ -41,6 +42,7 @@ package enum Rule: String, CaseIterable, Sendable {
     case .splitLimit: "Lets each partition apply the LIMIT of a subquery."
     case .colocateJoins: "Joins tables on the shards, partition by partition."
     case .orderJoins: "Orders the tables of a join on a shard by their statistics."
+    case .hashLargeJoins: "Aggregates a large join on the compute node, although one shard has all its tables."
     case .fetchByKeys: "Fetches a table's rows by the keys that another table has."
     case .fetchFirstRows: "Fetches only the first rows of the table that decides the order of a query with LIMIT."
     }
