@@ -325,3 +325,39 @@ EXPLAIN (VERBOSE, COSTS off) SELECT a.id FROM author a LEFT JOIN author b ON upp
 --> Tablet: SCAN r0
 --> Tablet: SEARCH r1 USING AUTOMATIC COVERING INDEX (e1=?) LEFT-JOIN
 --> EXPLAIN
+-- hash_large_joins: not if a condition can use an index.
+RESET kunlog.enable_order_joins;
+--> RESET
+CREATE TABLE visit (id int PRIMARY KEY, author int) WITH (shard = 1);
+--> CREATE TABLE
+INSERT INTO visit SELECT g, g % 40 FROM generate_series(1, 50000) g;
+--> INSERT 0 50000
+ANALYZE visit;
+--> ANALYZE
+EXPLAIN (COSTS off) SELECT town, count(*) FROM visit v JOIN author a ON a.id = v.author GROUP BY 1;
+--> [QUERY PLAN text]
+--> Local Query  (tier 3: on the compute node)
+--> "  Local SQL: SELECT r1.\"town\" AS c1, pg_combine_count(r3.c2) AS c2 FROM i1 AS r3 JOIN i0 AS r1 ON (r1.\"id\" = r3.c1) GROUP BY r1.\"town\""
+--> "  ->  GroupAggregate"
+--> "        ->  Hash Join"
+--> "              ->  Remote Scan on author as i0"
+--> "                    Keys: id from i1"
+--> "                    ->  Remote Scan on author  (shard 1)"
+--> "                          Remote SQL: SELECT r1.\"id\", r1.\"town\" FROM \"t1\" AS r1"
+--> "              ->  Remote Scan on visit as i1"
+--> "                    Keys: author from i0"
+--> "                    ->  Remote Scan on visit  (shard 1)"
+--> "                          Remote SQL: SELECT r0.\"author\" AS c1, count(*) AS c2 FROM \"t9\" AS r0 GROUP BY r0.\"author\""
+--> EXPLAIN
+EXPLAIN (COSTS off) SELECT town, count(*) FROM visit v JOIN author a ON a.id = v.author WHERE v.id < 9 GROUP BY 1;
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r1.\"town\" AS c1, count(*) AS c2 FROM \"t9\" AS r0 JOIN \"t1\" AS r1 ON (r1.\"id\" = r0.\"author\") WHERE (r0.\"id\" < ?1) GROUP BY r1.\"town\""
+--> "  ->  Group"
+--> "        ->  Sort"
+--> "              ->  Nested Loop"
+--> "                    ->  Index Scan using visit_pkey on visit"
+--> "                          Index Cond: (id<?)"
+--> "                    ->  Index Scan using author_pkey on author"
+--> "                          Index Cond: (id=?)"
+--> EXPLAIN
