@@ -62,6 +62,12 @@ struct SimulationTests {
     #expect(World(options(22, .commits, seconds: 100)).run().moves.planned == 0)
   }
 
+  @Test func `Tables are split and merged while transactions use them, and managers and leaders die`() {
+    let result = World(options(23, .shuffles, seconds: 300)).run()
+    #expect(result.violations == [])
+    #expect(result.moves.splits > 2 && result.moves.merges > 0)
+  }
+
   @Test("Without faults every append takes two round trips and a synchronization or so, and one leader stays")
   func calm() {
     let result = World(options(1, .calm, seconds: 300)).run()
@@ -77,6 +83,7 @@ struct SimulationTests {
     arguments: [
       Mutant.acknowledgesBeforeDurable, .votesBeforeDurable, .keepsSpeculation, .bookmarksAhead, .abortsAlone,
       .believesItself, .answersBeforeDecision, .losesPreparedAtFailover, .readsPastPrepared, .asksNoClocks,
+      .sortsNoChanges,
     ])
   func mutants(mutant: Mutant) throws {
     var search = MutantSearch()

@@ -43,7 +43,7 @@ struct MoveSteps {
   }
 
   private func run(_ call: MoveCall, _ migration: Migration, _ leader: ShardLeader, _ done: @escaping ShardReply) {
-    let tablet = Cells.tablet(migration.plan.tabletID)
+    let tablet = migration.plan.targets[0]
     switch call.step {
     case .snapshot: break
     case .load: load(migration, tablet, leader, done)
@@ -51,19 +51,19 @@ struct MoveSteps {
     case .checksumOrigin:
       transactions.confirm(leader) { isLeading in
         guard isLeading, leader.isServing else { return done(.notLeader(nil)) }
-        done(.moved(checksum(leader, tablet, leader.state.index)))
+        done(.moved(checksum(leader.state.sortedRows(migration.plan), leader.state.index)))
       }
-    case .checksumFollower: done(.moved(checksum(leader, tablet, leader.state.arrivals[tablet]?.position ?? 0)))
-    case .fence(let reads): fence(migration, tablet, leader, reads: reads, done)
+    case .checksumFollower:
+      done(.moved(checksum(leader.state.arrivedRows(migration.plan), leader.state.arrivals[tablet]?.position ?? 0)))
+    case .fence(let reads): fence(migration, leader, reads: reads, done)
     case .cleanSource, .cleanTarget:
-      clean(tablet, call.metadataIndex, leader, deadline: transactions.world.now + 5_000_000, done)
+      clean(migration.plan, call.metadataIndex, leader, deadline: transactions.world.now + 5_000_000, done)
     }
   }
 
-  private func checksum(_ leader: ShardLeader, _ tablet: Int, _ index: UInt64) -> MigrationDriver.StepResult {
+  private func checksum(_ rows: [(cell: Int, value: Cell)], _ index: UInt64) -> MigrationDriver.StepResult {
     MigrationDriver.StepResult(
-      shardIndex: index, checksum: leader.state.checksum(of: tablet),
-      lengthBytes: UInt64(leader.state.rows(of: tablet).count))
+      shardIndex: index, checksum: SimulatedShard.State.checksum(of: rows), lengthBytes: UInt64(rows.count))
   }
 
   // MARK: The source
@@ -85,19 +85,21 @@ struct MoveSteps {
   private func fix(
     _ migration: Migration, _ state: SimulatedShard.State, _ shard: SimulatedShard, _ replica: Int
   ) -> ShardAnswer.Body {
-    let tablet = Cells.tablet(migration.plan.tabletID)
     let life = shard.replicas[replica].life
     if let known = shard.snapshots[replica][migration.plan.id], known.life == life, known.attempt == migration.attempt {
       return .moved(result(known, shard, replica))
     }
-    guard state.tablets[tablet] != nil else { return .moveFailed(.transient, "the tablet is missing") }
+    guard migration.plan.sources.allSatisfy({ state.tablets[$0] != nil }) else {
+      return .moveFailed(.transient, "the tablet is missing")
+    }
     let prepared = state.prepared.values.map { $0.index - 1 }.min() ?? state.index
     let from =
       transactions.world.settings.shellMutants.contains(.snapshotForgetsPrepared)
       ? state.index : min(prepared, state.index)
+    let rows = state.sortedRows(migration.plan)
     let snapshot = SimulatedShard.Snapshot(
       life: life, attempt: migration.attempt, index: state.index, from: from,
-      token: state.checksum(of: tablet, salt: state.index), cells: state.rows(of: tablet))
+      token: SimulatedShard.State.checksum(of: rows, salt: state.index), cells: rows)
     shard.snapshots[replica][migration.plan.id] = snapshot
     transactions.moveStepped(migration)
     return .moved(result(snapshot, shard, replica))
@@ -155,51 +157,57 @@ struct MoveSteps {
       }
       let last = leader.state.index
       let limit = 1 + transactions.chance.below(8)
-      let tablet = Cells.tablet(migration.plan.tabletID)
       guard migration.origin == leader.shard.id else {
         return answer(.moveFailed(.transient, "the tablet is elsewhere"))
       }
-      guard let changes = leader.shard.changes(of: tablet, after: after, from: from, upTo: last, limit: limit) else {
+      guard
+        let changes = leader.shard.changes(
+          for: migration.plan, after: after, from: from, upTo: last, limit: limit,
+          transactions.world.settings.shellMutants)
+      else {
         return answer(.moveFailed(.snapshotLost, "the log does not go back to the snapshot any more"))
       }
       answer(.changes(changes, last: last))
     }
   }
 
-  private func fence(
-    _ migration: Migration, _ tablet: Int, _ leader: ShardLeader, reads: Bool, _ done: @escaping ShardReply
-  ) {
-    func isThere() -> UInt64? {
+  private func fence(_ migration: Migration, _ leader: ShardLeader, reads: Bool, _ done: @escaping ShardReply) {
+    let fencesOne = transactions.world.settings.shellMutants.contains(.fencesOneSource)
+    let tablets = Array(migration.plan.sources.prefix(fencesOne ? 1 : .max))
+    func index(of tablet: Int) -> UInt64? {
       guard let fence = leader.state.fences[tablet], fence.id == migration.plan.id,
         fence.attempt == migration.attempt, fence.refusesReads || !reads
       else { return nil }
       return fence.index
     }
+    func isThere() -> UInt64? { tablets.allSatisfy { index(of: $0) != nil } ? tablets.compactMap(index).max() : nil }
     if let index = isThere() { return done(.moved(MigrationDriver.StepResult(shardIndex: index))) }
     let put = {
-      transactions.propose(
-        leader,
-        .fence(
+      var results: [ShardLeader.ProposalResult] = []
+      for tablet in tablets {
+        let entry = SimulatedShard.Entry.fence(
           tablet, migration.plan.id, attempt: migration.attempt, reads ? .reads : .writes,
           metadataIndex: leader.process.image.index)
-      ) { result in
-        leader.fencing.remove(tablet)
-        guard result == .applied, let index = isThere() else {
-          return done(result == .applied ? .moveFailed(.transient, "the fence was lifted again") : .notLeader(nil))
+        transactions.propose(leader, entry) { result in
+          results.append(result)
+          guard results.count == tablets.count else { return }
+          leader.fencing.subtract(tablets)
+          guard results.allSatisfy({ $0 == .applied }) else { return done(.notLeader(nil)) }
+          guard let index = isThere() else { return done(.moveFailed(.transient, "the fence was lifted again")) }
+          done(.moved(MigrationDriver.StepResult(shardIndex: index)))
         }
-        done(.moved(MigrationDriver.StepResult(shardIndex: index)))
       }
     }
     guard !reads else { return put() }
-    leader.fencing.insert(tablet)
+    leader.fencing.formUnion(tablets)
     let graceEnds = transactions.world.now + Self.grace
     func wait() {
       guard leader.isServing else { return done(.notLeader(nil)) }
-      if let holder = leader.locks.holder(of: tablet),
+      if let holder = tablets.compactMap(leader.locks.holder).first,
         !transactions.world.settings.shellMutants.contains(.fencesUnderWriters)
       {
         guard transactions.world.now >= graceEnds else { return transactions.after(5_000, leader.process, wait) }
-        leader.fencing.remove(tablet)
+        leader.fencing.subtract(tablets)
         return transactions.after(Self.backOff, leader.process) {
           done(.moveFailed(.transient, "\(holder) holds rows of the tablet"))
         }
@@ -208,7 +216,7 @@ struct MoveSteps {
       // The migration may have been rolled back while transactions were awaited.
       guard let now = leader.process.image.migrations.open[migration.plan.id], now.isCutting(attempt: migration.attempt)
       else {
-        leader.fencing.remove(tablet)
+        leader.fencing.subtract(tablets)
         return done(.moveFailed(.transient, "the cut was abandoned"))
       }
       put()
@@ -238,7 +246,7 @@ struct MoveSteps {
       if arrival == nil {
         steps.append(
           .begin(
-            token: recorded.checksum, index: rows.index, from: rows.from,
+            tablets: migration.plan.targets, token: recorded.checksum, index: rows.index, from: rows.from,
             metadataIndex: leader.process.image.index))
       }
       steps.append(.rows(number: number, rows.cells))
@@ -384,14 +392,16 @@ struct MoveSteps {
 
   /// Removes all traces of the migration that the metadata does not require.
   private func clean(
-    _ tablet: Int, _ metadataIndex: UInt64, _ leader: ShardLeader, deadline: UInt64, _ done: @escaping ShardReply
+    _ plan: MigrationPlan, _ metadataIndex: UInt64, _ leader: ShardLeader, deadline: UInt64,
+    _ done: @escaping ShardReply
   ) {
     transactions.catchUp(leader, metadataIndex, deadline: deadline) { isThere in
       guard isThere, leader.isServing else { return done(.notLeader(nil)) }
-      let isOwn = leader.process.image.tablets[Cells.tabletID(tablet)]?.shardID == leader.shard.id
       let state = leader.state
-      let isLeft =
-        !isOwn && state.tablets[tablet] != nil || state.fences[tablet] != nil || state.arrivals[tablet] != nil
+      let isLeft = plan.tablets.contains { id in
+        let (tablet, isOwn) = (Cells.tablet(id), leader.process.image.tablets[id]?.shardID == leader.shard.id)
+        return !isOwn && state.tablets[tablet] != nil || state.fences[tablet] != nil || state.arrivals[tablet] != nil
+      }
       let looksAway = !transactions.world.settings.shellMutants.isDisjoint(with: [.leavesFence, .leavesOrphan])
       if !isLeft || looksAway { return done(.moved(MigrationDriver.StepResult())) }
       guard transactions.world.now < deadline else { return done(.moveFailed(.transient, "not yet")) }
@@ -399,7 +409,7 @@ struct MoveSteps {
         transactions.follow(leader.process)
         transactions.reconcile(leader)
         transactions.tidy(leader)
-        clean(tablet, metadataIndex, leader, deadline: deadline, done)
+        clean(plan, metadataIndex, leader, deadline: deadline, done)
       }
     }
   }

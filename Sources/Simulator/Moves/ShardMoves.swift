@@ -16,7 +16,7 @@ extension SimulatedShard {
 
   enum FenceAction { case writes, reads, lift }
 
-  /// A tablet arriving at the shard.
+  /// Tablets arriving at the shard, under the number of the first.
   struct Arrival {
     var id: MigrationID
     /// The snapshot from which it was loaded; empty: the former copy, which now follows the tablet's new shard.
@@ -33,7 +33,7 @@ extension SimulatedShard {
   }
 
   enum ArrivalStep {
-    case begin(token: [UInt8], index: UInt64, from: UInt64, metadataIndex: UInt64)
+    case begin(tablets: [Int], token: [UInt8], index: UInt64, from: UInt64, metadataIndex: UInt64)
     case rows(number: Int, [(cell: Int, value: Cell)])
     case loaded
     case changes(after: UInt64, upTo: UInt64, [(cell: Int, value: Cell)], from: UInt64 = 0)
@@ -88,11 +88,11 @@ extension SimulatedShard.State {
     (tablets[tablet] ?? [:]).sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 
-  /// A checksum of the rows, 32 bytes long.
-  func checksum(of tablet: Int, salt: UInt64 = 0) -> [UInt8] {
+  /// A checksum of rows, 32 bytes long.
+  static func checksum(of rows: [(cell: Int, value: Cell)], salt: UInt64 = 0) -> [UInt8] {
     var hash = TraceHash()
     hash.mix(salt)
-    for (cell, value) in rows(of: tablet) {
+    for (cell, value) in rows {
       hash.mix(UInt64(cell))
       switch value {
       case .balance(let balance): hash.mix(UInt64(bitPattern: balance))
@@ -120,11 +120,10 @@ extension SimulatedShard.State {
   }
 
   mutating func apply(_ step: SimulatedShard.ArrivalStep, to tablet: Int, _ id: MigrationID, _ mutants: ShellMutants) {
-    if case .begin(let token, let start, let from, let metadataIndex) = step {
+    if case .begin(let all, let token, let start, let from, let metadataIndex) = step {
       guard metadataIndex >= self.metadataIndex else { return }
       self.metadataIndex = metadataIndex
-      tablets[tablet] = [:]
-      versions[tablet] = index
+      for each in all { (tablets[each], versions[each]) = ([:], index) }
       arrivals[tablet] = SimulatedShard.Arrival(id: id, token: token, from: from, start: start, position: start)
       return
     }
@@ -158,10 +157,7 @@ extension SimulatedShard.State {
       cells = changes
     }
     arrivals[tablet] = arrival
-    for (cell, value) in cells {
-      tablets[tablet]?[cell] = value
-      versions[tablet] = index
-    }
+    write(cells)
   }
 
   mutating func apply(created: [Int], dropped: [Int], metadataIndex: UInt64) {
@@ -189,9 +185,11 @@ extension SimulatedShard {
     logStart += UInt64(count)
   }
 
-  /// The log's changes to a tablet after an entry; nil if the log no longer reaches back that far. Reading starts at
+  /// The log's changes for a migration after an entry; nil if the log no longer reaches back that far. Reading starts at
   /// `from`, in order to know the transactions prepared by then.
-  func changes(of tablet: Int, after: UInt64, from: UInt64, upTo: UInt64, limit: Int) -> MovedChanges? {
+  func changes(for plan: MigrationPlan, after: UInt64, from: UInt64, upTo: UInt64, limit: Int, _ mutants: ShellMutants)
+    -> MovedChanges?
+  {
     guard from >= logStart else { return nil }
     var changes: [MovedChange] = []
     var prepared: [GlobalTransactionID: (index: UInt64, writes: [(cell: Int, value: Cell)])] = [:]
@@ -212,7 +210,11 @@ extension SimulatedShard {
       case .schema, .fence, .arrival: break
       }
       guard index > after else { continue }
-      let cells = written.filter { Cells.tablet($0.cell) == tablet }
+      if mutants.contains(.followsOneSource) { written.removeAll { Cells.tablet($0.cell) != plan.sources[0] } }
+      var cells = plan.sorted(written)
+      if mutants.contains(.sortsNoChanges) {
+        cells = cells.map { (Cells.placed($0.cell, in: plan.targets[0]), $0.value) }
+      }
       guard !cells.isEmpty else { continue }
       changes.append(MovedChange(index: index, cells: cells))
       if changes.count == limit { return read(index) }

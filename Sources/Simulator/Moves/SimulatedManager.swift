@@ -41,13 +41,13 @@ final class SimulatedManager {
 /// The history of moves according to the log.
 struct MoveHistory {
   var result = MoveResult()
-  var plans: [MigrationID: TabletID] = [:]
+  var plans: [MigrationID: MigrationPlan] = [:]
   var plannedAt: [TabletID: UInt64] = [:]
   /// Migrations whose tablets are on their way back.
   var reversed: Set<MigrationID> = []
   /// How long a shard waits for a manager to end a cut.
   var longestCut: UInt64 = 5_000_000
-  /// Tablets for whose cut reads are waiting.
+  /// Tables for whose cut reads are waiting.
   var awaited: Set<Int> = []
   /// The last event of each tablet.
   var changedAt: [TabletID: UInt64] = [:]
@@ -59,6 +59,9 @@ package struct MoveResult: Sendable {
   package var planned: UInt64 = 0
   /// Changed routes.
   package var routed: UInt64 = 0
+  /// Of these, splits and merges.
+  package var splits: UInt64 = 0
+  package var merges: UInt64 = 0
   package var completed: UInt64 = 0
   package var rolledBack: UInt64 = 0
   /// Routes that were moved back.
@@ -77,6 +80,8 @@ package struct MoveResult: Sendable {
   package mutating func add(_ other: MoveResult) {
     planned += other.planned
     routed += other.routed
+    splits += other.splits
+    merges += other.merges
     completed += other.completed
     rolledBack += other.rolledBack
     reversed += other.reversed

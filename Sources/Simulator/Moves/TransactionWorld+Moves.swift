@@ -1,7 +1,7 @@
 import Coordination
 import Metadata
 
-/// Moves tablets, pauses and reverses moves, injects faults at their steps, checks invariant 14 of docs/testing/simulator.md.
+/// Moves, splits and merges tablets, pauses and reverses moves, injects faults at their steps, checks invariant 14 of docs/testing/simulator.md.
 extension TransactionWorld {
   // MARK: The operator
 
@@ -16,7 +16,7 @@ extension TransactionWorld {
 
   private func operate() {
     let image = mover.image
-    guard isFounded, image.tablets.count == Cells.tabletCount else { return }
+    guard isFounded, image.tablets.count >= Cells.tableCount else { return }
     let open = image.migrations.open.values.sorted { $0.plan.id < $1.plan.id }
     if let migration = open.first(where: \.isPaused) { return command(.resume(migration.plan.id)) }
     // A completed move with its source kept, until somebody decides how it ends.
@@ -34,15 +34,30 @@ extension TransactionWorld {
       }
     }
     for _ in 0...chance.below(3) {
-      let tablet = chance.below(Cells.tabletCount)
-      let target = (owners[tablet] + 1 + chance.below(Cells.shardCount - 1)) % Cells.shardCount
+      let tablet = Cells.routes(image)[chance.below(Cells.slotCount)]
+      var target = shards[(Cells.shard(tablet.shardID) + 1 + chance.below(Cells.shardCount - 1)) % Cells.shardCount].id
       var options = MigrationOptions()
-      options.keepsSource = chance.below(3) == 0
-      command(
-        .plan(
-          Cells.tabletID(tablet), target: shards[target].id, epoch: nil, maximumRetries: 3, reason: "",
-          options: options))
+      if world.options.seed % 2 == 1, chance.below(4) > 0 {
+        (options.reshaping, target) = reshaping(of: tablet, image)
+      } else {
+        options.keepsSource = chance.below(3) == 0
+      }
+      command(.plan(tablet.id, target: target, epoch: nil, maximumRetries: 3, reason: "", options: options))
     }
+  }
+
+  /// A split or a merge onto any shard, or the move that a merge needs first.
+  private func reshaping(of tablet: TabletDefinition, _ image: Image) -> (Reshaping?, target: ShardID) {
+    let any = shards[chance.below(Cells.shardCount)].id
+    let modulus = tablet.piece?.hash?.modulus ?? 1
+    guard modulus == Cells.maximumPieces || modulus > 1 && chance.below(3) > 0 else {
+      return (Reshaping(splitting: tablet, into: modulus == 1 && chance.below(4) == 0 ? 4 : 2), any)
+    }
+    for other in image.tablets(of: tablet.tableID) where other.id != tablet.id {
+      guard let merge = Reshaping(merging: [tablet, other], image) else { continue }
+      return other.shardID == tablet.shardID ? (merge, any) : (nil, other.shardID)
+    }
+    return (nil, any)
   }
 
   private func command(_ command: MigrationCommand) {
@@ -63,8 +78,8 @@ extension TransactionWorld {
 
   /// A tablet has moved, and some processes, including future leaders of its old shard, have not heard of it, while
   /// many use it.
-  private func leaveBehind(_ shard: SimulatedShard, _ tablet: Int) {
-    crowd(tablet)
+  private func leaveBehind(_ shard: SimulatedShard, _ table: Int) {
+    crowd(table)
     guard world.faults.isTurmoil, world.faults.kinds.contains(FaultKinds(.stalledFeed)) else { return }
     for replica in shard.replicas { deafen(replica) }
     deafen(computes[chance.below(computes.count)].process)
@@ -78,30 +93,30 @@ extension TransactionWorld {
   static let lateness: UInt64 = 450_000
 
   /// A cut begins: some clients read the tablet now, and the other shards after it has moved.
-  private func readLate(_ tablet: Int) {
+  private func readLate(_ table: Int) {
     guard world.faults.isTurmoil, world.faults.kinds.contains(FaultKinds(.lateRead)), chance.below(3) == 0 else {
       return
     }
     let firstList = firstList
     for compute in computes {
       for _ in 0..<3 {
-        visit(compute, after: chance.below(50_000), awaiting: tablet) {
-          [.read(Array(0..<Cells.accountCount) + (0..<Cells.tabletCount).map { firstList + $0 })]
+        visit(compute, after: chance.below(50_000), awaiting: table) {
+          [.read(Array(0..<Cells.accountCount) + (0..<Cells.tableCount).map { firstList + $0 })]
         }
       }
     }
-    moves.awaited.insert(tablet)
+    moves.awaited.insert(table)
     world.count(.lateRead)
   }
 
   /// Delays a read between two shards until the tablet has moved.
   func awaitMove(_ transaction: SimulatedTransaction, _ done: @escaping () -> Void) {
-    guard let (tablet, deadline) = transaction.awaitsMove else { return done() }
+    guard let (table, deadline) = transaction.awaitsMove else { return done() }
     guard world.now < deadline, !transaction.isOver else {
       transaction.awaitsMove = nil
       return done()
     }
-    guard moves.awaited.contains(tablet) else {
+    guard moves.awaited.contains(table) else {
       // It has moved, and is now written together with what is read next.
       transaction.awaitsMove = nil
       return after(chance.below(100_000), transaction.compute.process, done)
@@ -110,15 +125,17 @@ extension TransactionWorld {
   }
 
   /// The awaited tablet has moved: write it at once, together with others on its new shard.
-  private func writeBeside(_ tablet: Int) {
-    guard moves.awaited.remove(tablet) != nil else { return }
-    let others = (0..<Cells.tabletCount).filter { $0 != tablet && owners[$0] == owners[tablet] }
+  private func writeBeside(_ table: Int) {
+    guard moves.awaited.remove(table) != nil else { return }
+    let others = (0..<Cells.tableCount).filter {
+      $0 != table && owners[tabletOfSlot[$0]] == owners[tabletOfSlot[table]]
+    }
     guard !others.isEmpty else { return }
     for compute in computes {
       for _ in 0..<3 {
         let other = others[chance.below(others.count)]
         let amount = Int64(chance.between(1, 9))
-        visit(compute, after: chance.below(50_000)) { [.write(tablet, .add(-amount)), .write(other, .add(amount))] }
+        visit(compute, after: chance.below(50_000)) { [.write(table, .add(-amount)), .write(other, .add(amount))] }
       }
     }
   }
@@ -130,38 +147,23 @@ extension TransactionWorld {
   /// Checks a logged event of a migration.
   func recorded(_ event: MigrationEvent) {
     if case .planned(let plan) = event {
-      moves.plans[plan.id] = plan.tabletID
+      moves.plans[plan.id] = plan
       moves.plannedAt[plan.tabletID] = world.now
     }
     // The progress of a following copy changes nothing.
     if case .progressed = event { return }
-    if let tablet = moves.plans[event.migrationID] { moves.changedAt[tablet] = world.now }
+    for tablet in moves.plans[event.migrationID]?.tablets ?? [] { moves.changedAt[tablet] = world.now }
     switch event {
     case .planned(let plan):
       moves.result.planned += 1
-      world.tell("migration \(plan.id): tablet \(plan.tabletID) from shard \(plan.source) to \(plan.target)")
+      world.tell(
+        "migration \(plan.id): tablet \(plan.tabletID) from shard \(plan.source) to \(plan.target)\(plan.options.reshaping.map { ", " + $0.text } ?? "")"
+      )
     case .routed(let route):
-      moves.result.routed += 1
-      let tablet = Cells.tablet(route.tabletID)
-      let (old, new) = (owners[tablet], Cells.shard(route.shardID))
-      owners[tablet] = new
-      if chance.below(3) == 0 { leaveBehind(shards[old], tablet) }
-      writeBeside(tablet)
-      // Create many transactions that use it before and after the move.
-      if chance.below(3) == 0 { burst = max(burst, 12) }
-      world.tell("tablet \(route.tabletID) is now on shard \(route.shardID)")
-      guard let source = shards[old].state.tablets[tablet] else {
-        return violated("tablet \(route.tabletID) moves from shard \(old + 1), which has none")
-      }
-      guard let target = shards[new].state.tablets[tablet] else {
-        return violated("tablet \(route.tabletID) moves to shard \(new + 1), which has none")
-      }
-      guard source == target else {
-        return violated("the rows of tablet \(route.tabletID) differ on shards \(old + 1) and \(new + 1) as it moves")
-      }
+      if let plan = moves.plans[route.migrationID] { routed(plan, to: Cells.shard(route.shardID)) }
     case .writesCut(let id), .reverseRequested(let id, _):
       world.tell("migration \(id): \(event.kind)")
-      if let tablet = moves.plans[id] { readLate(Cells.tablet(tablet)) }
+      if let table = moves.plans[id].flatMap(table) { readLate(table) }
     case .sourceDropped: moves.result.completed += 1
     case .rolledBack(let id):
       if moves.reversed.remove(id) != nil { moves.result.reversed += 1 } else { moves.result.rolledBack += 1 }
@@ -180,11 +182,39 @@ extension TransactionWorld {
     }
   }
 
+  private func table(of plan: MigrationPlan) -> Int? { tabletOfSlot.firstIndex(of: plan.sources[0]).map(Cells.table) }
+
+  private func routed(_ plan: MigrationPlan, to new: Int) {
+    guard let old = owners[plan.sources[0]], let table = table(of: plan) else {
+      return violated("migration \(plan.id) routes tablet \(plan.tabletID), which is gone")
+    }
+    moves.result.routed += 1
+    if plan.targets.count > 1 { moves.result.splits += 1 } else if plan.sources.count > 1 { moves.result.merges += 1 }
+    for tablet in plan.sources { owners[tablet] = nil }
+    for tablet in plan.targets { owners[tablet] = new }
+    for slot in tabletOfSlot.indices where plan.sources.contains(tabletOfSlot[slot]) {
+      tabletOfSlot[slot] = plan.target(of: slot)
+    }
+    if chance.below(3) == 0 { leaveBehind(shards[old], table) }
+    writeBeside(table)
+    // Create many transactions that use it before and after the move.
+    if chance.below(3) == 0 { burst = max(burst, 12) }
+    world.tell("migration \(plan.id): its rows are now on shard \(new + 1)")
+    let (source, target) = (shards[old].state, shards[new].state)
+    guard plan.sources.allSatisfy({ source.tablets[$0] != nil }), plan.targets.allSatisfy({ target.tablets[$0] != nil })
+    else {
+      return violated("migration \(plan.id) is routed, and shard \(old + 1) or \(new + 1) lacks a tablet of it")
+    }
+    guard source.sortedRows(plan).elementsEqual(target.arrivedRows(plan), by: ==) else {
+      return violated("the rows of migration \(plan.id) differ on shards \(old + 1) and \(new + 1) as it is routed")
+    }
+  }
+
   /// Checks that rows change only on the tablet's shard, and not behind a fence.
   func judgeWrites(_ writes: [(cell: Int, value: Cell)], on shard: SimulatedShard) {
     for tablet in Set(writes.map { Cells.tablet($0.cell) }).sorted() {
       if owners[tablet] != shard.number {
-        violated("tablet \(tablet + 1) is written on shard \(shard.id), it is on shard \(owners[tablet] + 1)")
+        violated("tablet \(tablet + 1) is written on shard \(shard.id), which does not own it")
       }
       if shard.state.tablets[tablet] == nil {
         violated("tablet \(tablet + 1) is written on shard \(shard.id), which has none")
@@ -219,7 +249,9 @@ extension TransactionWorld {
       }
     }
     for shard in shards {
-      for tablet in 0..<Cells.tabletCount where image.migrations.open(of: Cells.tabletID(tablet)) == nil {
+      for tablet in Set(
+        Array(owners.keys) + shard.state.tablets.keys + shard.state.fences.keys + shard.state.arrivals.keys
+      ).sorted() where image.migrations.open(of: Cells.tabletID(tablet)) == nil {
         let isHere = shard.state.tablets[tablet] != nil
         guard world.now - (moves.changedAt[Cells.tabletID(tablet)] ?? 0) > 10_000_000 else { continue }
         if isHere != (owners[tablet] == shard.number) {

@@ -26,7 +26,7 @@ extension TransactionWorld {
     let state = leader.state
     var created: [Int] = []
     var dropped: [Int] = []
-    for tablet in 0..<Cells.tabletCount {
+    for tablet in Set(image.tablets.keys.map(Cells.tablet) + state.tablets.keys).sorted() {
       let id = Cells.tabletID(tablet)
       let isOwn = image.tablets[id]?.shardID == leader.shard.id
       if isOwn, state.tablets[tablet] == nil, state.fences[tablet] == nil { created.append(tablet) }

@@ -82,6 +82,9 @@ package enum Mutant: String, CaseIterable, Sendable {
   case followsLate = "follows-late"
   case liftsUnasked = "lifts-fence-alone"
   case followsAgain = "follows-again"
+  case fencesOneSource = "merge-fences-one-piece"
+  case followsOneSource = "merge-follows-one-piece"
+  case sortsNoChanges = "split-sorts-no-changes"
   case votesDespiteLease = "votes-despite-lease"
   case campaignsDespiteLease = "campaigns-despite-lease"
   case forgetsLeaseAtRestart = "forgets-lease-at-restart"
@@ -126,7 +129,8 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .fencesUnderWriters, .routesBeforeDrained, .appliesChangesTwice, .leavesOrphan, .leavesFence, .readsAfterRoute,
       .liftsByOldMetadata, .servesByOldMetadata, .snapshotForgetsPrepared, .forgetsFencesAtFailover, .rereadsAfterMove,
       .snapshotsLaggingReplica,
-      .snapshotIgnoresMoves, .followsLate, .liftsUnasked, .followsAgain:
+      .snapshotIgnoresMoves, .followsLate, .liftsUnasked, .followsAgain, .fencesOneSource, .followsOneSource,
+      .sortsNoChanges:
       "own"
     case .votesDespiteLease, .campaignsDespiteLease, .forgetsLeaseAtRestart, .countsLeaseFromAnswer, .trustsClocks,
       .keepsLeaseInTransfer, .checksLeaseLate:
@@ -169,7 +173,8 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .fencesUnderWriters, .routesBeforeDrained, .appliesChangesTwice, .leavesOrphan, .leavesFence, .readsAfterRoute,
       .liftsByOldMetadata, .servesByOldMetadata, .snapshotForgetsPrepared, .forgetsFencesAtFailover, .rereadsAfterMove,
       .snapshotsLaggingReplica,
-      .snapshotIgnoresMoves, .followsLate, .liftsUnasked, .followsAgain:
+      .snapshotIgnoresMoves, .followsLate, .liftsUnasked, .followsAgain, .fencesOneSource, .followsOneSource,
+      .sortsNoChanges:
       [.shuffles, .moves]
     }
   }
@@ -257,6 +262,9 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .followsLate: settings.shellMutants = .followsLate
     case .liftsUnasked: settings.shellMutants = .liftsUnasked
     case .followsAgain: settings.shellMutants = .followsAgain
+    case .fencesOneSource: settings.shellMutants = .fencesOneSource
+    case .followsOneSource: settings.shellMutants = .followsOneSource
+    case .sortsNoChanges: settings.shellMutants = .sortsNoChanges
     case .votesDespiteLease, .campaignsDespiteLease, .forgetsLeaseAtRestart, .countsLeaseFromAnswer, .trustsClocks,
       .keepsLeaseInTransfer, .checksLeaseLate:
       break
@@ -337,4 +345,10 @@ struct ShellMutants: OptionSet, Sendable {
   static let overlooksUnchanged = ShellMutants(rawValue: 1 << 25)
   /// A snapshot is taken at the compute node's own clock.
   static let asksNoClocks = ShellMutants(rawValue: 1 << 26)
+  /// A merge cuts the writes of its first piece only.
+  static let fencesOneSource = ShellMutants(rawValue: 1 << 27)
+  /// A merge reads the logged changes of its first piece only.
+  static let followsOneSource = ShellMutants(rawValue: 1 << 28)
+  /// A split sorts the rows of its snapshot, and gives all later changes to the first piece.
+  static let sortsNoChanges = ShellMutants(rawValue: 1 << 29)
 }

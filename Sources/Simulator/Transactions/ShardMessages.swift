@@ -16,10 +16,14 @@ enum CellChange {
   case append(UInt32)
 }
 
-/// The cells and their locations.
+/// The cells and their locations. Clients name a cell by its number. Shards get it with its tablet (`placed`), which a split changes.
 enum Cells {
   static let shardCount = 3
-  static let tabletCount = shardCount * 2
+  static let tableCount = shardCount * 2
+  /// A slot is the least share of a table that a piece can hold.
+  static let slotCount = tableCount * maximumPieces
+  static let maximumPieces = 4
+  private static let tabletShift = 20
   /// Accounts have the lowest numbers; marks start here.
   static let firstMark = 500
   static let marksPerSession = 2
@@ -29,12 +33,30 @@ enum Cells {
   static let initialBalance: Int64 = 100
   static let total = Int64(accountCount) * initialBalance
 
-  static func tablet(_ cell: Int) -> Int { cell % tabletCount }
-  /// The shard on which a tablet is created.
-  static func home(_ tablet: Int) -> Int { tablet * shardCount / tabletCount }
-  static func initial(_ cell: Int) -> Cell {
-    cell < firstMark ? .balance(initialBalance) : cell < firstList ? .mark(0) : .list([])
+  static func number(_ cell: Int) -> Int { cell & (1 << tabletShift - 1) }
+  static func table(_ cell: Int) -> Int { number(cell) % tableCount }
+  static func slot(_ cell: Int) -> Int { number(cell) % slotCount }
+  static func placed(_ cell: Int, in tablet: Int) -> Int { tablet << tabletShift | number(cell) }
+  /// The tablet of a placed cell.
+  static func tablet(_ cell: Int) -> Int { cell >> tabletShift }
+  /// Whether a tablet of the cell's table holds it.
+  static func belongs(_ cell: Int, to piece: Piece?) -> Bool {
+    piece?.holds(hash: UInt64(slot(cell) / tableCount)) ?? true
   }
+  /// The shard on which a table is created.
+  static func home(_ table: Int) -> Int { table * shardCount / tableCount }
+  static func initial(_ cell: Int) -> Cell {
+    number(cell) < firstMark ? .balance(initialBalance) : number(cell) < firstList ? .mark(0) : .list([])
+  }
+
+  /// The tablet of each slot; none before the tables exist.
+  static func routes(_ image: Image) -> [TabletDefinition] {
+    let tables = (0..<tableCount).map { table in
+      image.relationNames[RelationKey(schemaID: WellKnown.publicSchema, name: "t\(table)")].map(image.tablets) ?? []
+    }
+    return (0..<slotCount).compactMap { slot in tables[table(slot)].first { belongs(slot, to: $0.piece) } }
+  }
+
   static func tabletID(_ tablet: Int) -> TabletID { TabletID(rawValue: UInt64(tablet + 1)) }
   static func tablet(_ id: TabletID) -> Int { Int(id.rawValue) - 1 }
   static func shard(_ id: ShardID) -> Int { Int(id.rawValue) - 1 }
@@ -50,8 +72,8 @@ struct ShardCall {
     case finish(TransactionName, GlobalTransactionID, TransactionOutcome, index: UInt64)
     case rollback(TransactionName)
     case hold([UInt8])
-    /// Asks for the clock before these tablets are read.
-    case clock([Int])
+    /// Asks for the clock.
+    case clock
     case list(onlyBlocking: Bool)
     case move(MoveCall)
     /// Read a chunk of a snapshot's rows.

@@ -10,9 +10,10 @@ final class SimulatedCompute {
   var leaders = [Int](repeating: 0, count: Cells.shardCount)
   /// The open transactions of its sessions.
   var running: [TransactionName: SimulatedTransaction] = [:]
-  /// The routes it knows, and the metadata index from which it has them.
+  /// The routes of the slots, the metadata index from which it has them, and the image in which it has looked last.
   var routes: [TabletDefinition] = []
   var routesIndex: UInt64 = 0
+  var routesImage = Image()
   var lastName: UInt64 = 0
   var startedAt: UInt64 = 0
   var isResolving = false
@@ -56,7 +57,7 @@ final class SimulatedCompute {
     leaders = [Int](repeating: 0, count: Cells.shardCount)
     running = [:]
     routes = []
-    routesIndex = 0
+    (routesIndex, routesImage) = (0, Image())
     lastName = 0
     startedAt = time
     isResolving = false
@@ -94,10 +95,10 @@ final class SimulatedTransaction {
   var hasSnapshot = false
   /// What the session does immediately after the commit.
   var followUp: [[Step]] = []
-  /// Reads this tablet's shard first, and the others once the tablet has moved, or at the deadline.
-  var awaitsMove: (tablet: Int, until: UInt64)?
-  /// REPEATABLE READ: the shard on which each tablet was read or written.
-  var usedShards: [Int: Int] = [:]
+  /// Reads this table's shard first, and the others once it has moved, or at the deadline.
+  var awaitsMove: (table: Int, until: UInt64)?
+  /// REPEATABLE READ: the epoch at which each slot was read or written.
+  var usedEpochs: [Int: UInt64] = [:]
   /// How often a statement was replanned.
   var replans = 0
   /// Since when it has been waiting for a write.

@@ -9,13 +9,13 @@ final class SimulatedShard {
   struct State {
     var index: UInt64 = 0
     /// The tablets on the shard, with their written cells.
-    var tablets = [TreeDictionary<Int, Cell>?](repeating: nil, count: Cells.tabletCount)
+    var tablets = [Int: TreeDictionary<Int, Cell>]()
     var fences: [Int: Fence] = [:]
     var arrivals: [Int: Arrival] = [:]
     /// The metadata index by which tablets were created or dropped; older metadata would undo that.
     var metadataIndex: UInt64 = 0
     /// The last entry that changed each tablet.
-    var versions = [UInt64](repeating: 0, count: Cells.tabletCount)
+    var versions = [Int: UInt64]()
     var prepared: [GlobalTransactionID: Prepared] = [:]
     /// Transactions committed by a single entry.
     var recent: TreeDictionary<TransactionName, UInt64> = [:]

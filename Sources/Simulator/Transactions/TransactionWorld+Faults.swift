@@ -183,7 +183,7 @@ extension TransactionWorld {
     checkMoves(since: calmBegan)
     checkCost(from: costFrom)
     // There are none if all tablets have moved to one shard.
-    let isSpread = Set(owners).count == Cells.shardCount
+    let isSpread = Set(owners.values).count == Cells.shardCount
     if isFounded, isSpread, now - calmBegan > 20_000_000, history.lastDistributed < calmBegan {
       violated("no transaction over several shards was committed in \((now - calmBegan) / 1_000_000) s of calm")
     }
@@ -212,18 +212,18 @@ extension TransactionWorld {
   func checkEnd() {
     var lists: [Int: [UInt32]] = [:]
     var total: Int64 = 0
-    for tablet in 0..<Cells.tabletCount {
-      var state = shards[owners[tablet]].state
+    for (tablet, shard) in owners.sorted(by: { $0.key < $1.key }) {
+      var state = shards[shard].state
       // Decided but not applied yet.
       for prepared in state.prepared.values.sorted(by: { $0.id < $1.id })
       where history.decisions[prepared.id]?.outcome == .commit {
         state.write(prepared.writes)
       }
       for (cell, value) in state.rows(of: tablet) {
-        if case .list(let list) = value { lists[cell] = list }
+        if case .list(let list) = value { lists[Cells.number(cell)] = list }
       }
-      for account in 0..<Cells.accountCount where Cells.tablet(account) == tablet {
-        if case .balance(let balance) = state.cell(account) { total += balance }
+      for account in 0..<Cells.accountCount where tabletOfSlot[Cells.slot(account)] == tablet {
+        if case .balance(let balance) = state.cell(Cells.placed(account, in: tablet)) { total += balance }
       }
     }
     judge(history.problem(lists))

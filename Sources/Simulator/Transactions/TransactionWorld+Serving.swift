@@ -26,7 +26,7 @@ extension TransactionWorld {
     case .commit(let name):
       leader.clock.observe(call.clock)
       commit(name, leader, answer)
-    case .clock(let tablets): answerClockQuestion(tablets, leader, answer)
+    case .clock: answerClockQuestion(leader, answer)
     case .prepare(let name, let id, let participants): prepare(name, id, participants, leader, answer)
     case .finish(let name, let id, let outcome, let index): finish(name, id, outcome, index, leader, answer)
     case .rollback(let name):
@@ -146,7 +146,7 @@ extension TransactionWorld {
   private func isChanged(_ cells: [Int], _ open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
     guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
     for tablet in Set(cells.map { Cells.tablet($0) }).sorted() where open.readTablets.insert(tablet).inserted {
-      if leader.state.versions[tablet] > snapshot.index { return true }
+      if leader.state.versions[tablet] ?? 0 > snapshot.index { return true }
     }
     return false
   }
@@ -174,7 +174,7 @@ extension TransactionWorld {
     }
     if open.isRepeatableRead, open.timestamp == nil, open.snapshot == nil { open.snapshot = leader.state }
     guard !hasChanged(cell, since: open, leader) else { return reply(.failed(.serialization)) }
-    let seen = leader.state.versions[tablet]
+    let seen = leader.state.versions[tablet] ?? 0
     let old = open.written(cell) ?? leader.state.cell(cell)
     let new = Self.changed(old, change)
     // The statement runs on a worker; entries may be applied meanwhile.
@@ -182,7 +182,7 @@ extension TransactionWorld {
       guard leader.isServing, leader.open[open.name] === open else { return reply(.failed(.lost)) }
       let isOverlooked = new == old && self.world.settings.shellMutants.contains(.overlooksUnchanged)
       let end = leader.locks.settle(
-        isOverlooked ? [] : [cell], of: tablet, open.name, seen: seen, applied: leader.state.versions[tablet])
+        isOverlooked ? [] : [cell], of: tablet, open.name, seen: seen, applied: leader.state.versions[tablet] ?? 0)
       switch end {
       case .stands: self.keep(new, over: old, cell, open, reply)
       case .repeats: self.change(cell, change, open, leader, reply)

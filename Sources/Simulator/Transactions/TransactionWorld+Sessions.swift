@@ -27,7 +27,7 @@ extension TransactionWorld {
     if burst > 0 { burst -= 1 }
     after(burst > 0 ? chance.below(20_000) : chance.wait(mean: 3_000_000), compute.process) {
       self.learnRoutes(compute)
-      guard self.isFounded, compute.routes.count == Cells.tabletCount else { return self.pause(compute, session) }
+      guard self.isFounded, compute.routes.count == Cells.slotCount else { return self.pause(compute, session) }
       self.begin(compute, session)
     }
   }
@@ -64,7 +64,7 @@ extension TransactionWorld {
       isCluster = true
       let all = Array(0..<Cells.accountCount) + (0..<8).map { firstList + $0 }
       if isRepeatableRead {
-        for shard in 0..<Cells.shardCount { steps.append(.read(all.filter { Cells.home(Cells.tablet($0)) == shard })) }
+        for shard in 0..<Cells.shardCount { steps.append(.read(all.filter { Cells.home(Cells.table($0)) == shard })) }
         if usesTimestamps, chance.below(2) == 0 {
           steps.insert(.pause(microseconds: chance.below(4_000_000)), at: 1 + chance.below(Cells.shardCount))
           steps.append(.read(all))
@@ -93,9 +93,9 @@ extension TransactionWorld {
     return true
   }
 
-  /// Uses a tablet from all compute nodes at once: some append to one of its lists, some read it.
-  func crowd(_ tablet: Int) {
-    let list = (firstList..<firstList + Cells.tabletCount).first { Cells.tablet($0) == tablet }!
+  /// Uses a table from all compute nodes at once: some append to one of its lists, some read it.
+  func crowd(_ table: Int) {
+    let list = (firstList..<firstList + Cells.tableCount).first { Cells.table($0) == table }!
     for compute in computes {
       for _ in 0..<6 {
         visit(compute, after: chance.below(250_000)) {
@@ -117,7 +117,7 @@ extension TransactionWorld {
         self.report(compute, pause: 20_000, [.read([list]), .read([list])])
         self.report(
           compute, pause: 5_000_000,
-          (0..<Cells.tabletCount).map { Array(stride(from: $0, to: Cells.accountCount, by: Cells.tabletCount)) }.map {
+          (0..<Cells.tableCount).map { Array(stride(from: $0, to: Cells.accountCount, by: Cells.tableCount)) }.map {
             .read($0)
           })
       }
@@ -128,7 +128,7 @@ extension TransactionWorld {
   private func report(_ compute: SimulatedCompute, pause: UInt64, _ steps: [SimulatedTransaction.Step]) {
     after(chance.below(20_000), compute.process) {
       self.learnRoutes(compute)
-      guard compute.routes.count == Cells.tabletCount else { return }
+      guard compute.routes.count == Cells.slotCount else { return }
       let transaction = SimulatedTransaction(
         name: compute.nextName(), compute: compute, session: Self.sessionCount, isRepeatableRead: true, isCluster: true,
         rollsBack: false, steps: steps)
@@ -142,19 +142,19 @@ extension TransactionWorld {
     }
   }
 
-  /// Runs a single transaction. `awaiting`: it reads as of one moment, and waits for the move of that tablet meanwhile.
+  /// Runs a single transaction. `awaiting`: it reads as of one moment, and waits for the move of that table meanwhile.
   func visit(
-    _ compute: SimulatedCompute, after microseconds: UInt64, awaiting tablet: Int? = nil,
+    _ compute: SimulatedCompute, after microseconds: UInt64, awaiting table: Int? = nil,
     _ steps: @escaping () -> [SimulatedTransaction.Step]
   ) {
     after(microseconds, compute.process) {
       self.learnRoutes(compute)
-      guard compute.routes.count == Cells.tabletCount else { return }
+      guard compute.routes.count == Cells.slotCount else { return }
       let transaction = SimulatedTransaction(
         name: compute.nextName(), compute: compute, session: Self.sessionCount, isRepeatableRead: false,
-        isCluster: tablet != nil, rollsBack: false, steps: steps())
-      transaction.usesTimestamps = tablet != nil && self.chooseTimestamps()
-      transaction.awaitsMove = tablet.map { ($0, self.world.now + Self.lateness) }
+        isCluster: table != nil, rollsBack: false, steps: steps())
+      transaction.usesTimestamps = table != nil && self.chooseTimestamps()
+      transaction.awaitsMove = table.map { ($0, self.world.now + Self.lateness) }
       self.begin(transaction)
     }
   }
@@ -222,9 +222,9 @@ extension TransactionWorld {
     if !transaction.hasSnapshot { transaction.snapshot = nil }
     let routes = routesToRead(transaction)
     var shards = Set(cells.map { shard(of: $0, routes) }).sorted()
-    if let tablet = transaction.awaitsMove?.tablet {
+    if let table = transaction.awaitsMove?.table {
       // Its current shard comes first.
-      let source = Cells.shard(routes[tablet].shardID)
+      let source = Cells.shard(routes[table].shardID)
       shards = [source] + shards.filter { $0 != source }
     }
     let isDistributed = transaction.isCluster && transaction.written.isEmpty && shards.count > 1
@@ -240,20 +240,21 @@ extension TransactionWorld {
     }
     takeSnapshot(transaction, shards) { [shards] snapshot in
       var snapshot = snapshot
-      for cell in cells { snapshot.epochs[Cells.tablet(cell)] = routes[Cells.tablet(cell)].epoch }
+      for route in cells.map({ routes[Cells.slot($0)] }) { snapshot.epochs[Cells.tablet(route.id)] = route.epoch }
       self.read(transaction, cells, shards[...], snapshot: snapshot, scope, routes)
     }
   }
 
   private func shard(of cell: Int, _ routes: [TabletDefinition]) -> Int {
-    Cells.shard(routes[Cells.tablet(cell)].shardID)
+    Cells.shard(routes[Cells.slot(cell)].shardID)
   }
 
   /// Updates the routes from the metadata, as a subscription would.
   func learnRoutes(_ compute: SimulatedCompute) {
     follow(compute.process)
     let image = compute.process.image
-    let routes = (0..<Cells.tabletCount).compactMap { image.tablets[Cells.tabletID($0)] }
+    guard !image.hasCatalog(of: exchange(&compute.routesImage, with: image)) else { return }
+    let routes = Cells.routes(image)
     guard routes != compute.routes else { return }
     compute.routes = routes
     compute.routesIndex = image.index
@@ -299,12 +300,14 @@ extension TransactionWorld {
   ) {
     let compute = transaction.compute
     var epochs: [Int: UInt64] = [:]
-    for cell in reads + (write.map { [$0.cell] } ?? []) {
-      let tablet = Cells.tablet(cell)
-      epochs[tablet] = routes[tablet].epoch
+    let slots = (reads + (write.map { [$0.cell] } ?? [])).map(Cells.slot)
+    func placed(_ cell: Int) -> Int { Cells.placed(cell, in: Cells.tablet(routes[Cells.slot(cell)].id)) }
+    for slot in slots {
+      epochs[Cells.tablet(routes[slot].id)] = routes[slot].epoch
       // What it has seen elsewhere is from another moment.
-      let isElsewhere = transaction.isRepeatableRead && transaction.usedShards[tablet].map { $0 != shard } == true
-      let isYounger = transaction.snapshot.map { $0.routes[tablet].epoch < routes[tablet].epoch } ?? false
+      let isElsewhere =
+        transaction.isRepeatableRead && transaction.usedEpochs[slot].map { $0 != routes[slot].epoch } == true
+      let isYounger = transaction.snapshot.map { $0.routes[slot].epoch < routes[slot].epoch } ?? false
       if isElsewhere || isYounger, !world.settings.shellMutants.contains(.rereadsAfterMove) {
         history.failures[.serialization, default: 0] += 1
         return fail(transaction)
@@ -313,13 +316,15 @@ extension TransactionWorld {
     let continues = transaction.joined.contains(shard)
     transaction.joined.insert(shard)
     var statement = ShardStatement(
-      name: transaction.name, continues: continues, isRepeatableRead: transaction.isRepeatableRead, reads: reads,
-      write: write, epochs: epochs, metadataIndex: compute.routesIndex,
+      name: transaction.name, continues: continues, isRepeatableRead: transaction.isRepeatableRead,
+      reads: reads.map(placed),
+      write: write.map { (placed($0.cell), $0.change) }, epochs: epochs, metadataIndex: compute.routesIndex,
       snapshot: snapshot.map { ($0.hold, $0.decisionIndex, $0.epochs) })
     (statement.readAt, statement.askedTerm) = (transaction.snapshot?.timestamp, transaction.snapshot?.terms[shard])
     statement.isResumable = statement.askedTerm != nil && write == nil && !transaction.written.contains(shard)
-    if transaction.hasSnapshot, transaction.usesTimestamps, write == nil {
-      statement.former = Set(epochs.keys.filter { routes[$0].epoch < compute.routes[$0].epoch })
+    if transaction.hasSnapshot, write == nil, let later = transaction.snapshot?.laterRoutes {
+      let former = slots.filter { routes[$0].epoch == later[$0].epoch && routes[$0].epoch < compute.routes[$0].epoch }
+      statement.former = Set(former.map { Cells.tablet(routes[$0].id) })
     }
     let begun = world.now
     func attempt(_ tries: Int) {
@@ -327,7 +332,7 @@ extension TransactionWorld {
         guard !transaction.isOver else { return }
         switch answer?.body {
         case .cells(let cells):
-          for tablet in epochs.keys { transaction.usedShards[tablet] = shard }
+          for slot in slots { transaction.usedEpochs[slot] = routes[slot].epoch }
           done(cells)
         case .staleRoute(let index) where transaction.replans < 20:
           transaction.replans += 1

@@ -39,7 +39,7 @@ extension TransactionWorld {
     guard !world.settings.shellMutants.contains(.asksNoClocks) else { return take() }
     var left = shards.count
     for shard in shards {
-      askLeader(compute, shard, .clock(Array(0..<Cells.tabletCount)), patience: 3_000_000) { answer in
+      askLeader(compute, shard, .clock, patience: 3_000_000) { answer in
         guard !transaction.isOver else { return }
         guard case .term(let term)? = answer else { return self.fail(transaction) }
         terms[shard] = term
@@ -63,10 +63,10 @@ extension TransactionWorld {
     return Timestamp(metadataIndex: leader.metadataIndex, microseconds: world.now + leader.skewMicroseconds)
   }
 
-  func answerClockQuestion(_ tablets: [Int], _ leader: ShardLeader, _ answer: @escaping ShardReply) {
+  func answerClockQuestion(_ leader: ShardLeader, _ answer: @escaping ShardReply) {
     confirm(leader) { isLeading in
       guard isLeading, leader.isServing else { return answer(.notLeader(nil)) }
-      self.wait(leader, { .settle(tablets.map { Cells.tabletID($0) }, $0) }) { _ in
+      self.wait(leader, { .settle(leader.participant.unsettledTablets, $0) }) { _ in
         guard leader.isServing else { return answer(.notLeader(nil)) }
         _ = leader.clock.advance(to: self.now(leader))
         answer(.term(leader.term))
@@ -106,7 +106,7 @@ extension TransactionWorld {
       return leader.shard.commits[cell]?.last.map { $0.timestamp > timestamp && $0.index > leader.copiedIndex } ?? false
     }
     guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
-    return leader.state.versions[Cells.tablet(cell)] > snapshot.index
+    return leader.state.versions[Cells.tablet(cell)] ?? 0 > snapshot.index
   }
 }
 

@@ -19,8 +19,9 @@ final class TransactionWorld {
   let managers = (0..<2).map { SimulatedManager(number: $0, process: SimulatedProcess(end: managerEnd)) }
   /// Requests moves of tablets.
   let mover = SimulatedProcess(end: managerEnd)
-  /// The shard of each tablet according to the log.
-  var owners = (0..<Cells.tabletCount).map { Cells.home($0) }
+  /// The shard of each tablet, and the tablet of each slot, according to the log.
+  var owners = Dictionary(uniqueKeysWithValues: (0..<Cells.tableCount).map { ($0, Cells.home($0)) })
+  var tabletOfSlot = (0..<Cells.slotCount).map(Cells.table)
   var moves = MoveHistory()
   var moveSteps: MoveSteps { MoveSteps(transactions: self) }
   var history = TransactionHistory()
@@ -92,11 +93,11 @@ final class TransactionWorld {
     }
     guard !image.shards.isEmpty else { return storage.map { .createShard(ShardDraft(replicas: $0)) } }
     guard !image.tablets.isEmpty else {
-      return (0..<Cells.tabletCount).map { tablet in
+      return (0..<Cells.tableCount).map { table in
         .createTable(
           TableDraft(
-            schemaID: WellKnown.publicSchema, name: "t\(tablet)", ownerID: WellKnown.firstRole,
-            columns: [ColumnDraft(name: "cell", type: .int8)], shardID: shards[Cells.home(tablet)].id))
+            schemaID: WellKnown.publicSchema, name: "t\(table)", ownerID: WellKnown.firstRole,
+            columns: [ColumnDraft(name: "cell", type: .int8)], shardID: shards[Cells.home(table)].id))
       }
     }
     isFounded = true
