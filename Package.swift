@@ -238,7 +238,7 @@ let package = Package(
             "BinaryCoding",
             "AccessControl", "Coordination", "StorageEngine", "EventLoop", "Metadata", "MetadataClient", "Metrics",
             "ProtocolStorage", "RPC", "StorageModel", "StorageWire",
-            "Raft", "Replica", "ReplicaCore", "ReplicationGroup", "SQLTypes",
+            "MetadataWire", "Raft", "Replica", "ReplicaCore", "ReplicationGroup", "SegmentedLog", "SQLTypes",
             logging, protobuf,
           ]),
         target(
@@ -367,7 +367,8 @@ let package = Package(
           "RPC", "SQLTypes", "SQLite", "SQLiteEngine", "SegmentedLog", "TabletSQL",
           "Simulator",
           "Backup", "CBuild", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
-          "StorageNode", "StorageWire", arguments, logging, .product(name: "TOMLKit", package: "TOMLKit"),
+          "StorageModel", "StorageNode", "StorageWire", arguments, logging,
+          .product(name: "TOMLKit", package: "TOMLKit"),
         ],
         swiftSettings: strict + unchecked + unoptimized + inRelease(staticLibraries),
         linkerSettings: linking + [.unsafeFlags([staticLibraries], .when(configuration: .release))]),

@@ -6,6 +6,8 @@ import Metadata
 /// Values in, values out. `now` is the last record of the metadata log that the shard knows of, with the wall clock.
 package struct CommitClock: Sendable {
   private static let maximumTerms = 64
+  /// A wall clock that is further ahead is wrong, and is not followed beyond the next record.
+  private static let toleratedMicroseconds: UInt64 = 2_000_000
 
   package private(set) var last = Timestamp.zero
   /// The timestamps that leaders have given, as far as this replica has seen, by ascending term.
@@ -15,17 +17,34 @@ package struct CommitClock: Sendable {
   private var leading = (term: UInt64(0), since: Timestamp.never)
   /// The commits that are being logged, with their tablets.
   private var underWay: [Timestamp: [TabletID]] = [:]
+  /// The latest wall clock in a timestamp that it has seen.
+  private var highestMicroseconds: UInt64 = 0
   private let mutants: CoordinationMutants
 
   /// - Parameter mutants: deliberate bugs for the simulator to find; none in production.
   package init(mutants: CoordinationMutants = []) { self.mutants = mutants }
 
   /// Later commits come after this timestamp.
-  package mutating func observe(_ timestamp: Timestamp) { last = max(last, timestamp) }
+  package mutating func observe(_ timestamp: Timestamp) {
+    last = max(last, timestamp)
+    highestMicroseconds = max(highestMicroseconds, timestamp.microseconds)
+  }
+
+  /// Not before any timestamp that it has seen, also by the microseconds alone. So a commit never has an earlier time than one on
+  /// which it depends, and the commits up to a time are a consistent state.
+  package mutating func reading(at now: Timestamp) -> Timestamp {
+    observe(Timestamp(metadataIndex: now.metadataIndex))
+    if highestMicroseconds - min(highestMicroseconds, now.microseconds) > Self.toleratedMicroseconds {
+      highestMicroseconds = 0
+    }
+    last.microseconds = max(last.microseconds, highestMicroseconds)
+    return last
+  }
 
   package mutating func advance(to now: Timestamp) -> Timestamp {
-    observe(Timestamp(metadataIndex: now.metadataIndex))
+    last = reading(at: now)
     last.microseconds = max(min(last.microseconds, .max - 1) + 1, now.microseconds)
+    highestMicroseconds = last.microseconds
     if mutants.contains(.followsClockBack) { last = now }
     return last
   }
@@ -86,9 +105,11 @@ package struct CommitClock: Sendable {
 
   /// Makes sure that no new commit falls within a snapshot. Returns a commit to the tablets that does and is still being
   /// logged: the snapshot must wait for its end, and ask again.
-  package mutating func close(_ tablets: [TabletID], at snapshot: Timestamp) -> Timestamp? {
+  ///
+  /// - Parameter tablets: nil: all.
+  package mutating func close(_ tablets: [TabletID]?, at snapshot: Timestamp) -> Timestamp? {
     if !mutants.contains(.stampsWithinSnapshot) { observe(snapshot) }
     guard !mutants.contains(.readsPastStamped) else { return nil }
-    return underWay.filter { $0.key <= snapshot && $0.value.contains(where: tablets.contains) }.keys.min()
+    return underWay.filter { $0.key <= snapshot && $0.value.contains { tablets?.contains($0) ?? true } }.keys.min()
   }
 }

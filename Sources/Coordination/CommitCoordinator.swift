@@ -95,6 +95,9 @@ package struct CommitCoordinator: Sendable, Equatable {
     return (waiting.sorted(), prepared.sorted())
   }
 
+  /// The shards that have prepared and wait for a decision.
+  package var undecided: [ShardID] { phase == .deciding ? participants.sorted() : preparing?.prepared ?? [] }
+
   package mutating func step(_ input: Input) -> [Effect] {
     switch (phase, input) {
     case (.preparing, .prepared(let shard)):

@@ -109,6 +109,8 @@ package struct MigrationDriver: Sendable, Equatable {
 
   /// The time limits.
   package let limits: Limits
+  /// While this is set, the migration keeps catching up and does not cut writes (`SiblingGate`).
+  package var awaitsSiblings = false
   private var migration: Migration?
   private var epoch: UInt64 = 0
   private var work = Work.idle
@@ -203,7 +205,9 @@ package struct MigrationDriver: Sendable, Equatable {
       return advance(migration, .caughtUp(shardIndex: isCaughtUp ?? 0))
     case .caughtUp:
       guard isCaughtUp != nil else { return run(.catchUp(through: 0), now) }
-      return advance(migration, .cutWrites)
+      guard awaitsSiblings else { return advance(migration, .cutWrites) }
+      (isCaughtUp, rounds, work) = (nil, 0, .pausing(until: now + limits.followMilliseconds))
+      return []
     case .writesCut, .reversing: return cut(migration, now)
     case .routed: return rest(migration, now)
     case .finishing: return clean(migration, .sourceDropped, now)

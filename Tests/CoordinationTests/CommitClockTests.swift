@@ -37,6 +37,14 @@ struct CommitClockTests {
     #expect([150, 250].map { clock.serves(at($0), askedIn: 2) } == [false, true])
   }
 
+  @Test func `A commit's time is later than all times seen, also after a new record, unless a clock is far ahead`() {
+    var clock = CommitClock()
+    clock.observe(at(900))
+    #expect(clock.advance(to: Timestamp(metadataIndex: 6, microseconds: 100)).microseconds == 901)
+    clock.observe(Timestamp(metadataIndex: 6, microseconds: 5_000_000))
+    #expect(clock.advance(to: Timestamp(metadataIndex: 7, microseconds: 1000)).microseconds == 1000)
+  }
+
   @Test func `After entries without timestamps, no older snapshot is served`() {
     var clock = CommitClock()
     clock.note(at(100), in: 1, decisionIndex: 0)

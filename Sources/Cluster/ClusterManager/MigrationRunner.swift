@@ -25,6 +25,7 @@ final class MigrationRunner {
   private let logger = Logger(label: "manager")
   private var epoch: UInt64?
   private var drivers: [MigrationID: MigrationDriver] = [:]
+  private var gate = SiblingGate()
   /// The last step that each driver requested; results of earlier ones are dropped.
   private var numbers: [MigrationID: Int] = [:]
   private var leaders: [ShardID: NodeID] = [:]
@@ -42,7 +43,7 @@ final class MigrationRunner {
   func act(in epoch: UInt64?) {
     self.epoch = epoch
     drivers = [:]
-    numbers = [:]
+    (numbers, gate) = ([:], SiblingGate())
     timer?.cancel()
     timer = nil
     guard epoch != nil else { return }
@@ -109,15 +110,17 @@ final class MigrationRunner {
         }
         drivers[id] = MigrationDriver()
       }
+      drivers[id]?.awaitsSiblings = SiblingGate.awaitsSiblings(migration, image)
       input(.log(migration, epoch: image.tablets[migration.plan.tabletID]?.epoch ?? 0), to: id)
     }
+    for batch in gate.due(image) { append(batch) }
   }
 
   private func input(_ input: MigrationDriver.Input, to id: MigrationID) {
     guard let effects = drivers[id]?.step(input, now: Loop.now / 1_000_000) else { return }
     for effect in effects {
       switch effect {
-      case .append(let commands): append(commands, id)
+      case .append(let commands): for batch in gate.admit(commands, of: id, client.image) { append(batch) }
       case .report(let progress): report(progress, id)
       case .run(let step, let number):
         numbers[id] = number
@@ -128,20 +131,19 @@ final class MigrationRunner {
 
   // MARK: Effects
 
-  private func append(_ commands: [MigrationCommand], _ id: MigrationID) {
+  private func append(_ batch: SiblingGate.Batch) {
     guard let epoch else { return }
+    let request = AppendRequest(
+      principal: client.configuration.principal, managerEpoch: epoch, commands: batch.commands.map { .migration($0) })
     LoopActor.start {
       do throws(MetadataError) {
-        _ = try await self.client.append(
-          AppendRequest(
-            principal: self.client.configuration.principal, managerEpoch: epoch,
-            commands: commands.map { .migration($0) }))
+        if !batch.commands.isEmpty { _ = try await self.client.append(request) }
       } catch {
-        self.logger.warning("migration \(id): cannot append its next step: \(error)")
+        self.logger.warning("migration \(batch.migrations[0]): cannot append its next step: \(error)")
         try? await loopSleep(milliseconds: 100)
       }
       guard self.epoch == epoch else { return }
-      self.input(.appended, to: id)
+      for id in batch.migrations { self.input(.appended, to: id) }
     }
   }
 

@@ -36,8 +36,11 @@ extension MySQLBackend {
       completion.changes.append(.variable(String(name), changed.shown(String(name))))
     }
     if changed.isAutocommit, !variables.isAutocommit { try await end(.commit) }
-    variables = changed
-    try applyVariables()
+    let former = exchange(&variables, with: changed)
+    do { try applyVariables() } catch {
+      variables = former
+      throw error
+    }
   }
 
   /// Gives the session the settings that variables stand for.
@@ -53,6 +56,12 @@ extension MySQLBackend {
       "statement_timeout": "\(Int(exactly: (timeout * 1000).rounded(.up)) ?? 0)",
     ] {
       try settings.setDefault(name, to: value)
+    }
+    // Until they are set, those of the role count.
+    for name in ["as_of", "max_staleness"] where variables.values["@@kunlog_" + name] != nil {
+      let value = variables.text("kunlog_" + name)
+      try settings.setDefault("kunlog." + name, to: value.isEmpty && name != "as_of" ? "0" : value)
+      variables.values["@@kunlog_" + name] = .text(settings.known("kunlog." + name))
     }
     session.settings = settings
     session.checksForeignKeys = variables.text("foreign_key_checks") == "1"

@@ -100,7 +100,8 @@ package struct MySQLVariables: Sendable {
 
   private static let synonyms = [
     "transaction_isolation": "tx_isolation", "transaction_read_only": "tx_read_only",
-    "storage_engine": "default_storage_engine",
+    "storage_engine": "default_storage_engine", "kunlog.as_of": "kunlog_as_of",
+    "kunlog.max_staleness": "kunlog_max_staleness",
   ]
   private static func canonical(_ name: Substring) -> String { synonyms[String(name)] ?? String(name) }
 
@@ -143,7 +144,7 @@ package struct MySQLVariables: Sendable {
     session_track_schema=ON session_track_state_change=OFF session_track_system_variables=* sql_auto_is_null=OFF sql_big_selects=ON
     sql_log_bin=ON sql_notes=ON sql_quote_show_create=ON sql_select_limit=9223372036854775807 sql_warnings=OFF time_zone=SYSTEM
     sql_mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION
-    tx_isolation=REPEATABLE-READ tx_read_only=OFF unique_checks=ON wait_timeout=28800
+    tx_isolation=REPEATABLE-READ tx_read_only=OFF unique_checks=ON wait_timeout=28800 kunlog_as_of= kunlog_max_staleness=
     """
   ).merging(fixed) { first, _ in first }
 

@@ -366,10 +366,13 @@ package final class LogStore: TurnParticipant {
     else { return then(.failure(.beyondEnd(lastIndex: lastIndex))) }
     let (identity, path) = (identity, path)
     reader().run(
-      { () -> Result<[Entry], LogStoreError> in
+      { [disk] () -> Result<[Entry], LogStoreError> in
         do throws(LogStoreError) {
           return .success(try extent.read(from: file, identity: identity, directory: path))
-        } catch { return .failure(error) }
+        } catch {
+          SegmentIndex.remove(segment: extent.segment, from: disk)
+          return .failure(error)
+        }
       },
       then: { [self] result in
         // The segment may have been dropped, and its file reused, while it was read.

@@ -18,8 +18,8 @@ package struct Options: Sendable, Equatable {
   package var leaseMilliseconds: UInt64 = 0
   /// Whether heartbeats renew the lease even without reads.
   package var keepsIdleLeases = false
-  /// A follower that a quorum does not need gets small entries at most this often, and so writes many at once; 0: it gets
-  /// each at once. If a faster member stalls, a commit takes this much longer.
+  /// A follower that a quorum does not need gets small entries with the heartbeats, and so writes many at once. If a faster
+  /// member stalls, a commit takes this much longer. 0: it gets each at once.
   package var spareIntervalMilliseconds: UInt64 = 0
   /// Most bytes of entries in one message.
   package var maximumAppendBytes = 256 * 1024

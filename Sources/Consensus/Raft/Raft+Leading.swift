@@ -79,6 +79,7 @@ extension Raft {
   /// Appends an entry to this node's log; the next flush writes and sends it.
   @discardableResult
   mutating func append(_ kind: Entry.Kind, _ payload: [UInt8]) -> UInt64 {
+    if commitIndex == terms.lastIndex { commitAwaitedSince = now }
     let entry = Entry(index: terms.lastIndex + 1, term: hardState.term, kind: kind, payload: payload)
     terms.append(index: entry.index, term: entry.term)
     recent.append(entry)
@@ -119,6 +120,7 @@ extension Raft {
     guard index > commitIndex, terms.term(at: index) == hardState.term || options.mutants.contains(.countsOldTerms)
     else { return }
     commit(through: index)
+    commitAwaitedSince = now
     uncommitted.release(through: index)
     isReplicationDue = true
     if !reads.untilTermCommitted.isEmpty { admitWaitingReads() }

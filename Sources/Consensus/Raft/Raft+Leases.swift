@@ -46,7 +46,7 @@ extension Raft {
     guard role == .leader, options.leaseMilliseconds > 0, commitIndex >= firstIndexOfTerm else { return false }
     lease.isWanted = true
     guard holdsLease(atMilliseconds: time) else { return false }
-    if max(now, time) + usableMilliseconds / 2 > leaseEnd, reads.round == reads.confirmedRound {
+    if max(now, time) + usableMilliseconds / 4 > leaseEnd, reads.round == reads.confirmedRound {
       lease.isRoundDue = true
     }
     return true

@@ -54,6 +54,10 @@ extension Raft {
   /// Asks all members for confirmation; also serves as the heartbeat.
   mutating func startRound() {
     reads.round += 1
+    (roundMilliseconds, heartbeatDeadline) = (now, now + options.heartbeatMilliseconds)
+    if options.spareIntervalMilliseconds > 0, progress.contains(where: { $0.nextIndex <= terms.lastIndex }) {
+      isReplicationDue = true
+    }
     let asksForLease = takeLeaseWish()
     for slot in progress.indices {
       let known = min(commitIndex, progress[slot].matchIndex)

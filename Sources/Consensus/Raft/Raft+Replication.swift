@@ -29,7 +29,12 @@ extension Raft {
 
   /// Until when new entries are kept from a member, because others that are further make a quorum; nil if they are due.
   func spareTime(of slot: Int) -> UInt64? {
-    let time = progress[slot].suppliedMilliseconds + options.spareIntervalMilliseconds
+    let supplied = progress[slot].suppliedMilliseconds
+    var time = supplied + options.spareIntervalMilliseconds
+    if supplied >= roundMilliseconds {
+      // They go with the next round, unless a commit waits too long.
+      time = commitIndex == terms.lastIndex ? .max : max(time, commitAwaitedSince + options.spareIntervalMilliseconds)
+    }
     guard now < time, progress[slot].mode == .replicating, progress[slot].nextIndex <= terms.lastIndex, transfer == nil,
       uncommitted.sizeBytes < options.maximumAppendBytes / 8, awaitedFollowers <= configuration.voters.count / 2
     else { return nil }

@@ -92,6 +92,9 @@ package struct Raft: Sendable, ~Copyable {
   var isReplicationDue = false
   /// When entries are due that a spare follower has not been sent.
   var spareDeadline = UInt64.max
+  /// When the last round began, and since when entries wait without a commit.
+  var roundMilliseconds: UInt64 = 0
+  var commitAwaitedSince: UInt64 = 0
   var uncommitted = UncommittedBytes()
   var transfer: Transfer?
   var reads = PendingReads()

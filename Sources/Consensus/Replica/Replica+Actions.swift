@@ -99,10 +99,14 @@ extension Replica {
     if core.needsEndOfTurn { handle(.endOfTurn) }
   }
 
-  /// One timer for all deadlines of the core. If a deadline moves later, the timer fires early once and is rearmed.
+  private static var nearMilliseconds: UInt64 { 10 }
+
+  /// One timer for all deadlines of the core. If a deadline moves later, a distant timer stays: it fires early and is rearmed. A near
+  /// one is replaced, which costs less than waking the process.
   private func armTimer() {
     let deadline = core.nextDeadline
-    guard deadline < timerDeadline || timer == nil, deadline != .max else { return }
+    let isNeedless = deadline > timerDeadline && timerDeadline <= now + Self.nearMilliseconds
+    guard deadline < timerDeadline || timer == nil || isNeedless, deadline != .max else { return }
     timer?.cancel()
     timerDeadline = deadline
     let wait = Int(deadline - min(deadline, now))

@@ -37,6 +37,8 @@ package struct ReplicaConfiguration: Sendable {
   package var archiveFolder: String?
   /// Whether files of dropped segments are reused; see `LogConfiguration`.
   package var recyclesSegments = true
+  /// Whether a start skips the entries of full segments; see `LogConfiguration`.
+  package var keepsSegmentIndexes = false
   /// Approximate limit on the size of entries kept for operations under way (`StateMachine.heldIndex`).
   package var heldBytes = 1024 * 1024 * 1024
   /// How long followers collect committed entries; see `ReplicaOptions`.
@@ -74,6 +76,7 @@ package struct ReplicaConfiguration: Sendable {
     log.cacheBytes = cacheBytes
     log.archive = archive
     log.recyclesSegments = recyclesSegments
+    log.keepsSegmentIndexes = keepsSegmentIndexes
     log.mayBegin = mayBegin
     log.newDisk = UInt64.random(in: 1...UInt64.max)
     return log

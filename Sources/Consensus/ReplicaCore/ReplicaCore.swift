@@ -50,6 +50,8 @@ package struct ReplicaCore: Sendable, ~Copyable {
   private var transferToken: Token?
 
   private static let readSweepMilliseconds: UInt64 = 100
+  /// A follower collects no more entries, because it would have to apply them before it could lead.
+  private static let collectedEntries: UInt64 = 128
 
   /// Makes a replica from its recovered log and the last entry in its state; `StartDecision` checks that the two match.
   package init(
@@ -359,7 +361,9 @@ package struct ReplicaCore: Sendable, ~Copyable {
       return actions.append(.restoreSnapshot(metadata))
     }
     guard appliedIndex < applyTarget else { return }
-    if options.applyDelayMilliseconds > 0, raft.role == .follower, reads.isEmpty {
+    if options.applyDelayMilliseconds > 0, raft.role == .follower, reads.isEmpty,
+      applyTarget - appliedIndex < Self.collectedEntries
+    {
       if applyDeadline == .max { applyDeadline = now + options.applyDelayMilliseconds }
       guard now >= applyDeadline else { return }
     }

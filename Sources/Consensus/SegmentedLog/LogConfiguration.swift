@@ -20,6 +20,8 @@ package struct LogConfiguration: Sendable {
   /// Whether files of dropped segments are reused. If so, the space after a segment's end may be nonzero, and
   /// `LogInspection` does not detect (harmless) damage there.
   package var recyclesSegments = true
+  /// Whether full segments get a `SegmentIndex`. Damage to their entries is then found when they are read, not at the start.
+  package var keepsSegmentIndexes = false
   /// Space reserved for when the disk is full: for terms, votes, and writes under way. 0: none.
   package var reserveBytes = 4 * 1024 * 1024
   /// How often to check whether a full disk has space again.
@@ -66,6 +68,10 @@ package enum LogFileName {
     guard name.hasSuffix(segmentSuffix) else { return nil }
     return UInt64(name.dropLast(segmentSuffix.count))
   }
+
+  /// `index-12`
+  package static func index(_ number: UInt64) -> String { indexPrefix + String(number) }
+  static let indexPrefix = "index-"
 
   /// The file that reserves space.
   static let reserve = "reserve"

@@ -52,6 +52,12 @@ package struct LogRecovery {
       return log
     }
     let present = Set(numbers)
+    for name in try disk.list() where name.hasPrefix(LogFileName.indexPrefix) {
+      guard let number = UInt64(name.dropFirst(LogFileName.indexPrefix.count)), !present.contains(number) else {
+        continue
+      }
+      SegmentIndex.remove(segment: number, from: disk)
+    }
     // Segments before the first remaining one were dropped. If that one is missing too, so is its header.
     if numbers.isEmpty { damaged(LogFileName.segment(last), 0..<configuration.segmentBytes * Int(last)) }
     for number in (numbers.first ?? last + 1)..<(last + 1) {
@@ -144,9 +150,18 @@ package struct LogRecovery {
     }
     let size = try file.sizeBytes
     log.segments.append(LiveSegment(number: number, file: file, sizeBytes: size))
+    if case .known(let end) = end, configuration.keepsSegmentIndexes, end <= size,
+      let index = SegmentIndex(segment: number, of: log.identity, endOffset: end, on: disk),
+      index.replay(from: file, codec, { take($0, name: name, segment: number) })
+    {
+      return
+    }
+    var index = configuration.keepsSegmentIndexes ? SegmentIndex() : nil
+    let damages = log.damages.count
     let scan = try Self.withBytes(of: file) { (bytes: UnsafeRawBufferPointer) throws(LogStoreError) in
       let scan = try SegmentScan(bytes, codec: codec, end: end) { (part: SegmentScan.Part) throws(LogStoreError) in
         take(part, name: name, segment: number)
+        if case .record(let record, let offset, let end) = part { index?.add(record, offset: offset, endOffset: end) }
       }
       // The last batch is readable because a process wrote it, but it may not have been synchronized. Rewrite it: after
       // a failed synchronization it may exist only in memory, in pages that the kernel considers clean.
@@ -158,6 +173,8 @@ package struct LogRecovery {
     }
     if let torn = scan.torn { try Self.wipe(torn, in: file) }
     if scan.endOffset == 0 { damaged(name, 0..<size) }
+    if log.damages.count > damages { index = nil }
+    if isLast { log.openIndex = index } else { index?.write(segment: number, of: log.identity, to: disk) }
     log.previousEndOffset = scan.endOffset
     // Nothing more is written after a damaged header.
     log.endOffset = try codec.header(of: file) == nil ? nil : scan.endOffset

@@ -30,6 +30,7 @@ package final class LogWriter {
   private var filledOffset: Int
   private var codec: RecordCodec
   private var buffer: [UInt8] = []
+  private var index: SegmentIndex?
 
   // What a full disk kept from being written: the rest of a batch, and what its first part changed.
   private var unwritten: [LogWrite] = []
@@ -59,6 +60,7 @@ package final class LogWriter {
     last = recovered.terms.lastPosition
     endOffset = recovered.endOffset ?? recovered.previousEndOffset
     filledOffset = endOffset
+    index = recovered.openIndex
     codec = RecordCodec(identity: recovered.identity, segment: recovered.segments.last?.number ?? 0)
   }
 
@@ -149,6 +151,7 @@ package final class LogWriter {
       try makeRoom(length, &result)
       let offset = endOffset + buffer.count
       codec.encode(.entry(entry), batchOffset: endOffset, to: &buffer)
+      index?.add(.entry(entry), offset: offset, endOffset: offset + length)
       let slot = segments.count - 1
       result.add(
         index: entry.index, segment: segments[slot].number, offset: offset, endOffset: offset + length)
@@ -169,6 +172,7 @@ package final class LogWriter {
       bytes = []
       codec.encode(record, batchOffset: endOffset, to: &bytes)
     }
+    index?.add(record, offset: endOffset + buffer.count, endOffset: endOffset + buffer.count + bytes.count)
     buffer += bytes
   }
 
@@ -227,6 +231,9 @@ package final class LogWriter {
     let (file, filled) = try segmentFile(LogFileName.segment(number), neededBytes: bytes.count + minimumBytes)
     try disk.synchronizeDirectory()
     segments.append(LiveSegment(number: number, file: file, sizeBytes: try file.sizeBytes))
+    if !isFull { index?.write(segment: lastSegment, of: identity, to: disk) }
+    index = configuration.keepsSegmentIndexes ? SegmentIndex() : nil
+    index?.add(.header(header), offset: 0, endOffset: bytes.count)
     result.opened.append((number, file))
     (lastSegment, needsSegment, isStateStale) = (number, false, true)
     (codec, endOffset, filledOffset, buffer) = (next, 0, filled, bytes)
@@ -260,6 +267,7 @@ package final class LogWriter {
     while segments.count > 1, segments[0].lastIndex <= base.base.index {
       let segment = segments.removeFirst()
       let name = LogFileName.segment(segment.number)
+      if configuration.keepsSegmentIndexes { SegmentIndex.remove(segment: segment.number, from: disk) }
       if configuration.archive != .none, segment.lastIndex > 0 {
         let archived = ArchivedSegment(
           firstIndex: segment.firstIndex, lastIndex: segment.lastIndex, number: segment.number)

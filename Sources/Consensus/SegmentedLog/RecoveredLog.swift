@@ -37,6 +37,8 @@ package struct RecoveredLog: Sendable {
   var stateFile: StateFile
   var stateWrites: UInt64 = 0
   var wasClosed = false
+  /// Of the last segment so far; nil if it is damaged, or the log keeps none.
+  var openIndex: SegmentIndex?
 
   /// The part that consensus needs.
   package var forRaft: Raft.Recovered {

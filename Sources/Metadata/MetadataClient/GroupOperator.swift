@@ -131,14 +131,15 @@ package final class GroupOperator {
     }
   }
 
-  /// Makes one node a voter and removes the other one, in one step.
+  /// Removes one node and gives its vote, if it has one, to the other, in one step.
   package func swap(_ old: NodeID, for new: NodeID) async throws -> GroupMembership {
-    try await ensure("node \(new) votes in place of node \(old)") { membership in
+    let votes = try await membership().member(old)?.standing != .learner
+    return try await ensure("node \(new) \(votes ? "votes" : "is") in place of node \(old)") { membership in
       guard let member = membership.member(new) else {
         throw GroupFailure(description: "Node \(new) is no longer a member: another command removed it.")
       }
       var changes: [GroupMemberChange] = []
-      if member.standing == .learner { changes.append(.promote(new)) }
+      if member.standing == .learner, votes { changes.append(.promote(new)) }
       if membership.member(old) != nil { changes.append(.remove(old)) }
       return changes
     }

@@ -62,6 +62,11 @@ package final class MetadataClient {
   /// When a meta node last sent something, on `Loop.now`'s clock; 0: never.
   private(set) var lastHeard: UInt64 = 0
 
+  /// How long this client, or the node that it follows, has heard nothing of a leader.
+  package var silenceMilliseconds: UInt64 {
+    max((Loop.now - min(lastHeard, Loop.now)) / 1_000_000, follower?.contactMilliseconds ?? 0)
+  }
+
   let channels: MetadataChannels
   let watch: LeaderWatch
   let logger: Logger

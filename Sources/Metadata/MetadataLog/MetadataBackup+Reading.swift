@@ -22,6 +22,13 @@ extension MetadataBackup {
     package var checksum: [UInt8]
     /// The history is complete, and its result is the image: only the chain's last hash must be trusted.
     package var isProven: Bool
+
+    /// By default, for a state that comes from no file.
+    package init(header: Header, image: Image, records: UInt64 = 0, checksum: [UInt8] = [], isProven: Bool = false) {
+      (self.header, self.image, self.records, self.checksum, self.isProven) = (
+        header, image, records, checksum, isProven
+      )
+    }
   }
 
   /// Reads a backup from chunks of any size, and checks everything possible: every frame, the image's own checksum, the

@@ -8,7 +8,7 @@ import Replica
 /// `kunlog meta restore`: data directories for a new group of meta nodes, from a backup. Blocks: for commands only.
 ///
 /// The new group is another cluster: it has a new id, so that it rejects nodes of the old one, and its first record
-/// names its origin (`ClusterRestored`). The history continues: that record names the backup's last one and its hash.
+/// names its origin (`ClusterRestored`). Only `kunlog meta rebuild` keeps the id. The history continues: that record names the backup's last one and its hash.
 @LoopActor
 package struct MetaRestore {
   /// The first record of the new group's log.
@@ -24,9 +24,10 @@ package struct MetaRestore {
   ///   - clusterID: the new cluster's, random.
   ///   - members: the new group; their ids must not be those of other nodes, or of removed ones.
   ///   - further: more events for the first record.
+  ///   - index: of that record; nil: the next one.
   package init(
     _ contents: MetadataBackup.Contents, clusterID: ClusterID, clusterName: String? = nil,
-    members: [MetaNodeConfiguration.Member], principal: String, further: [Event] = []
+    members: [MetaNodeConfiguration.Member], principal: String, further: [Event] = [], index: UInt64? = nil
   ) throws(MetaNodeError) {
     self.contents = contents
     for member in members {
@@ -60,7 +61,7 @@ package struct MetaRestore {
         after: header.index, header.hash, timeMicroseconds: Loop.wallClockMicroseconds(), principal: principal,
         requestID: nil, cause: nil, events: events + further
       ).encoded()
-      record = try Record(body: body, index: header.index + 1, term: header.term + 1)
+      record = try Record(body: body, index: index ?? header.index + 1, term: header.term + 1)
     } catch { throw MetaNodeError(description: "\(error)") }
     image = contents.image.applying(record)
   }
@@ -77,7 +78,11 @@ package struct MetaRestore {
       dataDirectory: directory + "/metadata")
     var snapshot = ImageSnapshot.Writer(contents.image)
     var next = (contents.header.historyAfter ?? 0) + 1
-    var following = [[Entry(index: record.index, term: record.term, payload: body)]]
+    var gap = contents.header.index + 1
+    var following = [
+      NewReplicaDirectory.withoutGaps(
+        [CommittedEntry(index: record.index, term: record.term, payload: body)], next: &gap)
+    ]
     try NewReplicaDirectory.create(
       configuration, at: LogPosition(index: contents.header.index, term: contents.header.term),
       pieces: { try snapshot.next() },

@@ -166,7 +166,8 @@ extension MySQLParser {
       } + [.init(name: "@@collation_connection", value: .string(collation.name))]
     }
     let scope = take(any: "session", "local", "global")
-    let name = token.kind == .variable ? try variableName() : "@@" + (try word()).lowercased()
+    var name = token.kind == .variable ? try variableName() : "@@" + (try word()).lowercased()
+    if name == "@@kunlog", take(".") { name += "." + (try word()).lowercased() }
     guard scope != "global", !name.hasPrefix("@@global.") else { throw unsupported("SET GLOBAL") }
     if !take(":=") { try expect("=") }
     if take("default") { return [.init(name: name, value: nil)] }

@@ -13,6 +13,8 @@ package struct SQLiteEngineConfiguration: Sendable {
   package var workers: Int
   /// Most idle connections kept open, over all tablets.
   package var maximumIdleConnections: Int
+  /// Most tablets whose newest version is kept ready for reading.
+  package var maximumOpenTablets = 64
   /// A transaction's changes beyond this size go to a file.
   package var changeMemoryBytes = 8 << 20
   /// Most bytes of rows that a write or a locking read returns. They are kept in memory until they are locked.
@@ -120,11 +122,13 @@ package final class SQLiteEngine: StorageEngine {
     tablets = found
     notingChanges = Set(found.lazy.filter(\.value.notesChanges).map(\.key))
     highestIndex = found.values.map(\.appliedIndex).max() ?? 0
+    history.beginning = .init(at: highestIndex)
     let interval = min(Self.idleMilliseconds / 3, maximumSnapshotMilliseconds)
     sweeper = LoopTimer(afterMilliseconds: interval, repeatMilliseconds: interval) { [weak self] in
       self?.endOldSnapshots()
       self?.pool.closeIdle(forMilliseconds: Self.idleMilliseconds)
       self?.history.close(unusedSince: Self.time(agoMilliseconds: Self.idleMilliseconds))
+      self?.history.dropForks(unusedSince: Self.time(agoMilliseconds: interval))
       Task { await self?.renewReserve() }
     }
     await renewReserve()

@@ -51,6 +51,8 @@ package protocol StorageEngine: AnyObject {
   var oldestSnapshot: Timestamp? { get }
   /// At a follower: the leader's `oldestSnapshot`. What it needs is kept until this changes.
   var oldestSnapshotOfLeader: Timestamp? { get set }
+  /// Which commits are kept for reads of past moments.
+  var retention: Retention { get set }
   /// The fast path for single writes: begins a transaction and runs statements of one tablet in it. A failed statement
   /// is undone alone. Each may return up to `EngineStatement.maximumRowBytes` of rows. If no statement could run, ends
   /// the transaction and throws; with 54000 if they take too long for the lock on the whole tablet.
@@ -60,6 +62,8 @@ package protocol StorageEngine: AnyObject {
   /// Ends the transaction's running or waiting request with 57014. Earlier changes stay. The next request must call
   /// `setSavepoints` first.
   func interrupt(_ id: TransactionName)
+  /// Ends the transaction's wait for a lock with an error.
+  func cancelWait(of id: TransactionName, _ error: SQLError)
   /// Sets how long the transaction's next writes wait for a lock; 0: no limit.
   func setLockTimeout(_ milliseconds: Int, of id: TransactionName)
   /// Sets the open savepoints, outermost first. Their numbers ascend, and a transaction uses each number once. nil
@@ -210,6 +214,8 @@ package enum EngineSnapshot: Sendable, Hashable {
   case at(Timestamp)
   /// The same, but a tablet with later commits cannot be read (40001).
   case unchangedSince(Timestamp)
+  /// Those up to the timestamp and the point, for a transaction that only reads. The point's last entry must have been applied.
+  case replica(Timestamp, ReplicaPoint)
 }
 
 /// A snapshot of a tablet's rows, by ascending key.

@@ -20,6 +20,8 @@ package struct TabletChangeset: Sendable, Hashable {
   package var definitionIndex: UInt64 = 0
   /// When the transaction has committed; zero: unknown. The log has it once, in the entry.
   package var timestamp = Timestamp.zero
+  /// The time of a commit over several shards, whose timestamp has none.
+  package var preparedMicroseconds: UInt64 = 0
 
   package init(tabletID: TabletID, bytes: LargeBytes, definitions: [TabletRedefinition] = []) {
     self.tabletID = tabletID

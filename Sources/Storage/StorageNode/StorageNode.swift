@@ -110,6 +110,7 @@ package final class StorageNode {
     server.handle(StorageMethods.touched) { [service] request, _ in try await service.touched(request) }
     machine.knownMetadataIndex = { [feed] in feed.image.index }
     machine.featureLevel = { [feed] in feed.image.featureLevel }
+    server.handle(BackupMethods.readOutcomes) { [service] request, _ in try await service.outcomes(request) }
     server.addDescriptors(ProtocolStorageDescriptors.fileDescriptorSet)
     self.machine = machine
     self.replica = replica

@@ -64,9 +64,11 @@ package struct StorageNodeConfiguration: Sendable {
     // A busy disk stalls for a second or two, and a change of leader rolls open transactions back.
     replica.raft.diskGraceMilliseconds = 4000
     replica.raft.announcesCommits = false
-    replica.raft.leaseMilliseconds = 40
+    // Long enough for heartbeats to renew it.
+    replica.raft.leaseMilliseconds = 90
     replica.raft.spareIntervalMilliseconds = 10
-    replica.applyDelayMilliseconds = 40
+    replica.applyDelayMilliseconds = 400
+    replica.keepsSegmentIndexes = true
     tune(&replica)
     return replica
   }

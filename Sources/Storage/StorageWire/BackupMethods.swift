@@ -10,4 +10,8 @@ package enum BackupMethods {
   package static let readSnapshot = RPCMethod<Request, Kunlog_Storage_V1_SnapshotBytes>(
     service: service, method: "ReadSnapshot")
   package static let readLog = RPCMethod<Request, Kunlog_Storage_V1_LogEntries>(service: service, method: "ReadLog")
+  package static let readMetadata = RPCMethod<Request, Kunlog_Storage_V1_MetadataPart>(
+    service: service, method: "ReadMetadata")
+  package static let readOutcomes = RPCMethod<Kunlog_Storage_V1_OutcomesRequest, Kunlog_Storage_V1_OutcomesResponse>(
+    service: service, method: "ReadOutcomes")
 }

@@ -27,6 +27,9 @@ extension SecondLane {
         let output = try cluster.kunlog(["table", "move", "--group", "together", "--to", "2"] + data)
         #expect(output.contains("moves public.moving (tablet 1) from shard 1 to shard 2"), "\(output)")
         #expect(output.contains("moves public.counter (tablet 2) from shard 1 to shard 2"), "\(output)")
+        let routes = try cluster.kunlog(["log", "show", "--kind", "TabletRouted", "--json"] + data)
+        #expect(
+          routes.split(separator: "\n").count { $0.contains("TabletRouted") } == 1, "one record routes both: \(routes)")
         _ = try cluster.query("CREATE TABLE later (id int PRIMARY KEY) WITH (tablegroup = together)")
         #expect(try shards(cluster) == "2")
         // A drain takes them away together.

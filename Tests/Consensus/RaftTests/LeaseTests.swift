@@ -16,13 +16,13 @@ struct LeaseTests {
   @Test(
     "Without any one of the rules, somebody is",
     arguments: [
-      (RaftMutants.votesDespiteLease, 43), (.campaignsDespiteLease, 53), (.forgetsLeaseAtRestart, 88),
-      (.countsLeaseFromAnswer, 134), (.trustsClocks, 25), (.keepsLeaseInTransfer, 44), (.checksLeaseLate, 2),
+      (RaftMutants.votesDespiteLease, 54), (.campaignsDespiteLease, 126), (.forgetsLeaseAtRestart, 374),
+      (.countsLeaseFromAnswer, 83), (.trustsClocks, 25), (.keepsLeaseInTransfer, 44), (.checksLeaseLate, 2),
     ] as [(RaftMutants, UInt64)])
   func rules(mutant: RaftMutants, known: UInt64) throws {
     var found: String?
     // The known seed shows it, unless the core has changed.
-    for seed in [known] + Array(1...300) where found == nil {
+    for seed in [known] + Array(1...1000) where found == nil {
       var run = LeaseRun(seed: seed, mutant)
       for _ in 0..<1_500 where run.violation == nil { try run.pass() }
       found = run.violation

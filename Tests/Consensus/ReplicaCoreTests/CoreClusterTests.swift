@@ -51,7 +51,7 @@ struct CoreClusterTests {
     }
     #expect(cluster.nodes[leader]?.appliedEntries == [1, 2, 3, 4])
     #expect(cluster.ids.map { cluster[$0].raft.lastIndex }.sorted() == [2, 4, 4])
-    cluster.pass(milliseconds: 11)
+    cluster.pass(milliseconds: options.raft.heartbeatMilliseconds + 1)
     #expect(cluster.ids.map { cluster[$0].raft.lastIndex } == [4, 4, 4])
   }
 

@@ -198,18 +198,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(13), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(14), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(14)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(15)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 13, not 14",
+            .featureNotSupported, "the leader understands feature level 14, not 15",
             hint: "Run a newer version of kunlog.")))
   }
 

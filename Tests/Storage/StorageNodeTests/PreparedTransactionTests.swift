@@ -27,7 +27,8 @@ struct PreparedTransactionTests {
 
   @discardableResult
   private func prepare(_ shard: ShardFixture, _ transaction: [UInt8], _ sequence: UInt64 = 1) async throws -> Bool {
-    try await shard.client.prepare(transaction, as: id(sequence), participants: both, on: ShardFixture.shard)
+    try await shard.client.prepare(
+      transaction, as: id(sequence), participants: both, atMicroseconds: 0, on: ShardFixture.shard)
   }
 
   /// Waits for a condition.

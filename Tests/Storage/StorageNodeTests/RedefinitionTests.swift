@@ -60,7 +60,9 @@ import Testing
     #expect(own == [.integer(6), .integer(9)])
     // Others read the table as it was.
     #expect(try await rows(shard, "SELECT count(*) FROM t1", 0) == [.integer(1)])
-    #expect(try await shard.client.prepare(transaction, as: Self.id, participants: Self.both, on: ShardFixture.shard))
+    #expect(
+      try await shard.client.prepare(
+        transaction, as: Self.id, participants: Self.both, atMicroseconds: 0, on: ShardFixture.shard))
     var decision: UInt64 = 0
     shard.metadata.change { image in
       decision = image.index + 1

@@ -68,7 +68,8 @@ struct ShardTests {
     let requests: [@LoopActor () async throws -> Void] = [
       { try await shard.client.commit(alone, on: ShardFixture.shard) },
       {
-        _ = try await shard.client.prepare(part, as: name, participants: [ShardFixture.shard], on: ShardFixture.shard)
+        _ = try await shard.client.prepare(
+          part, as: name, participants: [ShardFixture.shard], atMicroseconds: 0, on: ShardFixture.shard)
       },
       {
         let insert = "INSERT INTO t1 (id, name) VALUES (1, 'again')"

@@ -32,6 +32,12 @@ package protocol MetadataAccess: AnyObject {
   /// The metadata as they were at an index, from the log. nil if its history does not reach back so far.
   func pastImage(at index: UInt64) async throws(SQLError) -> Image?
 
+  /// The metadata before the first change of a route after a time, in microseconds since 1970; nil if this node has seen none.
+  func imageBeforeMoves(after time: Int64) -> Image?
+
+  /// Throws 08006 if the log has been silent for some seconds and does not answer now.
+  func checkReachable() async throws(SQLError)
+
   /// Records the commands as one record. Returns its index and events once the local image includes it.
   ///
   /// - Throws: the reason why the commands were refused; 08006 if the log cannot be reached; 08007 if the outcome is

@@ -2,13 +2,19 @@ import EventLoop
 import Metadata
 import MetadataClient
 import SQLTypes
+import StorageModel
 
 /// `MetadataAccess` through the node's metadata client.
 @LoopActor
 package final class MetadataClientAccess: MetadataAccess {
+  /// Heartbeats come much more often.
+  private static let silenceMilliseconds: UInt64 = 3000
+
   private let client: MetadataClient
   package private(set) var schemaIndex: UInt64 = 0
   package private(set) var catalogIndex: UInt64 = 0
+  /// The images before the recent changes of routes, with the times of their records.
+  private var beforeMoves: [(time: Int64, image: Image)] = []
   private var sequenceObservers: [@LoopActor (ObjectID?, UInt64) -> Void] = []
 
   package init(_ client: MetadataClient) {
@@ -27,6 +33,10 @@ package final class MetadataClientAccess: MetadataAccess {
       // Compaction keeps only the result, not which sequences were reset.
       for observer in sequenceObservers { observer(nil, change.after.index) }
       return
+    }
+    beforeMoves.removeAll { $0.time < record.timeMicroseconds - Int64(Retention.departedSeconds) * 1_000_000 }
+    if record.events.contains(where: { if case .migration(.routed) = $0 { true } else { false } }) {
+      beforeMoves.append((record.timeMicroseconds, change.before))
     }
     for event in record.events {
       guard let sequence = event.resetSequence else { continue }
@@ -53,6 +63,13 @@ package final class MetadataClientAccess: MetadataAccess {
       if case .compacted = error { return nil }
       throw error.sqlError
     }
+  }
+
+  package func imageBeforeMoves(after time: Int64) -> Image? { beforeMoves.first { $0.time > time }?.image }
+
+  package func checkReachable() async throws(SQLError) {
+    guard client.silenceMilliseconds > Self.silenceMilliseconds else { return }
+    do { try await client.catchUp() } catch { throw error.sqlError }
   }
 
   package func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {

@@ -22,6 +22,11 @@ extension QueryExecution {
     isReadAtOnce: Bool = false
   ) async throws(AttemptFailure) -> any BatchSource {
     for locks in analyzed.subqueryLocks { try await session.writes.lock(locks, parameters, scope) }
+    if try await session.transactions.takeReplicaSnapshot(for: analyzed, scope),
+      session.transactions.imageBeforeSplits(for: analyzed) != nil
+    {
+      throw .snapshotLost
+    }
     var query = self
     query.isReadAtOnce = isReadAtOnce
     if plan.locks == nil, analyzed.subqueryLocks.isEmpty {

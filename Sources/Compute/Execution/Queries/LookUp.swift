@@ -24,6 +24,7 @@ extension ComputeSession {
     _ statement: any ParsedStatement, parameters: [StoredValue], then: @escaping @LoopActor (LookUpAnswer) -> Void
   ) -> Bool {
     guard let command = statement as? PreparedCommand, let columns = command.columns, statementsLeft == 0,
+      statementSettings.replicaReading == nil,
       transaction?.readsAlone ?? (!settings.belongToTransaction && statementSettings.isolation != "serializable"),
       let analyzed = plans.valid(command), case .query(let plan) = analyzed.plan,
       plan.pushdown != nil, plan.locks == nil, analyzed.subqueryLocks.isEmpty, plan.rowLocks == nil,

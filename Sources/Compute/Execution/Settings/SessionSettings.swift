@@ -68,7 +68,7 @@ package struct SessionSettings {
     guard !definition.isReadOnly else {
       throw SQLError(.cantChangeRuntimeParameter, "parameter \"\(definition.name)\" cannot be changed")
     }
-    let normalized = try definition.normalized(value, present: self.value(name))
+    let normalized = try definition.normalized(value, present: self.value(name), context: dates)
     store(name.lowercased(), normalized, isLocal: isLocal, isInTransaction: isInTransaction)
     return definition.name
   }
@@ -122,7 +122,16 @@ package struct SessionSettings {
     guard !definition.isReadOnly else {
       throw SQLError(.cantChangeRuntimeParameter, "parameter \"\(definition.name)\" cannot be changed")
     }
-    defaults[name.lowercased()] = try definition.normalized(value, present: self.value(name))
+    defaults[name.lowercased()] = try definition.normalized(value, present: self.value(name), context: dates)
+  }
+
+  /// How the session reads dates.
+  private var dates: ConversionContext {
+    var context = ConversionContext.standard
+    ValueFormats(all).apply(to: &context)
+    context.findTimeZone = { TimeZones.rule(named: $0) }
+    if let zone = TimeZones.rule(named: known("TimeZone")) { context.timeZone = zone }
+    return context
   }
 
   /// Whether the end of the transaction may change any value.
@@ -200,8 +209,10 @@ struct StatementSettings {
   let isReadOnly: Bool
   let workMemoryBytes: Int
   let disabledRules: [Rule]
+  let replicaReading: ReplicaReading?
 
   init(_ settings: SessionSettings) {
+    replicaReading = ReplicaReading(settings)
     workMemoryBytes = settings.bytes("work_mem")
     disabledRules = Rule.allCases.filter { !settings.flag($0.settingName) }
     timeoutMilliseconds = settings.milliseconds("statement_timeout")

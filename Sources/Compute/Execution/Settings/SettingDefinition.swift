@@ -17,6 +17,8 @@ package struct SettingDefinition: Sendable {
     case dateStyle
     case timeZone
     case searchPath
+    /// See `ReplicaReading`.
+    case moment
   }
   /// The name as SHOW ALL prints it.
   var name: String
@@ -30,8 +32,11 @@ package struct SettingDefinition: Sendable {
   /// The value as it is stored and shown.
   ///
   /// - Parameter present: the current value; the new one may change only a part of it.
+  /// - Parameter context: how the session reads dates.
   /// - Throws: 22023 for an invalid value, 0A000 if only the default is supported.
-  func normalized(_ value: String, present: String? = nil) throws(SQLError) -> String {
+  func normalized(_ value: String, present: String? = nil, context: @autoclosure () -> ConversionContext = .standard)
+    throws(SQLError) -> String
+  {
     switch kind {
     case .boolean:
       guard let flag = Self.boolean(value) else {
@@ -54,6 +59,7 @@ package struct SettingDefinition: Sendable {
       }
       return choice
     case .text, .searchPath: return value
+    case .moment: return try ReplicaReading.normalized(moment: value, context())
     case .clientEncoding:
       return try ClientEncoding(named: value).name
     case .dateStyle: return try dateStyle(value, present: present)

@@ -64,6 +64,13 @@ enum SettingTable {
       name: "idle_session_timeout", kind: .integer(minimum: 0, maximum: noLimit, unit: .milliseconds), standard: "0",
       summary: "Longest silence of a client outside of transactions; 0: no limit."),
     SettingDefinition(
+      name: ReplicaReading.momentName, kind: .moment, standard: "",
+      summary: "Queries read this past moment, at followers; empty: the present."),
+    SettingDefinition(
+      name: ReplicaReading.stalenessName, kind: .integer(minimum: 0, maximum: 3_600_000, unit: .milliseconds),
+      standard: "0",
+      summary: "Queries may read a moment that is so old, at followers; 0: the present."),
+    SettingDefinition(
       name: "kunlog.snapshot", kind: .choice(["shard", "cluster"]), standard: "cluster",
       summary: "Accepted for older applications. Reads always see one moment of all shards."),
     SettingDefinition(

@@ -51,11 +51,11 @@ extension ComputeSession {
         return try await attempt()
       } catch {
         switch error {
-        case .failed(let error): throw error
+        case .failed(let error) where number > 3 || !transactions.dropsReplicaSnapshot(after: error): throw error
         // The shard knows no newer route, but has not yet made its tablet ready.
         case .replan(let index) where index <= known && number > 1: try? await loopSleep(milliseconds: number * number)
         case .replan(let index): try await waitForMetadata(index)
-        case .snapshotLost: break
+        case .failed, .snapshotLost: break
         }
         // A second attempt would repeat what routines or a rowwise write have done.
         guard routines.effects == effects else { throw .heldMovingTable }

@@ -16,6 +16,7 @@ package final class ExecutionServices {
   package let coordinator: TransactionCoordinator
   package let deadlocks: DeadlockDetector
   let snapshots: ClusterSnapshots
+  private(set) lazy var replicaSnapshots = ReplicaSnapshots(snapshots, metadata: metadata, clock: clock)
   let definitionWaits = DefinitionWaits()
   /// Open sessions per role, whatever their protocol, for CONNECTION LIMIT.
   var openSessions: [ObjectID: Int] = [:]
@@ -44,7 +45,7 @@ package final class ExecutionServices {
   package let clock: @LoopActor () -> Int64
 
   /// PostgreSQL's epoch, 2000-01-01, in microseconds since 1970-01-01.
-  static let epochMicroseconds: Int64 = 946_684_800_000_000
+  nonisolated static let epochMicroseconds: Int64 = 946_684_800_000_000
 
   package init(
     metadata: any MetadataAccess, shards: any ShardAccess, local: any LocalEngine,

@@ -73,6 +73,9 @@ package final class StatementScope {
     parent = (scope, scope.onStop { [weak self] in if let reason = scope.failure { self?.stop(reason) } })
   }
 
+  /// Whether a routine runs the statement.
+  var isNested: Bool { parent != nil }
+
   /// What its queries see; nil: each takes what it needs.
   func sharedSnapshot(isNeeded: Bool) -> SharedSnapshot? {
     if isNeeded, snapshot == nil { snapshot = SharedSnapshot() }

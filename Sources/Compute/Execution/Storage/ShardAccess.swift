@@ -31,8 +31,12 @@ package protocol ShardAccess: AnyObject {
   ///
   /// - Throws: as `commit`. After `.interrupted`, the transaction may be prepared.
   func prepare(
-    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], on shardID: ShardID
+    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
+    on shardID: ShardID
   ) async throws(ShardFailure) -> Bool
+
+  /// The time for a commit over several shards: now, or after all commits that this node has seen.
+  func nextCommitMicroseconds() -> Int64
 
   /// Tells a shard that the transaction's first phase goes on, so that it waits longer if it has prepared. Returns
   /// whether it is still logging the writes; false also if it does not answer soon.
@@ -91,6 +95,9 @@ package protocol ShardCall: AnyObject {
   /// Ends the call. A waiting `next` throws `.cancelled`. The shard rolls back the statement. Does nothing after the
   /// last answer.
   func cancel()
+
+  /// After the answer to a `ClockQuestion`: the last entry that the leader had applied.
+  var appliedIndex: UInt64 { get }
 }
 
 /// Fragments to run on one shard within one transaction.
@@ -119,6 +126,8 @@ package struct ShardRequest: Sendable, Equatable {
   package var rollbackToSavepoint: UInt32 = 0
   /// The fragments see the commits up to it; nil: those that the shard has when they run.
   package var readAt: Timestamp?
+  /// Set if any replica may read at `readAt`.
+  package var replicaPoint: ReplicaPoint?
   /// The shard's clock was not asked for `readAt`.
   package var isUnasked = false
   /// The term of the leader that was asked, if known.
@@ -156,6 +165,8 @@ package struct ClockQuestion: Sendable, Equatable {
   var tablets: [TabletID] = []
   /// The shard keeps what this snapshot needs too.
   var oldestSnapshot: Timestamp?
+  /// The shard answers once its log has all commits up to this timestamp, and does nothing else.
+  var closes: Timestamp?
 }
 
 /// A part of the answer to a request.

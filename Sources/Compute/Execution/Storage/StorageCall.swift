@@ -30,6 +30,10 @@ final class StorageCall: ShardCall {
   private var repeated: PassedAnswers?
   private let startedAt = Loop.now
   private var isCounted = false
+  /// For a read that any replica may answer: those not asked yet, and why the last one has refused.
+  private var replicas: ArraySlice<NodeID> = []
+  private var lastRefusal: ShardFailure?
+  private(set) var appliedIndex: UInt64 = 0
 
   init(client: StorageClient, request: ShardRequest) {
     self.client = client
@@ -104,13 +108,36 @@ final class StorageCall: ShardCall {
   private func send() -> Bool {
     // A transaction goes on at the node where it began: any other would say that it is lost.
     let keeper = request.isContinuation ? client.node(of: request.transactionID, on: request.shardID) : nil
-    guard let node = keeper ?? client.leader(of: request.shardID, search), let link = client.watchedLink(to: node)
+    guard let node = keeper ?? nextReplica() ?? client.leader(of: request.shardID, search),
+      let link = client.watchedLink(to: node)
     else {
       return false
     }
     state = .open(link.send(request), node)
     if !request.commits { client.remember(request.transactionID, on: request.shardID, at: node) }
     return true
+  }
+
+  private func nextReplica() -> NodeID? {
+    guard request.replicaPoint != nil else { return nil }
+    if replicas.isEmpty {
+      let shard = request.shardID
+      replicas =
+        client.replicaChoice.order(of: shard, leader: client.knownLeader(of: shard), client.image(), now: Loop.now)[...]
+    }
+    return replicas.popFirst()
+  }
+
+  /// Goes on at the next replica. After the last one, a refusal stands; if there was none, all are asked again.
+  private func tryNextReplica(after refusal: ShardFailure?) async throws(ShardFailure) {
+    lastRefusal = refusal ?? lastRefusal
+    if replicas.isEmpty {
+      if let lastRefusal { throw lastRefusal }
+      guard await search.pause() else { throw .unavailable(search.reason) }
+    }
+    if isCancelled { throw .cancelled }
+    _ = prepareSecondTry()
+    state = .created
   }
 
   /// Reads the next message. Sends the request first if necessary.
@@ -135,15 +162,22 @@ final class StorageCall: ShardCall {
   }
 
   private func take(_ response: Kunlog_Storage_V1_ExecuteResponse, from node: NodeID) async {
-    if response.hasNotLeader {
+    let refusal = StorageMessages.refusal(response)
+    let isForOthers = request.replicaPoint != nil && (response.hasNotLeader || refusal?.concernsReplica == true)
+    if response.hasNotLeader || isForOthers {
       do throws(ShardFailure) {
+        if isForOthers {
+          if refusal == nil { client.replicaChoice.avoid(node, now: Loop.now) }
+          return try await tryNextReplica(after: refusal)
+        }
         try await redirected(response.notLeader, node)
       } catch {
         finish(.failure(error))
       }
       return
     }
-    client.isLeading(node, request.shardID)
+    if request.replicaPoint == nil { client.isLeading(node, request.shardID) }
+    appliedIndex = response.appliedIndex
     client.observe(Timestamp(wire: response.clock))
     if request.clockQuestion != nil, !response.hasClock {
       return finish(.failure(.statement(.olderStorageNode(node), nil)))
@@ -152,7 +186,6 @@ final class StorageCall: ShardCall {
       client.askedTerms[request.shardID] = response.term
       client.askedClocks[request.shardID] = Timestamp(wire: response.clock)
     }
-    let refusal = StorageMessages.refusal(response)
     // The node may lead again, after a time in which it did not.
     if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }
     pending += StorageMessages.answers(response)
@@ -188,6 +221,10 @@ final class StorageCall: ShardCall {
     if isCancelled { throw .cancelled }
     client.lost(node, request.shardID)
     search.reason = "node \(node): \(error)"
+    if request.replicaPoint != nil {
+      client.replicaChoice.avoid(node, now: Loop.now)
+      return try await tryNextReplica(after: nil)
+    }
     switch error.code {
     case .unavailable, .cancelled, .deadlineExceeded, .aborted, .unknown, .unimplemented:
       guard prepareSecondTry() else {
@@ -237,6 +274,17 @@ private struct PassedAnswers {
       values.withUnsafeBytes { digest.combine(bytes: $0) }
     case .done(let fragment, _): digest.combine(-1 - fragment)
     case .committed: break
+    }
+  }
+}
+
+extension ShardFailure {
+  /// Whether another replica may do better, because it has come further or remembers more.
+  fileprivate var concernsReplica: Bool {
+    switch self {
+    case .staleRoute: true
+    case .statement(let error, _): error.losesSnapshot || error.sqlState == .dataCorrupted
+    case .unavailable, .interrupted, .transactionLost, .cancelled: false
     }
   }
 }

@@ -40,7 +40,8 @@ package final class StorageClient: ShardAccess {
   /// Shards whose leader is being looked up in advance.
   private var meeting: Set<ShardID> = []
   package let statistics = StorageCallStatistics()
-  package private(set) var clock = Timestamp.zero
+  private var commitClock = CommitClock()
+  var replicaChoice = ReplicaChoice()
   var askedTerms: [ShardID: UInt64] = [:]
   var askedClocks: [ShardID: Timestamp] = [:]
 
@@ -69,7 +70,7 @@ package final class StorageClient: ShardAccess {
 
   package func execute(_ request: ShardRequest) -> any ShardCall {
     var request = request
-    if request.commits { request.clock = clock }
+    if request.commits { request.clock = clockForCommit }
     let call = StorageCall(client: self, request: request)
     call.start()
     return call
@@ -81,7 +82,7 @@ package final class StorageClient: ShardAccess {
       $0.clusterID = Data(clusterID.rawValue)
       $0.shardID = shardID.rawValue
       $0.transactionID = Data(transactionID)
-      $0.clock = clock.wire
+      $0.clock = clockForCommit.wire
     }
     try await askLeader(of: shardID, StorageMethods.commit, request) { response in
       observe(Timestamp(wire: response.clock))
@@ -96,7 +97,8 @@ package final class StorageClient: ShardAccess {
   }
 
   package func prepare(
-    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], on shardID: ShardID
+    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
+    on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
     defer { forget(transactionID, on: shardID) }
     let request = Kunlog_Storage_V1_PrepareRequest.with {
@@ -105,6 +107,7 @@ package final class StorageClient: ShardAccess {
       $0.transactionID = Data(transactionID)
       $0.globalTransaction = id.storageWire
       $0.participants = participants.map(\.rawValue)
+      $0.timeMicroseconds = time
     }
     return try await askLeader(of: shardID, StorageMethods.prepare, request) { response in
       switch response.kind {
@@ -183,7 +186,17 @@ package final class StorageClient: ShardAccess {
     }
   }
 
-  package func observe(_ timestamp: Timestamp) { clock = max(clock, timestamp) }
+  package var clock: Timestamp { commitClock.last }
+
+  package func observe(_ timestamp: Timestamp) { commitClock.observe(timestamp) }
+
+  package func nextCommitMicroseconds() -> Int64 { Int64(clamping: commitClock.advance(to: wallClock).microseconds) }
+
+  private var clockForCommit: Timestamp { commitClock.reading(at: wallClock) }
+
+  private var wallClock: Timestamp {
+    Timestamp(metadataIndex: 0, microseconds: UInt64(clamping: Loop.wallClockMicroseconds()))
+  }
 
   package func askedTerm(of shardID: ShardID) -> UInt64? { askedTerms[shardID] }
 

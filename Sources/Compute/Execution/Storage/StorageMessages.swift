@@ -24,12 +24,19 @@ enum StorageMessages {
       $0.savepoints = request.savepoints
       $0.rollbackToSavepoint = request.rollbackToSavepoint
       if let readAt = request.readAt { $0.readAt = readAt.wire }
+      if let point = request.replicaPoint {
+        $0.replicaPoint = .with {
+          ($0.firstIndex, $0.lastIndex) = (point.firstIndex, point.lastIndex)
+          $0.timeMicroseconds = Int64(clamping: point.timeMicroseconds ?? 0)
+        }
+      }
       $0.isUnasked = request.isUnasked
       $0.askedTerm = request.askedTerm ?? 0
       $0.readsNewest = request.readsNewest
       if let question = request.clockQuestion {
         $0.clockQuestion.tabletIds = question.tablets.map(\.rawValue)
         if let oldest = question.oldestSnapshot { $0.clockQuestion.oldestSnapshot = oldest.wire }
+        if let closes = question.closes { $0.clockQuestion.closes = closes.wire }
       }
       if let clock = request.clock { $0.clock = clock.wire }
     }

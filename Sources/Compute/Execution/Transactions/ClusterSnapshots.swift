@@ -14,14 +14,34 @@ final class ClusterSnapshot {
   /// The terms of their leaders, as far as they are known.
   let terms: [ShardID: UInt64]
   private let takenAt = Loop.now
+  /// Keeps the snapshot alive from which this one was made.
+  private var original: ClusterSnapshot?
   /// The metadata as this node knew them, which may be some records before the timestamp.
   private let image: Image
   /// The first that it has known of at the timestamp or after it. Routes that both have are those of the timestamp.
   fileprivate var laterImage: Image?
+  /// Set if any replica may read it. It lacks the shards that did not answer.
+  fileprivate(set) var points: [ShardID: ReplicaPoint]?
 
   fileprivate init(_ timestamp: Timestamp, asked: Set<ShardID>, terms: [ShardID: UInt64], _ image: Image) {
     (self.timestamp, self.asked, self.terms, self.image) = (timestamp, asked, terms, image)
   }
+
+  /// The same without the commits after a time, in microseconds since 1970.
+  ///
+  /// - Parameter past: the metadata of that time, if tablets have moved since.
+  func limited(to time: Int64, _ past: Image?) -> ClusterSnapshot {
+    let past = past.flatMap { $0.index < image.index ? $0 : nil }
+    let limited = ClusterSnapshot(timestamp, asked: asked, terms: terms, past ?? image)
+    (limited.laterImage, limited.original) = (past ?? laterImage, self)
+    limited.points = points?.mapValues {
+      ReplicaPoint(firstIndex: $0.firstIndex, lastIndex: $0.lastIndex, timeMicroseconds: UInt64(clamping: time))
+    }
+    return limited
+  }
+
+  /// Whether it is the other one, or made from it.
+  func stems(from other: ClusterSnapshot) -> Bool { self === other || original === other }
 
   var isTooOld: Bool { Loop.now - takenAt > UInt64(SnapshotAge.maximumMilliseconds) * 1_000_000 }
 
@@ -126,7 +146,7 @@ final class ClusterSnapshots {
   func take(_ scope: StatementScope) async throws(SQLError) -> ClusterSnapshot {
     counter.took(.clusterSnapshot)
     defer { counter.gaveBack(.clusterSnapshot) }
-    let snapshot = snapshot(asked: try await ask(Set(all).subtracting(silent), scope))
+    let snapshot = snapshot(asked: Set(try await ask(Set(all).subtracting(silent), scope).keys))
     LoopActor.start { [metadata, weak snapshot, index = snapshot.timestamp.metadataIndex] in
       if (try? await metadata.wait(for: index)) != nil { snapshot?.laterImage = metadata.image }
     }
@@ -136,15 +156,41 @@ final class ClusterSnapshots {
     return snapshot
   }
 
-  /// Returns the shards that have answered in time.
+  /// A snapshot that any replica can read. The leaders say where it begins in their logs, then where it ends.
+  func takeForReplicas() async -> ClusterSnapshot {
+    let first = await ask(Set(all).subtracting(silent), ClockQuestion(), catchingUp: metadata.schemaIndex)
+    let snapshot = snapshot(asked: Set(first.keys))
+    let last = await ask(snapshot.asked, ClockQuestion(closes: snapshot.timestamp))
+    snapshot.points = [:]
+    // Followers do not check routes, so those of the timestamp must be known here.
+    guard (try? await metadata.wait(for: snapshot.timestamp.metadataIndex)) != nil else { return snapshot }
+    snapshot.laterImage = metadata.image
+    for (shard, index) in last {
+      snapshot.points?[shard] = first[shard].map { ReplicaPoint(firstIndex: $0, lastIndex: index) }
+    }
+    return snapshot
+  }
+
   private func ask(_ wanted: Set<ShardID>, telling clock: Timestamp? = nil, _ scope: StatementScope)
-    async throws(SQLError) -> Set<ShardID>
+    async throws(SQLError) -> [ShardID: UInt64]
   {
-    let round = Round(waitingFor: wanted)
-    for shard in wanted { ask(ClockQuestion(), shard, telling: clock) { round.answered(shard, isGood: $0) } }
-    guard await scope.answer({ await round.end(afterMilliseconds: Self.patienceMilliseconds) }) != nil else {
+    guard let answers = await scope.answer({ await self.ask(wanted, ClockQuestion(), telling: clock) }) else {
       throw scope.reason(for: SQLError(.queryCanceled, "canceling statement"))
     }
+    return answers
+  }
+
+  /// Returns the shards that have answered in time, with the last entries that they had applied.
+  private func ask(
+    _ wanted: Set<ShardID>, _ question: ClockQuestion, telling clock: Timestamp? = nil, catchingUp index: UInt64 = 0
+  )
+    async -> [ShardID: UInt64]
+  {
+    let round = Round(waitingFor: wanted)
+    for shard in wanted {
+      ask(question, shard, telling: clock, catchingUp: index) { round.answered(shard, appliedIndex: $0) }
+    }
+    await round.end(afterMilliseconds: Self.patienceMilliseconds)
     for shard in round.waiting where silent.insert(shard).inserted { awaitReturn(of: shard) }
     return round.asked
   }
@@ -208,9 +254,9 @@ final class ClusterSnapshots {
   }
 
   private func awaitReturn(of shard: ShardID) {
-    ask(ClockQuestion(), shard) { [weak self] isGood in
+    ask(ClockQuestion(), shard) { [weak self] answer in
       guard let self else { return }
-      guard !isGood, all.contains(shard) else { return _ = silent.remove(shard) }
+      guard answer == nil, all.contains(shard) else { return _ = silent.remove(shard) }
       LoopActor.start { [weak self] in
         try? await loopSleep(milliseconds: Self.renewalMilliseconds)
         self?.awaitReturn(of: shard)
@@ -219,18 +265,18 @@ final class ClusterSnapshots {
   }
 
   private func ask(
-    _ question: ClockQuestion, _ shard: ShardID, telling clock: Timestamp? = nil,
-    then: @escaping @LoopActor (_ isGood: Bool) -> Void
+    _ question: ClockQuestion, _ shard: ShardID, telling clock: Timestamp? = nil, catchingUp index: UInt64 = 0,
+    then: @escaping @LoopActor (_ appliedIndex: UInt64?) -> Void
   ) {
     var request = request(question, shard)
-    request.clock = clock
+    (request.clock, request.metadataIndex) = (clock, index)
     let call = shards.execute(request)
     LoopActor.start {
       do throws(ShardFailure) {
         while try await call.next() != nil {}
-        then(true)
+        then(call.appliedIndex)
       } catch {
-        then(false)
+        then(nil)
       }
     }
   }
@@ -249,14 +295,14 @@ final class ClusterSnapshots {
 @LoopActor
 private final class Round {
   private(set) var waiting: Set<ShardID>
-  private(set) var asked: Set<ShardID> = []
+  private(set) var asked: [ShardID: UInt64] = [:]
   private var waiter: UnsafeContinuation<Void, Never>?
 
   init(waitingFor shards: Set<ShardID>) { waiting = shards }
 
-  func answered(_ shard: ShardID, isGood: Bool) {
+  func answered(_ shard: ShardID, appliedIndex: UInt64?) {
     waiting.remove(shard)
-    if isGood { asked.insert(shard) }
+    asked[shard] = appliedIndex
     if waiting.isEmpty { waiter.take()?.resume() }
   }
 

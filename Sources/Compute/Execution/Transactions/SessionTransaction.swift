@@ -57,6 +57,10 @@ package final class SessionTransaction {
   /// Under REPEATABLE READ, what all its statements see. Under READ COMMITTED, set while a statement locks the rows
   /// that it has read.
   var snapshot: ClusterSnapshot?
+  /// Set while its queries go to followers. They read `snapshot`, and join no shard.
+  var replicaReading: ReplicaReading?
+  /// The statement that took that snapshot, by its number.
+  var replicaStatement = 0
   /// With `writesNewest`: what its plain queries see.
   private(set) lazy var querySnapshot = SharedSnapshot()
   var mayLockGaps: Bool { writesNewest && !readsNewest }
@@ -125,18 +129,23 @@ package final class SessionTransaction {
   }
 
   /// Whether it is a block whose queries share no snapshot, and see the catalog that all see.
-  var readsAlone: Bool { isBlock && !hasFailed && !isRepeatableRead && !writesNewest && definitions == nil }
+  var readsAlone: Bool {
+    isBlock && !hasFailed && !isRepeatableRead && !writesNewest && definitions == nil && replicaReading == nil
+  }
 
   /// Whether a read of the shard must be part of the transaction.
   func mustJoin(_ shard: ShardID) -> Bool {
-    keepsSnapshot || isSerializable && isWriting || written.contains(shard) && !onlyLocked.contains(shard)
+    guard replicaReading == nil else { return false }
+    return keepsSnapshot || isSerializable && isWriting || written.contains(shard) && !onlyLocked.contains(shard)
       || altersTables
   }
 
   /// Where tablets were at its snapshot; nil: they must be read where they are. Under SERIALIZABLE, only a transaction that
   /// cannot write does without the check of their present rows.
   var formerRoutes: ((TabletTarget) -> TabletTarget)? {
-    guard isRepeatableRead, !readsNewest, !isSerializable || cannotWrite else { return nil }
+    guard replicaReading != nil || isRepeatableRead && !readsNewest && (!isSerializable || cannotWrite) else {
+      return nil
+    }
     return snapshot?.routes
   }
 
@@ -152,8 +161,14 @@ package final class SessionTransaction {
     guard let snapshot = self.snapshot ?? snapshot else { return }
     guard !snapshot.isTooOld else { throw .failed(SnapshotAge.exceeded) }
     guard !snapshot.predatesRoute(of: request.fragments) else {
-      guard isShared || isRepeatableRead && snapshot === self.snapshot else { throw .snapshotLost }
+      guard isShared || (isRepeatableRead || replicaReading != nil) && snapshot === self.snapshot else {
+        throw .snapshotLost
+      }
       throw .failed(.movedSinceSnapshot)
+    }
+    if let points = snapshot.points {
+      guard let point = points[request.shardID] else { throw .failed(.noSnapshot(of: request.shardID)) }
+      return (request.readAt, request.replicaPoint) = (snapshot.timestamp, point)
     }
     (request.readAt, request.isUnasked) = (snapshot.timestamp, !snapshot.asked.contains(request.shardID))
     request.askedTerm = snapshot.terms[request.shardID]
@@ -244,6 +259,7 @@ package final class SessionTransaction {
 
   /// Records the route epochs of used tablets.
   package func used(_ fragments: [ShardFragment]) {
+    guard replicaReading == nil else { return }
     for fragment in fragments {
       // A fragment that writes names the written tablet first.
       let lasting =

@@ -11,7 +11,9 @@ extension TransactionControl {
   ///
   /// - Parameter joins: the transaction is about to join a shard.
   func takeSnapshot(_ scope: StatementScope, joins: Bool = false) async throws(AttemptFailure) {
+    try failing { () throws(SQLError) in try followSettings() }
     guard let transaction = session.transaction, transaction.isRepeatableRead, transaction.snapshot == nil,
+      transaction.replicaReading == nil,
       joins || transaction.keepsSnapshot
     else { return }
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
@@ -24,7 +26,8 @@ extension TransactionControl {
   func sharedSnapshot(
     for analyzed: AnalyzedStatement, _ scope: StatementScope
   ) async throws(SQLError) -> ClusterSnapshot? {
-    guard let transaction = session.transaction, !transaction.isRepeatableRead, !analyzed.dependencies.tables.isEmpty
+    guard let transaction = session.transaction, !transaction.isRepeatableRead, !analyzed.dependencies.tables.isEmpty,
+      transaction.replicaReading == nil
     else { return nil }
     let shared =
       transaction.writesNewest && transaction.isBlock
@@ -50,6 +53,7 @@ extension TransactionControl {
 
   /// MySQL's START TRANSACTION WITH CONSISTENT SNAPSHOT.
   package func takeQuerySnapshot() async throws(SQLError) {
+    guard session.statementSettings.replicaReading == nil else { return }
     session.transaction?.querySnapshot.snapshot = try await newSnapshot()
   }
 
@@ -63,6 +67,7 @@ extension TransactionControl {
     let locks = requests.joined().contains { !$0.rowLocks.isEmpty }
     if let transaction = session.transaction {
       try await takeSnapshot(scope, joins: locks || requests.contains { transaction.mustJoin($0[0].shardID) })
+      try await takeReplicaSnapshot(with: Set(requests.map { $0[0].shardID }), scope)
       try await keepAnnouncedTables(transaction, scope)
       guard transaction.snapshot == nil else { return nil }
     }
@@ -99,6 +104,7 @@ extension TransactionControl {
     guard let transaction = session.transaction, transaction.savepoints.isEmpty else {
       throw SQLError(.activeSQLTransaction, "cannot export a snapshot from a subtransaction")
     }
+    try refuseReplicaReading("export")
     let snapshot: ClusterSnapshot
     if let own = transaction.snapshot { snapshot = own } else { snapshot = try await newSnapshot() }
     transaction.exportedSnapshots.append(snapshot)
@@ -115,6 +121,7 @@ extension TransactionControl {
         .featureNotSupported,
         "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ")
     }
+    try refuseReplicaReading("import")
     let snapshot = try await session.services.snapshots.find(name, before: newSnapshot())
     guard session.isInBlock else { return }
     beginImplicitly()
@@ -130,7 +137,9 @@ extension TransactionControl {
   private func keepAnnouncedTables(_ transaction: SessionTransaction, _ scope: StatementScope)
     async throws(AttemptFailure)
   {
-    guard transaction.snapshot != nil, transaction.isRepeatableRead, !transaction.announcedTables.isEmpty else {
+    guard transaction.snapshot != nil, transaction.isRepeatableRead, !transaction.announcedTables.isEmpty,
+      transaction.replicaReading == nil
+    else {
       return
     }
     let tables = transaction.announcedTables.flatMap { session.image.leaves(of: $0) }.map(\.id)

@@ -36,6 +36,7 @@ package struct TransactionControl {
       startMicroseconds: session.services.now,
       number: session.services.names.nextNumber(atMicroseconds: session.services.now))
     transaction.setIsolation(session.statementSettings.isolation, session.dialect)
+    transaction.replicaReading = session.statementSettings.replicaReading
     transaction.isDeferrable = session.settings.flag("default_transaction_deferrable")
     return transaction
   }
@@ -134,6 +135,12 @@ package struct TransactionControl {
   }
 
   package func checkWritable(_ command: String) throws(SQLError) {
+    if let name = session.statementSettings.replicaReading?.settingName {
+      throw SQLError(
+        .readOnlySQLTransaction, "cannot execute \(command) while \(name) is set",
+        hint: "To write, first: SET \(name) = \(name == ReplicaReading.momentName ? "''" : "0")")
+    }
+    try followSettings()
     guard session.transaction?.isReadOnly == true else { return }
     throw SQLError(.readOnlySQLTransaction, "cannot execute \(command) in a read-only transaction")
   }

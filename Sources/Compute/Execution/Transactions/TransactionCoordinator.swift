@@ -18,6 +18,8 @@ package final class TransactionCoordinator {
   private static let decisionPatienceMilliseconds = 60_000
   /// How often shards that have prepared hear that others are at work. They lose patience after several times this long.
   private static let preparingMilliseconds = 150
+  /// For so long they are told to wait in any case: a new leader of the log or of a shard, or a busy machine, takes that long.
+  private static let graceNanoseconds: UInt64 = 1_500_000_000
   /// Applied decisions are removed from the log in batches of this size, or after `resolveMilliseconds`.
   private static let resolveBatch = 256
   private static let resolveMilliseconds = 100
@@ -57,10 +59,15 @@ package final class TransactionCoordinator {
           + "\(metadata.image.featureLevel)",
         hint: "Once all nodes run this version: kunlog cluster upgrade")
     }
+    do { try await metadata.checkReachable() } catch {
+      for shard in written { shards.rollback(transactionID, on: shard) }
+      if let definitions { abandon(definitions) }
+      throw error
+    }
     let run = CommitRun(
       definitions ?? ledger.next(metadata.image.transactions), transactionID, written, onlyLocked,
       hasDefinitions: definitions != nil, self)
-    if written.count > 1 { watch(run) }
+    watch(run)
     switch await run.outcome() {
     case .committed:
       // The session's next statement uses what it has defined.
@@ -188,6 +195,7 @@ package final class TransactionCoordinator {
     private var hasAnswer = false
     private var waiter: UnsafeContinuation<CommitCoordinator.Answer?, Never>?
     private let startedAt = Loop.now
+    private let timeMicroseconds: Int64
     /// Whether shards are being asked if they are still at work.
     private var isAsking = false
     /// The record with the decision.
@@ -206,6 +214,7 @@ package final class TransactionCoordinator {
       self.transactionID = transactionID
       self.owner = owner
       participants = shards.sorted()
+      timeMicroseconds = owner.shards.nextCommitMicroseconds()
       (machine, pending) = CommitCoordinator.begin(
         id, shards: shards, onlyLocked: onlyLocked, hasDefinitions: hasDefinitions)
     }
@@ -242,11 +251,21 @@ package final class TransactionCoordinator {
       }
     }
 
-    var isPreparing: Bool { machine.phase == .preparing }
+    var isPreparing: Bool { machine.phase == .preparing || machine.phase == .deciding && isYoung }
+
+    private var isYoung: Bool { Loop.now - startedAt < TransactionCoordinator.graceNanoseconds }
+
+    private func askForPatience(_ shards: [ShardID]) {
+      for shard in shards {
+        LoopActor.start { _ = await self.owner.shards.keepPreparing(self.transactionID, as: self.id, on: shard) }
+      }
+    }
 
     /// A shard that logs a large part may take minutes. If every shard that has not answered says that it is at work,
     /// those that have prepared are told to wait.
     func keepPreparing() {
+      guard Loop.now - startedAt >= UInt64(TransactionCoordinator.preparingMilliseconds) * 1_000_000 else { return }
+      if isYoung { return askForPatience(machine.undecided) }
       guard !isAsking, let shards = machine.preparing else { return }
       isAsking = true
       LoopActor.start {
@@ -259,16 +278,14 @@ package final class TransactionCoordinator {
         for answer in answers where await !answer.value { areAtWork = false }
         self.isAsking = false
         guard areAtWork, self.isPreparing else { return }
-        for shard in shards.prepared {
-          LoopActor.start { _ = await self.owner.shards.keepPreparing(self.transactionID, as: self.id, on: shard) }
-        }
+        self.askForPatience(shards.prepared)
       }
     }
 
     private func prepare(_ shard: ShardID) async {
       do throws(ShardFailure) {
         let hasWritten = try await owner.shards.prepare(
-          transactionID, as: id, participants: participants, on: shard)
+          transactionID, as: id, participants: participants, atMicroseconds: timeMicroseconds, on: shard)
         step(hasWritten ? .prepared(shard) : .wroteNothing(shard))
       } catch {
         reasons[shard] = error

@@ -143,6 +143,8 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case keepForBackup = "kunlog.storage.v1.Backups/Keep"
   case readSnapshot = "kunlog.storage.v1.Backups/ReadSnapshot"
   case readShardLog = "kunlog.storage.v1.Backups/ReadLog"
+  case readMetadataCopy = "kunlog.storage.v1.Backups/ReadMetadata"
+  case readOutcomes = "kunlog.storage.v1.Backups/ReadOutcomes"
   case tabletChecksums = "kunlog.storage.v1.Tablets/Checksums"
   case markShardLog = "kunlog.storage.v1.Tablets/Mark"
   case rebuildTablet = "kunlog.storage.v1.Tablets/Rebuild"
@@ -179,6 +181,7 @@ extension AccessPolicy {
     case .tabletChecksums, .markShardLog, .rebuildTablet: [.manager, .admin, .operator]
     case .transactions: [.compute, .manager, .admin, .operator, .reader]
     case .keepForBackup, .readSnapshot, .readShardLog, .tabletConflicts, .resumeTablet: .admin
+    case .readMetadataCopy, .readOutcomes: .admin
     case .sessionActivity, .stopSession: [.compute, .admin]
     case .describeNode, .storageStatus, .healthCheck, .healthWatch, .reflection, .reflectionAlpha: .everybody
     }

@@ -25,6 +25,60 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
+/// First an image, as in a snapshot of a meta node; then the records after it.
+package nonisolated struct Kunlog_Storage_V1_MetadataPart: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var image: Data = Data()
+
+  package var records: [Kunlog_Storage_V1_LogEntries.Entry] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Storage_V1_OutcomesRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var clusterID: Data = Data()
+
+  package var shardID: UInt32 = 0
+
+  /// The shard's log is searched for the ends of these.
+  package var wanted: [Kunlog_Storage_V1_GlobalTransaction] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Storage_V1_OutcomesResponse: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Those that wait for their decision. Only the id and the participants are set.
+  package var prepared: [Kunlog_Storage_V1_ShardTransaction] = []
+
+  package var committed: [Kunlog_Storage_V1_GlobalTransaction] = []
+
+  package var aborted: [Kunlog_Storage_V1_GlobalTransaction] = []
+
+  /// The last record of the metadata log that has changed the shard's tablets, and the last one that it has heard of.
+  package var schemaIndex: UInt64 = 0
+
+  package var knownIndex: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
 package nonisolated struct Kunlog_Storage_V1_BackupRequest: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -177,6 +231,131 @@ package nonisolated struct Kunlog_Storage_V1_BackupStep: Sendable {
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
 
 fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
+
+nonisolated extension Kunlog_Storage_V1_MetadataPart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".MetadataPart"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}image\0\u{1}records\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.image) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.records) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.image.isEmpty {
+      try visitor.visitSingularBytesField(value: self.image, fieldNumber: 1)
+    }
+    if !self.records.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.records, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_MetadataPart, rhs: Kunlog_Storage_V1_MetadataPart) -> Bool {
+    if lhs.image != rhs.image {return false}
+    if lhs.records != rhs.records {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_OutcomesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".OutcomesRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}wanted\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.wanted) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.clusterID.isEmpty {
+      try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
+    }
+    if self.shardID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 2)
+    }
+    if !self.wanted.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.wanted, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_OutcomesRequest, rhs: Kunlog_Storage_V1_OutcomesRequest) -> Bool {
+    if lhs.clusterID != rhs.clusterID {return false}
+    if lhs.shardID != rhs.shardID {return false}
+    if lhs.wanted != rhs.wanted {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_OutcomesResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".OutcomesResponse"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}prepared\0\u{1}committed\0\u{1}aborted\0\u{3}schema_index\0\u{3}known_index\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.prepared) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.committed) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.aborted) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.schemaIndex) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.knownIndex) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.prepared.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.prepared, fieldNumber: 1)
+    }
+    if !self.committed.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.committed, fieldNumber: 2)
+    }
+    if !self.aborted.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.aborted, fieldNumber: 3)
+    }
+    if self.schemaIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.schemaIndex, fieldNumber: 4)
+    }
+    if self.knownIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.knownIndex, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_OutcomesResponse, rhs: Kunlog_Storage_V1_OutcomesResponse) -> Bool {
+    if lhs.prepared != rhs.prepared {return false}
+    if lhs.committed != rhs.committed {return false}
+    if lhs.aborted != rhs.aborted {return false}
+    if lhs.schemaIndex != rhs.schemaIndex {return false}
+    if lhs.knownIndex != rhs.knownIndex {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
 
 nonisolated extension Kunlog_Storage_V1_BackupRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".BackupRequest"

@@ -358,11 +358,22 @@ package nonisolated struct Kunlog_Storage_V1_ClockQuestion: Sendable {
   /// Clears the value of `oldestSnapshot`. Subsequent reads from it will return its default value.
   package mutating func clearOldestSnapshot() {self._oldestSnapshot = nil}
 
+  /// Answer once all commits up to this timestamp are applied, and no other can get such a timestamp.
+  package var closes: Kunlog_Storage_V1_Timestamp {
+    get {_closes ?? Kunlog_Storage_V1_Timestamp()}
+    set {_closes = newValue}
+  }
+  /// Returns true if `closes` has been explicitly set.
+  package var hasCloses: Bool {self._closes != nil}
+  /// Clears the value of `closes`. Subsequent reads from it will return its default value.
+  package mutating func clearCloses() {self._closes = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _oldestSnapshot: Kunlog_Storage_V1_Timestamp? = nil
+  fileprivate var _closes: Kunlog_Storage_V1_Timestamp? = nil
 }
 
 package nonisolated struct Kunlog_Storage_V1_RowCounting: Sendable {
@@ -577,11 +588,40 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
     set {_uniqueStorage()._askedTerm = newValue}
   }
 
+  /// With `read_at`, outside of transactions: any replica may answer. One that cannot says `not_leader`.
+  package var replicaPoint: Kunlog_Storage_V1_ReplicaPoint {
+    get {_storage._replicaPoint ?? Kunlog_Storage_V1_ReplicaPoint()}
+    set {_uniqueStorage()._replicaPoint = newValue}
+  }
+  /// Returns true if `replicaPoint` has been explicitly set.
+  package var hasReplicaPoint: Bool {_storage._replicaPoint != nil}
+  /// Clears the value of `replicaPoint`. Subsequent reads from it will return its default value.
+  package mutating func clearReplicaPoint() {_uniqueStorage()._replicaPoint = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// Where a snapshot lies in a shard's log.
+package nonisolated struct Kunlog_Storage_V1_ReplicaPoint: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The snapshot has all commits up to the first entry, and none after the last.
+  package var firstIndex: UInt64 = 0
+
+  package var lastIndex: UInt64 = 0
+
+  /// It leaves out commits after this time, in microseconds since 1970; 0: none.
+  package var timeMicroseconds: Int64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
 }
 
 /// A request of `ExecuteSeries`: a plan, and what differs from one use of it to the next. The next request may be sent
@@ -777,6 +817,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
   package var term: UInt64 {
     get {_storage._term}
     set {_uniqueStorage()._term = newValue}
+  }
+
+  /// In the answer to a `clock_question`: the last entry that the leader has applied.
+  package var appliedIndex: UInt64 {
+    get {_storage._appliedIndex}
+    set {_uniqueStorage()._appliedIndex = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1025,6 +1071,9 @@ package nonisolated struct Kunlog_Storage_V1_PrepareRequest: Sendable {
 
   /// All shards that prepare the transaction. If the coordinator dies before it decides, they are named in the abort.
   package var participants: [UInt32] = []
+
+  /// The time of the commit for reads of a past moment, the same on all shards; 0: the leader's.
+  package var timeMicroseconds: Int64 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1881,7 +1930,7 @@ nonisolated extension Kunlog_Storage_V1_Timestamp: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClockQuestion"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_ids\0\u{3}oldest_snapshot\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_ids\0\u{3}oldest_snapshot\0\u{1}closes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1891,6 +1940,7 @@ nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, Sw
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedUInt64Field(value: &self.tabletIds) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._oldestSnapshot) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._closes) }()
       default: break
       }
     }
@@ -1907,12 +1957,16 @@ nonisolated extension Kunlog_Storage_V1_ClockQuestion: SwiftProtobuf.Message, Sw
     try { if let v = self._oldestSnapshot {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
     } }()
+    try { if let v = self._closes {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_ClockQuestion, rhs: Kunlog_Storage_V1_ClockQuestion) -> Bool {
     if lhs.tabletIds != rhs.tabletIds {return false}
     if lhs._oldestSnapshot != rhs._oldestSnapshot {return false}
+    if lhs._closes != rhs._closes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2040,7 +2094,7 @@ nonisolated extension Kunlog_Storage_V1_AdvisoryLock: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0")
 
   fileprivate class _StorageClass {
     var _clusterID: Data = Data()
@@ -2064,6 +2118,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
     var _clockQuestion: Kunlog_Storage_V1_ClockQuestion? = nil
     var _clock: Kunlog_Storage_V1_Timestamp? = nil
     var _askedTerm: UInt64 = 0
+    var _replicaPoint: Kunlog_Storage_V1_ReplicaPoint? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2095,6 +2150,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       _clockQuestion = source._clockQuestion
       _clock = source._clock
       _askedTerm = source._askedTerm
+      _replicaPoint = source._replicaPoint
     }
   }
 
@@ -2134,6 +2190,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         case 19: try { try decoder.decodeSingularMessageField(value: &_storage._clockQuestion) }()
         case 20: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
         case 21: try { try decoder.decodeSingularUInt64Field(value: &_storage._askedTerm) }()
+        case 22: try { try decoder.decodeSingularMessageField(value: &_storage._replicaPoint) }()
         default: break
         }
       }
@@ -2209,6 +2266,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       if _storage._askedTerm != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._askedTerm, fieldNumber: 21)
       }
+      try { if let v = _storage._replicaPoint {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 22)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2239,10 +2299,51 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         if _storage._clockQuestion != rhs_storage._clockQuestion {return false}
         if _storage._clock != rhs_storage._clock {return false}
         if _storage._askedTerm != rhs_storage._askedTerm {return false}
+        if _storage._replicaPoint != rhs_storage._replicaPoint {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ReplicaPoint"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}first_index\0\u{3}last_index\0\u{3}time_microseconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.firstIndex) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.lastIndex) }()
+      case 3: try { try decoder.decodeSingularInt64Field(value: &self.timeMicroseconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.firstIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.firstIndex, fieldNumber: 1)
+    }
+    if self.lastIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.lastIndex, fieldNumber: 2)
+    }
+    if self.timeMicroseconds != 0 {
+      try visitor.visitSingularInt64Field(value: self.timeMicroseconds, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_ReplicaPoint, rhs: Kunlog_Storage_V1_ReplicaPoint) -> Bool {
+    if lhs.firstIndex != rhs.firstIndex {return false}
+    if lhs.lastIndex != rhs.lastIndex {return false}
+    if lhs.timeMicroseconds != rhs.timeMicroseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2444,7 +2545,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -2458,6 +2559,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _allValues: Data = Data()
     var _clock: Kunlog_Storage_V1_Timestamp? = nil
     var _term: UInt64 = 0
+    var _appliedIndex: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2479,6 +2581,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _allValues = source._allValues
       _clock = source._clock
       _term = source._term
+      _appliedIndex = source._appliedIndex
     }
   }
 
@@ -2508,6 +2611,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 9: try { try decoder.decodeSingularBytesField(value: &_storage._allValues) }()
         case 10: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
         case 11: try { try decoder.decodeSingularUInt64Field(value: &_storage._term) }()
+        case 12: try { try decoder.decodeSingularUInt64Field(value: &_storage._appliedIndex) }()
         default: break
         }
       }
@@ -2553,6 +2657,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       if _storage._term != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._term, fieldNumber: 11)
       }
+      if _storage._appliedIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._appliedIndex, fieldNumber: 12)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2573,6 +2680,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._allValues != rhs_storage._allValues {return false}
         if _storage._clock != rhs_storage._clock {return false}
         if _storage._term != rhs_storage._term {return false}
+        if _storage._appliedIndex != rhs_storage._appliedIndex {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -2999,7 +3107,7 @@ nonisolated extension Kunlog_Storage_V1_GlobalTransaction: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Storage_V1_PrepareRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PrepareRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}transaction_id\0\u{3}global_transaction\0\u{1}participants\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}transaction_id\0\u{3}global_transaction\0\u{1}participants\0\u{3}time_microseconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3012,6 +3120,7 @@ nonisolated extension Kunlog_Storage_V1_PrepareRequest: SwiftProtobuf.Message, S
       case 3: try { try decoder.decodeSingularBytesField(value: &self.transactionID) }()
       case 4: try { try decoder.decodeSingularMessageField(value: &self._globalTransaction) }()
       case 5: try { try decoder.decodeRepeatedUInt32Field(value: &self.participants) }()
+      case 6: try { try decoder.decodeSingularInt64Field(value: &self.timeMicroseconds) }()
       default: break
       }
     }
@@ -3037,6 +3146,9 @@ nonisolated extension Kunlog_Storage_V1_PrepareRequest: SwiftProtobuf.Message, S
     if !self.participants.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.participants, fieldNumber: 5)
     }
+    if self.timeMicroseconds != 0 {
+      try visitor.visitSingularInt64Field(value: self.timeMicroseconds, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3046,6 +3158,7 @@ nonisolated extension Kunlog_Storage_V1_PrepareRequest: SwiftProtobuf.Message, S
     if lhs.transactionID != rhs.transactionID {return false}
     if lhs._globalTransaction != rhs._globalTransaction {return false}
     if lhs.participants != rhs.participants {return false}
+    if lhs.timeMicroseconds != rhs.timeMicroseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

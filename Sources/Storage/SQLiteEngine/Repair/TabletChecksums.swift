@@ -22,7 +22,7 @@ final class TabletChecksums: FixedTablets {
   func checksum(of tablet: TabletID) async throws(SQLError) -> TabletChecksum {
     guard snapshot.contains(tablet) else { return .missing }
     do throws(SQLError) {
-      return try await engine.with(tablet, of: snapshot) { [thread] (fixed) async throws(SQLError) in
+      return try await snapshot.with(tablet) { [thread] (fixed) async throws(SQLError) in
         let connection = fixed.connection
         let result = await withTaskCancellationHandler {
           try? await thread.run { Result { () throws(EngineFailure) in try connection.checksum() } }

@@ -35,7 +35,7 @@ extension SQLiteEngine {
     let result: Result<Void, SQLError>
     do throws(SQLError) {
       try await take(SnapshotFile.header(EngineState(index: index, nodeState: nodeState), tablets: ids.count))
-      for id in ids { try await read(id, of: snapshot, into: take) }
+      for id in ids { try await snapshot.read(id, into: take) }
       result = .success(())
     } catch {
       result = .failure(error)
@@ -55,62 +55,21 @@ extension SQLiteEngine {
     try await lanes.settleReplacements()
     let ids = only?.filter { tablets[$0] != nil } ?? Array(tablets.keys)
     acceptance += 1
-    let snapshot = SnapshotInProgress(Set(ids), acceptance, lanes.last, scratch: scratch)
+    let snapshot = SnapshotInProgress(Set(ids), acceptance, lanes, workers, directory, scratch: scratch)
     snapshots.append(snapshot)
     return snapshot
   }
 
   func end(_ snapshot: SnapshotInProgress) async {
     snapshots.removeAll { $0 === snapshot }
-    for task in snapshot.fixing.values {
-      if case .success(let tablet) = await task.value { await workers.run { tablet.close() } }
-    }
-  }
-
-  /// Runs the body with a tablet of the snapshot, which is closed afterwards.
-  func with<Value>(
-    _ id: TabletID, of snapshot: SnapshotInProgress, _ body: @LoopActor (FixedTablet) async throws(SQLError) -> Value
-  ) async throws(SQLError) -> Value {
-    // Entries that were accepted before the snapshot are part of it.
-    await snapshot.underWay.removeValue(forKey: id)?.done()
-    if let failure = lanes.failure { throw failure }
-    try snapshot.requireCurrent()
-    let tablet = try await fixed(id, in: snapshot).value.mapError(\.error).get()
-    let value = try await body(tablet)
-    try snapshot.requireCurrent()
-    snapshot.fixing[id] = nil
-    await workers.run { tablet.close() }
-    return value
-  }
-
-  private func read(_ id: TabletID, of snapshot: SnapshotInProgress, into take: SnapshotSink) async throws(SQLError) {
-    try await with(id, of: snapshot) { (tablet) async throws(SQLError) in
-      while let bytes = try await workers.run({ Result { () throws(SQLError) in try tablet.next() } }).get() {
-        try snapshot.requireCurrent()
-        if !bytes.isEmpty { try await take(bytes) }
-      }
-    }
-  }
-
-  private func fixed(_ id: TabletID, in snapshot: SnapshotInProgress) -> Task<Result<FixedTablet, EngineFailure>, Never>
-  {
-    if let task = snapshot.fixing[id] { return task }
-    snapshot.pending.remove(id)
-    let path = directory.tabletPath(id)
-    let task = Task { @LoopActor [workers, scratch = snapshot.scratch] in
-      await workers.run { Result { () throws(EngineFailure) in try FixedTablet(id, path: path, scratch: scratch) } }
-    }
-    snapshot.fixing[id] = task
-    return task
+    await snapshot.close()
   }
 
   /// Called before tablets change. Opens the read transactions of snapshots that began before the entries that change
   /// the tablets.
   func fixForSnapshots(_ ids: some Sequence<TabletID>, _ acceptance: UInt64) async {
     for snapshot in snapshots where snapshot.acceptance < acceptance {
-      for id in ids where snapshot.contains(id) {
-        _ = await fixed(id, in: snapshot).value
-      }
+      for id in ids where snapshot.contains(id) { _ = await snapshot.fixed(id).value }
     }
   }
 
@@ -128,6 +87,7 @@ extension SQLiteEngine {
     notingChanges = Set(found.lazy.filter(\.value.notesChanges).map(\.key))
     hiddenKeys = [:]
     highestIndex = state.index
+    history.beginning = .init(at: highestIndex)
     return state
   }
 
@@ -152,38 +112,5 @@ extension SQLiteEngine {
     await history.removeAll()
     await pool.closeAll()
     return await workers.run { directory.adopt(state) }.map { (state, $0) }
-  }
-}
-
-/// A snapshot that is being written. A tablet's read transaction begins when its turn comes, or just before it changes.
-/// So even with very many tablets only those that changed meanwhile are open.
-@LoopActor
-final class SnapshotInProgress {
-  /// Tablets that have neither changed nor been written yet.
-  fileprivate var pending: Set<TabletID>
-  /// Tablets with an open read transaction, not written yet.
-  fileprivate var fixing: [TabletID: Task<Result<FixedTablet, EngineFailure>, Never>] = [:]
-  fileprivate let scratch: String?
-  /// Set when all tablets were replaced: the snapshot is useless.
-  var isOvertaken = false
-  /// Its place among the calls that bring entries, see `SQLiteEngine.acceptance`.
-  let acceptance: UInt64
-  /// Jobs that were accepted before it and not applied yet.
-  fileprivate var underWay: [TabletID: ApplyLanes.Job]
-
-  fileprivate init(
-    _ pending: Set<TabletID>, _ acceptance: UInt64, _ underWay: [TabletID: ApplyLanes.Job], scratch: String?
-  ) {
-    self.pending = pending
-    self.acceptance = acceptance
-    self.underWay = underWay
-    self.scratch = scratch
-  }
-
-  /// Whether the tablet is in it and has not been read yet.
-  func contains(_ id: TabletID) -> Bool { pending.contains(id) || fixing[id] != nil }
-
-  fileprivate func requireCurrent() throws(SQLError) {
-    if isOvertaken { throw SQLError(.internalError, "the tablets were replaced while a snapshot of them was written") }
   }
 }

@@ -3,6 +3,7 @@ import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
+import StorageModel
 
 /// A transaction at the leader, with its locks and views.
 @LoopActor
@@ -29,6 +30,7 @@ final class EngineTransaction {
   var lastSnapshot: (moment: Moment, since: UInt64)?
   /// See `EngineSnapshot.unchangedSince`.
   var refusesLaterCommits = false
+  var replicaPoint: ReplicaPoint?
   /// See `StorageEngine.setSnapshot`.
   var readsNewest = false
   /// The tablets of the running fragment that have moved away.

@@ -78,6 +78,10 @@ extension SQLiteEngine {
       transaction, SQLError(.transactionRollback, "the transaction was rolled back while a statement was running"))
   }
 
+  package func cancelWait(of id: TransactionName, _ error: SQLError) {
+    tabletLocks.cancel(.transaction(id), error: error)
+  }
+
   package func rollbackAll() async {
     let error = SQLError(
       .serializationFailure, "the shard changed its leader while the transaction was open",

@@ -4,6 +4,7 @@ import Metadata
 import SQLTypes
 import SQLite
 import StorageEngine
+import StorageModel
 
 // Every statement of a transaction runs on forks of its tablets. This file makes them show what the transaction is to see.
 extension SQLiteEngine {
@@ -17,6 +18,15 @@ extension SQLiteEngine {
       $0.timestamp.map { Moment(timestamp: $0, sequence: .max) } ?? history.present
     }
     transaction.refusesLaterCommits = if case .unchangedSince = snapshot { true } else { false }
+    guard case .replica(_, let point) = snapshot else { return }
+    transaction.replicaPoint = point
+    transaction.snapshot?.entry = point.lastIndex
+    transaction.snapshot?.microseconds = point.timeMicroseconds ?? .max
+  }
+
+  package var retention: Retention {
+    get { history.retention }
+    set { history.retention = newValue }
   }
 
   package func keepHistory(from timestamp: Timestamp, forMilliseconds milliseconds: Int) {
@@ -81,6 +91,11 @@ extension SQLiteEngine {
   func forks(
     of names: [TabletID], _ transaction: EngineTransaction, isWrite: Bool = false
   ) async throws(EngineFailure) -> (forks: [Fork], seen: [Moment]) {
+    if let point = transaction.replicaPoint, let snapshot = transaction.snapshot {
+      var forks: [Fork] = []
+      for name in names { forks.append(try await sharedFork(of: name, at: snapshot, point, transaction)) }
+      return (forks, [])
+    }
     if transaction.snapshot != nil, !transaction.options.isRepeatableRead, !transaction.readsNewest {
       for name in names { try await findOvertakenRows(of: name, transaction) }
     }
@@ -168,7 +183,7 @@ extension SQLiteEngine {
     return EngineFailure(error: error, tabletID: tabletHistory.tablet)
   }
 
-  private func apply(
+  func apply(
     _ update: TabletView.Update, of view: TabletView, _ transaction: EngineTransaction
   ) async throws(EngineFailure) {
     let (steps, definitions, dropsConstraints) = (update.steps, view.own.definitions, update.dropsConstraints)
@@ -222,7 +237,7 @@ extension EngineSnapshot {
   fileprivate var timestamp: Timestamp? {
     switch self {
     case .present: nil
-    case .at(let timestamp), .unchangedSince(let timestamp): timestamp
+    case .at(let timestamp), .unchangedSince(let timestamp), .replica(let timestamp, _): timestamp
     }
   }
 }

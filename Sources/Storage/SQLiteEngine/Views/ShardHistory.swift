@@ -3,6 +3,7 @@ import EventLoop
 import Metadata
 import SQLTypes
 import StorageEngine
+import StorageModel
 
 /// The histories of the tablets that transactions have used on this replica. It opens and closes their files, and bounds
 /// the memory of their commits.
@@ -15,6 +16,8 @@ final class ShardHistory {
     fileprivate let epoch: UInt64
     /// Snapshots from then on read it elsewhere; nil: it has not left yet.
     fileprivate var until: Timestamp?
+    /// When that became known, on the loop's clock.
+    fileprivate var leftAt: UInt64 = 0
   }
 
   /// What a transaction has done to a tablet whose table it has altered.
@@ -28,15 +31,18 @@ final class ShardHistory {
   private static let recentNanoseconds: UInt64 = 1_000_000_000
   private static let recentBytes = 4 << 20
   private static let tidyMilliseconds = 250
-  /// Most open files, besides those that transactions still read.
-  private static let maximumOpen = 64
 
+  /// Most open files, besides those that transactions still read.
+  private let maximumOpen: Int
   let store: PageStore
   let maximumBytes: Int
   /// Covers nothing that an open transaction's snapshot does not.
   var oldestSnapshot: @LoopActor () -> Moment = { .never }
   /// See `StorageEngine.oldestSnapshotOfLeader`.
   var oldestOfLeader: Timestamp?
+  var retention = Retention.none
+  /// That of the tablets which have no history yet.
+  var beginning = TabletHistory.Beginning(at: 0)
   private let workers: WorkerPool
   private let directory: EngineDirectory
   private let closer: WorkerThread
@@ -58,6 +64,7 @@ final class ShardHistory {
   ) {
     self.closer = closer
     store = PageStore(directory: directory.path, memoryBytes: configuration.forkMemoryBytes, closer: closer)
+    maximumOpen = configuration.maximumOpenTablets
     maximumBytes = configuration.maximumHistoryBytes
     self.directory = directory
     self.workers = workers
@@ -71,7 +78,7 @@ final class ShardHistory {
   /// - Parameter index: the last entry in the tablet.
   func history(of tablet: TabletID, index: UInt64) -> TabletHistory {
     if let history = histories[tablet] { return history }
-    let history = TabletHistory(tablet, index: index)
+    let history = TabletHistory(tablet, index: index, beginning)
     histories[tablet] = history
     return history
   }
@@ -88,12 +95,15 @@ final class ShardHistory {
     let history = history(of: tablet, index: entry - 1)
     forgetDeparting(tablet)
     sequence += 1
-    let moment = Moment(timestamp: changeset.timestamp, sequence: sequence)
+    let time = max(changeset.timestamp.microseconds, changeset.preparedMicroseconds)
+    let moment = Moment(
+      timestamp: changeset.timestamp, sequence: sequence, entry: entry,
+      microseconds: time > 0 ? time : UInt64(clamping: Loop.wallClockMicroseconds()))
     // In a replay, the file may have the entry already.
     guard history.index < entry else { return history.addUnknown(at: moment) }
     let alteration = changeset.definitions.isEmpty ? nil : alteration ?? Alteration(rows: [changeset.bytes])
     // Old values that older versions have logged may be wrong. Those entries have no timestamps.
-    let isKept = movedRows != nil || oldestOfLeader != nil && changeset.timestamp != .zero
+    let isKept = movedRows != nil || (oldestOfLeader != nil || retention.seconds > 0) && changeset.timestamp != .zero
     for changes in alteration?.rows ?? [changeset.bytes] {
       guard isKept else {
         history.addUnknown(at: moment)
@@ -116,18 +126,19 @@ final class ShardHistory {
   /// - Parameter index: the last entry in the tablet afterwards; nil: it does not exist.
   func publish(_ change: TabletChange, _ effect: SchemaEffect, at index: UInt64?) {
     guard let index else { return remove(change.tabletID) }
-    guard let history = histories[change.tabletID], history.index < index else { return }
-    switch change {
-    case .create, .drop: remove(change.tabletID)
-    default: history.changeSchema(at: index, effect)
-    }
+    let history = history(of: change.tabletID, index: index - 1)
+    guard history.index < index else { return }
+    guard case .create = change else { return history.changeSchema(at: index, effect) }
+    remove(change.tabletID)
+    histories[change.tabletID] = TabletHistory(change.tabletID, index: index, .init(at: index))
   }
 
   /// The tablet's file was replaced by another replica's.
   func replace(_ tablet: TabletID, at index: UInt64) {
     sequence += 1
-    histories[tablet]?.addUnknown(at: Moment(timestamp: .zero, sequence: sequence))
-    histories[tablet]?.changeSchema(at: index, .rewritesRows)
+    let history = history(of: tablet, index: index)
+    history.addUnknown(at: Moment(timestamp: .zero, sequence: sequence, entry: 0, microseconds: 0))
+    history.changeSchema(at: index, .rewritesRows)
   }
 
   private func remove(_ tablet: TabletID) {
@@ -153,7 +164,7 @@ final class ShardHistory {
   func noteDepartures(before timestamp: Timestamp, hasLeft: (TabletID, UInt64) -> Bool) {
     for (place, departure) in departures.enumerated() where departure.until == nil {
       guard hasLeft(departure.history.tablet, departure.epoch) else { continue }
-      departures[place].until = timestamp
+      (departures[place].until, departures[place].leftAt) = (timestamp, Loop.now)
       tidyLater()
     }
   }
@@ -209,7 +220,7 @@ final class ShardHistory {
         // An entry is just being applied.
         try? await loopSleep(milliseconds: 1)
       }
-      if open.count > Self.maximumOpen, let oldest = open.compactMap({ histories[$0]?.usedAt }).min() {
+      if open.count > maximumOpen, let oldest = open.compactMap({ histories[$0]?.usedAt }).min() {
         close(unusedSince: oldest)
       }
       return nil
@@ -221,6 +232,13 @@ final class ShardHistory {
     for tablet in open where histories[tablet].map({ $0.usedAt <= time }) != false {
       histories[tablet]?.close()
       open.remove(tablet)
+    }
+  }
+
+  /// - Parameter time: on the loop's clock.
+  func dropForks(unusedSince time: UInt64) {
+    for history in open.compactMap({ histories[$0] }) + departures.map(\.history) {
+      history.dropForks(unusedSince: time)
     }
   }
 
@@ -254,7 +272,13 @@ final class ShardHistory {
     let needed = oldestSnapshot().common(Moment(timestamp: oldest, sequence: .max))
     var bytes: Int { all.reduce(0) { $0 + $1.sizeBytes } }
     let time = bytes > Self.recentBytes ? .max : now - min(now, Self.recentNanoseconds)
-    for history in all { history.forget(coveredBy: needed, appliedBefore: time) }
+    var retained = needed
+    if retention.seconds > 0 {
+      let start = Loop.wallClockMicroseconds() - Int64(retention.seconds) * 1_000_000
+      retained.microseconds = min(needed.microseconds, UInt64(clamping: start))
+    }
+    for history in all { history.forget(coveredBy: retained, appliedBefore: time) }
+    if retention.seconds > 0 { limitRetained(all, needed) }
     while case let excess = bytes - maximumBytes, excess > 0, let largest = all.max(by: { $0.sizeBytes < $1.sizeBytes })
     {
       let wanted = largest.sizeBytes - excess
@@ -262,9 +286,23 @@ final class ShardHistory {
     }
     withCommits = Set(all.filter { $0.sizeBytes > 0 }.map(\.tablet))
     addedBytes = 0
-    departures.removeAll { $0.until.map { $0 <= needed.timestamp } ?? false }
+    let stay = min(retention.seconds, Retention.departedSeconds) * 1_000_000_000
+    departures.removeAll { $0.until ?? .never <= needed.timestamp && $0.until != nil && $0.leftAt + stay <= now }
     guard withCommits.isEmpty, departures.allSatisfy({ $0.until == nil }) else { return }
     timer?.cancel()
     timer = nil
+  }
+
+  /// Keeps what only the retention needs within its memory. The tablets with the most commits give way first.
+  private func limitRetained(_ all: [TabletHistory], _ needed: Moment) {
+    var excess = all.reduce(0) { $0 + $1.totalBytes } - retention.bytes
+    guard excess > 0 else { return }
+    let candidates = all.filter { $0.mayForget(coveredBy: needed) }.sorted { $0.totalBytes > $1.totalBytes }
+    for (place, history) in candidates.enumerated() where excess > 0 {
+      let before = history.totalBytes
+      let wanted = max(before - excess, place + 1 < candidates.count ? retention.bytes / all.count : 0)
+      history.forget { history.totalBytes > wanted && needed.covers($0.moment) }
+      excess -= before - history.totalBytes
+    }
   }
 }

@@ -9,20 +9,30 @@ struct Moment: Sendable, Equatable {
   var timestamp: Timestamp
   /// Counts the commits that this engine has applied.
   var sequence: UInt64
+  /// The entry of the shard's log, and the time on the wall clock. Only snapshots with a `ReplicaPoint` limit them.
+  var entry = UInt64.max
+  var microseconds = UInt64.max
 
-  static let zero = Moment(timestamp: .zero, sequence: 0)
+  static let zero = Moment(timestamp: .zero, sequence: 0, entry: 0, microseconds: 0)
   static let never = Moment(timestamp: .never, sequence: .max)
 
-  func covers(_ other: Moment) -> Bool { timestamp >= other.timestamp && sequence >= other.sequence }
+  func covers(_ other: Moment) -> Bool {
+    timestamp >= other.timestamp && sequence >= other.sequence && entry >= other.entry
+      && microseconds >= other.microseconds
+  }
 
   /// The earliest moment that covers both.
   func joined(_ other: Moment) -> Moment {
-    Moment(timestamp: max(timestamp, other.timestamp), sequence: max(sequence, other.sequence))
+    Moment(
+      timestamp: max(timestamp, other.timestamp), sequence: max(sequence, other.sequence),
+      entry: max(entry, other.entry), microseconds: max(microseconds, other.microseconds))
   }
 
   /// The latest moment that both cover.
   func common(_ other: Moment) -> Moment {
-    Moment(timestamp: min(timestamp, other.timestamp), sequence: min(sequence, other.sequence))
+    Moment(
+      timestamp: min(timestamp, other.timestamp), sequence: min(sequence, other.sequence),
+      entry: min(entry, other.entry), microseconds: min(microseconds, other.microseconds))
   }
 }
 
@@ -45,14 +55,28 @@ final class TabletHistory {
 
     /// In memory.
     fileprivate let sizeBytes: Int
+    fileprivate var totalBytes: Int { changes.count + Self.overheadBytes }
+    private static let overheadBytes = 256
 
     fileprivate init(_ moment: Moment, highest: Moment, _ changes: LargeBytes, movedRows: Set<Int>) {
       (self.moment, self.highest, self.changes, self.movedRows) = (moment, highest, changes, movedRows)
-      sizeBytes = changes.memoryBytes + 256
+      sizeBytes = changes.memoryBytes + Self.overheadBytes
     }
   }
 
+  /// Since when all changes of the rows have been noted: since the replica's start, or the tablet's creation or last rewrite.
+  struct Beginning {
+    var entry: UInt64
+    var microseconds: UInt64
+
+    @LoopActor
+    init(at entry: UInt64) { (self.entry, microseconds) = (entry, UInt64(clamping: Loop.wallClockMicroseconds())) }
+  }
+
+  private static let maximumPastForks = 8
+
   let tablet: TabletID
+  private(set) var beginning: Beginning
   /// The last entry of the shard's log that has changed the tablet.
   private(set) var index: UInt64
   /// See `Fork.schema`.
@@ -67,7 +91,9 @@ final class TabletHistory {
   private(set) var indexedSince = Moment.zero
   /// Covers the commits that have moved rows to other partitions.
   private(set) var lastMove = Moment.zero
+  /// Of the commits: in memory, and with those on disk.
   private(set) var sizeBytes = 0
+  private(set) var totalBytes = 0
   private var commits: [Commit?] = []
   /// The place of the oldest commit that is kept.
   private var first = 0
@@ -81,10 +107,13 @@ final class TabletHistory {
   /// Contains the entries up to `index`; nil until that is known of a version.
   var newest: TabletVersion? { didSet { readOnlyFile = nil } }
   private var readOnlyFile: PageFile?
+  /// Forks of snapshots that many statements read, the last used at the end.
+  private var pastForks: [(moment: Moment, fork: Fork, usedAt: UInt64)] = []
   /// On the loop's clock.
   var usedAt: UInt64 = 0
 
-  init(_ tablet: TabletID, index: UInt64) {
+  init(_ tablet: TabletID, index: UInt64, _ beginning: Beginning) {
+    self.beginning = beginning
     self.tablet = tablet
     self.index = index
   }
@@ -97,14 +126,30 @@ final class TabletHistory {
 
   /// A copy that later entries do not change.
   func frozen() -> TabletHistory {
-    let copy = TabletHistory(tablet, index: index)
+    let copy = TabletHistory(tablet, index: index, beginning)
     (copy.schema, copy.last, copy.horizon, copy.indexedSince) = (schema, last, horizon, indexedSince)
     copy.alteredSince = alteredSince
     (copy.commits, copy.sizeBytes, copy.newest) = (Array(commits[first...]), sizeBytes, newest)
     return copy
   }
 
-  func close() { (source, newest) = (nil, nil) }
+  func close() { (source, newest, pastForks) = (nil, nil, []) }
+
+  // MARK: Shared forks
+
+  func pastFork(at moment: Moment) -> Fork? {
+    guard let place = pastForks.firstIndex(where: { $0.moment == moment }) else { return nil }
+    let fork = pastForks.remove(at: place).fork
+    keep(fork, at: moment)
+    return fork
+  }
+
+  func keep(_ fork: Fork, at moment: Moment) {
+    if pastForks.count == Self.maximumPastForks { pastForks.removeFirst() }
+    pastForks.append((moment, fork, Loop.now))
+  }
+
+  func dropForks(unusedSince time: UInt64) { pastForks.removeAll { $0.usedAt <= time } }
 
   // MARK: Entries
 
@@ -114,6 +159,7 @@ final class TabletHistory {
     let commit = Commit(moment, highest: last, changes, movedRows: movedRows)
     commits.append(commit)
     sizeBytes += commit.sizeBytes
+    totalBytes += commit.totalBytes
   }
 
   /// Rows have changed in a way that cannot be undone.
@@ -130,7 +176,10 @@ final class TabletHistory {
   }
 
   func changeSchema(at index: UInt64, _ effect: SchemaEffect) {
-    if effect == .rewritesRows { addUnknown(at: last) }
+    if effect == .rewritesRows {
+      addUnknown(at: last)
+      beginning = Beginning(at: index)
+    }
     if effect >= .addsUniqueIndex { indexedSince = last }
     (self.index, schema, alteredSince) = (index, PageFile.newStamp(), last)
     // It may be another file now.
@@ -157,10 +206,16 @@ final class TabletHistory {
     if watchers == 0 { forget { moment.covers($0.moment) && $0.appliedAt < time } }
   }
 
+  /// Whether it could forget a commit without harm to the snapshots that cover the moment.
+  func mayForget(coveredBy moment: Moment) -> Bool {
+    watchers == 0 && first < commits.count && commits[first].map { moment.covers($0.moment) } == true
+  }
+
   func forget(while isOver: (Commit) -> Bool) {
     while first < commits.count, let commit = commits[first], isOver(commit) {
       horizon = commit.highest
       sizeBytes -= commit.sizeBytes
+      totalBytes -= commit.totalBytes
       commits[first] = nil
       first += 1
     }

@@ -54,7 +54,7 @@ package struct ShardEntry: Equatable {
   package struct Preparation: Equatable, Sendable {
     var id: GlobalTransactionID
     var participants: [ShardID]
-    /// The leader's clock, microseconds since 1970.
+    /// In microseconds since 1970. The same on all shards, unless the coordinator runs an older version.
     var timeMicroseconds: Int64
 
     package init(id: GlobalTransactionID, participants: [ShardID], timeMicroseconds: Int64) {

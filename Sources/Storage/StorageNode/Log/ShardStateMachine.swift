@@ -319,6 +319,7 @@ package final class ShardStateMachine: StateMachine {
     let transaction = PreparedTransaction(
       transaction: id, preparation: preparation, changesets: changesets, index: index)
     state.prepared[preparation.id] = transaction
+    clock.observe(Timestamp(metadataIndex: 0, microseconds: UInt64(clamping: preparation.timeMicroseconds)))
     return .prepared(transaction)
   }
 
@@ -335,6 +336,7 @@ package final class ShardStateMachine: StateMachine {
     let changesets = prepared.changesets.map { changeset in
       var changeset = changeset
       changeset.timestamp = Timestamp(metadataIndex: decisionIndex)
+      changeset.preparedMicroseconds = UInt64(clamping: prepared.preparation.timeMicroseconds)
       // The record of the decision is the one that gives the table its new definition.
       if !changeset.definitions.isEmpty { changeset.definitionIndex = decisionIndex }
       return changeset

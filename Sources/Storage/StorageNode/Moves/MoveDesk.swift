@@ -27,9 +27,11 @@ final class MoveDesk {
   /// Tablets that already refuse transactions while their fence is being logged, with the step that does it.
   private var fencing: [(tablet: TabletID, step: Int)] = []
   private var lastFenceStep = 0
-  /// Tablets of a merge that only transactions may write which have locked one of them, with the others.
+  /// Tablets of a merge or a group that only transactions may write which have locked one of them, with the others.
   private var closing: [TabletID: [TabletID]] = [:]
   private let changed = WakeUp()
+  /// Held by the step that fences a table group.
+  private let groupGate = SerialGate()
   /// Running cuts of this shard's tablets, with the time when this leader first saw them.
   private var cuts: [MigrationID: (attempt: UInt32, since: UInt64)] = [:]
   private var isExpiring = false
@@ -254,9 +256,16 @@ final class MoveDesk {
 
   private func fence(_ migration: Migration, reads: Bool) async throws -> MoveStepResult {
     let tablets = migration.plan.sourceTablets
-    let open = tablets.filter { fenceIndex(of: $0, migration, reads: reads) == nil }
+    // Transactions use the tablets of a group together, so the first step fences them all.
+    let isInGroup = !reads && !feed.image.siblings(of: migration).isEmpty
+    if isInGroup { await groupGate.enter() }
+    defer { if isInGroup { groupGate.leave() } }
+    let siblings = isInGroup ? feed.image.siblings(of: migration).filter { $0.phase == .writesCut } : []
+    let open = ([migration] + siblings).flatMap { migration in
+      migration.plan.sourceTablets.filter { fenceIndex(of: $0, migration, reads: reads) == nil }.map { ($0, migration) }
+    }
     if reads {
-      try await propose(.reads, for: open, migration)
+      try await propose(.reads, for: open)
     } else if !open.isEmpty, try await !fenceWrites(of: open, migration) {
       try await loopSleep(milliseconds: MoveLimits.backOffMilliseconds)
       throw MoveFailure("open transactions hold rows of the table")
@@ -267,23 +276,24 @@ final class MoveDesk {
   }
 
   /// false: transactions have not ended in time.
-  private func fenceWrites(of tablets: [TabletID], _ migration: Migration) async throws -> Bool {
+  private func fenceWrites(of tablets: [(TabletID, Migration)], _ migration: Migration) async throws -> Bool {
     lastFenceStep += 1
     let (leadership, step) = (machine.leadership, lastFenceStep)
     defer {
       fencing.removeAll { $0.step == step }
       fencesChanged()
     }
-    let isClosed = await awaitWriters(of: tablets, migration, step: step)
+    let isClosed = await awaitWriters(of: tablets.map(\.0), migration, step: step)
     guard machine.isLeader, machine.leadership == leadership else {
       throw MoveFailure(.notLeader, "the shard changed its leader")
     }
     guard isClosed else { return false }
     // The migration may have been reversed while this waited for transactions.
-    guard let now = feed.image.migrations.open[migration.plan.id], now.isCutting(attempt: migration.attempt) else {
+    let open = feed.image.migrations.open
+    guard tablets.allSatisfy({ open[$1.plan.id]?.isCutting(attempt: $1.attempt) == true }) else {
       throw MoveFailure("the cut was given up")
     }
-    try await propose(.writes, for: tablets, migration)
+    try await propose(.writes, for: tablets)
     return true
   }
 
@@ -295,8 +305,8 @@ final class MoveDesk {
   }
 
   /// Logs the entries side by side, and waits for all of them.
-  private func propose(_ action: FenceEntry.Action, for tablets: [TabletID], _ migration: Migration) async throws {
-    let proposals = tablets.map { tablet in
+  private func propose(_ action: FenceEntry.Action, for tablets: [(TabletID, Migration)]) async throws {
+    let proposals = tablets.map { tablet, migration in
       let fence = FenceEntry(
         migrationID: migration.plan.id, attempt: migration.attempt, action: action, metadataIndex: feed.image.index,
         epoch: feed.image.tablets[tablet]?.epoch ?? 0)

@@ -33,6 +33,7 @@ final class ExecuteStatistics {
   private(set) var readLatency = Histogram()
   private(set) var writeLatency = Histogram()
 
+  var replicaReads: UInt64 = 0
   var uses = TabletUses()
 
   nonisolated init() {}
@@ -64,6 +65,10 @@ extension StorageService {
     let seconds = "Time from a read or write request to the end of its answer, for successful requests."
     set.histogram("kunlog_storage_execute_seconds", seconds, statistics.readLatency, ("kind", "read"))
     set.histogram("kunlog_storage_execute_seconds", seconds, statistics.writeLatency, ("kind", "write"))
+    set.counter(
+      "kunlog_storage_replica_reads_total",
+      "Reads with kunlog.max_staleness or kunlog.as_of that this replica has answered.",
+      statistics.replicaReads)
     set.gauge("kunlog_storage_requests_in_progress", "Read and write requests in progress.", requestsAtWork)
     set.gauge("kunlog_storage_open_transactions", "Transactions that are open at this leader.", transactions.count)
     set.counter(

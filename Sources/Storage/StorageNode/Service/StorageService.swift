@@ -8,6 +8,7 @@ import RPC
 import Replica
 import SQLTypes
 import StorageEngine
+import StorageModel
 import StorageWire
 
 /// The service `kunlog.storage.v1.Storage` of one replica.
@@ -78,6 +79,7 @@ final class StorageService {
       guard let self else { return }
       // A follower's metadata may be older than its log.
       let image = feed.image
+      engine.retention = Retention(image)
       engine.noteDepartures(before: clock.last) { image.tablets[$0]?.epoch ?? .max > $1 }
     }
     feed.observe(noteDepartures)
@@ -178,6 +180,7 @@ final class StorageService {
     statistics.ended(
       isWrite: call.fragments.contains(where: \.isWrite), call.result, startedAt: call.startedAt)
     guard call.result == .ok else { return }
+    if call.request.hasReplicaPoint { statistics.replicaReads &+= 1 }
     let open = call.id.bytes.isEmpty || call.request.commit ? nil : transactions[call.id]
     var last = open?.lastTablet
     statistics.uses.add(call.fragments, after: &last, isInTransaction: open != nil)

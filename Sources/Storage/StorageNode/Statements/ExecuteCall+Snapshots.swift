@@ -3,6 +3,7 @@ import Metadata
 import ProtocolStorage
 import SQLTypes
 import StorageEngine
+import StorageModel
 import StorageWire
 
 // Which commits a request sees.
@@ -18,31 +19,54 @@ extension ExecuteCall {
         from: Timestamp(wire: question.oldestSnapshot), forMilliseconds: Self.leaseMilliseconds)
     }
     try await confirmLeadership()
-    if question.tabletIds.isEmpty {
-      await service.prepared.settleAll()
-    } else {
-      await service.prepared.settle(question.tabletIds.map { TabletID(rawValue: $0) })
-    }
+    try await awaitDecisions(on: question.tabletIds.isEmpty ? nil : question.tabletIds.map { TabletID(rawValue: $0) })
     guard service.machine.isLeader else { throw .notLeader }
     service.engine.keepHistory(from: service.clock.advance(), forMilliseconds: Self.leaseMilliseconds)
+  }
+
+  /// Returns when the shard's log has all commits up to the timestamp.
+  func close(at snapshot: Timestamp) async throws(Stop) {
+    await service.clock.settle(nil, at: snapshot)
+    try await confirmLeadership()
+    try await awaitDecisions(on: nil)
+    guard service.machine.isLeader else { throw .notLeader }
+  }
+
+  /// - Parameter tablets: nil: all.
+  private func awaitDecisions(on tablets: [TabletID]?) async throws(Stop) {
+    do { try await service.prepared.settle(tablets) } catch { throw .failure(Failures.message(error)) }
   }
 
   /// Waits for the commits that the request must see, and tells the engine which they are.
   func setSnapshot(of id: TransactionName) async throws(Stop) {
     var snapshot: EngineSnapshot?
-    if let readAt {
+    if let readAt, request.hasReplicaPoint {
+      snapshot = .replica(readAt, try await reachReplicaPoint())
+    } else if let readAt {
       try await settle(at: readAt)
       snapshot = request.isUnasked ? .unchangedSince(readAt) : .at(readAt)
     } else if request.hasSnapshot {
       return try await takeHeldSnapshot(id)
     } else if request.repeatableRead, !request.continues {
       // The snapshot holds for all tablets, also for those that later requests read.
-      await service.prepared.settleAll()
+      try await awaitDecisions(on: nil)
     } else {
-      await service.prepared.settle(readTablets)
+      try await awaitDecisions(on: readTablets)
       if fragments.count > 1, fragments.allSatisfy({ !$0.isWrite && $0.rowLocks.isEmpty }) { snapshot = .present }
     }
     service.engine.setSnapshot(snapshot, readsNewest: request.readsNewest, of: id)
+  }
+
+  /// A follower that is behind asks its leader, and so learns at once what is committed.
+  private func reachReplicaPoint() async throws(Stop) -> ReplicaPoint {
+    let wire = request.replicaPoint
+    if service.machine.appliedIndex < wire.lastIndex { try? await service.replica.readIndex() }
+    guard service.machine.appliedIndex >= wire.lastIndex,
+      (try? await service.engine.settle(fragments.flatMap(\.tabletIDs))) != nil
+    else { throw .notLeader }
+    return ReplicaPoint(
+      firstIndex: wire.firstIndex, lastIndex: wire.lastIndex,
+      timeMicroseconds: wire.timeMicroseconds > 0 ? UInt64(wire.timeMicroseconds) : nil)
   }
 
   private func settle(at snapshot: Timestamp) async throws(Stop) {
@@ -61,7 +85,7 @@ extension ExecuteCall {
     }
     await service.clock.settle(tablets, at: snapshot)
     // Whatever is prepared later is decided after the snapshot.
-    await service.prepared.settle(tablets)
+    try await awaitDecisions(on: tablets)
     entry?.settled.tablets.formUnion(tablets)
   }
 

@@ -87,12 +87,15 @@ final class ExecuteCall {
         if context.isCancelled { throw .gone }
       }
       try validate()
-      try await catchUp()
-      if request.hasClockQuestion, request.hasClock {
+      if !isAtFollower { try await catchUp() }
+      if request.hasClockQuestion, request.clockQuestion.hasCloses {
+        try await close(at: Timestamp(wire: request.clockQuestion.closes))
+        pending.appliedIndex = service.machine.appliedIndex
+      } else if request.hasClockQuestion, request.hasClock {
         // It only tells of a snapshot, and `init` has raised the clock.
       } else if request.hasClockQuestion {
         try await answerClockQuestion()
-        pending.term = service.clock.term
+        (pending.term, pending.appliedIndex) = (service.clock.term, service.machine.appliedIndex)
       } else if id.bytes.isEmpty {
         try await runReadsAlone()
       } else if isSingleWrite {
@@ -104,7 +107,9 @@ final class ExecuteCall {
       switch error {
       // Once the leadership is lost, any failure is treated as its consequence: the client asks the next leader.
       case .notLeader,
-        .failure where !service.isLeading(leadership) && (!request.continues && !hasSentRows || onlyReadsSnapshot):
+        .failure
+      where !service.isLeading(leadership) && !request.hasReplicaPoint
+        && (!request.continues && !hasSentRows || onlyReadsSnapshot):
         result = .notLeader
         pending.notLeader = service.notLeader
       case .failure(let failure):
@@ -160,8 +165,16 @@ final class ExecuteCall {
       guard fragment.parameterRows <= 1 << 20, fragment.parameterColumns <= 1 << 16, fragment.resultColumns <= 1 << 16
       else { throw protocolViolation("a fragment has too many parameters or columns") }
     }
-    guard service.machine.isLeader else { throw .notLeader }
+    guard
+      !request.hasReplicaPoint
+        || readAt != nil && id.bytes.isEmpty && !request.hasClockQuestion && !request.readsNewest
+          && fragments.allSatisfy({ $0.rowLocks.isEmpty && !$0.locksGaps && $0.advisoryLock == nil })
+    else { throw protocolViolation("any replica may only read a snapshot, outside of transactions") }
+    guard service.machine.isLeader || isAtFollower else { throw .notLeader }
   }
+
+  /// Whether a replica that does not lead may answer. It needs no metadata for that: the request's point says what to read.
+  private var isAtFollower: Bool { request.hasReplicaPoint && !service.machine.isLeader }
 
   private func protocolViolation(_ text: String) -> Stop {
     .failure(Failures.message(SQLError(.protocolViolation, text)))
@@ -219,7 +232,7 @@ final class ExecuteCall {
   // MARK: A read alone
 
   private func runReadsAlone() async throws(Stop) {
-    try await confirmLeadership()
+    if !request.hasReplicaPoint { try await confirmLeadership() }
     let id = service.readID()
     do throws(SQLError) {
       try service.engine.begin(
@@ -434,9 +447,11 @@ final class ExecuteCall {
     defer { service.engine.setSnapshot(nil, readsNewest: false, of: id) }
     if fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
     if context.isCancelled { throw .gone }
-    guard service.machine.isLeader else { throw .notLeader }
-    // A tablet may have moved in the meantime.
-    try checkRoutes()
+    if !request.hasReplicaPoint {
+      guard service.machine.isLeader else { throw .notLeader }
+      // A tablet may have moved in the meantime.
+      try checkRoutes()
+    }
     try await define()
     for (place, fragment) in fragments.enumerated() {
       do throws(EngineFailure) {
@@ -446,24 +461,30 @@ final class ExecuteCall {
         let mayMiss = service.prepared.hasUnsettled(written)
         // With several keys it could miss only some, and rows that were sent cannot be taken back.
         if fragment.locking == .keyedRows, fragment.parameterRows > 1, readAt == nil {
-          await service.prepared.settle(Self.written(fragment))
+          try await settle(Self.written(fragment))
         }
         var affected = try await execute(fragment, place, id)
         if affected == 0, !written.isEmpty {
-          let hasWaited = await service.prepared.settle(written)
+          let hasWaited = try await settle(written)
           if hasWaited || mayMiss { affected = try await execute(fragment, place, id) }
         }
         all.append(affected)
         add(done: place, affected: affected)
       } catch {
         if context.isCancelled { throw .gone }
-        if !service.machine.isLeader { throw .notLeader }
+        if !service.machine.isLeader, !isAtFollower { throw .notLeader }
         // The transaction has done nothing else here, so the client can replan.
         if all.isEmpty || request.commit || !request.continues { try await replanWhereMoved(error) }
         throw .failure(Failures.message(error.forClients, fragment: place))
       }
     }
     return all
+  }
+
+  /// See `PreparedTransactions.settle`.
+  @discardableResult
+  private func settle(_ tablets: [TabletID]) async throws(EngineFailure) -> Bool {
+    do { return try await service.prepared.settle(tablets) } catch { throw EngineFailure(error: error) }
   }
 
   private func execute(

@@ -3,6 +3,7 @@ import EventLoop
 import Logging
 import Metadata
 import Replica
+import SQLTypes
 import StorageEngine
 
 /// The prepared transactions of this shard, at its leader. Runs the effects of `CommitParticipant` and lets requests
@@ -21,6 +22,10 @@ final class PreparedTransactions {
   /// When this leader first saw each transaction prepared, on the loop's clock.
   private var since: [GlobalTransactionID: UInt64] = [:]
   private var waiters: [CommitParticipant.Waiter: UnsafeContinuation<CommitParticipant.Effect?, Never>] = [:]
+  /// The readers among them.
+  private var readers: [CommitParticipant.Waiter: (tablets: [TabletID], since: UInt64)] = [:]
+  /// Transactions about which the metadata log has not answered. Statements wait for them only until it is asked again.
+  private var stranded: Set<GlobalTransactionID> = []
   private var lastWaiter: CommitParticipant.Waiter = 0
   private var timer: LoopTimer?
   private let logger = Logger(label: "storage")
@@ -57,7 +62,7 @@ final class PreparedTransactions {
   func leadershipChanged(_ isLeader: Bool) {
     participant = CommitParticipant(
       patienceMilliseconds: Self.patienceMilliseconds, decisionIndex: machine.state.decisionIndex)
-    since = [:]
+    (since, stranded) = ([:], [])
     timer?.cancel()
     timer = nil
     let waiting = waiters.values
@@ -90,15 +95,22 @@ final class PreparedTransactions {
 
   /// Waits for the transactions that are prepared on the tablets right now. Their commit may already be acknowledged,
   /// so a read must see it. False if there were none.
+  ///
+  /// - Parameter tablets: nil: all.
+  /// - Throws: 08006 if the metadata log does not answer about one of them.
   @discardableResult
-  func settle(_ tablets: [TabletID]) async -> Bool {
+  func settle(_ tablets: [TabletID]?) async throws(SQLError) -> Bool {
+    let tablets = tablets ?? participant.unsettledTablets
     guard participant.isUnsettled(tablets) else { return false }
-    _ = await wait { .settle(tablets, $0) }
+    var reader: CommitParticipant.Waiter = 0
+    let answer = await wait {
+      (reader, readers[$0]) = ($0, (tablets, Loop.now))
+      return .settle(tablets, $0)
+    }
+    readers[reader] = nil
+    if answer == nil, let id = strandedTransaction(on: tablets) { throw .inDoubt(id) }
     return true
   }
-
-  /// The same for all tablets.
-  func settleAll() async { await settle(participant.unsettledTablets) }
 
   /// Waits for the presently prepared transactions, then holds back the decisions on all later ones. Returns the index
   /// of the last decision that was carried out. Throws if this replica no longer leads.
@@ -144,6 +156,7 @@ final class PreparedTransactions {
 
   private func finished(_ transaction: PreparedTransaction) {
     since[transaction.preparation.id] = nil
+    stranded.remove(transaction.preparation.id)
     step(.finished(transaction.preparation.id, decisionIndex: machine.state.decisionIndex))
   }
 
@@ -155,6 +168,25 @@ final class PreparedTransactions {
     }
     readDecisions()
     step(.tick)
+    if !stranded.isEmpty { failWaiters() }
+  }
+
+  /// Ends the waits that could last until the meta nodes are back.
+  private func failWaiters() {
+    let before = Loop.now - min(Loop.now, 2 * Self.patienceMilliseconds * 1_000_000)
+    for (waiter, reader) in readers where reader.since < before && strandedTransaction(on: reader.tablets) != nil {
+      waiters.removeValue(forKey: waiter)?.resume(returning: nil)
+    }
+    for (name, locks) in machine.engine.locks {
+      guard let wait = locks.wait, wait.since < before,
+        let id = stranded.first(where: { self[$0].map { wait.blockers.contains($0.transaction) } == true })
+      else { continue }
+      machine.engine.cancelWait(of: name, .inDoubt(id))
+    }
+  }
+
+  private func strandedTransaction(on tablets: [TabletID]) -> GlobalTransactionID? {
+    stranded.filter { self[$0]?.changesets.contains { tablets.contains($0.tabletID) } == true }.min()
   }
 
   /// Looks for decisions in the metadata.
@@ -208,6 +240,16 @@ final class PreparedTransactions {
       input = .unanswered(id)
     }
     guard machine.isLeader, machine.leadership == leadership else { return }
+    if input == .unanswered(id), self[id] != nil { stranded.insert(id) } else { stranded.remove(id) }
     step(input)
+  }
+}
+
+extension SQLError {
+  fileprivate static func inDoubt(_ id: GlobalTransactionID) -> SQLError {
+    SQLError(
+      .connectionFailure, "the metadata log cannot be reached",
+      detail: "Only it can decide transaction \(id), which has changed a table of this statement.",
+      hint: "Repeat the statement once a majority of the meta nodes runs.")
   }
 }

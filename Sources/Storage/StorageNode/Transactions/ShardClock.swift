@@ -15,7 +15,7 @@ final class ShardClock {
   }
 
   /// Not before any commit that is applied here.
-  var last: Timestamp { max(clock.last, Timestamp(metadataIndex: metadataIndex())) }
+  var last: Timestamp { clock.reading(at: now) }
 
   func observe(_ timestamp: Timestamp) { clock.observe(timestamp) }
 
@@ -49,7 +49,9 @@ final class ShardClock {
   }
 
   /// Returns when the tablets have all commits of this shard alone that a snapshot covers, and can get no other.
-  func settle(_ tablets: [TabletID], at snapshot: Timestamp) async {
+  ///
+  /// - Parameter tablets: nil: all.
+  func settle(_ tablets: [TabletID]?, at snapshot: Timestamp) async {
     while let timestamp = clock.close(tablets, at: snapshot) {
       await withUnsafeContinuation { waiters[timestamp, default: []].append($0) }
     }

@@ -16,7 +16,7 @@ extension StorageService {
     let preparation = ShardEntry.Preparation(
       id: GlobalTransactionID(wire: request.globalTransaction),
       participants: request.participants.map { ShardID(rawValue: $0) }.sorted(),
-      timeMicroseconds: Loop.wallClockMicroseconds())
+      timeMicroseconds: request.timeMicroseconds > 0 ? request.timeMicroseconds : Loop.wallClockMicroseconds())
     guard preparation.participants.contains(configuration.shardID) else {
       return failure(SQLError(.protocolViolation, "shard \(configuration.shardID) is no participant"))
     }

@@ -9,7 +9,7 @@ struct ClusterCommand: AsyncParsableCommand {
     commandName: "cluster", abstract: "Create the cluster, change it, and look at it as a whole.",
     subcommands: [
       ClusterCreate.self, ClusterJoin.self, ClusterApply.self, ClusterStatus.self, ClusterFailures.self,
-      ClusterUpgrade.self,
+      ClusterRetention.self, ClusterUpgrade.self,
     ])
 }
 

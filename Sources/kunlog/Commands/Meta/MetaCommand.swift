@@ -10,6 +10,6 @@ struct MetaCommand: AsyncParsableCommand {
       """,
     subcommands: [
       MetaRun.self, MetaStatus.self, MetaMember.self, MetaTransfer.self, MetaRecover.self, MetaBackup.self,
-      MetaRestoreCommand.self, MetaImage.self,
+      MetaRestoreCommand.self, MetaRebuild.self, MetaImage.self,
     ], defaultSubcommand: MetaRun.self)
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import EventLoop
+import Glibc
 import Metadata
 import MetadataClient
 import Monitoring
@@ -48,6 +49,19 @@ struct StorageRun: RoleCommand {
     }
   }
 
+  /// Keeps as many tablets open as the process's limit of files allows, after raising it.
+  private static func engine(in directory: String) -> SQLiteEngineConfiguration {
+    var limit = rlimit()
+    let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
+    getrlimit(resource, &limit)
+    limit.rlim_cur = max(limit.rlim_cur, min(limit.rlim_max, 4096))
+    setrlimit(resource, &limit)
+    let files = Int(min(limit.rlim_cur, 4096))
+    var engine = SQLiteEngineConfiguration(directory: directory, maximumIdleConnections: files / 21)
+    engine.maximumOpenTablets = min(files / 16, 128)
+    return engine
+  }
+
   func run() async throws {
     memory.apply()
     if let problem = SQLiteVersion.problem { throw CommandFailure(description: problem) }
@@ -64,8 +78,9 @@ struct StorageRun: RoleCommand {
         endpoints: endpoints, tls: tls, principal: name, clusterID: configuration.clusterID)
       metadata.endpointsFile = configuration.dataDirectory + "/meta-nodes"
       let client = MetadataClient(metadata)
-      let engine = SQLiteEngine(SQLiteEngineConfiguration(directory: configuration.engineDirectory))
+      let engine = SQLiteEngine(Self.engine(in: configuration.engineDirectory))
       let storage = StorageNode(configuration, engine: engine, feed: FollowedMetadata(client))
+      let copy = MetadataCopy(of: client, configuration, server: storage.server)
       storage.onFailure = fail
       client.onOutdated = fail
       return NodeRole(
@@ -73,8 +88,10 @@ struct StorageRun: RoleCommand {
         start: {
           client.start()
           try await storage.start()
+          copy.start()
         },
         stop: {
+          await copy.flush()
           await storage.stop()
           client.stop()
         },

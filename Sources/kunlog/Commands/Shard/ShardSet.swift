@@ -33,11 +33,24 @@ struct ShardSet: AsyncParsableCommand {
     let wanted = Fullsync(
       level: fullsyncConsistencyLevel ?? present.level,
       timeoutMilliseconds: fullsyncTimeout?.milliseconds ?? present.timeoutMilliseconds)
+    if wanted.level > present.level { try await checkVoters(wanted.level, of: id, client) }
     do throws(MetadataError) {
       if wanted != present { _ = try await client.append([.shard(.setFullsync(id, wanted))]) }
     } catch {
       throw CommandFailure(description: "Cannot change shard \(id): \(error.forOperators)")
     }
     print("shard \(id) has \(wanted)")
+  }
+
+  /// The log counts the replicas, but only the shard knows which of them vote.
+  @LoopActor
+  private func checkVoters(_ level: UInt32, of id: ShardID, _ client: MetadataClient) async throws {
+    let group = try ShardReplicas(client, id, tls: cluster.tls(), timeoutSeconds: 10)
+    defer { group.close() }
+    let members = try await group.goals.membership().members
+    let followers = members.count { $0.standing != .learner } - 1
+    guard level > followers, followers < members.count - 1 else { return }
+    throw CommandFailure(
+      description: "Cannot change shard \(id): it has \(followers) followers with a vote, not \(level).")
   }
 }

@@ -29,7 +29,15 @@ struct StorageAdd: AsyncParsableCommand {
   )
   var spare = false
 
+  @Flag(
+    name: .long,
+    help: "It only serves reads (kunlog.max_staleness, kunlog.as_of): no commit waits for it, and it never leads.")
+  var noVote = false
+
   func validate() throws {
+    guard !spare || !noVote else {
+      throw ValidationError("A spare gets the vote of the replica that it replaces: omit --no-vote.")
+    }
     guard !spare || member == nil else {
       throw ValidationError("A running node (--join) already waits by itself: omit --spare or --member.")
     }
@@ -59,9 +67,11 @@ struct StorageAdd: AsyncParsableCommand {
       guard !spare else { return print("\(new.node.name) waits to come into shard \(id)") }
       try await group.goals.add(new.node.id, at: new.endpoint, name: nil)
       try await group.goals.awaitCaughtUp(new.node.id)
-      _ = try await group.goals.promote(new.node.id)
+      if !noVote { _ = try await group.goals.promote(new.node.id) }
       try new.hasBegun()
-      print("\(new.node.name) is a replica of shard \(id); its replicas are \(try await group.replicas())")
+      print(
+        "\(new.node.name) is a replica of shard \(id)\(noVote ? " without a vote" : ""); its replicas are \(try await group.replicas())"
+      )
     }
   }
 }

@@ -38,6 +38,10 @@ final class ObservedMetadata: MetadataAccess {
 
   func pastImage(at index: UInt64) async throws(SQLError) -> Image? { try await real.pastImage(at: index) }
 
+  func imageBeforeMoves(after time: Int64) -> Image? { real.imageBeforeMoves(after: time) }
+
+  func checkReachable() async throws(SQLError) { try await real.checkReachable() }
+
   func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
     await beforeAppend.take()?()
     return try await real.append(request)

@@ -62,14 +62,15 @@ final class ObservedShards: ShardAccess {
   }
 
   func prepare(
-    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], on shardID: ShardID
+    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
+    on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
     prepares.append(shardID)
     guard shardID != forgetfulShard else {
       real.rollback(transactionID, on: shardID)
       throw .transactionLost
     }
-    return try await real.prepare(transactionID, as: id, participants: participants, on: shardID)
+    return try await real.prepare(transactionID, as: id, participants: participants, atMicroseconds: time, on: shardID)
   }
 
   func keepPreparing(_ transactionID: [UInt8], as id: GlobalTransactionID, on shardID: ShardID) async -> Bool {
@@ -85,6 +86,8 @@ final class ObservedShards: ShardAccess {
   }
 
   var clock: Timestamp { real.clock }
+
+  func nextCommitMicroseconds() -> Int64 { real.nextCommitMicroseconds() }
 
   func askedTerm(of shardID: ShardID) -> UInt64? { real.askedTerm(of: shardID) }
 
@@ -125,4 +128,6 @@ private final class FailingCall: ShardCall {
   }
 
   func cancel() { real?.cancel() }
+
+  var appliedIndex: UInt64 { 0 }
 }

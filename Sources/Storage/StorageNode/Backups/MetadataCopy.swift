@@ -1,0 +1,85 @@
+import EventLoop
+import Logging
+import Metadata
+import MetadataClient
+import ProtocolStorage
+import RPC
+import StorageWire
+
+/// Keeps the metadata that a storage node has received on its disk. A backup lacks the tables, routes and definitions under which the
+/// newest rows were written; if all meta nodes are lost, `kunlog meta rebuild` takes them from here. The node itself never uses it.
+@LoopActor
+package final class MetadataCopy {
+  /// Records of outcomes are collected for this long. All others are written at once.
+  private static let outcomeMilliseconds = 100
+  private static let syncMilliseconds = 1000
+
+  private let client: MetadataClient
+  private let file: MetadataCopyFile
+  private let worker = WorkerThread(name: "metadata")
+  private let logger = Logger(label: "storage")
+  /// nil: the image has jumped, so the file must be written anew.
+  private var pending: [Record]?
+  private var isStarted = false
+  private var isWriting = false
+  private var hasFailed = false
+  private var timer: LoopTimer?
+  private var syncTimer: LoopTimer?
+
+  /// Call it before the client and the server start.
+  package init(of client: MetadataClient, _ configuration: StorageNodeConfiguration, server: RPCServer) {
+    self.client = client
+    file = MetadataCopyFile(path: configuration.dataDirectory + "/metadata-copy")
+    client.observe { [weak self] in self?.changed($0) }
+    server.handleStream(BackupMethods.readMetadata) { [unowned self] request, writer, _ in
+      guard Array(request.clusterID) == configuration.clusterID.rawValue else {
+        throw RPCError(.failedPrecondition, "this node belongs to another cluster")
+      }
+      await flush()
+      for part in try await worker.run({ [file] in file.parts() }) { try await writer.send(part) }
+    }
+  }
+
+  private func changed(_ change: MetadataClient.Change) {
+    if let record = change.record { pending?.append(record) } else { pending = nil }
+    guard change.record?.isOnlyOutcomes == true || hasFailed else { return write() }
+    guard timer?.isActive != true else { return }
+    timer = LoopTimer(afterMilliseconds: hasFailed ? Self.syncMilliseconds : Self.outcomeMilliseconds) { [weak self] in
+      self?.write()
+    }
+  }
+
+  /// The node may write to its directory from now on.
+  package func start() {
+    isStarted = true
+    write()
+  }
+
+  /// Returns once all that has arrived is on the disk.
+  package func flush() async {
+    write()
+    while isWriting { try? await loopSleep(milliseconds: 1) }
+    try? await worker.run { [file] in file.sync() }
+  }
+
+  private func write() {
+    guard isStarted, !isWriting, client.image.index > 0, pending?.isEmpty != true else { return }
+    let (records, image) = (exchange(&pending, with: []), client.image)
+    isWriting = true
+    LoopActor.start { [self] in
+      do {
+        try await worker.run { [file] in try file.add(records, leadingTo: image) }
+        hasFailed = false
+      } catch {
+        if !hasFailed { logger.warning("cannot keep a copy of the metadata: \(error)") }
+        (hasFailed, pending) = (true, nil)
+      }
+      isWriting = false
+      if syncTimer?.isActive != true {
+        syncTimer = LoopTimer(afterMilliseconds: Self.syncMilliseconds) { [worker, file] in worker.post { file.sync() }
+        }
+      }
+      if !hasFailed { write() }
+    }
+  }
+}

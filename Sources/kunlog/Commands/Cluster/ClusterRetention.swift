@@ -1,0 +1,51 @@
+import ArgumentParser
+import Coordination
+import EventLoop
+import Metadata
+import MetadataClient
+import StorageModel
+
+/// `kunlog cluster retention`.
+struct ClusterRetention: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "retention", abstract: "Show or say how far back SET kunlog.as_of can read.",
+    discussion:
+      "Each replica keeps the changes of that time in its memory. Beyond --memory, the busiest tables reach less far back."
+  )
+
+  @OptionGroup var cluster: ClusterOptions
+
+  @Option(name: .long, help: "So many seconds (300 at first), up to a day; off: none.")
+  var seconds: SecondsOrOff?
+
+  @Option(name: .long, help: "Most memory for it on each storage node: 32MiB at first, up to 256MiB.")
+  var memory: SizeArgument?
+
+  func validate() throws {
+    guard seconds?.seconds ?? 0 <= 86_400 else { throw ValidationError("--seconds must not exceed 86400.") }
+    guard (1 << 20...256 << 20).contains(memory?.bytes ?? 1 << 20) else {
+      throw ValidationError("--memory must be between 1MiB and 256MiB.")
+    }
+  }
+
+  @LoopActor
+  func run() async throws {
+    let client = try await cluster.connect(principal: "operator")
+    defer { client.stop() }
+    try await client.catchUp()
+    guard client.image.featureLevel >= FeatureLevel.followerReads else {
+      throw CommandFailure(
+        description: "Reads of past moments need feature level \(FeatureLevel.followerReads): kunlog cluster upgrade")
+    }
+    var commands: [Command] = []
+    if let seconds { commands.append(.setSetting(name: Retention.secondsName, value: "\(seconds.seconds ?? 0)")) }
+    if let memory { commands.append(.setSetting(name: Retention.bytesName, value: "\(memory.bytes)")) }
+    if !commands.isEmpty { _ = try await client.append(commands) }
+    let retention = Retention(client.image)
+    print(
+      retention.seconds == 0
+        ? "no past moment can be read"
+        : "the last \(retention.seconds) s can be read, up to \(ByteText.size(UInt64(retention.bytes))) of changes on each shard"
+    )
+  }
+}

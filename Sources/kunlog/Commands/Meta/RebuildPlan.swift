@@ -1,0 +1,85 @@
+import Coordination
+import EventLoop
+import Metadata
+import MetadataDecisions
+import MetadataLog
+
+/// The state from which a rebuilt group of meta nodes goes on, and its first record.
+struct RebuildPlan {
+  /// The lost log may have had records that no storage node has heard of. Their indexes, and the values of sequences that they
+  /// reserved, are not used again.
+  private static let skippedIndexes: UInt64 = 10_000
+  private static let skippedValues: Int64 = 10_000
+
+  private(set) var contents: MetadataBackup.Contents
+  /// The records between the backup and `contents`; nil if there is a gap, so that the history cannot be kept.
+  private(set) var later: [MetadataBackup.SealedRecord]?
+  private(set) var index: UInt64 = 0
+  private(set) var events: [Event] = []
+  /// What was decided, a line for each transaction.
+  private(set) var decided: [(text: String, isCertain: Bool)] = []
+
+  /// Takes the newer of the two; nil if there is neither.
+  @LoopActor
+  init?(backup: MetadataBackup.Contents?, copy: ShardSurvey.Copy?) {
+    if let backup, backup.image.index >= copy?.image.index ?? 0 {
+      (contents, later) = (backup, [])
+      return
+    }
+    guard let copy, let clusterID = copy.image.clusterID else { return nil }
+    if let backup, let first = copy.records.firstIndex(where: { $0.record.continues(backup.image) }) {
+      later = Array(copy.records[first...])
+    }
+    let header = MetadataBackup.Header(
+      clusterID: clusterID, clusterName: copy.image.clusterName, index: copy.image.index, hash: copy.image.hash,
+      term: max(copy.records.last?.record.term ?? 1, backup?.header.term ?? 1),
+      historyAfter: later == nil ? nil : backup?.header.historyAfter, timeMicroseconds: Loop.wallClockMicroseconds(),
+      principal: "rebuild")
+    contents = MetadataBackup.Contents(header: header, image: copy.image)
+  }
+
+  /// - Parameter chosen: the outcomes that the operator knows, by the transactions' ids.
+  mutating func decide(_ lost: [LostDecision], chosen: [String: TransactionOutcome], after knownIndex: UInt64) throws {
+    index = max(knownIndex, contents.image.index) + Self.skippedIndexes
+    if let unknown = chosen.keys.sorted().first(where: { name in !lost.contains { "\($0.id)" == name && !$0.isCertain }
+    }) {
+      throw CommandFailure(description: "Transaction \(unknown) is not in doubt. --dry-run lists those that are.")
+    }
+    var image = contents.image
+    func record(_ command: Command) -> Rejection? {
+      switch MetadataDecisions.decide(AppendRequest(principal: "rebuild", commands: [command]), image) {
+      case .failure(let rejection): return rejection
+      case .success(let new):
+        for event in new { image.apply(event, at: index) }
+        events += new
+        return nil
+      }
+    }
+    for transaction in lost {
+      let (id, shards) = (transaction.id, transaction.prepared.sorted())
+      var outcome = chosen["\(id)"] ?? transaction.outcome
+      var reason = chosen["\(id)"] == nil ? transaction.reason : "the operator says so"
+      if let refusal = record(.transaction(.decide(id, outcome, participants: shards))) {
+        guard transaction.finished == nil, record(.transaction(.decide(id, .abort, participants: shards))) == nil else {
+          throw CommandFailure(description: "Transaction \(id) cannot be decided: \(refusal.message)")
+        }
+        (outcome, reason) = (.abort, refusal.message)
+      }
+      decided.append(("\(id) \(outcome == .commit ? "commits" : "is rolled back"): \(reason)", transaction.isCertain))
+    }
+    for sequence in image.sequences.values.sorted(by: { $0.id < $1.id })
+    where sequence.hasRoom(for: 100 * Self.skippedValues) {
+      _ = record(.reserveSequence(sequence.id, count: Self.skippedValues))
+    }
+    for doubt in decided where !doubt.isCertain {
+      _ = record(.recordNote(topic: "rebuild", content: Array(doubt.text.utf8)))
+    }
+  }
+}
+
+extension SequenceDefinition {
+  /// A short sequence is not advanced: that would use it up.
+  fileprivate func hasRoom(for count: Int64) -> Bool {
+    (Double(maximum) - Double(minimum)) / abs(Double(increment)) > Double(count)
+  }
+}
