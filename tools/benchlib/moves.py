@@ -34,6 +34,7 @@ def add_arguments(commands):
     moves.add_argument("--against", default=",".join(PEERS), help=f"what to compare the copy with ({','.join(PEERS)})")
     moves.add_argument("--sections", default=",".join(SECTIONS), help=f"what to measure ({','.join(SECTIONS)})")
     moves.add_argument("--connections", type=int, default=16, help="clients of the load (16)")
+    moves.add_argument("--pause", type=int, default=0, help="milliseconds between a client's statements (0)")
     moves.add_argument("--megabytes", type=int, default=1024, help="size of the table that is copied (1,024)")
     moves.add_argument("--load-megabytes", type=int, default=400, help="size of the table that moves under load (400)")
     moves.add_argument("--before", type=int, default=10, help="seconds of load before each move (10)")
@@ -151,7 +152,7 @@ class Load:
 
 def load(arguments, kunlog, port):
     rows = fill(kunlog, "moving", arguments.load_megabytes)
-    clients = Load(port, "moving", rows, arguments.connections)
+    clients = Load(port, "moving", rows, arguments.connections, arguments.pause / 1000)
     spans = []
     try:
         for number in range(arguments.moves):

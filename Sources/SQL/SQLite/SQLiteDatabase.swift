@@ -33,6 +33,15 @@ package final class SQLiteDatabase {
     case file(String)
   }
 
+  /// What other connections do with the file until this one is closed.
+  package enum Sharing: Sendable {
+    case shared
+    /// Nothing. SQLite then needs no shared-memory file for the write-ahead log, and opens the database even if the disk is full.
+    case exclusive
+    /// Nothing, and this one only reads. SQLite takes no locks, and ignores a write-ahead log.
+    case immutable
+  }
+
   /// How it is opened.
   package struct Options: Sendable {
     /// The page cache, in KiB.
@@ -47,9 +56,7 @@ package final class SQLiteDatabase {
     package var checkpointPages = 1000
     /// How long to wait for another connection's lock.
     package var busyTimeoutMilliseconds = 5000
-    /// Whether no other connection uses the file. Then SQLite needs no shared-memory file for the write-ahead log, and
-    /// can open the database even if the disk is full.
-    package var isExclusive = false
+    package var sharing = Sharing.shared
     /// How many prepared statements are kept.
     package var statementCacheSize = 64
     /// The name of SQLite's VFS. With unix-excl the process locks a file once, instead of with several system calls for
@@ -76,9 +83,15 @@ package final class SQLiteDatabase {
     let path: String
     switch location {
     case .memory: path = ":memory:"
+    case .file(let file) where options.sharing == .immutable:
+      let escaped = file.unicodeScalars.map {
+        "%?#".unicodeScalars.contains($0) ? "%" + String($0.value, radix: 16) : "\($0)"
+      }
+      path = "file:\(file.hasPrefix("/") ? "//" : "")\(escaped.joined())?immutable=1"
     case .file(let file): path = file
     }
-    let access = options.isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
+    var access = options.isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
+    if options.sharing == .immutable { access = SQLITE_OPEN_READONLY | SQLITE_OPEN_URI }
     let flags = access | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE
     let result = sqlite3_open_v2(path, &pointer, flags, options.fileSystem)
     guard let pointer else { throw SQLiteError(handle: nil, result: result) }
@@ -92,12 +105,12 @@ package final class SQLiteDatabase {
     _ = kunlog_sqlite3_db_config_flag(pointer, SQLITE_DBCONFIG_DQS_DDL, 0)
     _ = kunlog_sqlite3_db_config_lookaside(pointer, 128, 64)
     kunlog_sqlite3_disable_bloom_filters(pointer)
-    try configure(location, options)
+    if options.sharing != .immutable { try configure(location, options) }
   }
 
   private func configure(_ location: Location, _ options: Options) throws(SQLiteError) {
     // Must come first: any other setting reads the file.
-    if case .file = location, options.isExclusive { try execute("PRAGMA locking_mode = EXCLUSIVE") }
+    if case .file = location, options.sharing == .exclusive { try execute("PRAGMA locking_mode = EXCLUSIVE") }
     try execute("PRAGMA cache_size = \(-options.cacheKilobytes); PRAGMA temp_store = MEMORY")
     if case .file = location {
       // Must come before the journal mode, whose change would be synced.

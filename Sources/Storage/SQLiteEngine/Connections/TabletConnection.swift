@@ -67,18 +67,17 @@ package final class TabletConnection: @unchecked Sendable {
   ///   - path: nil: a database in memory.
   ///   - hasFunctions: whether statements may call PostgreSQL's functions. Registering these hundreds of functions is
   ///     most of the cost of opening.
-  ///   - isAlone: nobody else opens the file before this connection is closed.
   ///   - spill: takes a writer's changes if they are many; nil: they stay in memory.
   package convenience init(
-    path: String?, tablet: TabletID, purpose: Purpose, hasFunctions: Bool = true, isAlone: Bool = false,
-    spill: SpillStore? = nil
+    path: String?, tablet: TabletID, purpose: Purpose, hasFunctions: Bool = true,
+    sharing: SQLiteDatabase.Sharing = .shared, spill: SpillStore? = nil
   ) throws(EngineFailure) {
     // If the tablet was dropped meanwhile, SQLite would create an empty file.
     guard path.map(FileSystem.exists) ?? true else {
       throw EngineFailure(error: SQLError(.undefinedTable, "tablet \(tablet) does not exist on this shard"))
     }
     var options = Self.options(purpose)
-    (options.isExclusive, options.fileSystem) = (isAlone, WatchedFiles.name)
+    (options.sharing, options.fileSystem) = (sharing, WatchedFiles.name)
     let database: SQLiteDatabase
     do throws(SQLiteError) { database = try SQLiteDatabase(path.map { .file($0) } ?? .memory, options: options) } catch
     {

@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import SQLTypes
+import SQLite
 import StorageEngine
 import TabletSQL
 
@@ -20,35 +21,38 @@ enum TabletFile {
   ///
   /// - Parameter isAlone: nobody else has the file open. Then it can be read even if the disk is full.
   static func summary(_ path: String, _ id: TabletID, isAlone: Bool = false) -> Finding {
-    do throws(EngineFailure) { return try read(path, id, isAlone: false) } catch {
+    // Without a write-ahead log the file is complete. Reading it as it is spares making and removing two files.
+    if isAlone, !FileSystem.exists(path + "-wal"), let finding = try? read(path, id, .immutable) { return finding }
+    do throws(EngineFailure) { return try read(path, id, .shared) } catch {
       guard error.error.isForWantOfSpace(at: path) else { return .damaged }
       if let size = try? FileSystem.size(path), size == 0 { return .unfinished }
       // Connections share a file (-shm) that may not exist yet. A single connection does not need it.
-      if isAlone, let finding = try? read(path, id, isAlone: true) { return finding }
+      if isAlone, let finding = try? read(path, id, .exclusive) { return finding }
       return .noSpace(error.error)
     }
   }
 
-  private static func read(_ path: String, _ id: TabletID, isAlone: Bool) throws(EngineFailure) -> Finding {
+  private static func read(_ path: String, _ id: TabletID, _ sharing: SQLiteDatabase.Sharing) throws(EngineFailure)
+    -> Finding
+  {
     let connection = try TabletConnection(
-      path: path, tablet: id, purpose: .reader, hasFunctions: false, isAlone: isAlone)
+      path: path, tablet: id, purpose: .reader, hasFunctions: false, sharing: sharing)
     defer { connection.close() }
-    guard
-      try connection.integer("SELECT count(*) FROM sqlite_schema WHERE name = '_kunlog_tablet'") == 1,
-      let index = try connection.integer("SELECT applied_index FROM _kunlog_tablet"),
-      let generation = try connection.integer("SELECT generation FROM _kunlog_tablet")
+    let objects = try connection.rows("SELECT name, instr(sql, 'definition_index') FROM sqlite_schema")
+    func object(_ name: String) -> [StoredValue]? { objects.first { $0[0].textValue == name } }
+    guard let description = object("_kunlog_tablet"),
+      case let definitionIndex = description[1].integerValue == 0 ? "0" : "definition_index",
+      let row = try connection.rows("SELECT applied_index, generation, \(definitionIndex) FROM _kunlog_tablet").first,
+      let index = row[0].integerValue, let generation = row[1].integerValue
     else { return .unfinished }
-    let definitionIndex =
-      try connection.hasDefinitionIndex() ? connection.integer("SELECT definition_index FROM _kunlog_tablet") : nil
     var indexes = try connection.indexes()
-    let refusals = try connection.refusals()
+    let refusals = try object("_kunlog_refusal") == nil ? [:] : connection.refusals()
     for case .index(let id) in refusals.keys { indexes.insert(id) }
     var summary = TabletSummary(
       indexes: indexes, generation: UInt64(generation), appliedIndex: UInt64(index),
-      definitionIndex: UInt64(definitionIndex ?? 0), refusals: refusals)
-    summary.notesChanges =
-      try connection.integer("SELECT count(*) FROM sqlite_schema WHERE name = '_kunlog_change'") == 1
-    summary.conflicts = try ConflictTable(connection).count()
+      definitionIndex: UInt64(row[2].integerValue ?? 0), refusals: refusals)
+    summary.notesChanges = object("_kunlog_change") != nil
+    if object(ConflictTable.name) != nil { summary.conflicts = try ConflictTable(connection).count() }
     return .tablet(summary)
   }
 }

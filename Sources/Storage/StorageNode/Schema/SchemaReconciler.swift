@@ -16,6 +16,8 @@ import StorageEngine
 package final class SchemaReconciler {
   /// How long open transactions may delay a schema change of their tablet.
   private static let graceMilliseconds = 2000
+  /// A tablet that has moved away is dropped after this time, so that the statements which waited for its cut come first.
+  private static let departureMilliseconds = 150
 
   private struct Waiter {
     let index: UInt64
@@ -50,6 +52,8 @@ package final class SchemaReconciler {
   /// Tablets that have not been compared since their background change ended. If a transaction locked one now, and more
   /// has to change there, the two would wait for each other.
   private var unchecked: Set<TabletID> = []
+  /// Tablets that have moved away, and whether they may be dropped yet.
+  private var departed: [TabletID: Bool] = [:]
   private var waiters: [Waiter] = []
   private var waiterNumber = 0
   private var isRunning = false
@@ -144,7 +148,8 @@ package final class SchemaReconciler {
       // Tablets that arrive from other shards may have appeared or gone since the last comparison.
       touched?.formUnion(machine.state.arrivals.flatMap { [$0.key] + $0.value.pieces })
       let changes = Self.changes(image, shardID, machine.engine.tablets, fenced: fenced, of: touched)
-        .filter { changing[$0.tabletID] == nil }
+        .filter { changing[$0.tabletID] == nil && !(fenced.contains($0.tabletID) && postpones($0)) }
+      departed = departed.filter { fenced.contains($0.key) }
       let long = Set(changes.lazy.filter(\.isLong).map(\.tabletID))
       for tablet in long.sorted() { beginLong(changes.filter { $0.tabletID == tablet }, of: tablet, image.index) }
       let quick = changes.filter { !long.contains($0.tabletID) }
@@ -157,6 +162,19 @@ package final class SchemaReconciler {
         await carryOut(quick, image.index)
       }
     }
+  }
+
+  private func postpones(_ change: TabletChange) -> Bool {
+    guard case .drop(let tablet) = change else { return false }
+    if let isDue = departed[tablet] { return !isDue }
+    departed[tablet] = false
+    LoopActor.start {
+      try? await loopSleep(milliseconds: Self.departureMilliseconds)
+      self.departed[tablet]? = true
+      self.hasChanged = true
+      self.wake()
+    }
+    return true
   }
 
   /// Changes a tablet in the background.
