@@ -87,7 +87,9 @@ let commit =
 
 let package = Package(
   name: "kunlog",
-  products: [.executable(name: "kunlog", targets: ["kunlog"])],
+  products: [
+    .executable(name: "kunlog", targets: ["kunlog"]), .library(name: "KunlogClient", targets: ["KunlogClient"]),
+  ],
   dependencies: [
     // Its default traits are not needed, and SwiftPM passes them in a random order, which makes it build the library again.
     .package(url: "https://github.com/apple/swift-protobuf", .upToNextMinor(from: "1.39.0"), traits: []),
@@ -150,10 +152,15 @@ let package = Package(
       "Metadata",
       [
         target("Metadata", ["BinaryCoding", "SQLTypes", hashTrees]),
-        target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], unoptimized),
+        target("MetadataAudit", ["BinaryCoding", "Metadata", "SQLTypes"], optimizedForSize),
+        target(
+          "KunlogClient", ["EventLoop", "Metadata", "MetadataClient", "MetadataWire", "ProtocolMetadata"], unoptimized),
         target(
           "MetadataClient",
-          ["MetadataRPC", "Metadata", "MetadataWire", "Metrics", "ProtocolMetadata", "EventLoop", "RPC", logging],
+          [
+            "MetadataRPC", "Metadata", "MetadataAudit", "MetadataWire", "Metrics", "ProtocolMetadata", "EventLoop",
+            "RPC", logging,
+          ],
           optimizedForSize),
         target("MetadataDecisions", ["Metadata", "SQLTypes"], unoptimized),
         target("MetadataLog", ["BinaryCoding", "Metadata", "MetadataDecisions", "MetadataWire", "SQLTypes"]),
@@ -161,12 +168,14 @@ let package = Package(
           "MetadataService",
           [
             "MetadataRPC",
-            "AccessControl", "Metadata", "MetadataLog", "MetadataWire", "Metrics", "ProtocolMetadata", "Raft",
+            "AccessControl", "Metadata", "MetadataAudit", "MetadataLog", "MetadataWire", "Metrics", "ProtocolMetadata",
+            "Raft",
             "Replica",
             "ReplicationGroup", "SegmentedLog", "LogStore", "EventLoop", "RPC", "SQLTypes", logging,
           ], optimizedForSize),
         target(
-          "MetadataWire", ["BinaryCoding", "Metadata", "ProtocolMetadata", "SQLTypes", hashTrees, protobuf],
+          "MetadataWire",
+          ["BinaryCoding", "Metadata", "MetadataAudit", "ProtocolMetadata", "SQLTypes", hashTrees, protobuf],
           optimizedForSize),
         target("AccessControl", ["EventLoop", "Metadata", "RPC", logging]),
         target(
@@ -182,7 +191,8 @@ let package = Package(
         tests(
           "MetadataServiceTests",
           [
-            "AccessControl", "Metadata", "MetadataClient", "MetadataService", "MetadataWire", "ProtocolMetadata",
+            "AccessControl", "KunlogClient", "Metadata", "MetadataAudit", "MetadataClient", "MetadataService",
+            "MetadataWire", "ProtocolMetadata",
             "ReplicationGroup", "ProtocolRaft", "Raft", "Metrics", "EventLoop", "RPC", "SQLTypes", "LogStore",
             "SegmentedLog",
           ]),
@@ -254,7 +264,8 @@ let package = Package(
         target(
           "Execution",
           [
-            "Coordination", "EventLoop", "Metadata", "MetadataClient", "MetadataDecisions", "Metrics", "MySQLParser",
+            "Coordination", "EventLoop", "Metadata", "MetadataAudit", "MetadataClient", "MetadataDecisions",
+            "MetadataWire", "Metrics", "MySQLParser",
             "MySQLValues", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "RPC", "SQLParser", "SQLPlan",
             "SQLRoutines", "SQLTree", "SQLTypes", "SQLite", "SessionModel", "StorageModel", "StorageWire",
             "SystemCatalog", "TableLocking", "TabletSQL", logging,
@@ -303,7 +314,8 @@ let package = Package(
           "ComputeNodeTests",
           [
             "BinaryCoding", "ClientConnections", "ComputeNode", "Coordination", "Definitions", "EventLoop", "Execution",
-            "Metadata", "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire", "ProtocolStorage", "SQLPlan",
+            "Metadata", "MetadataAudit", "MetadataClient", "Passwords", "PostgresSessions", "PostgresWire",
+            "ProtocolStorage", "SQLPlan",
             "SQLTypes", "SessionModel", "StorageModel", "TestCluster",
           ]),
         tests("MySQLTests", ["MySQLParser", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel"]),
@@ -328,6 +340,7 @@ let package = Package(
           ], optimizedForSize),
         target("OperationsWire", ["EventLoop", "Metadata", "ProtocolOperations", "RPC"], unoptimized),
         target("ProtocolOperations", [protobuf], unoptimized),
+        .target(name: "CConsolePages", exclude: ["Pages"], cSettings: [.disableWarning("c23-extensions")]),
         tests("ClusterTests", exclude: ["Clients", "Clusters", "Releases"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
       ]),
@@ -366,7 +379,8 @@ let package = Package(
           "ProtocolMetadata",
           "RPC", "SQLTypes", "SQLite", "SQLiteEngine", "SegmentedLog", "TabletSQL",
           "Simulator",
-          "Backup", "CBuild", "OperationsWire", "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
+          "Backup", "CBuild", "CConsolePages", "Execution", "SQLPlan", "SystemCatalog", "OperationsWire",
+          "ProtocolOperations", "ProtocolStorage", "Replica", "ReplicationGroup",
           "StorageModel", "StorageNode", "StorageWire", arguments, logging,
           .product(name: "TOMLKit", package: "TOMLKit"),
         ],

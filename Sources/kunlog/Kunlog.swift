@@ -15,7 +15,7 @@ struct Kunlog: AsyncParsableCommand {
     commandName: "kunlog", abstract: "A sharded SQL database around one replicated, event-sourced metadata log.",
     version: BuildInformation.text,
     groupedSubcommands: [
-      CommandGroup(name: "To begin", subcommands: [QuickstartCommand.self]),
+      CommandGroup(name: "To begin", subcommands: [QuickstartCommand.self, ConsoleCommand.self]),
       CommandGroup(
         name: "Operators",
         subcommands: [

@@ -93,7 +93,7 @@ extension MetadataClient {
   }
 
   /// Asks the meta nodes one after the other until one has the answer.
-  private func askEach<Value>(
+  func askEach<Value>(
     _ ask: @LoopActor (MetadataEndpoint) async throws(MetadataError) -> Value
   ) async throws(MetadataError) -> Value {
     let deadline = Deadline(milliseconds: 5_000)

@@ -9,6 +9,8 @@ package enum AuditMethods {
     service: service, method: "ImageAt")
   package static let chronicle = RPCMethod<Kunlog_Metadata_V1_ChronicleRequest, Kunlog_Metadata_V1_ChroniclePart>(
     service: service, method: "Chronicle")
+  package static let search = RPCMethod<Kunlog_Metadata_V1_SearchRequest, Kunlog_Metadata_V1_SearchResponse>(
+    service: service, method: "Search")
   package static let head = RPCMethod<Kunlog_Metadata_V1_HeadRequest, Kunlog_Metadata_V1_LogHead>(
     service: service, method: "Head")
   package static let proveRecord = RPCMethod<Kunlog_Metadata_V1_ProveRecordRequest, Kunlog_Metadata_V1_RecordProof>(

@@ -1,6 +1,7 @@
 import MetadataRPC
 import EventLoop
 import Metadata
+import MetadataAudit
 import MetadataWire
 import ProtocolMetadata
 import RPC
@@ -11,6 +12,7 @@ import Replica
 final class AuditService {
   let service: MetadataService
   let past: PastImages
+  let history: HistoryKeeper
   /// The node's own directory, and that of its archive if it is elsewhere.
   let dataDirectory: String
   let archiveDirectory: String?
@@ -21,9 +23,13 @@ final class AuditService {
     self.dataDirectory = dataDirectory
     self.archiveDirectory = archiveDirectory
     past = PastImages(service.replica)
+    history = HistoryKeeper(service.replica)
   }
 
-  func close() { past.close() }
+  func close() {
+    past.close()
+    history.close()
+  }
 
   var replica: Replica<MetadataMachine> { service.replica }
 
@@ -47,6 +53,19 @@ final class AuditService {
         if context.masksPasswords { part.records = try stored.records.map { try $0.masked() } }
         try await writer.send(part)
       }
+    }
+    server.handleStream(AuditMethods.search) { [self] request, writer, context in
+      try service.check(request.clusterID)
+      guard let query = try? HistoryQuery(wire: request) else {
+        throw RPCError(.invalidArgument, "\(request.object.kind) is no kind of object")
+      }
+      // Without a leader, what this node has is still worth reading.
+      if replica.status.leaderID != nil { try? await service.confirm() }
+      do {
+        try await history.search(query, firstImageIndex: past.firstIndex, masksPasswords: context.masksPasswords) {
+          try await writer.send($0)
+        }
+      } catch let error as ReplicaError { throw RPCError(.unavailable, "\(error)") }
     }
     server.handle(AuditMethods.head) { [self] request, _ in
       try service.check(request.clusterID)

@@ -1,6 +1,7 @@
 import EventLoop
 import Glibc
 import Metadata
+import MetadataAudit
 import MetadataWire
 import ProtocolMetadata
 import Replica
@@ -23,7 +24,7 @@ struct Chronicle: Sendable {
     var part = Part()
     for entry in entries {
       let record = try Record(body: entry.payload, index: entry.index, term: entry.term)
-      guard !record.events.allSatisfy(Self.isRoutine) else { continue }
+      guard !record.isRoutine else { continue }
       part.records.append(.init(index: record.index, term: record.term, hash: record.hash, body: entry.payload))
     }
     guard let last = part.records.last, !FileSystem.exists(path(last.index)) else { return }
@@ -43,11 +44,4 @@ struct Chronicle: Sendable {
   }
 
   private func path(_ index: UInt64) -> String { "\(folder)/\(index)\(Self.suffix)" }
-
-  private static func isRoutine(_ event: Event) -> Bool {
-    switch event {
-    case .sequenceReserved, .migration(.progressed): true
-    default: event.family == .transactions
-    }
-  }
 }

@@ -171,6 +171,7 @@ package final class MetaNode {
       try await replica.start()
       machine.tree?.begin(replica)
       machine.archive?.begin(replica)
+      audit.history.start()
       try server.start()
       removalWatch = RemovalWatch(service, tls: configuration.tls) { [weak self] in self?.removed() }
     } catch {

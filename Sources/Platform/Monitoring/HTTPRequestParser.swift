@@ -1,8 +1,12 @@
 /// A request without its body.
 package struct HTTPRequestHead: Equatable {
-  var method: String
+  package var method: String
   /// Without the query.
-  var path: String
+  package var path: String
+  /// Decoded. If a name comes twice, the last value counts.
+  package var parameters: [String: String] = [:]
+  /// By their names in lower case.
+  package var headers: [String: String] = [:]
   /// Whether the client may send another request on the connection.
   package var keepsAlive: Bool
   /// Whether a body follows, which no path here accepts.
@@ -108,15 +112,20 @@ package struct HTTPRequestParser {
     var head = HTTPRequestHead(
       method: method, path: String(target.prefix { $0 != "?" && $0 != "#" }), keepsAlive: version == "HTTP/1.1",
       hasBody: false)
+    for pair in target.drop(while: { $0 != "?" }).dropFirst().prefix(while: { $0 != "#" }).split(separator: "&") {
+      let halves = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+      head.parameters[decoded(halves[0])] = halves.count == 2 ? decoded(halves[1]) : ""
+    }
     for line in lines.dropFirst() {
       guard let colon = line.firstIndex(of: UInt8(ascii: ":")), colon > line.startIndex,
         let name = text(line[..<colon])?.lowercased(), !name.contains(where: { $0 == " " || $0 == "\t" })
       else { throw .malformed("a header is not NAME: VALUE") }
       let value = String(decoding: line[line.index(after: colon)...], as: UTF8.self)
-        .split(whereSeparator: { $0 == " " || $0 == "\t" }).joined(separator: " ").lowercased()
+        .split(whereSeparator: { $0 == " " || $0 == "\t" }).joined(separator: " ")
+      head.headers[name] = value
       switch name {
       case "connection":
-        let options = value.split(separator: ",").map { $0.drop { $0 == " " } }
+        let options = value.lowercased().split(separator: ",").map { $0.drop { $0 == " " } }
         if options.contains("close") { head.keepsAlive = false }
         if options.contains("keep-alive") { head.keepsAlive = true }
       case "content-length": if value != "0" { head.hasBody = true }
@@ -125,6 +134,21 @@ package struct HTTPRequestParser {
       }
     }
     return head
+  }
+
+  /// A name or value of a query, as the URL standard reads it (application/x-www-form-urlencoded).
+  private static func decoded(_ text: Substring) -> String {
+    var (bytes, rest) = ([UInt8](), Array(text.utf8)[...])
+    while let byte = rest.popFirst() {
+      let digits = rest.prefix(2).compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
+      if byte == UInt8(ascii: "%"), digits.count == 2 {
+        bytes.append(UInt8(digits[0] * 16 + digits[1]))
+        rest = rest.dropFirst(2)
+      } else {
+        bytes.append(byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
+      }
+    }
+    return String(decoding: bytes, as: UTF8.self)
   }
 
   /// Printable ASCII; nil for anything else.

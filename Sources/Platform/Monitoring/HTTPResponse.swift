@@ -1,18 +1,18 @@
 /// An HTTP response.
-struct HTTPResponse {
-  var status: Int
+package struct HTTPResponse: Sendable {
+  package var status: Int
   var contentType = "text/plain; charset=utf-8"
   var body: [UInt8]
-  /// The methods that the path allows, if the request's is not one of them.
-  var allow: String?
+  /// Further ones. They must not come from a request.
+  package var headers: [(name: String, value: String)] = []
 
   /// Makes a response with one line of text.
-  init(_ status: Int, _ text: String) {
+  package init(_ status: Int, _ text: String) {
     self.status = status
     body = Array((text + "\n").utf8)
   }
 
-  init(_ contentType: String, _ body: [UInt8]) {
+  package init(_ contentType: String, _ body: [UInt8]) {
     status = 200
     self.contentType = contentType
     self.body = body
@@ -22,7 +22,7 @@ struct HTTPResponse {
   func bytes(keepsAlive: Bool, omitsBody: Bool) -> [UInt8] {
     var head = "HTTP/1.1 \(status) \(Self.reason(status))\r\n"
     head += "Content-Type: \(contentType)\r\nContent-Length: \(body.count)\r\nCache-Control: no-store\r\n"
-    if let allow { head += "Allow: \(allow)\r\n" }
+    for (name, value) in headers { head += "\(name): \(value)\r\n" }
     head += "Connection: \(keepsAlive ? "keep-alive" : "close")\r\n\r\n"
     return Array(head.utf8) + (omitsBody ? [] : body)
   }
@@ -31,6 +31,8 @@ struct HTTPResponse {
     switch status {
     case 200: "OK"
     case 400: "Bad Request"
+    case 401: "Unauthorized"
+    case 403: "Forbidden"
     case 404: "Not Found"
     case 405: "Method Not Allowed"
     case 408: "Request Timeout"

@@ -16,6 +16,7 @@ extension CatalogView {
       switch key.key {
       case .relation, .table:
         if let oid = value.integerValue.flatMap({ UInt32(exactly: $0) }) { ids.insert(ObjectID(rawValue: oid)) }
+      case .history: break
       case .name: if let name = value.textValue { ids.formUnion(relations(named: name)) }
       }
     }
@@ -30,6 +31,7 @@ extension CatalogView {
   ) -> [StoredValue]? {
     switch source {
     case .input(let input, let column): return loaded(input, column)
+    case .comparisons: return nil
     case .like(let pattern):
       guard case .constant(.text(let text)) = pattern, !text.hasPrefix("%") else { return nil }
       guard text.contains(where: { "%_\\".contains($0) }) else { return [.text(text)] }

@@ -90,21 +90,27 @@ struct ClusterOptions: ParsableArguments {
     return ClusterDirectory(path: data!).tls("operator")
   }
 
+  /// A client that does not follow the log.
+  @LoopActor
+  func client(principal: String) throws -> MetadataClient {
+    var configuration = MetadataClient.Configuration(
+      endpoints: try metaEndpoints(), tls: try tls(), principal: principal)
+    configuration.endpointsFile = endpointsFile
+    return MetadataClient(configuration)
+  }
+
   /// A client that has received its image.
   /// - Throws: if no meta node answers in time.
   @LoopActor
   func connect(principal: String, timeoutMilliseconds: Int = 5000) async throws -> MetadataClient {
-    let endpoints = try metaEndpoints()
-    var configuration = MetadataClient.Configuration(endpoints: endpoints, tls: try tls(), principal: principal)
-    configuration.endpointsFile = endpointsFile
-    let client = MetadataClient(configuration)
+    let client = try client(principal: principal)
     client.start()
     let limit = LoopTimer(afterMilliseconds: timeoutMilliseconds) { client.stop() }
     await client.ready()
     limit.cancel()
     if let reason = client.outdated { throw ValidationError("This program is too old: \(reason)") }
     guard client.isReady else {
-      let names = endpoints.map(\.description).joined(separator: ", ")
+      let names = client.configuration.endpoints.map(\.description).joined(separator: ", ")
       throw ValidationError(
         "No meta node answers at \(names) within \(timeoutMilliseconds / 1000) s. Is the cluster running? "
           + "(kunlog quickstart status --data DIR)")

@@ -4,7 +4,7 @@ extension FirstLane {
   /// Scripts that do what operators do. Each says in its first line what it shows.
   @Suite
   struct OperationsTests {
-    @Test("Scripts that stop or reconfigure a quick start", arguments: ["backups", "upgrade", "meta_loss"])
+    @Test("Scripts that stop or reconfigure a quick start", arguments: ["backups", "upgrade", "meta_loss", "history"])
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
   }
 }
@@ -16,7 +16,7 @@ extension SecondLane {
     @Test("Scripts on a shared quick start", arguments: ["watching", "queues", "dumps", "conflicts"])
     func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
 
-    @Test("Scripts that kill processes of a quick start", arguments: ["orders", "continuous", "followers"])
+    @Test("Scripts that kill processes of a quick start", arguments: ["orders", "continuous", "followers", "console"])
     func killing(_ name: String) throws { try Cluster().run(script: name) }
 
     @Test("Commands say what has happened, and advise what works")

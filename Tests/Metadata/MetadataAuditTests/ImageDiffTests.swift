@@ -134,7 +134,7 @@ struct ImageDiffTests {
     #expect(later.places.contains(.init("/transactions/open/\(transaction)/outcome", before: "commit", after: nil)))
     #expect(later.text.contains("- /transactions/open/\(transaction)/outcome: commit"))
     let counts = ImagePlaces.counts(log.image).filter { $0.count > 0 }.map { "\($0.count) \($0.name)" }
-    #expect(counts == ["1 function", "1 ended migration", "1 open schema change"])
+    #expect(counts == ["1 ended migration", "1 open schema change"])
   }
 
   @Test("Between any two moments, the difference there and the difference back mirror each other")

@@ -23,7 +23,7 @@ struct ObjectHistoryTests {
     try log.append(.reserveSequence(try log.id("t_id_seq"), count: 10))
     try log.append(.reserveSequence(try log.id("other_id_seq"), count: 10))
     try log.append(.dropTables([table], isCascade: false), principal: "erika")
-    let lives = ObjectHistory.of(ObjectReference(.table, name: "t"), in: log.records)
+    let lives = ObjectHistory(of: ObjectReference(.table, name: "t"), in: log.records).lives
     #expect(lives.count == 1)
     #expect(
       kinds(lives[0]) == [
@@ -46,7 +46,7 @@ struct ObjectHistoryTests {
     try log.append(.truncateTables([second], restartsSequences: false))
     // Whether the present image is known or not, the answer is the same.
     for image in [Image(), log.image] {
-      let lives = ObjectHistory.of(ObjectReference(.table, name: "t"), in: log.records, after: image)
+      let lives = ObjectHistory(of: ObjectReference(.table, name: "t"), in: log.records, after: image).lives
       #expect(lives.map(\.identity) == [.object(first), .object(second)])
       #expect(lives.map(\.createdAt) == [8, 12])
       #expect(lives.map(\.droppedAt) == [10, nil])
@@ -66,13 +66,13 @@ struct ObjectHistoryTests {
           "p\(remainder)",
           partition: PartitionMembership(parentID: parent, bound: .hash(modulus: 2, remainder: remainder))))
     }
-    let all = ObjectHistory.of(ObjectReference(.table, name: "p"), in: log.records)
+    let all = ObjectHistory(of: ObjectReference(.table, name: "p"), in: log.records).lives
     #expect(
       kinds(all[0]) == [
         "8: TableCreated IndexCreated", "10: TableCreated IndexCreated TabletCreated",
         "12: TableCreated IndexCreated TabletCreated",
       ])
-    let one = ObjectHistory.of(ObjectReference(.table, name: "p1"), in: log.records)
+    let one = ObjectHistory(of: ObjectReference(.table, name: "p1"), in: log.records).lives
     #expect(kinds(one[0]) == ["12: TableCreated IndexCreated TabletCreated"])
   }
 
@@ -84,11 +84,11 @@ struct ObjectHistoryTests {
     let note = try log.append(
       .recordNote(topic: "why", content: Array("for the shop".utf8)), principal: "otto", cause: created)
     try log.append(.recordNote(topic: "why", content: Array("something else".utf8)), cause: ticket)
-    let lives = ObjectHistory.of(ObjectReference(.table, name: "t"), in: log.records)
+    let lives = ObjectHistory(of: ObjectReference(.table, name: "t"), in: log.records).lives
     let entry = try #require(lives[0].entries.first)
-    #expect(entry.cause?.index == ticket)
-    #expect(entry.cause?.principal == "erika")
-    #expect(entry.notes.map(\.index) == [note])
+    #expect(entry.cause?.record.index == ticket)
+    #expect(entry.cause?.record.principal == "erika")
+    #expect(entry.notes.map(\.record.index) == [note])
   }
 
   @Test("A node, a shard, a tablet, a role, a setting and a schema each have a history")
@@ -101,7 +101,7 @@ struct ObjectHistoryTests {
     try log.append(.createSchema(name: "s", ownerID: WellKnown.firstRole))
     try log.append(.dropTables([try log.id("t")], isCascade: false))
     func kinds(_ words: String) throws -> [String] {
-      ObjectHistory.of(try ObjectReference(words: [words]), in: log.records).flatMap(self.kinds)
+      ObjectHistory(of: try ObjectReference(words: [words]), in: log.records).lives.flatMap(self.kinds)
     }
     #expect(try kinds("shard 2") == ["6: ShardCreated", "8: TabletCreated", "16: TabletDropped"])
     #expect(try kinds("shard shard1") == ["4: ShardCreated"])
@@ -128,7 +128,7 @@ struct ObjectHistoryTests {
     try log.append(.migration(.pause(MigrationID(rawValue: 1), reason: "lunch")))
     try log.append(.migration(.fail(MigrationID(rawValue: 1), reason: "enough")))
     func kinds(_ words: String) throws -> [String] {
-      ObjectHistory.of(try ObjectReference(words: [words]), in: log.records).flatMap(self.kinds)
+      ObjectHistory(of: try ObjectReference(words: [words]), in: log.records).lives.flatMap(self.kinds)
     }
     let steps = ["10: MigrationPlanned", "12: MigrationPaused", "14: MigrationFailed"]
     #expect(try kinds("migration 1") == steps)
@@ -150,7 +150,8 @@ struct ObjectHistoryTests {
     let table = try log.id("t")
     try log.append(.truncateTables([table], restartsSequences: false))
     try log.append(.dropTables([table], isCascade: false))
-    let lives = ObjectHistory.of(ObjectReference(.table, name: "t"), in: Array(log.records.suffix(2)), after: before)
+    let lives = ObjectHistory(of: ObjectReference(.table, name: "t"), in: Array(log.records.suffix(2)), after: before)
+      .lives
     #expect(lives.count == 1)
     #expect(lives[0].createdAt == nil)
     #expect(lives[0].droppedAt == 12)
@@ -181,7 +182,8 @@ struct ObjectHistoryTests {
     #expect(
       refusal("tabel", "t")
         == "'tabel' is no kind of object, did you mean table?: KIND NAME, where KIND is one of table, index, sequence, view, "
-        + "schema, database, role, shard, node, tablet, migration, setting, topic, cluster.")
+        + "schema, database, role, shard, node, tablet, migration, setting, topic, cluster, function, type, trigger, policy, extension."
+    )
     #expect(refusal("table") == "Name the table: table NAME.")
     #expect(
       refusal("table", "a.b.c") == "'a.b.c' is no name: write NAME or SCHEMA.NAME, with double quotes where needed.")

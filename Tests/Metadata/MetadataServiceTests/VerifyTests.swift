@@ -1,6 +1,7 @@
 import EventLoop
 import LogStore
 import Metadata
+import MetadataAudit
 import MetadataClient
 import MetadataService
 import Raft
@@ -263,6 +264,12 @@ import Testing
       }
       #expect(try await client.logStatus(cluster.endpoints[0]).archive.firstIndex >= 100)
       #expect(try await client.chronicle() == early)
+      var query = HistoryQuery()
+      (query.skipsRoutine, query.isNewestFirst) = (true, true)
+      let (head, found) = try await client.search(query)
+      #expect(head.isComplete && found.map(\.record.index) == early.reversed().map(\.index))
+      (query.skipsRoutine, query.limit) = (false, 3)
+      #expect(try await client.search(query).found.map(\.record.index) == (0..<3).map { client.image.index - $0 })
     }
   }
 }

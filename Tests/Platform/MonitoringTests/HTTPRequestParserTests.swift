@@ -11,13 +11,17 @@ struct HTTPRequestParserTests {
     return heads
   }
 
-  @Test("A head is read whole, bytewise or several at once, and its query is left out")
+  @Test("A head is read whole, bytewise or several at once, with its query and headers")
   func heads() throws {
-    let text = "GET /metrics?name=x HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n\r\nHEAD /healthz HTTP/1.0\n\n"
-    let expected = [
+    let text =
+      "GET /metrics?name=x+%C3%A4%2&flag HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n\r\nHEAD /healthz HTTP/1.0\n\n"
+    var expected = [
       HTTPRequestHead(method: "GET", path: "/metrics", keepsAlive: false, hasBody: false),
       HTTPRequestHead(method: "HEAD", path: "/healthz", keepsAlive: false, hasBody: false),
     ]
+    (expected[0].parameters, expected[0].headers) = (
+      ["name": "x ä%2", "flag": ""], ["host": "a", "connection": "close"]
+    )
     #expect(try parse(text) == expected)
     var parser = HTTPRequestParser()
     var heads: [HTTPRequestHead] = []

@@ -30,6 +30,8 @@ package nonisolated struct Kunlog_Operations_V1_DescribeRequest: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
+  package var withStatements: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -48,6 +50,13 @@ package nonisolated struct Kunlog_Operations_V1_NodeDescription: Sendable {
 
   /// Its clock, since 1970.
   package var timeMicroseconds: Int64 = 0
+
+  /// Of a compute node, if asked for. How many statements since its start have taken up to each bound; the last count is for the rest.
+  package var boundSeconds: [Double] = []
+
+  package var statements: [UInt64] = []
+
+  package var failedStatements: UInt64 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -264,6 +273,9 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
 
   /// Who waits for table locks at this node.
   package var lockWaits: [Kunlog_Operations_V1_NodeActivity.LockWait] = []
+
+  /// With the statements: the last ones that were slow.
+  package var slowStatements: [Kunlog_Operations_V1_NodeActivity.SlowStatement] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -490,6 +502,29 @@ package nonisolated struct Kunlog_Operations_V1_NodeActivity: Sendable {
     fileprivate var _blocker: Kunlog_Operations_V1_SessionName? = nil
   }
 
+  package nonisolated struct SlowStatement: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var user: String = String()
+
+    package var database: String = String()
+
+    package var query: String = String()
+
+    package var start: Int64 = 0
+
+    package var milliseconds: Double = 0
+
+    /// As EXPLAIN shows it; empty if it has none.
+    package var plan: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package init() {}
 }
 
@@ -554,18 +589,29 @@ fileprivate nonisolated let _protobuf_package = "kunlog.operations.v1"
 
 nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".DescribeRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap()
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    // Load everything into unknown fields
-    while try decoder.nextFieldNumber() != nil {}
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBoolField(value: &self.withStatements) }()
+      default: break
+      }
+    }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.withStatements != false {
+      try visitor.visitSingularBoolField(value: self.withStatements, fieldNumber: 1)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Operations_V1_DescribeRequest, rhs: Kunlog_Operations_V1_DescribeRequest) -> Bool {
+    if lhs.withStatements != rhs.withStatements {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -573,7 +619,7 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeDescription"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{3}bound_seconds\0\u{1}statements\0\u{3}failed_statements\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -584,6 +630,9 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
       case 1: try { try decoder.decodeSingularStringField(value: &self.version) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.metricsAddress) }()
       case 3: try { try decoder.decodeSingularInt64Field(value: &self.timeMicroseconds) }()
+      case 4: try { try decoder.decodeRepeatedDoubleField(value: &self.boundSeconds) }()
+      case 5: try { try decoder.decodeRepeatedUInt64Field(value: &self.statements) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.failedStatements) }()
       default: break
       }
     }
@@ -599,6 +648,15 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
     if self.timeMicroseconds != 0 {
       try visitor.visitSingularInt64Field(value: self.timeMicroseconds, fieldNumber: 3)
     }
+    if !self.boundSeconds.isEmpty {
+      try visitor.visitPackedDoubleField(value: self.boundSeconds, fieldNumber: 4)
+    }
+    if !self.statements.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.statements, fieldNumber: 5)
+    }
+    if self.failedStatements != 0 {
+      try visitor.visitSingularUInt64Field(value: self.failedStatements, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -606,6 +664,9 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
     if lhs.version != rhs.version {return false}
     if lhs.metricsAddress != rhs.metricsAddress {return false}
     if lhs.timeMicroseconds != rhs.timeMicroseconds {return false}
+    if lhs.boundSeconds != rhs.boundSeconds {return false}
+    if lhs.statements != rhs.statements {return false}
+    if lhs.failedStatements != rhs.failedStatements {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1032,7 +1093,7 @@ nonisolated extension Kunlog_Operations_V1_ActivityRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeActivity"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}sessions\0\u{1}statements\0\u{1}tables\0\u{1}views\0\u{1}databases\0\u{3}lock_waits\0\u{3}slow_statements\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1046,6 +1107,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
       case 4: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.View>.self, value: &self.views) }()
       case 5: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Operations_V1_NodeActivity.Database>.self, value: &self.databases) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.lockWaits) }()
+      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.slowStatements) }()
       default: break
       }
     }
@@ -1070,6 +1132,9 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if !self.lockWaits.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.lockWaits, fieldNumber: 6)
     }
+    if !self.slowStatements.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.slowStatements, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1080,6 +1145,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity: SwiftProtobuf.Message, 
     if lhs.views != rhs.views {return false}
     if lhs.databases != rhs.databases {return false}
     if lhs.lockWaits != rhs.lockWaits {return false}
+    if lhs.slowStatements != rhs.slowStatements {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1495,6 +1561,61 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.LockWait: SwiftProtobuf.
     if lhs._waiter != rhs._waiter {return false}
     if lhs._blocker != rhs._blocker {return false}
     if lhs.isBehindRequest != rhs.isBehindRequest {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NodeActivity.SlowStatement: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Operations_V1_NodeActivity.protoMessageName + ".SlowStatement"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}database\0\u{1}query\0\u{1}start\0\u{1}milliseconds\0\u{1}plan\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.user) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.database) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.query) }()
+      case 4: try { try decoder.decodeSingularInt64Field(value: &self.start) }()
+      case 5: try { try decoder.decodeSingularDoubleField(value: &self.milliseconds) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self.plan) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.user.isEmpty {
+      try visitor.visitSingularStringField(value: self.user, fieldNumber: 1)
+    }
+    if !self.database.isEmpty {
+      try visitor.visitSingularStringField(value: self.database, fieldNumber: 2)
+    }
+    if !self.query.isEmpty {
+      try visitor.visitSingularStringField(value: self.query, fieldNumber: 3)
+    }
+    if self.start != 0 {
+      try visitor.visitSingularInt64Field(value: self.start, fieldNumber: 4)
+    }
+    if self.milliseconds.bitPattern != 0 {
+      try visitor.visitSingularDoubleField(value: self.milliseconds, fieldNumber: 5)
+    }
+    if !self.plan.isEmpty {
+      try visitor.visitSingularStringField(value: self.plan, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NodeActivity.SlowStatement, rhs: Kunlog_Operations_V1_NodeActivity.SlowStatement) -> Bool {
+    if lhs.user != rhs.user {return false}
+    if lhs.database != rhs.database {return false}
+    if lhs.query != rhs.query {return false}
+    if lhs.start != rhs.start {return false}
+    if lhs.milliseconds != rhs.milliseconds {return false}
+    if lhs.plan != rhs.plan {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

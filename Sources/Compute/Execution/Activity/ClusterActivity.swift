@@ -50,6 +50,7 @@ package final class ClusterActivity {
         }
       }
       guard request.withStatements else { return }
+      $0.slowStatements = services.tallies.slow
       ($0.statements, $0.tables, $0.databases) = (
         services.tallies.all, services.tallies.tables, services.tallies.databases
       )

@@ -46,6 +46,7 @@ extension ComputeSession {
     activity.changed = services.clock()
     let milliseconds = Double(max(0, activity.changed - run.start)) / 1000
     if milliseconds >= statementSettings.slowMilliseconds { logSlow(run, milliseconds) }
+    if milliseconds >= StatementTallies.slowMilliseconds { keepSlow(run, milliseconds) }
     if !isInBlock { countTransaction(endingWith: run.outcome) }
     guard let outcome = run.outcome else { return }
     let (command, tallies) = (run.command, services.tallies)
@@ -76,12 +77,28 @@ extension ComputeSession {
     tree?.writtenRelation.flatMap { try? catalog.table($0).id }
   }
 
+  private func planText(_ run: StatementRun) -> String? {
+    plans.valid(run.command).map {
+      planner().explain($0, parameters: run.command.literals ?? run.parameters).lines.joined(separator: "\n")
+    }
+  }
+
+  private func keepSlow(_ run: StatementRun, _ milliseconds: Double) {
+    services.tallies.addSlow {
+      .with {
+        ($0.user, $0.database, $0.query) = (user, database, run.command.shown(run.command.text))
+        ($0.start, $0.milliseconds) = (run.start, milliseconds)
+        // The plan of a long statement would be long too.
+        if run.command.text.utf8.count < 8192, run.parameters.count < 100 {
+          $0.plan = String((planText(run) ?? "").prefix(8192))
+        }
+      }
+    }
+  }
+
   private func logSlow(_ run: StatementRun, _ milliseconds: Double) {
     var fields: Logger.Metadata = ["user": "\(user)", "database": "\(database)", "pid": "\(client?.processID ?? 0)"]
-    if milliseconds >= statementSettings.explainMilliseconds, let analyzed = plans.valid(run.command) {
-      fields["plan"] =
-        "\(planner().explain(analyzed, parameters: run.command.literals ?? run.parameters).lines.joined(separator: "\n"))"
-    }
+    if milliseconds >= statementSettings.explainMilliseconds, let plan = planText(run) { fields["plan"] = "\(plan)" }
     Self.slowLog.notice(
       "duration: \(milliseconds) ms  statement: \(run.command.shown(run.command.text))", metadata: fields)
   }

@@ -29,6 +29,16 @@ final class StatementTallies {
   var tables: [UInt32: NodeActivity.Table] = [:]
   var databases: [UInt32: NodeActivity.Database] = [:]
 
+  /// Statements that take so long are kept with their plans: the last few, and at most five in a second.
+  static let slowMilliseconds = 100.0
+  private(set) var slow: [NodeActivity.SlowStatement] = []
+  private var slowAt: UInt64 = 0
+
+  func addSlow(_ statement: () -> NodeActivity.SlowStatement) {
+    guard Loop.now - slowAt > 200_000_000 else { return }
+    (slow, slowAt) = (slow.suffix(19) + [statement()], Loop.now)
+  }
+
   var all: [NodeActivity.Statement] { statements.values.map(\.figures) }
 
   func tally(_ query: String, user: String, database: String, table: () -> ObjectID?) -> Tally {

@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import MetadataAudit
 import MetadataClient
 import SQLTypes
 
@@ -31,6 +32,10 @@ package protocol MetadataAccess: AnyObject {
 
   /// The metadata as they were at an index, from the log. nil if its history does not reach back so far.
   func pastImage(at index: UInt64) async throws(SQLError) -> Image?
+
+  /// Passes on what a search of the history finds, in batches.
+  func searchHistory(_ query: HistoryQuery, take: @LoopActor ([FoundRecord]) async throws(SQLError) -> Void)
+    async throws(SQLError)
 
   /// The metadata before the first change of a route after a time, in microseconds since 1970; nil if this node has seen none.
   func imageBeforeMoves(after time: Int64) -> Image?

@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import MetadataAudit
 import MetadataClient
 import SQLTypes
 import StorageModel
@@ -66,6 +67,14 @@ package final class MetadataClientAccess: MetadataAccess {
   }
 
   package func imageBeforeMoves(after time: Int64) -> Image? { beforeMoves.first { $0.time > time }?.image }
+
+  package func searchHistory(_ query: HistoryQuery, take: @LoopActor ([FoundRecord]) async throws(SQLError) -> Void)
+    async throws(SQLError)
+  {
+    do { try await client.search(query) { try await take($0) } } catch {
+      throw error as? SQLError ?? (error as? MetadataError)?.sqlError ?? SQLError(.internalError, "\(error)")
+    }
+  }
 
   package func checkReachable() async throws(SQLError) {
     guard client.silenceMilliseconds > Self.silenceMilliseconds else { return }

@@ -118,6 +118,15 @@ struct LocalQuery {
       }
       return nil
     }
+    if relation.isHistory {
+      try await HistoryTable(session: session, scope: scope).read(
+        key, columns: columns.map { relation.columns[$0].name }
+      ) {
+        (rows) async throws(SQLError) in
+        for piece in Self.pieces(rows) { try await run.load(table, rowCount: piece.rowCount, values: piece.values) }
+      }
+      return nil
+    }
     let pieces: [(rowCount: Int, values: [UInt8])]
     var few: [[StoredValue]]?
     if let rows = await ClusterTables(session: session).rows(of: relation) {

@@ -117,6 +117,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case proveRecord = "kunlog.metadata.v1.Audit/ProveRecord"
   case proveConsistency = "kunlog.metadata.v1.Audit/ProveConsistency"
   case chronicle = "kunlog.metadata.v1.Audit/Chronicle"
+  case searchHistory = "kunlog.metadata.v1.Audit/Search"
   case logStatus = "kunlog.metadata.v1.Audit/LogStatus"
   case verifyLog = "kunlog.metadata.v1.Audit/Verify"
   case listMembers = "kunlog.metadata.v1.Admin/ListMembers"
@@ -170,7 +171,7 @@ extension AccessPolicy {
     switch method {
     case .append, .appendStream: [.nodes, .admin, .operator]
     case .readImage, .readIndex, .subscribe, .metadataStatus, .imageAt: .everybody
-    case .logHead, .proveRecord, .proveConsistency: .everybody
+    case .logHead, .proveRecord, .proveConsistency, .searchHistory: .everybody
     case .listMembers, .chronicle, .logStatus, .verifyLog: [.meta, .manager, .admin, .operator, .reader]
     case .changeMembers, .transferLeadership: [.manager, .admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)

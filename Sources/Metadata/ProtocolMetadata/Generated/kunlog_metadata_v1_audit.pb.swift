@@ -597,6 +597,230 @@ package nonisolated struct Kunlog_Metadata_V1_VerifyResponse: Sendable {
   package init() {}
 }
 
+/// An event must satisfy all conditions.
+package nonisolated struct Kunlog_Metadata_V1_SearchRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var clusterID: Data = Data()
+
+  /// Indexes of records, and times in microseconds since 1970; all inclusive.
+  package var fromIndex: UInt64 = 0
+
+  package var toIndex: UInt64 {
+    get {_toIndex ?? 0}
+    set {_toIndex = newValue}
+  }
+  /// Returns true if `toIndex` has been explicitly set.
+  package var hasToIndex: Bool {self._toIndex != nil}
+  /// Clears the value of `toIndex`. Subsequent reads from it will return its default value.
+  package mutating func clearToIndex() {self._toIndex = nil}
+
+  package var since: Int64 {
+    get {_since ?? 0}
+    set {_since = newValue}
+  }
+  /// Returns true if `since` has been explicitly set.
+  package var hasSince: Bool {self._since != nil}
+  /// Clears the value of `since`. Subsequent reads from it will return its default value.
+  package mutating func clearSince() {self._since = nil}
+
+  package var until: Int64 {
+    get {_until ?? 0}
+    set {_until = newValue}
+  }
+  /// Returns true if `until` has been explicitly set.
+  package var hasUntil: Bool {self._until != nil}
+  /// Clears the value of `until`. Subsequent reads from it will return its default value.
+  package mutating func clearUntil() {self._until = nil}
+
+  /// Kinds (TableCreated) or families (catalog), in lower case.
+  package var kinds: [String] = []
+
+  /// A * at the end stands for anything.
+  package var principal: String {
+    get {_principal ?? String()}
+    set {_principal = newValue}
+  }
+  /// Returns true if `principal` has been explicitly set.
+  package var hasPrincipal: Bool {self._principal != nil}
+  /// Clears the value of `principal`. Subsequent reads from it will return its default value.
+  package mutating func clearPrincipal() {self._principal = nil}
+
+  package var object: Kunlog_Metadata_V1_SearchRequest.Object {
+    get {_object ?? Kunlog_Metadata_V1_SearchRequest.Object()}
+    set {_object = newValue}
+  }
+  /// Returns true if `object` has been explicitly set.
+  package var hasObject: Bool {self._object != nil}
+  /// Clears the value of `object`. Subsequent reads from it will return its default value.
+  package mutating func clearObject() {self._object = nil}
+
+  /// Events whose object_name is one of these, in any letter case.
+  package var names: [String] = []
+
+  /// Leaves out records with only outcomes of transactions, reservations of sequences and progress of moves.
+  package var skipsRoutine: Bool = false
+
+  package var isNewestFirst: Bool = false
+
+  package var withTexts: Bool = false
+
+  /// In records; 0: none.
+  package var limit: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// Events that concern an object which had this name or has this number, or what belongs to it.
+  package nonisolated struct Object: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// As in `kunlog log blame`.
+    package var kind: String = String()
+
+    /// Its schema; the table of a trigger or policy, which may be empty.
+    package var schema: String = String()
+
+    package var name: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package init() {}
+
+  fileprivate var _toIndex: UInt64? = nil
+  fileprivate var _since: Int64? = nil
+  fileprivate var _until: Int64? = nil
+  fileprivate var _principal: String? = nil
+  fileprivate var _object: Kunlog_Metadata_V1_SearchRequest.Object? = nil
+}
+
+package nonisolated struct Kunlog_Metadata_V1_SearchResponse: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// In the first message.
+  package var head: Kunlog_Metadata_V1_SearchResponse.Head {
+    get {_head ?? Kunlog_Metadata_V1_SearchResponse.Head()}
+    set {_head = newValue}
+  }
+  /// Returns true if `head` has been explicitly set.
+  package var hasHead: Bool {self._head != nil}
+  /// Clears the value of `head`. Subsequent reads from it will return its default value.
+  package mutating func clearHead() {self._head = nil}
+
+  package var records: [Kunlog_Metadata_V1_SearchResponse.Found] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Head: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var lives: [Kunlog_Metadata_V1_SearchResponse.Head.Life] = []
+
+    /// For people, if there is none.
+    package var notFound: String {
+      get {_notFound ?? String()}
+      set {_notFound = newValue}
+    }
+    /// Returns true if `notFound` has been explicitly set.
+    package var hasNotFound: Bool {self._notFound != nil}
+    /// Clears the value of `notFound`. Subsequent reads from it will return its default value.
+    package mutating func clearNotFound() {self._notFound = nil}
+
+    /// Whether the node has all records since the cluster's first, except routine ones.
+    package var isComplete: Bool = false
+
+    /// ImageAt works from this index on.
+    package var firstImageIndex: UInt64 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    /// An object that had the name. The indexes are 0 if they are not in the history.
+    package nonisolated struct Life: Sendable {
+      // SwiftProtobuf.Message conformance is added in an extension below. See the
+      // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+      // methods supported on all messages.
+
+      package var id: String = String()
+
+      package var createdAt: UInt64 = 0
+
+      package var droppedAt: UInt64 = 0
+
+      package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+      package init() {}
+    }
+
+    package init() {}
+
+    fileprivate var _notFound: String? = nil
+  }
+
+  package nonisolated struct Event: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Its place in the record, and those of the lives that it concerns; from 0.
+    package var ordinal: UInt32 = 0
+
+    package var lives: [UInt32] = []
+
+    /// What it is about, as that was called then. Tablets and migrations stand for their table. Empty: nothing.
+    package var objectKind: String = String()
+
+    package var objectID: String = String()
+
+    package var objectName: String = String()
+
+    package var text: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  package nonisolated struct Found: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var record: Kunlog_Metadata_V1_SealedRecord {
+      get {_record ?? Kunlog_Metadata_V1_SealedRecord()}
+      set {_record = newValue}
+    }
+    /// Returns true if `record` has been explicitly set.
+    package var hasRecord: Bool {self._record != nil}
+    /// Clears the value of `record`. Subsequent reads from it will return its default value.
+    package mutating func clearRecord() {self._record = nil}
+
+    package var events: [Kunlog_Metadata_V1_SearchResponse.Event] = []
+
+    /// The records with notes about it.
+    package var notes: [UInt64] = []
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _record: Kunlog_Metadata_V1_SealedRecord? = nil
+  }
+
+  package init() {}
+
+  fileprivate var _head: Kunlog_Metadata_V1_SearchResponse.Head? = nil
+}
+
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
 
 fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
@@ -1663,6 +1887,367 @@ nonisolated extension Kunlog_Metadata_V1_VerifyResponse.Result: SwiftProtobuf.Me
     if lhs.lastIndex != rhs.lastIndex {return false}
     if lhs.lastHash != rhs.lastHash {return false}
     if lhs.recordsWithPasswords != rhs.recordsWithPasswords {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SearchRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SearchRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}from_index\0\u{3}to_index\0\u{1}since\0\u{1}until\0\u{1}kinds\0\u{1}principal\0\u{1}object\0\u{1}names\0\u{3}skips_routine\0\u{3}is_newest_first\0\u{3}with_texts\0\u{1}limit\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.fromIndex) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self._toIndex) }()
+      case 4: try { try decoder.decodeSingularInt64Field(value: &self._since) }()
+      case 5: try { try decoder.decodeSingularInt64Field(value: &self._until) }()
+      case 6: try { try decoder.decodeRepeatedStringField(value: &self.kinds) }()
+      case 7: try { try decoder.decodeSingularStringField(value: &self._principal) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._object) }()
+      case 9: try { try decoder.decodeRepeatedStringField(value: &self.names) }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.skipsRoutine) }()
+      case 11: try { try decoder.decodeSingularBoolField(value: &self.isNewestFirst) }()
+      case 12: try { try decoder.decodeSingularBoolField(value: &self.withTexts) }()
+      case 13: try { try decoder.decodeSingularUInt64Field(value: &self.limit) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.clusterID.isEmpty {
+      try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
+    }
+    if self.fromIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.fromIndex, fieldNumber: 2)
+    }
+    try { if let v = self._toIndex {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
+    } }()
+    try { if let v = self._since {
+      try visitor.visitSingularInt64Field(value: v, fieldNumber: 4)
+    } }()
+    try { if let v = self._until {
+      try visitor.visitSingularInt64Field(value: v, fieldNumber: 5)
+    } }()
+    if !self.kinds.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.kinds, fieldNumber: 6)
+    }
+    try { if let v = self._principal {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 7)
+    } }()
+    try { if let v = self._object {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
+    if !self.names.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.names, fieldNumber: 9)
+    }
+    if self.skipsRoutine != false {
+      try visitor.visitSingularBoolField(value: self.skipsRoutine, fieldNumber: 10)
+    }
+    if self.isNewestFirst != false {
+      try visitor.visitSingularBoolField(value: self.isNewestFirst, fieldNumber: 11)
+    }
+    if self.withTexts != false {
+      try visitor.visitSingularBoolField(value: self.withTexts, fieldNumber: 12)
+    }
+    if self.limit != 0 {
+      try visitor.visitSingularUInt64Field(value: self.limit, fieldNumber: 13)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SearchRequest, rhs: Kunlog_Metadata_V1_SearchRequest) -> Bool {
+    if lhs.clusterID != rhs.clusterID {return false}
+    if lhs.fromIndex != rhs.fromIndex {return false}
+    if lhs._toIndex != rhs._toIndex {return false}
+    if lhs._since != rhs._since {return false}
+    if lhs._until != rhs._until {return false}
+    if lhs.kinds != rhs.kinds {return false}
+    if lhs._principal != rhs._principal {return false}
+    if lhs._object != rhs._object {return false}
+    if lhs.names != rhs.names {return false}
+    if lhs.skipsRoutine != rhs.skipsRoutine {return false}
+    if lhs.isNewestFirst != rhs.isNewestFirst {return false}
+    if lhs.withTexts != rhs.withTexts {return false}
+    if lhs.limit != rhs.limit {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SearchRequest.Object: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_SearchRequest.protoMessageName + ".Object"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}kind\0\u{1}schema\0\u{1}name\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.kind) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.schema) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.kind.isEmpty {
+      try visitor.visitSingularStringField(value: self.kind, fieldNumber: 1)
+    }
+    if !self.schema.isEmpty {
+      try visitor.visitSingularStringField(value: self.schema, fieldNumber: 2)
+    }
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SearchRequest.Object, rhs: Kunlog_Metadata_V1_SearchRequest.Object) -> Bool {
+    if lhs.kind != rhs.kind {return false}
+    if lhs.schema != rhs.schema {return false}
+    if lhs.name != rhs.name {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SearchResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SearchResponse"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}head\0\u{1}records\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._head) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.records) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._head {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.records.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.records, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SearchResponse, rhs: Kunlog_Metadata_V1_SearchResponse) -> Bool {
+    if lhs._head != rhs._head {return false}
+    if lhs.records != rhs.records {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SearchResponse.Head: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_SearchResponse.protoMessageName + ".Head"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}lives\0\u{3}not_found\0\u{3}is_complete\0\u{3}first_image_index\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.lives) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self._notFound) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isComplete) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.firstImageIndex) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.lives.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.lives, fieldNumber: 1)
+    }
+    try { if let v = self._notFound {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+    } }()
+    if self.isComplete != false {
+      try visitor.visitSingularBoolField(value: self.isComplete, fieldNumber: 3)
+    }
+    if self.firstImageIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.firstImageIndex, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SearchResponse.Head, rhs: Kunlog_Metadata_V1_SearchResponse.Head) -> Bool {
+    if lhs.lives != rhs.lives {return false}
+    if lhs._notFound != rhs._notFound {return false}
+    if lhs.isComplete != rhs.isComplete {return false}
+    if lhs.firstImageIndex != rhs.firstImageIndex {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SearchResponse.Head.Life: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_SearchResponse.Head.protoMessageName + ".Life"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}created_at\0\u{3}dropped_at\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.id) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.createdAt) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.droppedAt) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.id.isEmpty {
+      try visitor.visitSingularStringField(value: self.id, fieldNumber: 1)
+    }
+    if self.createdAt != 0 {
+      try visitor.visitSingularUInt64Field(value: self.createdAt, fieldNumber: 2)
+    }
+    if self.droppedAt != 0 {
+      try visitor.visitSingularUInt64Field(value: self.droppedAt, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SearchResponse.Head.Life, rhs: Kunlog_Metadata_V1_SearchResponse.Head.Life) -> Bool {
+    if lhs.id != rhs.id {return false}
+    if lhs.createdAt != rhs.createdAt {return false}
+    if lhs.droppedAt != rhs.droppedAt {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SearchResponse.Event: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_SearchResponse.protoMessageName + ".Event"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ordinal\0\u{1}lives\0\u{3}object_kind\0\u{3}object_id\0\u{3}object_name\0\u{1}text\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.ordinal) }()
+      case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.lives) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.objectKind) }()
+      case 4: try { try decoder.decodeSingularStringField(value: &self.objectID) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self.objectName) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self.text) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.ordinal != 0 {
+      try visitor.visitSingularUInt32Field(value: self.ordinal, fieldNumber: 1)
+    }
+    if !self.lives.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.lives, fieldNumber: 2)
+    }
+    if !self.objectKind.isEmpty {
+      try visitor.visitSingularStringField(value: self.objectKind, fieldNumber: 3)
+    }
+    if !self.objectID.isEmpty {
+      try visitor.visitSingularStringField(value: self.objectID, fieldNumber: 4)
+    }
+    if !self.objectName.isEmpty {
+      try visitor.visitSingularStringField(value: self.objectName, fieldNumber: 5)
+    }
+    if !self.text.isEmpty {
+      try visitor.visitSingularStringField(value: self.text, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SearchResponse.Event, rhs: Kunlog_Metadata_V1_SearchResponse.Event) -> Bool {
+    if lhs.ordinal != rhs.ordinal {return false}
+    if lhs.lives != rhs.lives {return false}
+    if lhs.objectKind != rhs.objectKind {return false}
+    if lhs.objectID != rhs.objectID {return false}
+    if lhs.objectName != rhs.objectName {return false}
+    if lhs.text != rhs.text {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SearchResponse.Found: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_SearchResponse.protoMessageName + ".Found"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}events\0\u{1}notes\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._record) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.events) }()
+      case 3: try { try decoder.decodeRepeatedUInt64Field(value: &self.notes) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._record {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.events.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.events, fieldNumber: 2)
+    }
+    if !self.notes.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.notes, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SearchResponse.Found, rhs: Kunlog_Metadata_V1_SearchResponse.Found) -> Bool {
+    if lhs._record != rhs._record {return false}
+    if lhs.events != rhs.events {return false}
+    if lhs.notes != rhs.notes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -8,6 +8,8 @@ package enum CatalogKey: Sendable {
   case table
   /// By the name of the relation that they describe, or of its table.
   case name
+  /// By comparisons that a meta node answers from its index.
+  case history
 
   /// The keys of relations that grow with the number of tables, by column.
   static let all: [String: [String: CatalogKey]] = [
@@ -31,7 +33,16 @@ package struct VirtualKey: Sendable {
     case like(PlanParameter)
     /// The values of a column of another input, by their indexes; that input is loaded before.
     case input(Int, column: Int)
+    case comparisons([Comparison])
   }
+
+  /// A column on the left, and a value of the same type; with `=`, any of several.
+  package struct Comparison: Sendable {
+    package var column: String
+    package var symbol: String
+    package var values: [PlanParameter]
+  }
+
   package var key: CatalogKey
   package var source: Source
 }
@@ -44,7 +55,14 @@ extension VirtualKey {
     case .pattern(let pattern): copy.source = .pattern(pattern.bound(parameters))
     case .like(let pattern): copy.source = .like(pattern.bound(parameters))
     case .input: break
+    case .comparisons(let all):
+      copy.source = .comparisons(
+        all.map { Comparison(column: $0.column, symbol: $0.symbol, values: $0.values.map { $0.bound(parameters) }) })
     }
     return copy
   }
+}
+
+extension VirtualRelation {
+  package var isHistory: Bool { schema == "kunlog" && name == "history" }
 }

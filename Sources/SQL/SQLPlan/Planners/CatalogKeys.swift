@@ -15,6 +15,10 @@ struct CatalogKeys {
       if case .virtual(let relation) = rangeTable[id].source { relation.keys[column] } else { nil }
     }
     for id in relations {
+      if case .virtual(let relation) = rangeTable[id].source, relation.isHistory {
+        let comparisons = (predicates[id] ?? []).compactMap { Self.comparison($0, id, relation, rangeTable) }
+        keys[id] = VirtualKey(key: .history, source: .comparisons(comparisons))
+      }
       for condition in predicates[id] ?? [] where keys[id] == nil {
         guard let (column, source) = Self.source(condition, id), let key = key(id, column) else { continue }
         // A pattern finds names only.
@@ -45,6 +49,34 @@ struct CatalogKeys {
       }
     }
     order += relations.filter { !order.contains($0) }
+  }
+
+  private static func comparison(
+    _ condition: TypedExpression, _ id: Int, _ relation: VirtualRelation, _ rangeTable: RangeTable
+  )
+    -> VirtualKey.Comparison?
+  {
+    func compare(_ side: TypedExpression, _ symbol: String, _ values: [TypedExpression]) -> VirtualKey.Comparison? {
+      guard case .column(id, let place, _) = side.unwrapped, case let column = relation.columns[place] else {
+        return nil
+      }
+      let types: [SQLType] = column.type == .int8 ? [.int2, .int4, .int8] : [column.type]
+      let writer = SQLWriter(rangeTable: rangeTable, place: .compute, tables: [:])
+      let parameters = values.compactMap { value -> PlanParameter? in
+        guard types.contains(value.type.base), !value.isVolatile else { return nil }
+        return value.planParameter ?? (try? writer.localExpression(value, isStable: true)).map(PlanParameter.expression)
+      }
+      return parameters.count == values.count ? .init(column: column.name, symbol: symbol, values: parameters) : nil
+    }
+    let mirrored = ["=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="]
+    switch condition {
+    case .inList(let value, let items, false): return compare(value, "=", items)
+    case .call(let call) where call.arguments.count == 2:
+      guard let other = mirrored[call.signature.name] else { return nil }
+      let (left, right) = (call.arguments[0], call.arguments[1])
+      return compare(left, call.signature.name, [right]) ?? compare(right, other, [left])
+    default: return nil
+    }
   }
 
   /// The column and the values that a condition asks for.

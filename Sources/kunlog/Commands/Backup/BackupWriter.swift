@@ -1,5 +1,6 @@
 import ReplicationGroup
 import Backup
+import Coordination
 import EventLoop
 import FoundationEssentials
 import Metadata
@@ -12,6 +13,9 @@ import ProtocolStorage
 /// committed by its time, and all that its metadata rely on.
 @LoopActor
 final class BackupWriter {
+  /// Of the notes that tell of backups.
+  static let topic = "backup"
+
   private let repository: Repository
   private let client: MetadataClient
   private let tls: TLSConfiguration
@@ -63,6 +67,9 @@ final class BackupWriter {
     }
     try repository.put(step)
     await release(holder)
+    let note = "the backup of \(RecordTime.text(step.time)) is complete: \(ByteText.size(UInt64(done))) of snapshots"
+    // The backup is good without it.
+    _ = try? await client.append([.recordNote(topic: Self.topic, content: Array(note.utf8))])
     return step
   }
 

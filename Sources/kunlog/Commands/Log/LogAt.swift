@@ -47,7 +47,11 @@ struct LogAt: AsyncParsableCommand {
     if isAll { return ObjectKind.allCases }
     return try names.map { name in
       // Accepts tables as well as table.
-      guard let kind = ObjectKind(rawValue: name) ?? ObjectKind(rawValue: String(name.dropLast())) else {
+      guard
+        let kind = ObjectKind.allCases.first(where: {
+          name == $0.rawValue || name == $0.plural || name == $0.rawValue + "s"
+        })
+      else {
         throw ValidationError(
           "Unknown kind of objects '\(name)'. Kinds: \(ObjectKind.allCases.map(\.rawValue).joined(separator: ", ")), or all."
         )
@@ -128,7 +132,6 @@ struct ImageReport: Codable, Sendable {
   }
 
   private static func noun(_ kind: ObjectKind, _ count: Int) -> String {
-    if count == 1 { return kind.rawValue }
-    return kind == .index ? "indexes" : kind.rawValue + "s"
+    count == 1 ? kind.rawValue : kind.plural
   }
 }

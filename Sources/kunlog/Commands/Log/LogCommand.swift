@@ -8,7 +8,7 @@ struct LogCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "log", abstract: "Read the metadata log, or leave a note in it.",
     subcommands: [
-      LogShow.self, LogTail.self, LogBlame.self, LogAt.self, LogDiff.self, LogExport.self, LogNote.self,
+      LogShow.self, LogTail.self, LogBlame.self, LogAt.self, LogDiff.self, LogSchema.self, LogExport.self, LogNote.self,
       LogHeadCommand.self, LogProve.self, LogVerify.self, LogReplayCommand.self, LogStatusCommand.self,
     ])
 }
@@ -58,17 +58,23 @@ struct LogFilter: ParsableArguments {
   /// The selection, ready to filter records.
   /// - Parameter image: the current image.
   func selection(_ image: Image) throws -> RecordSelection {
+    var selection = try selection()
+    if let reference = try reference() { selection.object = ObjectMatcher(reference, image: image) }
+    return selection
+  }
+
+  /// Without the object.
+  func selection() throws -> RecordSelection {
     var selection = RecordSelection()
     selection.kinds = Set(Self.names(kind))
     selection.families = Set(Self.names(family).compactMap(EventFamily.init(rawValue:)))
     selection.principal = principal
     selection.since = try Moment.time(since)
     selection.until = try Moment.time(until)
-    if let reference = try reference() { selection.object = ObjectMatcher(reference, image: image) }
     return selection
   }
 
-  private func reference() throws -> ObjectReference? {
+  func reference() throws -> ObjectReference? {
     guard let object else { return nil }
     do throws(ObjectReference.Malformed) { return try ObjectReference(words: [object]) } catch {
       throw ValidationError(error.description)

@@ -13,10 +13,15 @@ enum LogHistory {
   /// A record for displays and exports. Tells the operator once if the log holds a password there.
   @LoopActor
   static func shown(_ record: Record) -> Record {
-    if record.holdsPassword, warned.insert(record.index).inserted {
-      StandardStream.error.write("warning: \(passwordAdvice([record.index]))\n")
-    }
+    if record.holdsPassword { warn(ofPasswordsIn: [record.index]) }
     return record.shown
+  }
+
+  @LoopActor
+  static func warn(ofPasswordsIn records: [UInt64]) {
+    for index in records where warned.insert(index).inserted {
+      StandardStream.error.write("warning: \(passwordAdvice([index]))\n")
+    }
   }
 
   static func passwordAdvice(_ records: [UInt64]) -> String {

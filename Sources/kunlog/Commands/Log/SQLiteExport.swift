@@ -116,7 +116,7 @@ final class SQLiteExport: ExportTarget {
 
   private func add(_ event: Event, record: Int64, ordinal: Int64) throws {
     learn(event)
-    let subject = event.subjects.first
+    let subject = event.subjects.first { names[Self.key($0)] != nil } ?? event.subjects.first
     let known = subject.flatMap { names[Self.key($0)] }
     try database.run(
       "INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?)",

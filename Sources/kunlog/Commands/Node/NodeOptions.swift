@@ -115,8 +115,10 @@ final class NodeProcess {
       let host =
         ["0.0.0.0", "::"].contains(node.monitoring.metricsHost) ? try node.endpoint().host : node.monitoring.metricsHost
       role.server.addDescriptors(ProtocolOperationsDescriptors.fileDescriptorSet)
-      role.server.handle(OperationMethods.describe) { _, _ in
-        .with {
+      role.server.handle(OperationMethods.describe) { request, _ in
+        let metrics = request.withStatements ? await role.monitoring.metrics() : nil
+        return .with {
+          if let metrics { $0.addStatements(from: metrics) }
           ($0.version, $0.timeMicroseconds) = (BuildInformation.name, Loop.wallClockMicroseconds())
           $0.metricsAddress = monitoring.map { "\(host):\($0.port)" } ?? ""
         }

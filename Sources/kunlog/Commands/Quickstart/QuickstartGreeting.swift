@@ -1,6 +1,7 @@
 /// The text shown when a quick start is ready.
 enum QuickstartGreeting {
-  static func text(layout: ClusterLayout, directory: ClusterDirectory, isDetached: Bool) -> String {
+  /// - Parameter logsIn: whether the console's link has the token.
+  static func text(layout: ClusterLayout, directory: ClusterDirectory, isDetached: Bool, logsIn: Bool) -> String {
     let compute = layout.processes(role: "compute")
     let ports = compute.compactMap(\.postgresPort).map(String.init).joined(separator: ", ")
     let host = compute.first?.host ?? "127.0.0.1"
@@ -13,6 +14,9 @@ enum QuickstartGreeting {
     lines.insert(
       layout.mysqlPort.map { "  mysql -h \(host) -P \($0) -u abc -pabc public" }
         ?? "  (MySQL's clients need a start with --mysql-port.)", at: 2)
+    if let link = QuickstartConsole(directory: directory).link(logsIn: logsIn) {
+      lines.insert("  The console: \(link)", at: 1)
+    }
     if let port = layout.metricsPort {
       lines.append("  curl http://\(host):\(port)/metrics      # of meta-1; docs/guides/monitoring.md")
     }

@@ -27,7 +27,7 @@ final class QuickstartSession {
     supervisor = Supervisor(layout: layout, directory: directory)
   }
 
-  func run() async throws {
+  func run(consolePort: Int?, writesToLog: Bool) async throws {
     let lock = try lockDirectory()
     try directory.writePID(getpid(), name: "supervisor")
     unlink(directory.readyFile)
@@ -45,15 +45,20 @@ final class QuickstartSession {
       endpoints: try directory.metaEndpoints(), tls: tls, principal: "quickstart", clusterID: layout.clusterIdentity)
     metadata.endpointsFile = directory.metaEndpointsFile
     let client = MetadataClient(metadata)
-    defer { client.stop() }
+    var console: ConsoleServer?
+    defer {
+      console?.close()
+      client.stop()
+    }
     do {
       say("Starting \(layout.processes.count) processes in \(directory.path) …")
       try supervisor.startAll()
       try await becomeReady(client)
       try Data().write(to: URL(filePath: directory.begunFile))
+      console = try await QuickstartConsole(directory: directory).start(client, port: consolePort)
       try Data().write(to: URL(filePath: directory.readyFile))
       watchLayout()
-      say(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: false))
+      say(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: false, logsIn: !writesToLog))
       if isInTerminal { try await showTable(ClusterProbe(client: client, tls: tls)) }
     } catch is StopRequest {
     } catch {
@@ -135,7 +140,7 @@ final class QuickstartSession {
       let report = await probe.report()
       var text = report.table
       if !events.isEmpty { text += "\n\n" + events.suffix(5).joined(separator: "\n") }
-      text += "\n\n" + QuickstartGreeting.text(layout: layout, directory: directory, isDetached: false)
+      text += "\n\n" + QuickstartGreeting.text(layout: layout, directory: directory, isDetached: false, logsIn: true)
       // Move the cursor home, erase the rest of each line, then everything below.
       let lines = text.split(separator: "\n", omittingEmptySubsequences: false).map { $0 + "\u{1b}[K" }
       write("\u{1b}[H" + lines.joined(separator: "\n") + "\n\u{1b}[J")

@@ -35,6 +35,9 @@ struct QuickstartStart: AsyncParsableCommand {
     name: .long, help: "Clients of each compute node at the same time (default 200, or what an earlier start said).")
   var maxConnections: Int?
 
+  @Option(name: .long, help: "Port of the web console (default: 5400, or any if that is taken); 0 for none.")
+  var consolePort: UInt16?
+
   @Flag(name: .long, help: .hidden)
   var supervise = false
 
@@ -50,11 +53,12 @@ struct QuickstartStart: AsyncParsableCommand {
     }
     let layout = try directory.requireLayout()
     if detach {
-      try await DetachedSupervisor(directory: directory, command: ["quickstart", "start", "--supervise"]).start()
-      print(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: true))
+      let command = ["quickstart", "start", "--supervise"] + (consolePort.map { ["--console-port", "\($0)"] } ?? [])
+      try await DetachedSupervisor(directory: directory, command: command).start()
+      print(QuickstartGreeting.text(layout: layout, directory: directory, isDetached: true, logsIn: true))
     } else {
       try await QuickstartSession(directory: directory, layout: layout, isInTerminal: !supervise && isatty(1) == 1)
-        .run()
+        .run(consolePort: consolePort.map(Int.init), writesToLog: supervise)
     }
   }
 }

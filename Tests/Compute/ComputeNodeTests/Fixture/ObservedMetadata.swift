@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import Execution
 import Metadata
+import MetadataAudit
 import MetadataClient
 import SQLTypes
 
@@ -39,6 +40,12 @@ final class ObservedMetadata: MetadataAccess {
   func pastImage(at index: UInt64) async throws(SQLError) -> Image? { try await real.pastImage(at: index) }
 
   func imageBeforeMoves(after time: Int64) -> Image? { real.imageBeforeMoves(after: time) }
+
+  func searchHistory(_ query: HistoryQuery, take: @LoopActor ([FoundRecord]) async throws(SQLError) -> Void)
+    async throws(SQLError)
+  {
+    try await real.searchHistory(query, take: take)
+  }
 
   func checkReachable() async throws(SQLError) { try await real.checkReachable() }
 

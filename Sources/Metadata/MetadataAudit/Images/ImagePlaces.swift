@@ -1,6 +1,6 @@
 import Metadata
 
-/// The parts of an image's tree (`ImageTree`) that have no `ObjectKind`: functions, and operations that are open or
+/// The parts of an image's tree (`ImageTree`) that are compared by their paths: functions, and operations that are open or
 /// ended recently. Values by path, as `kunlog meta image` shows them.
 package enum ImagePlaces {
   /// A value in the tree.
@@ -61,8 +61,6 @@ package enum ImagePlaces {
   /// The number of entries of each kind, with its name.
   package static func counts(_ image: Image) -> [(name: String, plural: String, count: Int)] {
     [
-      ("function", "functions", image.functions.count),
-      ("type", "types", image.types.count),
       ("open transaction", "open transactions", image.transactions.open.count),
       ("ended migration", "ended migrations", image.migrations.ended.count),
       ("open schema change", "open schema changes", image.schemaChanges.open.count),

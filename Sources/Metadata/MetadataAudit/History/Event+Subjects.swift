@@ -4,7 +4,7 @@ import Metadata
 package struct DefinedObject: Sendable, Equatable {
   package var identity: ObjectIdentity
   package var kind: ObjectKind
-  /// For relations.
+  /// Its schema, or the table of a trigger or policy.
   package var schemaID: ObjectID?
   package var name: String
   /// Objects whose history includes it: an index is in that of its table, a tablet in those of its table and shard.
@@ -25,7 +25,8 @@ extension Event {
     case .node(let event): [.node(event.nodeID)]
     case .databaseCreated(let database), .databaseAltered(let database): [.object(database.id)]
     case .databaseDropped(let id): [.object(id)]
-    case .attachment(let change): [.object(change.parentID)]
+    case .attachment(.set(let part)): (part.option == nil ? [.object(part.id)] : []) + [.object(part.parentID)]
+    case .attachment(.drop(let id, let parent)): [.object(id), .object(parent)]
     case .commentChanged(let comment): [.object(comment.objectID)]
     case .schemaCreated(let schema), .schemaAltered(let schema): [.object(schema.id)]
     case .tableCreated(let table), .tableAltered(let table, _):
@@ -108,6 +109,17 @@ extension Event {
       // From here on the tablet belongs to another shard.
       DefinedObject(
         identity: .tablet(route.tabletID), kind: .tablet, name: "\(route.tabletID)", owners: [.shard(route.shardID)])
+    case .function(.created(let function)), .function(.replaced(let function)):
+      DefinedObject(identity: .object(function.id), kind: .function, schemaID: function.schemaID, name: function.name)
+    case .type(.created(let type)), .type(.altered(let type)):
+      DefinedObject(identity: .object(type.id), kind: .type, schemaID: type.schemaID, name: type.name)
+    case .type(.extensionCreated(let installed)):
+      DefinedObject(identity: .object(installed.id), kind: .extension, name: installed.name)
+    case .attachment(.set(let part)) where part.option == nil:
+      DefinedObject(
+        identity: .object(part.id), kind: part.trigger == nil ? .policy : .trigger, schemaID: part.parentID,
+        name: part.name,
+        owners: [.object(part.parentID)])
     case .databaseDropped, .commentChanged, .attachment, .featureLevelRaised, .clusterRestored, .nodeAddressChanged,
       .nodeRemoved,
       .replicaAdded, .replicaRemoved,
@@ -131,7 +143,9 @@ extension Event {
     case .tabletDropped(let id): .tablet(id)
     case .migration(.sourceDropped(let id)), .migration(.rolledBack(let id)), .migration(.abandoned(let id)):
       .migration(id)
-    case .function(.dropped(let id)), .type(.dropped(let id)), .type(.extensionDropped(let id)): .object(id)
+    case .function(.dropped(let id)), .type(.dropped(let id)), .type(.extensionDropped(let id)),
+      .attachment(.drop(let id, _)):
+      .object(id)
     case .settingChanged(let name, nil): .setting(name)
     default: nil
     }

@@ -43,6 +43,10 @@ extension Image {
     case .index: indexes.values.sorted { $0.id < $1.id }.map(describe)
     case .sequence: sequences.values.sorted { $0.id < $1.id }.map(describe)
     case .view: views.values.sorted { $0.id < $1.id }.map(describe)
+    case .function: functions.values.sorted { $0.id < $1.id }.map(describe)
+    case .type: types.values.sorted { $0.id < $1.id }.map(describe)
+    case .extension: extensions.values.sorted { $0.id < $1.id }.map(describe)
+    case .trigger, .policy: allAttachments.filter { $0.kind == kind.rawValue }.compactMap(describe)
     }
   }
 
@@ -63,6 +67,10 @@ extension Image {
     case .index: indexes.count
     case .sequence: sequences.count
     case .view: views.count
+    case .function: functions.count
+    case .type: types.count
+    case .extension: extensions.count
+    case .trigger, .policy: attachments.values.joined().count { $0.kind == kind.rawValue }
     }
   }
 
@@ -173,7 +181,7 @@ extension Image {
   }
 
   /// Privileges that others than the owner have on an object.
-  private func privileges(_ id: ObjectID) -> [ObjectDescription.Field] {
+  func privileges(_ id: ObjectID) -> [ObjectDescription.Field] {
     (grants[id] ?? []).map { grant in
       let options = grant.grantOptions.words
       return .init(

@@ -26,19 +26,8 @@ package struct RecordSelection: Sendable {
   /// The next record with only the selected events; nil if there are none. With an object, records must be passed in
   /// order, from the first available one.
   package mutating func take(_ record: Record) -> Record? {
-    var events = Array(record.events.indices)
-    if object != nil {
-      let touched = Set(object!.take(record).map(\.event))
-      events = events.filter(touched.contains)
-    }
-    if let since, record.timeMicroseconds < since { return nil }
-    if let until, record.timeMicroseconds > until { return nil }
-    if let principal, !record.principals.contains(where: { Self.matches($0, principal) }) { return nil }
-    events = events.filter { position in
-      let event = record.events[position]
-      if !families.isEmpty, !families.contains(event.family) { return false }
-      return kinds.isEmpty || kinds.contains(event.kind.lowercased()) || kinds.contains(event.family.rawValue)
-    }
+    var events = places(in: record)
+    if let touched = object?.take(record) { events = events.filter(touched.contains) }
     guard !events.isEmpty else { return nil }
     guard events.count < record.events.count else { return record }
     var result = record
@@ -46,7 +35,21 @@ package struct RecordSelection: Sendable {
     return result
   }
 
-  private static func matches(_ principal: String, _ pattern: String) -> Bool {
-    pattern.hasSuffix("*") ? principal.hasPrefix(pattern.dropLast()) : principal == pattern
+  /// The events that all conditions but `object` select.
+  func places(in record: Record) -> [Int] {
+    guard record.timeMicroseconds >= since ?? .min, record.timeMicroseconds <= until ?? .max, admits(record.principal)
+    else { return [] }
+    return record.events.indices.filter { position in
+      let event = record.events[position]
+      if !families.isEmpty, !families.contains(event.family) { return false }
+      return kinds.isEmpty || kinds.contains(event.kind.lowercased()) || kinds.contains(event.family.rawValue)
+    }
+  }
+
+  func admits(_ requester: String) -> Bool {
+    guard let pattern = principal else { return true }
+    return Requester(requester).names.contains {
+      pattern.hasSuffix("*") ? $0.hasPrefix(pattern.dropLast()) : $0 == pattern
+    }
   }
 }

@@ -74,6 +74,14 @@ package struct ImageDiff: Sendable, Equatable, Codable {
     compare(before, after, \.indexes, Image.describe)
     compare(before, after, \.sequences, beside: beside, Image.describe)
     compare(before, after, \.views, beside: beside, Image.describe)
+    compare(before, after, \.types, beside: beside, Image.describe)
+    compare(before, after, \.extensions, Image.describe)
+    for parent in beside.sorted() {
+      let (old, new) = (before.attachments[parent] ?? [], after.attachments[parent] ?? [])
+      for id in Set((old + new).map(\.id)).sorted() {
+        step(old.first { $0.id == id }.flatMap(before.describe), new.first { $0.id == id }.flatMap(after.describe))
+      }
+    }
     compare(before, after, \.tablets, Image.describe)
     compare(before, after, \.migrations.open, Image.describe)
     places = ImagePlaces.changes(from: before, to: after)

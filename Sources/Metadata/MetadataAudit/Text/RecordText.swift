@@ -2,21 +2,30 @@ import Metadata
 import SQLTypes
 
 /// Formats a record for humans: a line for the record, and one for each event.
-enum RecordText {
-  static func text(_ record: Record, _ names: ObjectNames) -> String {
+package enum RecordText {
+  package static func text(_ record: Record, _ names: ObjectNames) -> String {
+    text(record, texts: record.events.map { text(of: $0, in: record, names) })
+  }
+
+  static func text(of event: Event, in record: Record, _ names: ObjectNames) -> String {
+    EventText.text(event, names) + changes(event, in: record, names)
+  }
+
+  /// - Parameter texts: of its events.
+  package static func text(_ record: Record, texts: [String]) -> String {
     let statements = record.events.compactMap(\.statement)
     var head =
-      "\(record.index)  \(RecordTime.text(record.timeMicroseconds))  term \(record.term)  by \(record.principal)"
+      "\(record.index)  \(AuditTime.text(record.timeMicroseconds))  term \(record.term)  by \(record.principal)"
     if let cause = record.cause { head += "  because of \(cause)" }
-    let events = record.events.filter { $0.statement == nil }
+    let events = zip(record.events, texts).filter { $0.0.statement == nil }
     return
       ([head] + statements.map { "    \(text($0, at: record.timeMicroseconds))" }
-      + events.map { "    \(padded($0.kind)) \(EventText.text($0, names))\(changes($0, in: record, names))" })
+      + events.map { "    \(padded($0.kind)) \($1)" })
       .joined(separator: "\n")
   }
 
   /// A statement, and how long it took until it was recorded.
-  static func text(_ statement: SchemaStatement, at time: Int64) -> String {
+  package static func text(_ statement: SchemaStatement, at time: Int64) -> String {
     let milliseconds = max(0, time - statement.startedMicroseconds) / 1000
     let text = statement.text.split(whereSeparator: \.isNewline).joined(separator: " ")
     return "\(text); took \(milliseconds) ms"
@@ -41,7 +50,7 @@ enum RecordText {
 
 extension Event {
   /// The statement that has led to the other events of its record.
-  var statement: SchemaStatement? {
+  package var statement: SchemaStatement? {
     if case .schemaChange(.stated(let statement)) = self { statement } else { nil }
   }
 }
@@ -131,7 +140,7 @@ enum EventText {
     }
     if time == .min { return "-infinity" }
     let (sinceUnixEpoch, overflows) = time.addingReportingOverflow(CivilCalendar.unixEpochMicroseconds)
-    return overflows ? "infinity" : RecordTime.text(sinceUnixEpoch)
+    return overflows ? "infinity" : AuditTime.text(sinceUnixEpoch)
   }
 
   private static func catalogText(_ event: Event, _ names: ObjectNames) -> String {
@@ -140,7 +149,7 @@ enum EventText {
     case .schemaCreated(let schema), .schemaAltered(let schema): return "\(schema.name) (\(schema.id))"
     case .attachment(.set(let part)):
       return "\(names[part.parentID]): \(part.kind) \(part.name) (\(part.id)) \(value(of: part))"
-    case .attachment(.drop(let id, let parent)): return "\(names[parent]): \(id)"
+    case .attachment(.drop(let id, let parent)): return "\(names[parent]): \(names[id])"
     case .commentChanged(let comment): return "\(names[comment.objectID]): \(comment.text ?? "(none)")"
     case .databaseDropped(let id), .schemaDropped(let id), .tableDropped(let id), .indexDropped(let id),
       .sequenceDropped(let id),
@@ -170,7 +179,7 @@ enum EventText {
   private static func text(_ table: TableDefinition, _ names: ObjectNames) -> String {
     var text = "\(table.name) (\(table.id))"
     if let partition = table.partition {
-      text += " partition of \(names[partition.parentID]) \(self.text(partition.bound))"
+      text += " partition of \(names[partition.parentID]) \(PartitionText.text(partition.bound))"
     }
     text +=
       ": "
@@ -200,31 +209,5 @@ enum EventText {
     let columns = index.parts.map { "\($0.expression?.shown ?? "\($0.column)")\($0.isDescending ? " desc" : "")" }
       .joined(separator: ", ")
     return "\(index.name) (\(index.id)) on \(names[index.tableID]): \(kind) of column \(columns)"
-  }
-
-  private static func text(_ bound: PartitionBound) -> String {
-    func value(_ value: StoredValue) -> String {
-      switch value {
-      case .null: "null"
-      case .integer(let integer): "\(integer)"
-      case .real(let real): "\(real)"
-      case .text(let text): "'\(text)'"
-      case .blob(let bytes): "'\(ByteaText.text(bytes))'"
-      }
-    }
-    func datum(_ datum: PartitionBound.Datum) -> String {
-      switch datum {
-      case .minimum: "minvalue"
-      case .maximum: "maxvalue"
-      case .value(let stored): value(stored)
-      }
-    }
-    switch bound {
-    case .hash(let modulus, let remainder): return "with (modulus \(modulus), remainder \(remainder))"
-    case .list(let values): return "in (\(values.map(value).joined(separator: ", ")))"
-    case .range(let from, let to):
-      return "from (\(from.map(datum).joined(separator: ", "))) to (\(to.map(datum).joined(separator: ", ")))"
-    case .standard: return "default"
-    }
   }
 }

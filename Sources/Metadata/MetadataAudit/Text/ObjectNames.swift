@@ -1,17 +1,17 @@
 import Metadata
 
 /// Names for the ids in events: from the current image, and from creations in the records read so far.
-struct ObjectNames {
-  private let image: Image
+package struct ObjectNames: Sendable {
+  var image: Image
   private var learned: [ObjectID: String] = [:]
   private var tables: [TabletID: ObjectID] = [:]
   private var roles: [ObjectID: RoleDefinition] = [:]
   /// By record: the roles that it alters, as they were before. An event has only the result.
   private var formerRoles: [UInt64: [ObjectID: RoleDefinition]] = [:]
 
-  init(_ image: Image) { self.image = image }
+  package init(_ image: Image) { self.image = image }
 
-  mutating func learn(_ record: Record) {
+  package mutating func learn(_ record: Record) {
     for event in record.events {
       switch event {
       case .databaseCreated(let database), .databaseAltered(let database): learned[database.id] = database.name
@@ -30,6 +30,7 @@ struct ObjectNames {
       case .function(.created(let function)): learned[function.id] = function.signature
       case .type(.created(let type)): learned[type.id] = type.name
       case .type(.extensionCreated(let installed)): learned[installed.id] = installed.name
+      case .attachment(.set(let part)) where part.option == nil: learned[part.id] = "\(part.kind) \(part.name)"
       case .tabletCreated(let tablet): tables[tablet.id] = tablet.tableID
       default: break
       }

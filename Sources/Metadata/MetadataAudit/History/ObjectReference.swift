@@ -3,11 +3,19 @@ import Metadata
 /// The kinds of object that an operator can query.
 package enum ObjectKind: String, Sendable, Hashable, CaseIterable {
   case table, index, sequence, view, schema, database, role, shard, node, tablet, migration, setting, topic, cluster
+  case function, type, trigger, policy, `extension`
+
+  var isInSchema: Bool { [.table, .index, .sequence, .view, .function, .type].contains(self) }
+
+  /// Whether it is a part of a table or view.
+  var isAttached: Bool { self == .trigger || self == .policy }
+
+  package var plural: String { self == .index ? "indexes" : self == .policy ? "policies" : rawValue + "s" }
 }
 
 /// An object's id, of any kind. Ids are never reused: an object that is created again gets a new one.
 package enum ObjectIdentity: Sendable, Hashable {
-  /// Tables, indexes, sequences, views, schemas, databases, roles: they share one counter.
+  /// All objects of SQL share one counter.
   case object(ObjectID)
   case tablet(TabletID)
   case shard(ShardID)
@@ -20,6 +28,23 @@ package enum ObjectIdentity: Sendable, Hashable {
 }
 
 extension ObjectIdentity: CustomStringConvertible {
+  /// From its description; nil if that is no id of the kind.
+  package init?(_ kind: ObjectKind, _ text: String) {
+    let identity: ObjectIdentity? =
+      switch kind {
+      case .cluster: .cluster
+      case .setting: .setting(text)
+      case .topic: .topic(text)
+      case .tablet: UInt64(text).map { .tablet(TabletID(rawValue: $0)) }
+      case .migration: UInt64(text).map { .migration(MigrationID(rawValue: $0)) }
+      case .node: UInt64(text).map { .node(NodeID(rawValue: $0)) }
+      case .shard: UInt32(text).map { .shard(ShardID(rawValue: $0)) }
+      default: UInt32(text).map { .object(ObjectID(rawValue: $0)) }
+      }
+    guard let identity else { return nil }
+    self = identity
+  }
+
   package var description: String {
     switch self {
     case .object(let id): "\(id)"
@@ -36,7 +61,7 @@ extension ObjectIdentity: CustomStringConvertible {
 /// An object as an operator names it: `table public.t`, `shard 2`, `node compute-1`, `tablet 7`.
 package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
   package var kind: ObjectKind
-  /// Of tables, indexes, sequences and views; `public` by default.
+  /// `public` by default. For a trigger or policy: its table, or empty for any.
   package var schema: String
   /// Without its schema. A number means an id.
   package var name: String
@@ -54,7 +79,7 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
 
   /// Parses a kind and a name, given as arguments or as one text.
   package init(words: [String]) throws(Malformed) {
-    let words = words.flatMap { $0.split(separator: " ").map(String.init) }
+    let words = words.joined(separator: " ").split(separator: " ", maxSplits: 1).map(String.init)
     let kinds = ObjectKind.allCases.map(\.rawValue)
     guard let first = words.first?.lowercased(), let kind = ObjectKind(rawValue: first) else {
       let near = words.first.map { NearNames.of($0, in: kinds) } ?? []
@@ -70,10 +95,11 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
     guard words.count == 2 else {
       throw Malformed(description: "Name the \(kind.rawValue): \(kind.rawValue) NAME.")
     }
-    let parts = try Self.parts(of: words[1])
     switch kind {
-    case .table, .index, .sequence, .view:
-      self.init(kind, schema: parts.count == 2 ? parts[0] : "public", name: parts[parts.count - 1])
+    case _ where kind.isInSchema || kind.isAttached:
+      let parts = try Self.parts(of: words[1])
+      self.init(
+        kind, schema: parts.count == 2 ? parts[0] : kind.isAttached ? "" : "public", name: parts[parts.count - 1])
     case .tablet, .migration:
       guard UInt64(words[1]) != nil else {
         throw Malformed(description: "A \(kind.rawValue) is named by its number: \(kind.rawValue) 7.")
@@ -82,6 +108,7 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
     // Settings have dots in their names.
     case .setting, .topic, .node: self.init(kind, name: words[1])
     default:
+      let parts = try Self.parts(of: words[1])
       guard parts.count == 1 else {
         throw Malformed(description: "A \(kind.rawValue) does not belong to a schema: '\(words[1])'.")
       }
@@ -92,10 +119,14 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
   /// Splits `a.b`; names in double quotes are kept as they are, others are lowercased, as in SQL.
   private static func parts(of text: String) throws(Malformed) -> [String] {
     var parts = [""]
-    var isQuoted = false
+    var (isQuoted, previous) = (false, Character?.none)
     for character in text {
+      defer { previous = character }
       switch character {
-      case "\"": isQuoted.toggle()
+      case "\"":
+        if !isQuoted, previous == "\"" { parts[parts.count - 1] += "\"" }
+        isQuoted.toggle()
+      case " " where !isQuoted: parts += ["", ""]
       case "." where !isQuoted: parts.append("")
       default: parts[parts.count - 1] += isQuoted ? String(character) : character.lowercased()
       }
@@ -106,10 +137,9 @@ package struct ObjectReference: Sendable, Hashable, CustomStringConvertible {
     return parts
   }
 
-  /// Whether objects of that kind are in schemas.
-  package var isRelation: Bool { [.table, .index, .sequence, .view].contains(kind) }
-
-  package var description: String { "\(kind.rawValue) " + (isRelation ? "\(schema).\(name)" : name) }
+  package var description: String {
+    "\(kind.rawValue) " + (kind.isInSchema || kind.isAttached && !schema.isEmpty ? "\(schema).\(name)" : name)
+  }
 }
 
 /// Finds names similar to a missing one.

@@ -1,0 +1,60 @@
+import { action, address, ask, objectLink, session } from "./api.js";
+import { count, empty, h, heading, meter, notice, rate, section, size, tag } from "./dom.js";
+
+/** The members of a group, each with how far it is behind the furthest. */
+function nodes(members) {
+  const furthest = Math.max(0, ...members.map((node) => node.commit_index ?? 0));
+  return h("ul.nodes", members.map((node) => {
+    const lag = furthest - (node.applied_index ?? furthest);
+    return h("li", { "data-node": node.name },
+      h(`span.dot.${{ up: "good", "": "" }[node.state] ?? "bad"}`),
+      objectLink("node", node.id, node.name),
+      node.group_role === "leader" && tag("leader", "good"),
+      node.group_role === "learner" && tag("no vote"),
+      node.state !== "up" && node.state !== "" && tag(node.state, "bad"),
+      node.failure && tag("failed", "bad"),
+      node.drain_seconds != null && tag("draining", "warn"),
+      h("span.soft.number", lag > 0 ? `${count(lag, "entry", "entries")} behind` : node.postgres_address ?? node.address));
+  }));
+}
+
+function shardCard(shard, report, largest) {
+  const known = report.shards.find((other) => other.id === shard.id);
+  const tablets = shard.tablets.map((tablet) =>
+    h("li",
+      h("div.row",
+        h("span.grow", objectLink("table", tablet.table_id, tablet.table), tablet.bound && h("span.soft", ` ${tablet.bound}`)),
+        tablet.is_moving && tag("moving", "warn"),
+        h("span.soft.number", [tablet.per_second >= 0.1 && rate(tablet.per_second), size(tablet.size_bytes)].filter(Boolean).join(" · "))),
+      tablet.size_bytes != null && meter(tablet.size_bytes / largest)));
+  const more = (known?.tablets ?? 0) - tablets.length;
+  return h("article.card.stack", { "data-shard": shard.id },
+    h("div.row",
+      h("h3.grow", `Shard ${shard.id}`),
+      known && known.class !== "hot" && tag(known.class),
+      shard.is_draining && tag("draining", "warn"),
+      shard.size_bytes != null && h("span.soft.number", `${size(shard.size_bytes)} · ${size(shard.free_bytes)} free`)),
+    nodes(report.nodes.filter((node) => node.shard === shard.id)),
+    h("ul.tablets", tablets, tablets.length === 0 && h("li.soft", "No tables."),
+      more > 0 && h("li.soft", h("a", { href: address("objects") }, `and ${count(more, "more tablet")}`))));
+}
+
+export const cluster = {
+  title: "Cluster",
+  every: 2000,
+  load: ({ at }) => ask("cluster", { at }),
+  show({ report, advice, shards, tables, moves }, { at }) {
+    const largest = Math.max(1, ...shards.flatMap((shard) => shard.tablets.map((tablet) => tablet.size_bytes ?? 0)));
+    const care = [...report.outages.map((text) => notice("bad", text)), ...[...advice, ...report.warnings].map((text) => notice("warn", text))];
+    const group = (title, role) => h("article.card.stack", h("h3", title), nodes(report.nodes.filter((node) => node.role === role)));
+    const facts = [count(report.nodes.length, "node"), count(shards.length, "shard"), count(tables, "table"), moves && `${moves} changing`];
+    const title = at ? `The cluster at record ${at}` : report.outages.length ? "A part does not serve" : care.length ? "The cluster needs care" : "All is well";
+    return [
+      heading(title, facts.filter(Boolean).join(" · ") + (at ? " · the log does not record leaders, sizes or loads" : ""),
+        session.head.role === "admin" && action("Add a shard", "Add a shard of three replicas?", { action: "add-shard" })),
+      h("div.stack", { hidden: care.length === 0 }, care),
+      section("Shards", shards.length ? h("div.columns", shards.map((shard) => shardCard(shard, report, largest))) : empty("No shards yet.")),
+      section("Other nodes", h("div.columns", group("Metadata log", "meta"), group("Compute", "compute"), group("Managers", "manager"))),
+    ];
+  },
+};

@@ -1,0 +1,72 @@
+import { action, ask, objectLink, session } from "./api.js";
+import { count, dialog, duration, empty, h, heading, meter, notice, section, size, table, tag } from "./dom.js";
+
+const what = (move) => (move.reshaping ? `${move.reshaping}${move.source === move.target ? "" : `, to shard ${move.target}`}` : `shard ${move.source} → ${move.target}`);
+const outcome = (state) => tag(state, state === "completed" ? "good" : "warn");
+
+function buttons(name, isPaused, target, hasWayBack) {
+  const button = (label) => action(label, `${label} ${name}?`, { action: label.toLowerCase(), ...target });
+  return h("div.row", hasWayBack ? [button("Complete"), button("Reverse")] : [button(isPaused ? "Resume" : "Pause"), button("Abort")]);
+}
+
+function moveCard(move, steps) {
+  const reached = move.state === "routed" ? steps.length : steps.indexOf(move.state);
+  const facts = [`${move.percent} %`, move.total_bytes && `${size(move.bytes)} of ${size(move.total_bytes)}`,
+    move.bytes_per_second && `${size(move.bytes_per_second)}/s`, move.seconds_left && `${duration(move.seconds_left * 1000)} left`, move.reason, move.remark,
+    move.state === "routed" && "the target serves the table"];
+  return h("article.card.stack", { "data-key": move.id },
+    h("div.row", h("h3", objectLink("migration", move.id, move.table ?? "a dropped table")), h("span.soft.grow", what(move)), move.is_paused && tag("paused", "warn")),
+    h("ol.steps", reached < 0 ? h("li", tag(move.state, "warn"))
+      : steps.map((step, place) => h("li", { "aria-current": place === reached && "step" }, tag(step, place <= reached ? "good" : "")))),
+    meter(move.percent / 100),
+    h("p.soft", facts.filter(Boolean).join(" · ")),
+    buttons(`migration ${move.id}`, move.is_paused, { migration: move.id }, !!move.way_back));
+}
+
+function changeCard(change) {
+  return h("article.card.stack", { "data-key": `s${change.id}` },
+    h("div.row", h("h3.grow", change.table ?? "a dropped table"), tag(change.state, change.is_paused ? "warn" : "")),
+    h("pre", change.statement),
+    meter(change.percent / 100),
+    h("p.soft", [`${change.percent} % of ${count(change.rows, "row")}`, change.remark].filter(Boolean).join(" · ")),
+    buttons(`schema change ${change.id}`, change.is_paused, { change: change.id }));
+}
+
+async function showPlan() {
+  const title = "The rebalancer's plan";
+  dialog(title, h("p.soft", "Counting reads and writes for two seconds…"));
+  try {
+    const { shards, moves, move_count } = await ask("plan");
+    const highest = Math.max(1, ...shards.flatMap((shard) => shard.shares));
+    const share = (shard, place) => [`${Math.round(shard.shares[place] * 100)} %`, meter(shard.shares[place] / highest), h("span.soft", size(shard.sizes[place]))];
+    dialog(title, [
+      h("p.soft", "Sizes and loads together; 100 % is an even share."),
+      table("Shares", ["Shard", "Before", "After"], shards.map((shard) => [shard.id, share(shard, 0), share(shard, 1)])),
+      move_count === 0 ? empty("Nothing to move: the shards are even, or no table would make them more so.")
+        : table("Moves", ["Table", "Shards", "Size"], moves.map((move) => [move.table, what(move), size(move.size_bytes)])),
+      move_count > moves.length && h("p.soft", `and ${count(move_count - moves.length, "more move")}`),
+    ], move_count > 0 && session.mayAct && action("Rebalance", "Measure again, and start the moves?", { action: "rebalance" }));
+  } catch (error) {
+    dialog(title, notice("bad", error.message));
+  }
+}
+
+export const moves = {
+  title: "Moves",
+  every: 1000,
+  load: ({ at }) => ask("moves", { at }),
+  show({ migrations, schema_changes, open_migrations, open_schema_changes, steps, automatic }, { at }) {
+    const open = [...migrations.slice(0, open_migrations).map((move) => moveCard(move, steps)), ...schema_changes.slice(0, open_schema_changes).map(changeCard)];
+    const ended = [
+      ...migrations.slice(open_migrations).map((move) => [move, objectLink("migration", move.id, move.table ?? "a dropped table"), what(move)]),
+      ...schema_changes.slice(open_schema_changes).map((change) => [change, change.table ?? "a dropped table", h("code", change.statement)]),
+    ].sort(([one], [other]) => other.changed_index - one.changed_index);
+    return [
+      heading("Moves, splits and schema changes", `Automatic rebalancing is ${automatic === "needed" ? "on where needed" : automatic}.`,
+        !at && h("button", { onclick: showPlan }, "Rebalancer's plan…")),
+      section("Under way", open.length ? h("div.columns", open) : empty("Nothing is under way. A table's page can move or split it.")),
+      section("Ended", ended.length === 0 ? empty("None yet.") : table("Ended", ["Table", "What", "Outcome", "Record", "Remark"],
+        ended.map(([it, name, text]) => [name, text, outcome(it.state), it.changed_index, h("span.soft", it.remark || it.reason)]))),
+    ];
+  },
+};

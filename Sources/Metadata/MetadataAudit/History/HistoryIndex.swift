@@ -1,0 +1,137 @@
+import Metadata
+
+/// Says which records a search must read, and which of their events it finds. It holds no records.
+package struct HistoryIndex: Sendable {
+  private enum Key: Hashable {
+    case object(ObjectIdentity)
+    case kind(String)
+    case family(EventFamily)
+    case principal(String)
+  }
+
+  private struct Block {
+    var indexes: ClosedRange<UInt64>
+    var times: ClosedRange<Int64>
+    var count: Int
+  }
+
+  private static let blockRecords = 256
+
+  private var register = ObjectRegister()
+  private var names: ObjectNames
+  private var routine: [Key: IndexRanges] = [:]
+  private var others: [Key: IndexRanges] = [:]
+  private var blocks: [Block] = []
+  /// By the record that they are about.
+  private var notes: [UInt64: [UInt64]] = [:]
+  private var isComplete = false
+
+  /// - Parameter image: names the objects whose creation is before the first record.
+  package init(_ image: Image) {
+    register.add(image)
+    names = ObjectNames(image)
+  }
+
+  package var lastIndex: UInt64 { blocks.last?.indexes.upperBound ?? 0 }
+
+  /// Grows with its memory.
+  package var size: Int { register.count * 20 + blocks.count + notes.count }
+
+  /// Adds the next record. Earlier ones are ignored.
+  package mutating func add(_ record: Record) {
+    guard record.index > lastIndex else { return }
+    if blocks.isEmpty { isComplete = record.previousIndex == 0 }
+    let (index, time, isRoutine) = (record.index, record.timeMicroseconds, record.isRoutine)
+    register.learn(record)
+    names.learn(record)
+    var keys = [Key.principal(isRoutine ? record.principal : record.shown.principal)]
+    for (ordinal, event) in record.events.enumerated() {
+      keys +=
+        [.kind(event.kind), .family(event.family)] + register.subjects(ofEvent: ordinal, in: record).map(Key.object)
+    }
+    for key in keys {
+      if isRoutine {
+        routine[key, default: .init()].append(index...index)
+      } else {
+        others[key, default: .init()].append(index...index)
+      }
+    }
+    if let cause = record.cause, record.events.contains(where: { $0.family == .notes }) {
+      notes[cause, default: []].append(index)
+    }
+    guard let last = blocks.last, last.count < Self.blockRecords else {
+      return blocks.append(Block(indexes: index...index, times: time...time, count: 1))
+    }
+    blocks[blocks.count - 1] = Block(
+      indexes: last.indexes.lowerBound...index,
+      times: min(last.times.lowerBound, time)...max(last.times.upperBound, time),
+      count: last.count + 1)
+  }
+
+  /// The head of the answer, and at least the indexes of the records that it has.
+  package mutating func plan(_ query: HistoryQuery, present: Image) -> (head: HistoryHead, candidates: IndexRanges) {
+    names.image = present
+    var head = HistoryHead()
+    head.isComplete = isComplete
+    let selection = query.selection
+    let (since, until) = (selection.since ?? .min, selection.until ?? .max)
+    var candidates = IndexRanges(
+      blocks.filter { $0.times.upperBound >= since && $0.times.lowerBound <= until }.map(\.indexes)
+    )
+    .intersection(IndexRanges(query.from <= query.to ? [query.from...query.to] : []))
+    func require(_ keys: some Sequence<Key>) {
+      let found = keys.flatMap { (others[$0]?.ranges ?? []) + (query.skipsRoutine ? [] : routine[$0]?.ranges ?? []) }
+      candidates = candidates.intersection(IndexRanges(found))
+    }
+    if let object = query.object {
+      head.lives = register.lives(of: object)
+      if head.lives.isEmpty { head.notFound = register.notFound(object) }
+      require(register.members(of: head.lives.map(\.identity)).map(Key.object))
+    }
+    if !query.names.isEmpty { require(register.members(of: query.names.flatMap(register.objects)).map(Key.object)) }
+    if !selection.kinds.isEmpty {
+      require(
+        Event.kinds.filter { selection.kinds.contains($0.lowercased()) }.map(Key.kind)
+          + selection.kinds.compactMap(EventFamily.init).map(Key.family))
+    }
+    if selection.principal != nil {
+      require(
+        Set(others.keys).union(routine.keys).filter {
+          if case .principal(let name) = $0 { selection.admits(name) } else { false }
+        })
+    }
+    if query.skipsRoutine { require(EventFamily.allCases.map(Key.family)) }
+    return (head, candidates)
+  }
+
+  /// What a search finds in a record that was added; nil: nothing.
+  package func find(_ query: HistoryQuery, _ head: HistoryHead, in logged: Record) -> FoundRecord? {
+    guard !query.skipsRoutine || !logged.isRoutine else { return nil }
+    var found = FoundRecord(logged, events: [], notes: notes[logged.index] ?? [])
+    let (record, lives) = (found.record, head.lives.map(\.identity))
+    for ordinal in query.selection.places(in: record) {
+      let touched = lives.isEmpty ? [] : register.lives(among: lives, touchedBy: ordinal, in: record)
+      guard query.object == nil || !touched.isEmpty else { continue }
+      let event = record.events[ordinal]
+      let object = register.object(of: event, at: record.index)
+      guard query.names.isEmpty || query.names.contains(where: { $0.lowercased() == object?.name.lowercased() }) else {
+        continue
+      }
+      let text = query.withTexts ? RecordText.text(of: event, in: record, names) : ""
+      found.events.append(FoundEvent(ordinal: ordinal, lives: touched, object: object, text: text))
+    }
+    return found.events.isEmpty ? nil : found
+  }
+}
+
+extension Record {
+  /// Whether it changes no definition, route or node. Under load, most records are such.
+  package var isRoutine: Bool {
+    events.allSatisfy {
+      switch $0 {
+      case .sequenceReserved, .migration(.progressed): true
+      default: $0.family == .transactions
+      }
+    }
+  }
+}

@@ -1,0 +1,39 @@
+import ArgumentParser
+import EventLoop
+import Execution
+import Metadata
+import SystemCatalog
+
+/// `kunlog log schema`.
+struct LogSchema: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "schema", abstract: "Print the definitions of a database as SQL, as they are or as they were.",
+    discussion: """
+      The output loads into an empty database with psql. It has no rows, passwords, positions of sequences, or what only MySQL's dialect \
+      can declare.
+      """)
+
+  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var moment: MomentOptions
+
+  @Option(name: .long, help: "The database.")
+  var database = "postgres"
+
+  @Flag(name: .long, help: "Without roles, owners and privileges.")
+  var noOwner = false
+
+  @LoopActor
+  func run() async throws {
+    let client = try await cluster.connect(principal: "operator")
+    defer { client.stop() }
+    let image = try await moment.image(client, cluster)
+    guard let found = image.databases.values.first(where: { $0.name == database }) else {
+      let known = image.databases.values.map(\.name).sorted().joined(separator: ", ")
+      throw CommandFailure(
+        description: "There is no database \(database) at index \(image.index). There are: \(known).")
+    }
+    let script = SchemaScript(image, database: found, parse: CatalogText.parse)
+    StandardStream.output.write(
+      "-- The definitions at index \(image.index) of the metadata log.\n\n" + script.text(withRoles: !noOwner))
+  }
+}

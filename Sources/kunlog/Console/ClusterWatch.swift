@@ -1,0 +1,186 @@
+import Coordination
+import EventLoop
+import Metadata
+import MetadataClient
+import Metrics
+import OperationsWire
+import ProtocolOperations
+import StorageWire
+
+/// What the nodes say of themselves, for all browsers together. It asks only while somebody looks.
+@LoopActor
+final class ClusterWatch {
+  /// Statements between two questions.
+  struct Sample: Encodable {
+    var timeMilliseconds: Int64
+    var perSecond: Double
+    var failedPerSecond: Double
+    /// Upper bounds; nil without statements.
+    var medianMilliseconds: Double?
+    var p99Milliseconds: Double?
+  }
+
+  struct Use {
+    var sizeBytes: UInt64
+    /// Reads and writes; nil until it was asked twice.
+    var perSecond: Double?
+  }
+
+  private static let reportNanoseconds: UInt64 = 2_500_000_000
+  private static let usageNanoseconds: UInt64 = 10_000_000_000
+
+  private let client: MetadataClient
+  private let probe: ClusterProbe
+  let channels: NodeChannels
+  private(set) var report: ClusterReport?
+  private(set) var samples: [Sample] = []
+  private(set) var usages: [ShardID: (usage: ShardUsage, at: UInt64)] = [:]
+  private var earlierUsages: [ShardID: (usage: ShardUsage, at: UInt64)] = [:]
+  private var counts: (nodes: [NodeID: NodeDescription], at: UInt64) = ([:], 0)
+  private var reportedAt: UInt64 = 0
+  private var measuredAt: UInt64 = 0
+  private var admin: (token: String, channels: NodeChannels)?
+  private var asking: Task<Void, Never>?
+
+  init(_ client: MetadataClient, tls: TLSConfiguration) {
+    self.client = client
+    (probe, channels) = (ClusterProbe(client: client, tls: tls), NodeChannels(tls: tls))
+  }
+
+  func close() {
+    probe.close()
+    channels.close()
+    admin?.channels.close()
+  }
+
+  /// Channels with a user's own token, for what only admins are told.
+  func channels(for request: ConsoleRequest) -> NodeChannels {
+    if let admin, admin.token == request.token { return admin.channels }
+    var tls = TLSConfiguration(
+      authorityFile: client.configuration.tls?.authorityFile, requirePeerCertificate: true, alpn: ["h2"])
+    tls.token = request.token
+    let (former, channels) = (admin?.channels, NodeChannels(tls: tls))
+    // Another admin's request may still use them.
+    LoopTimer(afterMilliseconds: 5000) { former?.close() }
+    admin = (request.token, channels)
+    return channels
+  }
+
+  /// Asks the nodes in the background, if that is due.
+  func refresh() {
+    guard asking == nil, Loop.now - reportedAt > Self.reportNanoseconds else { return }
+    asking = LoopActor.start { [self] in
+      await ask()
+      (reportedAt, asking) = (Loop.now, nil)
+    }
+  }
+
+  /// Waits for the nodes only if what it has is too old to be shown.
+  func current() async -> ClusterWatch {
+    if Loop.now - reportedAt > 4 * Self.reportNanoseconds { await asking?.value }
+    return self
+  }
+
+  private func ask() async {
+    let usage = Loop.now - measuredAt > Self.usageNanoseconds ? LoopActor.start { await self.measure() } : nil
+    let sample = LoopActor.start { await self.sample() }
+    report = await probe.report(timeoutMilliseconds: 1500)
+    await sample.value
+    await usage?.value
+  }
+
+  private func measure() async {
+    measuredAt = Loop.now
+    let image = client.image
+    let questions = image.shards.values.map { shard in
+      LoopActor.start { [self] in
+        let usage = await ShardUsage.ask(replicas: shard.replicas, timeoutMilliseconds: 1500) {
+          image.nodes[$0].map { channels[$0] }
+        }
+        let recent = usages[shard.id].flatMap {
+          Loop.now - $0.at < 3 * Self.usageNanoseconds && $0.usage.leader == usage?.leader ? $0 : nil
+        }
+        (earlierUsages[shard.id], usages[shard.id]) = (recent, usage.map { ($0, Loop.now) })
+      }
+    }
+    for question in questions { await question.value }
+  }
+
+  func use(of tablet: TabletID, on shard: ShardID) -> Use? {
+    guard let (usage, at) = usages[shard], let now = usage.tablets[tablet] else { return nil }
+    guard let earlier = earlierUsages[shard], let before = earlier.usage.tablets[tablet]?.operations,
+      before <= now.operations
+    else {
+      return Use(sizeBytes: now.sizeBytes)
+    }
+    return Use(sizeBytes: now.sizeBytes, perSecond: Double(now.operations - before) * 1e9 / Double(at - earlier.at))
+  }
+
+  /// Sizes and loads of two seconds, as `kunlog rebalance` takes them.
+  func measured() async throws -> RebalanceCluster {
+    var meter = UsageMeter()
+    for round in 0..<2 {
+      if round > 0 { try await loopSleep(milliseconds: 2000) }
+      await measure()
+      for shard in client.image.shards.keys.sorted() {
+        guard let (usage, at) = usages[shard] else { throw ConsoleRefusal(503, "No leader of shard \(shard) answers.") }
+        meter.add(usage, of: shard, nowMilliseconds: at / 1_000_000)
+      }
+    }
+    return meter.cluster(client.image, timeMicroseconds: Loop.wallClockMicroseconds())
+  }
+
+  private func sample() async {
+    let compute = client.image.nodes.values.filter { $0.role == .compute }
+    let answers = await channels.ask(
+      compute, OperationMethods.describe, .with { $0.withStatements = true }, timeoutMilliseconds: 1500)
+    let before = exchange(
+      &counts, with: (Dictionary(uniqueKeysWithValues: answers.map { ($0.node.id, $0.answer) }), Loop.now))
+    guard counts.at - before.at < 4 * Self.reportNanoseconds,
+      let bounds = answers.map(\.answer.boundSeconds).first(where: { !$0.isEmpty })
+    else { return }
+    var (buckets, failed) = ([UInt64](repeating: 0, count: bounds.count + 1), UInt64(0))
+    for (node, now) in counts.nodes {
+      // A node that has started again counts from 0.
+      guard let old = before.nodes[node], now.statements.count == buckets.count, old.statements.count == buckets.count,
+        zip(old.statements, now.statements).allSatisfy(<=), old.failedStatements <= now.failedStatements
+      else { continue }
+      for place in buckets.indices { buckets[place] += now.statements[place] - old.statements[place] }
+      failed += now.failedStatements - old.failedStatements
+    }
+    let (total, seconds) = (Double(buckets.reduce(0, +)), Double(counts.at - before.at) / 1e9)
+    func quantile(_ part: Double) -> Double? {
+      var seen = 0.0
+      let place = buckets.firstIndex {
+        seen += Double($0)
+        return seen >= total * part
+      }
+      return total == 0 ? nil : bounds[min(place ?? 0, bounds.count - 1)] * 1000
+    }
+    let now = Loop.wallClockMicroseconds() / 1000
+    samples =
+      samples.filter { $0.timeMilliseconds > now - 600_000 } + [
+        Sample(
+          timeMilliseconds: now, perSecond: total / seconds, failedPerSecond: Double(failed) / seconds,
+          medianMilliseconds: quantile(0.5),
+          p99Milliseconds: quantile(0.99))
+      ]
+  }
+}
+
+extension NodeDescription {
+  /// From the metrics of a compute node.
+  mutating func addStatements(from metrics: MetricSet) {
+    let empty = Histogram()
+    (boundSeconds, statements) = (empty.bounds.bounds.map { Double($0) * empty.bounds.scale }, empty.counts)
+    for family in metrics.families where family.name.hasPrefix("kunlog_sql_statement") {
+      for series in family.series {
+        switch series.value {
+        case .histogram(let histogram): statements = zip(statements, histogram.counts).map(+)
+        case .number(let count):
+          if !series.labels.contains(where: { $0.value == "00" }) { failedStatements += UInt64(count) }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,138 @@
+"""tools/bench console: the console, `log blame` and `kunlog.history` with a large catalog and a long log."""
+
+import argparse
+import json
+import random
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from . import catalog
+from .clusters import find_kunlog
+from .common import progress, run
+from .postgresql import Database
+from .sharded import Kunlog, quick_start
+from .usage import processor_seconds
+from .watch import ROOT
+
+WATCHED_SECONDS = 20
+
+
+def add_arguments(commands) -> None:
+    console = commands.add_parser("console", help="the console with a large catalog and a long log")
+    console.add_argument("--tables", type=int, default=10_000, help="(10,000)")
+    console.add_argument("--records", type=int, default=1_000_000, help="(1,000,000)")
+    console.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
+    console.add_argument("--scratch", default="/var/tmp", help="where the cluster lives (/var/tmp)")
+    console.set_defaults(run=benchmark)
+
+
+def check_arguments(parser: argparse.ArgumentParser, arguments: argparse.Namespace) -> None:
+    if min(arguments.tables, arguments.records) < 100:
+        parser.error("--tables and --records must be at least 100")
+
+
+def add_notes(program: str, data: str, count: int) -> None:
+    processes = json.loads(Path(data, "cluster.json").read_text())["processes"]
+    access = [
+        "--endpoints",
+        ",".join(f"{one['host']}:{one['port']}" for one in processes if one["role"] == "meta"),
+        "--certificate",
+        f"{data}/certificates/operator.pem",
+        "--key",
+        f"{data}/certificates/operator.key",
+        "--authority",
+        f"{data}/certificates/ca.pem",
+    ]
+    run(
+        [
+            program,
+            "bench",
+            "meta",
+            "load",
+            "--stream",
+            "--operation",
+            "append",
+            "--outstanding",
+            "1000",
+            "--total",
+            str(count),
+            *access,
+        ],
+        timeout=3600,
+    )
+
+
+def timed(name: str, rounds: int, work: Callable[[int], object]) -> None:
+    times = []
+    for number in range(rounds):
+        began = time.monotonic()
+        work(number)
+        times.append((time.monotonic() - began) * 1000)
+    print(f"{name}: median {statistics.median(times):.0f} ms, first {times[0]:.0f}, slowest {max(times):.0f}", flush=True)
+
+
+def cores(data: str) -> float:
+    """Of all nodes."""
+    before = sum(processor_seconds(data).values())
+    time.sleep(WATCHED_SECONDS)
+    return (sum(processor_seconds(data).values()) - before) / WATCHED_SECONDS
+
+
+def browse(data: str, tables: list[str]) -> None:
+    """Each time ends when the page shows its data."""
+    from playwright.sync_api import sync_playwright
+
+    address, token = (Path(data, name).read_text() for name in ("run/console", "console.token"))
+    chance, idle = random.Random(1), cores(data)
+    with sync_playwright() as playwright:
+        page = playwright.chromium.launch(executable_path="/usr/bin/chromium").new_page()
+
+        def show(place: str, text: str) -> None:
+            page.goto(address + place)
+            page.wait_for_function("text => document.querySelector('main').textContent.includes(text)", arg=text)
+
+        def slide(_: int) -> None:
+            slider, before = page.get_by_role("slider"), page.locator("h1").inner_text()
+            slider.fill(str(chance.randrange(1, int(slider.get_attribute("max") or 2))))
+            page.wait_for_function("before => document.querySelector('h1').textContent != before", arg=before)
+
+        timed("first page", 1, lambda _: show(f"#token={token}", "Shard 2"))
+        timed("then, until the slider has the whole log", 1, lambda _: page.get_by_text("changes so far").wait_for(timeout=600_000))
+        timed("step of the slider", 30, slide)
+        timed("object with its history", 10, lambda number: show(f"#/object?id={tables[number]}", f"({tables[number]})"))
+        timed("list of tables", 1, lambda _: show("#/objects", "public.catalog_"))
+        for place, text in ("cluster", "Shard 2"), ("work", "Sessions"), ("events", "Record"):
+            show(f"#/{place}", text)
+            print(f"open at '{place}', the nodes use {cores(data) - idle:.1%} of a core more than {idle:.1%}", flush=True)
+
+
+def benchmark(arguments: argparse.Namespace) -> None:
+    program = find_kunlog(arguments.kunlog, ROOT)
+    with (
+        tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch) as name,
+        quick_start(program, name) as (data, port),
+    ):
+        kunlog = Kunlog(Database("kunlog", "127.0.0.1", port, "abc", "abc", "postgres"), program, data)
+        progress("notes …")
+        add_notes(program, data, arguments.records // 2)
+        catalog.create(kunlog, port, arguments.tables, 8)
+        progress("more notes …")
+        add_notes(program, data, arguments.records // 2)
+        time.sleep(10)
+        step = arguments.tables // 10
+        timed("log blame", 10, lambda number: run([program, "log", "blame", "table", f"catalog_{number * step}", "--data", data]))
+        for condition in "object = 'public.catalog_7'", "record between 1000 and 1100", "time > now() - interval '5 s'":
+            query = f"SELECT count(payload) FROM kunlog.history WHERE {condition}"
+            timed(f"kunlog.history where {condition}", 5, lambda _, query=query: kunlog.query(query))  # type: ignore[misc]
+        tables = [kunlog.query(f"SELECT 'catalog_{number * step + 1}'::regclass::oid") for number in range(10)]
+        python = run([str(Path(ROOT, "tools/python-environment"))], timeout=600).strip()
+        subprocess.run([python, "-B", "-m", __name__, data, *tables], cwd=Path(ROOT, "tools"), check=True)
+
+
+if __name__ == "__main__":
+    browse(sys.argv[1], sys.argv[2:])
