@@ -101,6 +101,7 @@ def browse(data: str, tables: list[str]) -> None:
             slider.fill(str(chance.randrange(1, int(slider.get_attribute("max") or 2))))
             page.wait_for_function("before => document.querySelector('h1').textContent != before", arg=before)
 
+        page.set_content("<p>The browser has started.")
         timed("first page", 1, lambda _: show(f"#token={token}", "Shard 2"))
         timed("then, until the slider has the whole log", 1, lambda _: page.get_by_text("changes so far").wait_for(timeout=600_000))
         timed("step of the slider", 30, slide)

@@ -53,6 +53,7 @@ package final class SQLiteEngine: StorageEngine {
   let pool: ConnectionPool
   let remover = FileRemover()
   let maker: TabletMaker
+  private let tabletSizes = TabletSizes()
   let tabletLocks = TabletLocks()
   package let spill: SpillStore
   let maximumRowBytes: Int
@@ -171,7 +172,7 @@ package final class SQLiteEngine: StorageEngine {
   }
 
   package func statistics() async -> EngineStatistics {
-    let (sizes, total) = await workers.run { [directory, ids = Array(tablets.keys)] in directory.sizes(of: ids) }
+    let (sizes, total) = await tabletSizes.measure(Array(tablets.keys), changedAt: changedAt, in: directory, workers)
     return EngineStatistics(
       tablets: tablets.count, sizeBytes: total, openTransactions: transactions.count, sizes: sizes)
   }

@@ -36,7 +36,7 @@ struct ClusterPage: Encodable {
     var isDraining: Bool
     var sizeBytes: UInt64?
     var freeBytes: UInt64?
-    /// The largest and the busiest; in the past, the newest.
+    /// The largest and the busiest, then the newest.
     var tablets: [TabletView]
   }
 
@@ -57,16 +57,11 @@ struct ClusterPage: Encodable {
     (self.report, tables, moves) = (
       report, image.tables.count, image.migrations.open.count + image.schemaChanges.open.count
     )
-    // One pass without sorting, because there may be very many.
-    var (largest, busiest) = ([ShardID: Best](), [ShardID: Best]())
-    for (id, tablet) in image.tablets {
-      let use = watch?.use(of: id, on: tablet.shardID)
-      largest[tablet.shardID, default: Best(Self.tabletsShown)].add(id, Double(use?.sizeBytes ?? 0))
-      if let load = use?.perSecond, load >= 1 { busiest[tablet.shardID, default: Best(2)].add(id, load) }
-    }
+    let newest = Self.newestTablets(image)
     shards = image.shards.values.sorted { $0.id < $1.id }.map { shard in
-      let (large, usage) = (largest[shard.id]?.tablets ?? [], watch?.usages[shard.id]?.usage)
-      let shown = large + (busiest[shard.id]?.tablets ?? []).filter { !large.contains($0) }
+      let (usage, new) = (watch?.usages[shard.id]?.usage, newest[shard.id] ?? [])
+      let notable = (watch?.notable[shard.id] ?? []).filter { image.tablets[$0]?.isHeld(by: shard.id) == true }
+      let shown = notable + new.filter { !notable.contains($0) }.prefix(max(2, Self.tabletsShown - notable.count))
       return Shard(
         id: shard.id.rawValue, isDraining: shard.isDraining, sizeBytes: usage?.sizeBytes,
         freeBytes: usage?.fullest?.space.freeBytes,
@@ -74,23 +69,20 @@ struct ClusterPage: Encodable {
     }
   }
 
-  /// The few tablets with the highest values; of equal ones, the newest.
-  private struct Best {
-    private let count: Int
-    private var kept: [(value: Double, id: UInt64)] = []
-
-    init(_ count: Int) { self.count = count }
-
-    var tablets: [TabletID] { kept.map { TabletID(rawValue: $0.id) } }
-
-    mutating func add(_ id: TabletID, _ value: Double) {
-      if kept.count == count,
-        value < kept[count - 1].value || value == kept[count - 1].value && id.rawValue < kept[count - 1].id
-      {
-        return
+  /// A few for each shard, usually without looking at all.
+  private static func newestTablets(_ image: Image) -> [ShardID: [TabletID]] {
+    var (found, missing) = ([ShardID: [TabletID]](), image.tabletCounts.values.reduce(0) { $0 + min($1, tabletsShown) })
+    let recent = (1..<max(1, image.nextTabletID.rawValue)).suffix(500).reversed().map(TabletID.init)
+    func take(_ ids: [TabletID]) {
+      for id in ids where missing > 0 {
+        guard let shard = image.tablets[id]?.shardID, found[shard]?.count ?? 0 < tabletsShown else { continue }
+        found[shard, default: []].append(id)
+        missing -= 1
       }
-      kept = Array((kept + [(value, id.rawValue)]).sorted { $0 > $1 }.prefix(count))
     }
+    take(recent)
+    if missing > 0, let oldest = recent.last { take(image.tablets.keys.filter { $0 < oldest }) }
+    return found
   }
 }
 

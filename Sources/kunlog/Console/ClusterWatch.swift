@@ -35,6 +35,8 @@ final class ClusterWatch {
   private(set) var report: ClusterReport?
   private(set) var samples: [Sample] = []
   private(set) var usages: [ShardID: (usage: ShardUsage, at: UInt64)] = [:]
+  /// The largest and the busiest of each shard.
+  private(set) var notable: [ShardID: [TabletID]] = [:]
   private var earlierUsages: [ShardID: (usage: ShardUsage, at: UInt64)] = [:]
   private var counts: (nodes: [NodeID: NodeDescription], at: UInt64) = ([:], 0)
   private var reportedAt: UInt64 = 0
@@ -101,9 +103,29 @@ final class ClusterWatch {
           Loop.now - $0.at < 3 * Self.usageNanoseconds && $0.usage.leader == usage?.leader ? $0 : nil
         }
         (earlierUsages[shard.id], usages[shard.id]) = (recent, usage.map { ($0, Loop.now) })
+        let largest = Self.highest(5, of: usage?.tablets ?? [:]) { $1.sizeBytes }
+        let busiest = Self.highest(2, of: usage?.tablets ?? [:]) { id, use in
+          use.operations == 0 ? 0 : use.operations - min(use.operations, recent?.usage.tablets[id]?.operations ?? 0)
+        }
+        notable[shard.id] = largest + busiest.filter { !largest.contains($0) }
       }
     }
     for question in questions { await question.value }
+  }
+
+  /// In one pass, because there may be very many. Those with the value 0 are left out.
+  private static func highest(
+    _ count: Int, of all: [TabletID: TabletUsage], by value: (TabletID, TabletUsage) -> UInt64
+  ) -> [TabletID] {
+    var kept: [(value: UInt64, id: UInt64)] = []
+    var least: (value: UInt64, id: UInt64) = (0, .max)
+    for (id, use) in all {
+      let value = value(id, use)
+      guard value > least.value || value == least.value && id.rawValue > least.id else { continue }
+      kept = Array((kept + [(value, id.rawValue)]).sorted { $0 > $1 }.prefix(count))
+      if kept.count == count { least = kept[count - 1] }
+    }
+    return kept.map { TabletID(rawValue: $0.id) }
   }
 
   func use(of tablet: TabletID, on shard: ShardID) -> Use? {

@@ -71,7 +71,8 @@ final class ConsoleServer {
     }
     do {
       let request = try ConsoleRequest(head, client.image)
-      timeline.start()
+      // The first page comes before the history.
+      defer { if head.path != "/api/head" || request["at"] != nil { timeline.start() } }
       watch.refresh()
       let encoder = JSONEncoder()
       encoder.keyEncodingStrategy = .convertToSnakeCase

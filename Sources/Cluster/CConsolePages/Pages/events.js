@@ -33,6 +33,7 @@ export const events = {
   title: "Events",
   // Notes and routine records are no changes.
   every: 3000,
+  showsOnlyLog: true,
   load: (parameters) => ask("events", parameters),
   show: (page, { routine, to }) => [
     heading("Events", "The metadata log, the newest record first."),

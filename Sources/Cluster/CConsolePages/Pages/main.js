@@ -83,12 +83,12 @@ async function load() {
   const page = Object.hasOwn(pages, name) ? pages[name] : null;
   if (!page) return update(main, h("h1", "No such page"), empty("Choose one above."));
   const version = head.last_change;
-  const isOld = !parameters.at && Date.now() - shown.at >= page.every;
+  const isOld = !parameters.at && Date.now() - shown.at >= page.every && !(page.showsOnlyLog && shown.index === head.index);
   if (shown.hash !== hash || shown.version !== version || shown.hasFailed || isOld) {
     main.ariaBusy = shown.hash !== hash;
     const data = await page.load(parameters);
     if (shown.name !== name) main.replaceChildren();
-    shown = { hash, name, version, at: Date.now(), show: () => page.show(data, parameters) };
+    shown = { hash, name, version, index: head.index, at: Date.now(), show: () => page.show(data, parameters) };
   }
   document.title = `${page.title ?? "Object"} · ${head.cluster} · Kunlog`;
   const silence = `The metadata log has had no leader, or has not answered, for ${head.silent_seconds} s. This may be out of date.`;

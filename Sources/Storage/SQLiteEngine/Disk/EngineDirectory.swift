@@ -187,18 +187,6 @@ package struct EngineDirectory: Sendable {
     }
   }
 
-  /// The sizes of tablets' files, and their sum with the write-ahead logs. Blocks.
-  func sizes(of ids: [TabletID]) -> (sizes: [TabletID: UInt64], total: UInt64) {
-    var sizes: [TabletID: UInt64] = [:]
-    var total: UInt64 = 0
-    for id in ids {
-      let (file, log) = (try? FileSystem.size(tabletPath(id)), try? FileSystem.size(tabletPath(id) + "-wal"))
-      sizes[id] = UInt64(file ?? 0)
-      total += UInt64((file ?? 0) + (log ?? 0))
-    }
-    return (sizes, total)
-  }
-
   /// All files that a tablet can have.
   func tabletFiles(_ id: TabletID) -> [String] {
     (0...versions[id]).flatMap { version in ["", "-wal", "-shm", ".new"].map { path(of: id, version) + $0 } }
