@@ -69,11 +69,14 @@ def main():
         folder = os.path.join(data, name, "tablets", "tablets")
         tablets = {}
         for file in sorted(file for file in os.listdir(folder) if file.endswith(".sqlite")):
+            # A replica that came from a snapshot numbers the versions of a file anew. Two at once are both listed.
+            plain = re.sub(r"-\d+", "", file)
+            key = file if plain in tablets else plain
             try:
-                tablets[file] = digest(os.path.join(folder, file))
+                tablets[key] = digest(os.path.join(folder, file))
             except (FileNotFoundError, sqlite3.DatabaseError) as error:
                 # The node has changed the file while it was copied.
-                tablets[file] = None
+                tablets[key] = None
                 problems.append(f"the rows of {file} at {name} cannot be read: {error}")
         shards.setdefault(str(process["shard"]), []).append((name, tablets))
     for shard, replicas in sorted(shards.items()):
