@@ -13,13 +13,13 @@ from pathlib import Path
 
 from . import catalog
 from .clusters import find_kunlog
-from .common import progress, run
+from .common import Failure, progress, run
 from .postgresql import Database
 from .sharded import Kunlog, quick_start
 from .usage import processor_seconds
 from .watch import ROOT
 
-WATCHED_SECONDS = 20
+WATCHED_SECONDS = 30
 
 
 def add_arguments(commands) -> None:
@@ -48,23 +48,13 @@ def add_notes(program: str, data: str, count: int) -> None:
         "--authority",
         f"{data}/certificates/ca.pem",
     ]
-    run(
-        [
-            program,
-            "bench",
-            "meta",
-            "load",
-            "--stream",
-            "--operation",
-            "append",
-            "--outstanding",
-            "1000",
-            "--total",
-            str(count),
-            *access,
-        ],
-        timeout=3600,
-    )
+    load = [program, "bench", "meta", "load", "--stream", "--operation", "append", "--outstanding", "1000", *access]
+    # An election ends a load early; the next one finds the new leader.
+    while count > 0:
+        report = json.loads(run([*load, "--total", str(count)], timeout=3600))
+        if report["completed"] == 0:
+            raise Failure(f"no note was appended: {report.get('failure')}")
+        count -= report["completed"]
 
 
 def timed(name: str, rounds: int, work: Callable[[int], object]) -> None:
@@ -88,7 +78,7 @@ def browse(data: str, tables: list[str]) -> None:
     from playwright.sync_api import sync_playwright
 
     address, token = (Path(data, name).read_text() for name in ("run/console", "console.token"))
-    chance, idle = random.Random(1), cores(data)
+    chance = random.Random(1)
     with sync_playwright() as playwright:
         page = playwright.chromium.launch(executable_path="/usr/bin/chromium").new_page()
 
@@ -107,9 +97,17 @@ def browse(data: str, tables: list[str]) -> None:
         timed("step of the slider", 30, slide)
         timed("object with its history", 10, lambda number: show(f"#/object?id={tables[number]}", f"({tables[number]})"))
         timed("list of tables", 1, lambda _: show("#/objects", "public.catalog_"))
-        for place, text in ("cluster", "Shard 2"), ("work", "Sessions"), ("events", "Record"):
-            show(f"#/{place}", text)
-            print(f"open at '{place}', the nodes use {cores(data) - idle:.1%} of a core more than {idle:.1%}", flush=True)
+        for place, text in ("cluster", "Shard 2"), ("work", "Sessions"):
+            # The manager verifies replicas from time to time. So each figure is the lowest of three.
+            rounds = []
+            for _ in range(3):
+                page.goto("about:blank")
+                idle = cores(data)
+                show(f"#/{place}", text)
+                time.sleep(3)
+                rounds.append((idle, cores(data)))
+            idle, busy = map(min, zip(*rounds, strict=True))
+            print(f"open at '{place}', the nodes use {busy - idle:.1%} of a core more than {idle:.1%}", flush=True)
 
 
 def benchmark(arguments: argparse.Namespace) -> None:

@@ -26,8 +26,10 @@ final class ClusterWatch {
     var perSecond: Double?
   }
 
-  private static let reportNanoseconds: UInt64 = 2_500_000_000
-  private static let usageNanoseconds: UInt64 = 10_000_000_000
+  /// What a page needs.
+  enum Topic { case nodes, usage, statements }
+
+  private static let intervalNanoseconds: UInt64 = 2_500_000_000
 
   private let client: MetadataClient
   private let probe: ClusterProbe
@@ -39,10 +41,9 @@ final class ClusterWatch {
   private(set) var notable: [ShardID: [TabletID]] = [:]
   private var earlierUsages: [ShardID: (usage: ShardUsage, at: UInt64)] = [:]
   private var counts: (nodes: [NodeID: NodeDescription], at: UInt64) = ([:], 0)
-  private var reportedAt: UInt64 = 0
-  private var measuredAt: UInt64 = 0
+  private var answeredAt: [Topic: UInt64] = [:]
   private var admin: (token: String, channels: NodeChannels)?
-  private var asking: Task<Void, Never>?
+  private var asking: [Topic: Task<Void, Never>] = [:]
 
   init(_ client: MetadataClient, tls: TLSConfiguration) {
     self.client = client
@@ -68,31 +69,34 @@ final class ClusterWatch {
     return channels
   }
 
-  /// Asks the nodes in the background, if that is due.
-  func refresh() {
-    guard asking == nil, Loop.now - reportedAt > Self.reportNanoseconds else { return }
-    asking = LoopActor.start { [self] in
-      await ask()
-      (reportedAt, asking) = (Loop.now, nil)
+  /// Asks the nodes in the background, where that is due. Waits for them only if what it has is too old to be shown.
+  func current(_ topics: [Topic]) async -> ClusterWatch {
+    for topic in topics where asking[topic] == nil && age(of: topic) > interval(of: topic) {
+      asking[topic] = LoopActor.start { [self] in
+        await ask(topic)
+        (answeredAt[topic], asking[topic]) = (Loop.now, nil)
+      }
     }
-  }
-
-  /// Waits for the nodes only if what it has is too old to be shown.
-  func current() async -> ClusterWatch {
-    if Loop.now - reportedAt > 4 * Self.reportNanoseconds { await asking?.value }
+    for topic in topics where age(of: topic) > 4 * interval(of: topic) { await asking[topic]?.value }
     return self
   }
 
-  private func ask() async {
-    let usage = Loop.now - measuredAt > Self.usageNanoseconds ? LoopActor.start { await self.measure() } : nil
-    let sample = LoopActor.start { await self.sample() }
-    report = await probe.report(timeoutMilliseconds: 1500)
-    await sample.value
-    await usage?.value
+  private func age(of topic: Topic) -> UInt64 { answeredAt[topic].map { Loop.now - $0 } ?? .max }
+
+  /// The cost of `usage` grows with the number of tablets, so its interval does too.
+  private func interval(of topic: Topic) -> UInt64 {
+    topic == .usage ? max(10_000_000_000, UInt64(client.image.tablets.count) * 3_000_000) : Self.intervalNanoseconds
+  }
+
+  private func ask(_ topic: Topic) async {
+    switch topic {
+    case .nodes: report = await probe.report(timeoutMilliseconds: 1500)
+    case .usage: await measure()
+    case .statements: await sample()
+    }
   }
 
   private func measure() async {
-    measuredAt = Loop.now
     let image = client.image
     let questions = image.shards.values.map { shard in
       LoopActor.start { [self] in
@@ -100,7 +104,7 @@ final class ClusterWatch {
           image.nodes[$0].map { channels[$0] }
         }
         let recent = usages[shard.id].flatMap {
-          Loop.now - $0.at < 3 * Self.usageNanoseconds && $0.usage.leader == usage?.leader ? $0 : nil
+          Loop.now - $0.at < 3 * interval(of: .usage) && $0.usage.leader == usage?.leader ? $0 : nil
         }
         (earlierUsages[shard.id], usages[shard.id]) = (recent, usage.map { ($0, Loop.now) })
         let largest = Self.highest(5, of: usage?.tablets ?? [:]) { $1.sizeBytes }
@@ -158,7 +162,7 @@ final class ClusterWatch {
       compute, OperationMethods.describe, .with { $0.withStatements = true }, timeoutMilliseconds: 1500)
     let before = exchange(
       &counts, with: (Dictionary(uniqueKeysWithValues: answers.map { ($0.node.id, $0.answer) }), Loop.now))
-    guard counts.at - before.at < 4 * Self.reportNanoseconds,
+    guard counts.at - before.at < 4 * Self.intervalNanoseconds,
       let bounds = answers.map(\.answer.boundSeconds).first(where: { !$0.isEmpty })
     else { return }
     var (buckets, failed) = ([UInt64](repeating: 0, count: bounds.count + 1), UInt64(0))

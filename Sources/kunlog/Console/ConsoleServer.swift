@@ -73,7 +73,6 @@ final class ConsoleServer {
       let request = try ConsoleRequest(head, client.image)
       // The first page comes before the history.
       defer { if head.path != "/api/head" || request["at"] != nil { timeline.start() } }
-      watch.refresh()
       let encoder = JSONEncoder()
       encoder.keyEncodingStrategy = .convertToSnakeCase
       return HTTPResponse(
@@ -95,19 +94,19 @@ final class ConsoleServer {
   private func data(_ name: Substring, _ request: ConsoleRequest) async throws -> any Encodable {
     let at: UInt64? = try request.number("at")
     func image() async throws -> Image { try await timeline.image(at: at) }
-    func live() async -> ClusterWatch? { at == nil ? await watch.current() : nil }
+    func live(_ topics: ClusterWatch.Topic...) async -> ClusterWatch? { at == nil ? await watch.current(topics) : nil }
     switch name {
     case "head": return try await HeadPage(request, client, timeline)
-    case "cluster": return ClusterPage(try await image(), await live())
-    case "objects": return try ObjectsPage(request, try await image(), await live())
-    case "object": return try await ObjectPage(request, try await image(), await live(), client)
+    case "cluster": return ClusterPage(try await image(), await live(.nodes, .usage))
+    case "objects": return try ObjectsPage(request, try await image(), await live(.usage))
+    case "object": return try await ObjectPage(request, try await image(), await live(.usage), client)
     case "events": return try await EventsPage(request, client)
     case "difference":
       return try await DifferencePage(from: timeline.image(at: request.number("from") ?? 0), to: image())
     case "proof": return try await ProofPage(request, client)
     case "moves": return MovesPage(try await image())
     case "plan": return try await PlanPage(watch.measured(), client.image)
-    case "work": return await WorkPage(request, try await image(), await live(), client)
+    case "work": return await WorkPage(request, try await image(), await live(.statements), client)
     case "command": return ["command": try actions.text(request)]
     case "run": return try await actions.run(request)
     default: throw ConsoleRefusal(404, "There is no such page.")

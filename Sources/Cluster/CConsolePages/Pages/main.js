@@ -71,14 +71,16 @@ function showHeader(head) {
 }
 
 async function load() {
+  let known;
   if (sliding != null) {
     const step = sliding;
-    const { moment, steps } = await ask("head", { step });
-    history.replaceState(null, "", here({ at: step >= steps ? null : moment.record }));
+    const answer = await ask("head", { step });
+    known = step < answer.steps ? answer : null;
+    history.replaceState(null, "", here({ at: known?.moment.record }));
     if (sliding === step) sliding = null;
   }
   const [hash, { page: name, parameters }] = [location.hash, route()];
-  const head = (session.head = await ask("head", { at: parameters.at }));
+  const head = (session.head = known ?? await ask("head", { at: parameters.at }));
   showHeader(head);
   const page = Object.hasOwn(pages, name) ? pages[name] : null;
   if (!page) return update(main, h("h1", "No such page"), empty("Choose one above."));

@@ -124,7 +124,7 @@ private final class LoadRun {
     let start = Loop.now
     isMeasuring = true
     if options.total > 0 {
-      while completed + failed < options.total { try await loopSleep(milliseconds: 1) }
+      while completed + failed < options.total, failed <= Self.maximumFailures { try await loopSleep(milliseconds: 1) }
     } else {
       try await loopSleep(milliseconds: Int(options.seconds * 1000))
     }

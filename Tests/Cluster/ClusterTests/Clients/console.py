@@ -5,6 +5,7 @@ import importlib.resources
 import pathlib
 import re
 import socket
+import ssl
 import sys
 import threading
 import urllib.error
@@ -23,13 +24,18 @@ problems: list[object] = []
 expect.set_options(timeout=60_000)
 
 
-def status(path, bearer=token, method="GET", base=address, **headers):
+def status(path, bearer=token, method="GET", base=address, context=None, **headers):
     request = urllib.request.Request(base + path, method=method, headers=headers | {"Authorization": f"Bearer {bearer}"})
     try:
-        with urllib.request.urlopen(request, timeout=60) as response:
+        with urllib.request.urlopen(request, timeout=60, context=context) as response:
             return response.status
     except urllib.error.HTTPError as error:
         return error.code
+
+
+def free_address():
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        return f"127.0.0.1:{free.getsockname()[1]}"
 
 
 def open_page(browser, link):
@@ -110,6 +116,48 @@ def tables_appear_and_move(page):
     writers.stop()
     assert not writers.errors and writers.check(db), writers.errors
     assert db.execute("select distinct login from kunlog.history where kind = 'MigrationPlanned'").fetchall() == [("console",)]
+
+
+def changes_are_steered(page):
+    def state(number):
+        return db.execute("select state from kunlog.migrations where id = %s", [number]).fetchone()[0]
+
+    def newest():
+        return db.execute("select max(id) from kunlog.migrations").fetchone()[0]
+
+    def pieces():
+        return db.execute("select count(*) from kunlog.pieces where table_name = 'invoices'").fetchone()[0]
+
+    run(kunlog, "table", "move", "invoices", "--to", "1", "--throttle", "1KB", "--no-wait", "--data", data)
+    go(page, "Moves")
+    for label in "Pause", "Resume", "Abort":
+        confirm(page, label, f"kunlog migration {label.lower()} {newest()}")
+    eventually("the move is aborted", lambda: state(newest()) == "aborted")
+    run(kunlog, "table", "move", "invoices", "--to", "1", "--keep-source", "--data", data)
+    confirm(page, "Reverse", f"kunlog migration reverse {newest()}")
+    expect(page.locator("main")).to_contain_text("Nothing is under way")
+    go(page, "Cluster")
+    page.locator("[data-shard='2']").get_by_role("link", name="public.invoices").click()
+    confirm(page, "Split", "kunlog table split public.invoices --into 2")
+    assert pieces() == 2
+    confirm(page, "Merge", "kunlog table merge public.invoices")
+    assert pieces() <= 1 and db.execute("select count(*) from invoices").fetchone() == (20000,)
+
+
+def a_shard_is_added(page):
+    go(page, "Cluster")
+    confirm(page, "Add a shard", "kunlog shard add")
+    expect(page.locator("[data-shard='3'] li", has_text="leader")).to_be_visible()
+
+
+def it_listens_with_tls():
+    certificate, key = f"{data}/browser.pem", f"{data}/browser.key"
+    request = "req -x509 -newkey ed25519 -nodes -subj /CN=console -addext subjectAltName=IP:127.0.0.1"
+    run("openssl", *request.split(), "-out", certificate, "-keyout", key)
+    listen = free_address()
+    with started(kunlog, "console", "--data", data, "--listen", listen, "--tls-certificate", certificate, "--tls-key", key) as console:
+        assert f"https://{listen}/" in console.stdout.readline()
+        assert status("api/head", base=f"https://{listen}/", context=ssl.create_default_context(cafile=certificate)) == 200
 
 
 def work_is_shown(page):
@@ -200,8 +248,7 @@ def a_lost_leader_is_shown(page):
 
 def a_reader_cannot_act(browser):
     reader = run(kunlog, "access", "token", "create", "--name", "auditor", "--data", data).strip()
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        listen = f"127.0.0.1:{free.getsockname()[1]}"
+    listen = free_address()
     with started(kunlog, "console", "--data", data, "--listen", listen) as console:
         own = f"http://{listen}/"
         assert own in console.stdout.readline()
@@ -228,7 +275,9 @@ with sync_playwright() as playwright, socket.create_connection(("127.0.0.1", int
     stalled.sendall(b"GET /console.css HTTP/1.1\r\n\r\n" * 500)
     chromium = playwright.chromium.launch(executable_path="/usr/bin/chromium")
     admin = open_page(chromium, f"{address}#token={token}")
-    for step in tables_appear_and_move, the_past_is_shown, proofs_are_checked, a_lost_leader_is_shown:
+    for step in tables_appear_and_move, changes_are_steered, the_past_is_shown, proofs_are_checked, a_lost_leader_is_shown:
         step(admin)
+    a_shard_is_added(admin)
     a_reader_cannot_act(chromium)
+it_listens_with_tls()
 assert not problems, problems
