@@ -218,11 +218,16 @@ let package = Package(
         target("CatalogLists", [], unoptimized),
         target(
           "SQLPlan", ["CatalogLists", "MySQLValues", "SQLTree", "SQLTypes", "Metadata", "TabletSQL"], optimizedForSize),
-        target("SystemCatalog", ["CatalogLists", "Metadata", "MySQLValues", "SQLPlan", "SQLTypes"], optimizedForSize),
-        target("SQLite", ["MySQLValues", "SQLTypes", "CICU", "CSQLite"]),
-        target("SQLRoutines", ["Metadata", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),
+        target(
+          "SystemCatalog", ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
+          optimizedForSize),
+        target("TextSearch", ["SQLTypes", "CICU", "CStemmer"]),
+        target("SQLite", ["MySQLValues", "SQLTypes", "TextSearch", "CICU", "CSQLite"]),
+        target(
+          "SQLRoutines", ["Metadata", "MySQLParser", "MySQLValues", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),
         target("TabletSQL", ["Metadata", "SQLTypes"]),
         .systemLibrary(name: "CICU", providers: [.apt(["libicu-dev"])]),
+        .systemLibrary(name: "CStemmer", providers: [.apt(["libstemmer-dev"])]),
         .systemLibrary(name: "CPgQuery", providers: [.apt(["libpg-query-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         tests("SQLParserTests", ["SQLParser"]),
@@ -290,7 +295,8 @@ let package = Package(
           "MySQLSessions",
           [
             "COpenSSL", "CZlib", "ClientConnections", "EventLoop", "Execution", "Metadata", "MySQLParser",
-            "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLTree", "SQLTypes", "SessionModel",
+            "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
+            "SessionModel",
             "TableLocking",
           ]),
         target(
@@ -298,7 +304,7 @@ let package = Package(
           [
             "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLSessions",
             "MySQLValues", "MySQLWire", "ProtocolOperations", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes",
-            "SessionModel", "SystemCatalog",
+            "SessionModel", "SystemCatalog", "TabletSQL",
           ], unoptimized),
         target(
           "ComputeNode",

@@ -49,8 +49,11 @@ package struct CommitCoordinator: Sendable, Equatable {
   private var waiting: Set<ShardID>
   /// Shards that may have prepared.
   private var participants: Set<ShardID>
-  /// Shards without writes that are asked last. They keep rows locked until then.
+  private var prepared: Set<ShardID> = []
+  /// Shards that are asked last, or once more, because other shards' writes depend on their locks.
   private var last: Set<ShardID>
+  /// Those of them that have writes: they must keep their locks although they have prepared.
+  package let keepingLocks: Set<ShardID>
   private var hasAnswered = false
   /// Whether the decision is also one on definitions, so that the log is asked even if no shard has writes.
   private let hasDefinitions: Bool
@@ -60,13 +63,16 @@ package struct CommitCoordinator: Sendable, Equatable {
 
   /// Starts the first phase. Mutants are for the simulator.
   ///
-  /// - Parameter onlyLocked: those of the shards where the transaction has only locked rows. They release them when they
-  ///   are asked, so the writes that depend on these rows must be prepared before.
+  /// A lock that no change stands for is not logged. It must last until all writes are prepared; readers wait from then on.
+  ///
+  /// - Parameters:
+  ///   - locked: those of the shards where the transaction has such locks.
+  ///   - onlyLocked: those where it has nothing else. They release the locks when they are asked.
   package static func begin(
-    _ id: GlobalTransactionID, shards: some Sequence<ShardID>, onlyLocked: Set<ShardID> = [],
+    _ id: GlobalTransactionID, shards: some Sequence<ShardID>, locked: Set<ShardID> = [], onlyLocked: Set<ShardID> = [],
     hasDefinitions: Bool = false, mutants: CoordinationMutants = []
   ) -> (coordinator: CommitCoordinator, effects: [Effect]) {
-    var coordinator = CommitCoordinator(id: id, shards: Set(shards), onlyLocked, hasDefinitions, mutants)
+    var coordinator = CommitCoordinator(id: id, shards: Set(shards), locked, onlyLocked, hasDefinitions, mutants)
     if coordinator.waiting.isEmpty, hasDefinitions {
       let effects = coordinator.allPrepared()
       return (coordinator, effects)
@@ -75,7 +81,8 @@ package struct CommitCoordinator: Sendable, Equatable {
   }
 
   private init(
-    id: GlobalTransactionID, shards: Set<ShardID>, _ onlyLocked: Set<ShardID>, _ hasDefinitions: Bool,
+    id: GlobalTransactionID, shards: Set<ShardID>, _ locked: Set<ShardID>, _ onlyLocked: Set<ShardID>,
+    _ hasDefinitions: Bool,
     _ mutants: CoordinationMutants
   ) {
     self.id = id
@@ -83,14 +90,14 @@ package struct CommitCoordinator: Sendable, Equatable {
     self.mutants = mutants
     let writing = shards.subtracting(onlyLocked)
     waiting = writing.isEmpty ? shards : writing
-    last = writing.isEmpty ? [] : shards.intersection(onlyLocked)
+    keepingLocks = writing.count > 1 ? writing.intersection(locked) : []
+    last = writing.isEmpty ? [] : shards.intersection(onlyLocked).union(keepingLocks)
     participants = shards
   }
 
   /// While some shards still prepare: these, and those that have prepared and would give the transaction up if nobody
   /// told them. They may be told only if each of the others says that it is at work.
   package var preparing: (atWork: [ShardID], prepared: [ShardID])? {
-    let prepared = participants.subtracting(waiting).subtracting(last)
     guard phase == .preparing, !prepared.isEmpty else { return nil }
     return (waiting.sorted(), prepared.sorted())
   }
@@ -102,14 +109,16 @@ package struct CommitCoordinator: Sendable, Equatable {
     switch (phase, input) {
     case (.preparing, .prepared(let shard)):
       guard waiting.remove(shard) != nil else { return [] }
+      prepared.insert(shard)
       return allPrepared()
     case (.preparing, .wroteNothing(let shard)):
       guard waiting.remove(shard) != nil else { return [] }
       participants.remove(shard)
+      last.remove(shard)
       return allPrepared()
     case (.preparing, .refused(let shard, let certainly)):
       guard waiting.contains(shard) else { return [] }
-      if certainly { participants.remove(shard) }
+      if certainly, !prepared.contains(shard) { participants.remove(shard) }
       hasAnswered = true
       return [.answer(.refused(shard))] + decide(.abort)
     case (.deciding, .decided(let standing, let index)):

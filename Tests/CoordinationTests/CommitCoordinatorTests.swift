@@ -57,6 +57,25 @@ import Testing
     #expect(effects == [.prepare(one), .prepare(two)])
   }
 
+  @Test func `A shard whose locks the others depend on is asked again once they have prepared`() {
+    var (machine, effects) = CommitCoordinator.begin(id, shards: [one, two], locked: [one])
+    #expect(effects == [.prepare(one), .prepare(two)])
+    #expect(machine.keepingLocks == [one])
+    #expect(machine.step(.prepared(one)) == [])
+    #expect(machine.preparing?.prepared == [one])
+    #expect(machine.step(.prepared(two)) == [.prepare(one)])
+    var failing = machine
+    #expect(machine.step(.prepared(one)) == [.decide(.commit, participants: [one, two])])
+    #expect(
+      failing.step(.refused(one, certainly: true)) == [
+        .answer(.refused(one)), .decide(.abort, participants: [one, two]),
+      ])
+    // The only shard with writes has nobody to wait for.
+    (machine, effects) = CommitCoordinator.begin(id, shards: [one, two], locked: [one, two], onlyLocked: [two])
+    #expect(machine.keepingLocks == [])
+    #expect(machine.step(.prepared(one)) == [.prepare(two)])
+  }
+
   @Test func `While a shard is still at work, it names those that have prepared and must not give up`() {
     let three = ShardID(rawValue: 3)
     var (machine, _) = CommitCoordinator.begin(id, shards: [one, two, three], onlyLocked: [three])

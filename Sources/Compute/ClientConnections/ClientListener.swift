@@ -50,6 +50,7 @@ package final class ClientListener {
   package var gate = LoginGate()
   /// Whether sessions end as soon as they are between transactions.
   private(set) var isDraining = false
+  package var isAccepting: Bool { !isClosed && !isDraining }
 
   /// Makes the session of a new connection.
   package typealias MakeSession = @LoopActor (Connection, ClientListener) -> any ClientSession

@@ -136,7 +136,8 @@ struct AttachmentCommands {
     throws(SQLError) -> Attachment
   {
     let (kind, hasTables) = (Trigger.Kind(rawValue: given.type), !(given.oldTable + given.newTable).isEmpty)
-    let function = try planner.routine(.init(given.function, types: [], kind: "function"))
+    let builtIn = Trigger.builtIns[given.function.last ?? ""].map(ObjectID.init(rawValue:))
+    let function = builtIn == nil ? try planner.routine(.init(given.function, types: [], kind: "function")) : nil
     let faults: [(Bool, SQLState, String)] = [
       (
         isView
@@ -160,19 +161,22 @@ struct AttachmentCommands {
         hasTables && (kind.contains(.before) || given.oldTable == given.newTable), .invalidObjectDefinition,
         "transition tables need an AFTER trigger, and different names"
       ),
-      (function.result != .trigger, .invalidObjectDefinition, "function \(function.name) must return type trigger"),
+      (
+        function != nil && function?.result != .trigger, .invalidObjectDefinition,
+        "function \(function?.name ?? "") must return type trigger"
+      ),
       (
         given.columns.contains { table.columnNumber($0) == nil }, .undefinedColumn,
         "UPDATE OF names a column that relation \"\(table.name)\" does not have"
       ),
     ]
     if let (_, state, message) = faults.first(where: \.0) { throw SQLError(state, message) }
-    try session.catalog.check(.execute, on: function.id)
+    if let function { try session.catalog.check(.execute, on: function.id) }
     let condition = try planner.condition(
       given.condition, on: table,
       rows: kind.contains(.row)
         ? [kind.contains(.insert) ? nil : "old", kind.contains(.delete) ? nil : "new"].compactMap { $0 } : [])
-    var trigger = Trigger(kind, functionID: function.id)
+    var trigger = Trigger(kind, functionID: function?.id ?? builtIn ?? table.id)
     (trigger.arguments, trigger.columns, trigger.condition, trigger.oldTable, trigger.newTable) = (
       given.arguments, given.columns, condition.text, given.oldTable, given.newTable
     )
@@ -181,7 +185,9 @@ struct AttachmentCommands {
     )
     var attachment = Attachment(of: table.id, name: name, .trigger(trigger))
     (attachment.columns, attachment.dependencies) = (
-      given.columns + condition.columns, [function.id] + condition.dependencies
+      given.columns + condition.columns
+        + (builtIn == nil ? [] : given.arguments.filter { table.columnNumber($0) != nil }),
+      [function?.id].compactMap { $0 } + condition.dependencies
     )
     if given.orReplace, let known = session.image.attachment("trigger", named: name, of: table.id) {
       attachment.id = known.id

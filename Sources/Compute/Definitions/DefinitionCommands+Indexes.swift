@@ -37,6 +37,12 @@ extension DefinitionCommands {
     var parts: [IndexDefinition.Part] = []
     for part in statement.parts { parts.append(try indexPart(part, of: table, statement, text: text)) }
     var options = IndexOptions(method: statement.method)
+    options.hasTextKeys =
+      !options.isOrdered && session.image.featureLevel >= FeatureLevel.textSearch
+      && parts.contains {
+        KeyTable.textKind($0.expression?.type ?? table.columns[$0.column - 1].type, operatorClass: $0.operatorClass)
+          != nil
+      }
     for name in statement.including { options.includedColumns.append(try columnNumber(name, of: table)) }
     if let condition = statement.condition {
       options.condition = try session.alterationPlanner(session.image).indexExpression(
@@ -111,7 +117,9 @@ extension DefinitionCommands {
       }
       type = translated.type
     }
-    result.operatorClass = try OperatorClasses.checked(part.operatorClass, for: type, method: statement.method)
+    result.operatorClass = try OperatorClasses.checked(
+      part.operatorClass, for: type, method: statement.method,
+      takesScalars: session.image.extensions.values.contains { $0.name == "btree_" + statement.method })
     if statement.isUnique, type.hasSeveralForms {
       throw SQLError(
         .featureNotSupported, "unique indexes over type \(type.displayName) are not supported")

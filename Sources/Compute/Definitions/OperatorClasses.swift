@@ -1,4 +1,5 @@
 import SQLTypes
+import TabletSQL
 
 /// Operator classes of indexes (`pg_opclass`). Text is ordered by its code points, as `text_pattern_ops` demands, so all
 /// classes of a type give the same B-tree; they are only kept to be shown.
@@ -12,7 +13,8 @@ enum OperatorClasses {
     (.timetz, "timetz_ops"), (.timestamp, "timestamp_ops"), (.timestamptz, "timestamptz_ops"),
     (.interval, "interval_ops"), (.uuid, "uuid_ops"), (.jsonb, "jsonb_ops"), (.oid, "oid_ops"),
     (.inet, "inet_ops"), (cidr, "inet_ops"), (.macaddr, "macaddr_ops"), (.macaddr8, "macaddr8_ops"),
-    (.citext, "citext_ops"), (.hstore, "hstore_ops"),
+    (.citext, "citext_ops"), (.hstore, "hstore_ops"), (.tsvector, "tsvector_ops"), (.tsquery, "tsquery_ops"),
+    (.regconfig, "oid_ops"),
   ]
 
   /// The default class of a type in a B-tree.
@@ -37,7 +39,7 @@ enum OperatorClasses {
       "varchar_pattern_ops": [.text, .varchar],
       "bpchar_pattern_ops": [.bpchar],
     ],
-    "gin": ["jsonb_path_ops": [.jsonb], "gin_trgm_ops": [.text, .varchar]],
+    "gin": ["jsonb_path_ops": [.jsonb], "gin_trgm_ops": [.text, .varchar], KeyTable.wordClass: [.text, .varchar]],
     "gist": ["gist_trgm_ops": [.text, .varchar], "inet_ops": [.inet, cidr]],
     "spgist": ["text_ops": [.text, .varchar]],
   ]
@@ -57,9 +59,11 @@ enum OperatorClasses {
     case "gin":
       if type.isArray { return "array_ops" }
       if type.oid == SQLType.hstore.oid { return "gin_hstore_ops" }
+      if type.oid == SQLType.tsvector.oid { return "tsvector_ops" }
       return type.oid == SQLType.jsonb.oid ? "jsonb_ops" : nil
     case "gist":
       if type.entry?.typtype == "r" { return "range_ops" }
+      if type.oid == SQLType.tsvector.oid || type.oid == SQLType.tsquery.oid { return orderedClass(type) }
       return type.oid == SQLType.hstore.oid ? "gist_hstore_ops" : nil
     case "spgist": return type.oid == SQLType.text.oid || type.oid == SQLType.varchar.oid ? "text_ops" : nil
     default: return nil
@@ -68,10 +72,14 @@ enum OperatorClasses {
 
   /// Checks the class that an index's key names.
   ///
+  /// - Parameter takesScalars: whether btree_gin or btree_gist is there for the method.
   /// - Returns: its name, or nil if it is the type's default.
   /// - Throws: 42704 if there is no such class, 42804 if it is for other types.
-  static func checked(_ name: String?, for type: SQLType, method: String) throws(SQLError) -> String? {
-    let standard = standard(type, method: method)
+  static func checked(_ name: String?, for type: SQLType, method: String, takesScalars: Bool = false) throws(SQLError)
+    -> String?
+  {
+    let scalar = takesScalars ? orderedClass(type).map { method == "gist" ? "gist_" + $0 : $0 } : nil
+    let standard = standard(type, method: method) ?? scalar
     guard let name else {
       guard standard != nil else {
         throw SQLError(

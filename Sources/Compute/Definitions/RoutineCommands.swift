@@ -79,7 +79,7 @@ struct RoutineCommands {
       case "as" where definition.standardBody != nil:
         throw SQLError(.invalidFunctionDefinition, "duplicate function body specified")
       case "as": function.body = value
-      case "language" where !["sql", "plpgsql"].contains(value.lowercased()):
+      case "language" where !["sql", "plpgsql", "mysql"].contains(value.lowercased()):
         throw SQLError(
           .featureNotSupported, "functions in language \"\(value)\" are not supported",
           hint: "The languages are sql and plpgsql.")

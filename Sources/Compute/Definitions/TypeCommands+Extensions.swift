@@ -10,7 +10,7 @@ extension TypeCommands {
   /// The version of each extension in PostgreSQL 15.
   private static let available = [
     "btree_gin": "1.3", "btree_gist": "1.7", "citext": "1.6", "hstore": "1.8", "pg_trgm": "1.6", "pgcrypto": "1.3",
-    "uuid-ossp": "1.1", "pg_stat_statements": "1.10",
+    "unaccent": "1.1", "uuid-ossp": "1.1", "pg_stat_statements": "1.10",
   ]
   /// PostgreSQL has it from the start.
   private static let standard = "plpgsql"

@@ -12,7 +12,7 @@ extension MySQLDefinitionCommands {
     var names = Set(written.privileges.map(\.name)).subtracting(["usage"])
     let isAll = !names.isDisjoint(with: ["all", "all privileges"])
     statement.privileges = written.privileges.filter {
-      ["select", "insert", "update", "delete", "references", "trigger"].contains($0.name)
+      ["select", "insert", "update", "delete", "references", "trigger", "execute"].contains($0.name)
     }
     names.subtract(statement.privileges.map(\.name) + ["all", "all privileges"])
     var container = GrantStatement(isGrant: written.isGrant, [], on: .schema, .named([]), grantees: written.grantees)
@@ -30,8 +30,7 @@ extension MySQLDefinitionCommands {
         names.subtract(["alter", "drop", "index", "create view"])
       }
 
-    } else if written.isGrant, case .named(let tables) = written.objects {
-      let schema = try session.catalog.relation(tables[0]).schemaID
+    } else if written.isGrant, let schema = try schema(of: written.objects) {
       container.objects = .named([RelationName(name: session.catalog.name(of: schema))])
       if !session.image.isOpen(schema),
         session.image.privileges(of: session.roleID, on: schema, toGrant: true).contains(.usage)
@@ -48,6 +47,14 @@ extension MySQLDefinitionCommands {
     for statement in statements where !statement.privileges.isEmpty { try await run(.grant(statement)) }
     for name in names.sorted() {
       backend.warn(SQLError(.featureNotSupported, "The privilege \(name.uppercased()) has no effect"), level: "Warning")
+    }
+  }
+
+  private func schema(of objects: GrantStatement.Objects) throws(SQLError) -> ObjectID? {
+    switch objects {
+    case .named(let tables): try session.catalog.relation(tables[0]).schemaID
+    case .routines(let routines): try session.planner().routine(routines[0]).schemaID
+    default: nil
     }
   }
 }
@@ -68,14 +75,19 @@ extension Image {
         words = columns.filter { scope(ofColumn: $0, of: id) == grant.scope }.flatMap { name in
           words.map { "\($0) (\(MySQLQuoting.name(name)))" }
         }
-      } else if grant.privileges == grant.scope.all(on: target), target == .table || grant.scope == .contents {
+      } else if grant.privileges.union(.execute) == grant.scope.all(on: target).union(.execute),
+        target == .table || grant.scope == .contents
+      {
         words = ["ALL PRIVILEGES"]
       }
       let object = [schemas[containers[0]]?.name, relation(id)?.name].map { $0.map { MySQLQuoting.name($0) } ?? "*" }
         .joined(separator: ".")
+      let routine = functions[id].map {
+        "\($0.isProcedure ? "PROCEDURE" : "FUNCTION") \(object.dropLast())\(MySQLQuoting.name($0.name))"
+      }
       if !words.isEmpty {
         lines.append(
-          "GRANT \(words.joined(separator: ", ")) ON \(object) \(user)"
+          "GRANT \(words.joined(separator: ", ")) ON \(routine ?? object) \(user)"
             + (grant.grantOptions.isEmpty ? "" : " WITH GRANT OPTION"))
       }
     }

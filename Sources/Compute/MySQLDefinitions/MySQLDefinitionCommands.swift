@@ -85,6 +85,11 @@ struct MySQLDefinitionCommands {
     case .dropViews(let names, let ifExists):
       try await drop(
         .view, existing(names, ifExists: ifExists, error: 4092) { if case .view = $0 { true } else { false } })
+    case .createProgram(let program, let orReplace, let ifNotExists):
+      try await MySQLProgramCommands(definitions: self).create(program, orReplace: orReplace, ifNotExists: ifNotExists)
+    case .alterProgram(let change): try await MySQLProgramCommands(definitions: self).alter(change)
+    case .dropProgram(let kind, let name, let ifExists):
+      try await MySQLProgramCommands(definitions: self).drop(kind, name, ifExists: ifExists)
     case .createUser(let name, let password, let ifNotExists):
       if ifNotExists, session.image.role(named: name) != nil { return }
       try await run(
@@ -231,6 +236,7 @@ struct MySQLDefinitionCommands {
     try await quietly(
       .drop(
         DropStatement(kind: kind, names: names.map { [$0.schema ?? "", $0.name] }, ifExists: false, isCascade: true)))
+    try await MySQLProgramCommands(definitions: self).dropUnused(relations.flatMap { image.attachments[$0.id] ?? [] })
     for view in image.views.values.sorted(by: { $0.id < $1.id })
     where !ids.contains(view.id) && session.image.views[view.id] == nil {
       postpone(.view(SavedView(view, image)))

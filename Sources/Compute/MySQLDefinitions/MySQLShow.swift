@@ -18,7 +18,7 @@ import SystemCatalog
 struct MySQLShow {
   let backend: MySQLBackend
   let show: MySQLStatement.Show
-  private var session: ComputeSession { backend.session }
+  var session: ComputeSession { backend.session }
 
   func run() async throws(SQLError) {
     let title = show.pattern.map { " (\($0))" } ?? ""
@@ -46,20 +46,15 @@ struct MySQLShow {
     case "character set":
       try await list(
         "character_sets", "character_set_name Charset, Description, default_collate_name `Default collation`, Maxlen")
-    case "triggers":
-      try await list(
-        "triggers",
-        "trigger_name `Trigger`, event_manipulation Event, event_object_table `Table`, action_statement Statement, action_timing Timing"
-      )
-    case "events": try await list("events", "event_schema Db, event_name Name")
-    case "function status", "procedure status", "package status", "package body status":
-      try await list("routines", "routine_schema Db, routine_name Name, routine_type Type")
+    case "triggers", "events", "function status", "procedure status", "package status", "package body status":
+      try await programs()
+    case "create function", "create procedure", "create trigger", "create event": try await programDefinition()
     case "slave status", "replica status", "master status", "plugins": try await backend.send(["Name"], [])
     case "variables": try await list(backend.variables.shown(isGlobal: show.isGlobal))
     case "status":
       try await list([
-        ["Threads_connected", "\(backend.client.listener.sessionCount)"],
-        ["Uptime", "\(backend.client.uptimeSeconds)"],
+        ["Threads_connected", "\(backend.listener.sessionCount)"],
+        ["Uptime", "\(backend.uptimeSeconds)"],
       ])
     case "warnings", "errors", "count warnings", "count errors": try await warnings()
     case "processlist": try await processes()
@@ -93,7 +88,7 @@ struct MySQLShow {
     nullable `Null`, Index_type, Comment, Index_comment, Ignored
     """
 
-  private func database() throws(SQLError) -> String {
+  func database() throws(SQLError) -> String {
     if let name = show.database {
       try backend.checkAccess(toDatabase: name)
       return name.lowercased() == "information_schema" ? name : try session.catalog.schema(name).name
@@ -112,14 +107,17 @@ struct MySQLShow {
     return "table_schema = \(MySQLQuoting.text(schema)) AND table_name = \(MySQLQuoting.text(show.name))"
   }
 
-  private func list(_ relation: String, _ columns: String, where condition: String = "1", order: String = "NULL")
+  /// - Parameter matched: the column that LIKE concerns.
+  func list(
+    _ relation: String, _ columns: String, where condition: String = "1", order: String = "NULL", matched: Int = 0
+  )
     async throws(SQLError)
   {
     let sql = "SELECT \(columns) FROM information_schema.\(relation) WHERE \(condition) ORDER BY \(order)"
     guard case .planned(.select(let query)) = try MySQLParser.parse(sql, mode: []).statement,
       case .select(let core) = query.body
     else { return }
-    try await filter(query, core.targets.map { $0.alias ?? "" })
+    try await filter(query, core.targets.map { $0.alias ?? "" }, matched: matched)
   }
 
   private func list(_ variables: [[String]]) async throws(SQLError) {
@@ -128,10 +126,9 @@ struct MySQLShow {
     try await filter(query, ["Variable_name", "Value"])
   }
 
-  /// LIKE concerns the first column.
-  private func filter(_ query: SelectStatement, _ names: [String]) async throws(SQLError) {
+  private func filter(_ query: SelectStatement, _ names: [String], matched: Int = 0) async throws(SQLError) {
     let condition =
-      show.pattern.map { Expression.call("like", .column([names[0]], isStar: false, location: -1), .string($0)) }
+      show.pattern.map { Expression.call("like", .column([names[matched]], isStar: false, location: -1), .string($0)) }
       ?? show.condition
     let rows = FromItem.subquery(
       query, isLateral: false, alias: TableAlias(name: "shown", columnNames: names), location: -1)

@@ -6,6 +6,7 @@ import MySQLValues
 import SQLPlan
 import SQLTree
 import SQLTypes
+import TabletSQL
 
 /// The changes of MySQL's ALTER TABLE, one after another. A single one runs beside the table's writers; several lock it.
 @LoopActor
@@ -177,8 +178,15 @@ struct MySQLTableChanges {
     }
     var statement = CreateIndexStatement(
       name: own, table: name, parts: parts, isUnique: key.kind == .unique, ifNotExists: false)
-    // MATCH reads the rows themselves, so this index stays empty.
-    if key.kind == .fulltext { statement.condition = .constant(.boolean(false), location: -1) }
+    if key.kind == .fulltext {
+      if let other = columns.first(where: { seen.column(named: $0).map { !seen.type($0).isText } == true }) {
+        throw SQLError(mysql: 1283, "Column '\(other)' cannot be part of FULLTEXT index")
+      }
+      statement.method = "gin"
+      for place in parts.indices {
+        (statement.parts[place].operatorClass, statement.parts[place].isDescending) = (KeyTable.wordClass, false)
+      }
+    }
     try await definitions.run(.createIndex(statement))
     let lengths = zip(columns, key.lengths).map { name, length in
       length == seen.column(named: name).flatMap { seen.type($0).length } ? nil : length
@@ -226,7 +234,9 @@ struct MySQLTableChanges {
       definitions.postpone(.foreignKey(name, name: given, key))
     }
     guard
-      !seen.indexes.contains(where: { table.names(of: $0.definition.parts.map(\.column)).starts(with: key.columns) })
+      !seen.indexes.contains(where: {
+        !$0.isFulltext && table.names(of: $0.definition.parts.map(\.column)).starts(with: key.columns)
+      })
     else { return }
     try await add(
       MySQLDefinition.Key(.plain, name: given.flatMap { (try? index($0)) == nil ? $0 : nil }, columns: key.columns))

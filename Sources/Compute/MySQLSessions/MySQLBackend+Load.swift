@@ -14,7 +14,7 @@ extension MySQLBackend {
   private static let batchRows = 400
 
   func load(_ statement: MySQLStatement.Load) async throws(SQLError) {
-    guard client.capabilities.contains(.localFiles) else {
+    guard let client, client.capabilities.contains(.localFiles) else {
       throw SQLError(mysql: 4166, "The client has not allowed local files; the mysql client needs --local-infile")
     }
     kind = .copy

@@ -43,16 +43,23 @@ extension MySQLBackend {
   }
 
   func parse(_ text: String, arguments: [MySQLValue]?) async throws(SQLError) -> MySQLParser.Parsed {
-    let (variables, isInBlock, levels) = (variables, session.isInBlock, warnings.map(\.level))
+    let (variables, isInBlock, levels, locals) = (variables, session.isInBlock, warnings.map(\.level), locals)
     return try await session.plans.apart(bytes: text.utf8.count) { () throws(SQLError) in
-      try MySQLParser.parse(text, mode: variables.mode, arguments: arguments) { name in
-        switch name {
-        case "@@in_transaction": .integer(isInBlock ? 1 : 0)
-        case "@@warning_count": .integer(levels.count)
-        case "@@error_count": .integer(levels.count { $0 == "Error" })
-        default: variables.value(name)
-        }
+      try MySQLParser.parse(text, mode: variables.mode, arguments: arguments, locals: locals) { name in
+        Self.value(name, variables, isInBlock: isInBlock, levels: levels)
       }
+    }
+  }
+
+  /// - Parameter levels: those of the last statement's warnings.
+  nonisolated static func value(_ name: String, _ variables: MySQLVariables, isInBlock: Bool, levels: [String])
+    -> MySQLValue?
+  {
+    switch name {
+    case "@@in_transaction": .integer(isInBlock ? 1 : 0)
+    case "@@warning_count": .integer(levels.count)
+    case "@@error_count": .integer(levels.count { $0 == "Error" })
+    default: variables.value(name)
     }
   }
 
@@ -109,7 +116,7 @@ extension MySQLBackend {
   }
 
   /// Planning waits for table locks. A deadlock there ends the whole transaction, like any other.
-  private func command(_ tree: Statement, text: String, types: [UInt32]) async throws(SQLError) -> PreparedCommand {
+  func command(_ tree: Statement, text: String, types: [UInt32]) async throws(SQLError) -> PreparedCommand {
     do {
       return try await session.plans.command(tree, text: text, declaredTypes: types)
     } catch {

@@ -20,17 +20,36 @@ extension MySQLBackend {
 
   package func run(_ bound: Bound) async throws(SQLError) {
     kind = bound.command.kind
-    try await execute(bound) { rows, columns throws(SQLError) in try await client.send(rows, columns, self) }
+    try await execute(bound) { rows, columns throws(SQLError) in try await client?.send(rows, columns, self) }
   }
 
   /// - Parameter deliver: called at least once if the statement has a result.
   package func execute(_ bound: Bound, deliver: (RowBatch, [ResultColumn]) async throws(SQLError) -> Void = { _, _ in })
     async throws(SQLError)
   {
+    try await execute(bound) { (result: StatementResult) throws(SQLError) in
+      switch result {
+      case .done(let outcome): note(outcome)
+      case .rows(let source):
+        defer { source.close() }
+        var count = 0
+        while let rows = try await source.nextBatch(maximumRows: ClientLimits.batchRows) {
+          count += rows.rowCount
+          try await deliver(rows, source.columns)
+        }
+        if count == 0 { try await deliver(RowBatch(columnCount: source.columns.count), source.columns) }
+        note(source.outcome(rowCount: count))
+      case .empty, .copyIn, .copyOut: break
+      }
+    }
+  }
+
+  /// - Parameter consume: reads the result before the statement ends.
+  func execute(_ bound: Bound, consume: (StatementResult) async throws(SQLError) -> Void) async throws(SQLError) {
     let former = variables.values
     for repeats in 0... {
       defer { generatedKeys.unsent = [] }
-      do { return try await executeOnce(bound, deliver: deliver) } catch {
+      do { return try await executeOnce(bound, consume: consume) } catch {
         guard error.sqlState == .generatedValueTaken, repeats < Self.maximumRepeats,
           let sequence = generatedKeys.sequence
         else {
@@ -55,28 +74,17 @@ extension MySQLBackend {
     }
   }
 
-  private func executeOnce(_ bound: Bound, deliver: (RowBatch, [ResultColumn]) async throws(SQLError) -> Void)
+  private func executeOnce(_ bound: Bound, consume: (StatementResult) async throws(SQLError) -> Void)
     async throws(SQLError)
   {
     defer { if bound.command.kind == .update { noteUpdatedCounters(bound.command) } }
-    let usesTables = bound.command.analyzed?.dependencies.tables.isEmpty != true
+    let dependencies = bound.command.analyzed?.dependencies
+    let usesTables = dependencies?.tables.isEmpty != true || dependencies?.runsRoutines == true
     if usesTables, completion.warnings == 0 { warnings = [] }
     try checkTableLocks(bound.command)
     try checkSystemTables(bound.command)
     try await asStatement(usesTables: usesTables) { () throws(SQLError) in
-      switch try await session.execute(bound.command, parameters: bound.parameters, endsTransaction: true) {
-      case .done(let outcome): note(outcome)
-      case .rows(let source):
-        defer { source.close() }
-        var count = 0
-        while let rows = try await source.nextBatch(maximumRows: ClientLimits.batchRows) {
-          count += rows.rowCount
-          try await deliver(rows, source.columns)
-        }
-        if count == 0 { try await deliver(RowBatch(columnCount: source.columns.count), source.columns) }
-        note(source.outcome(rowCount: count))
-      case .empty, .copyIn, .copyOut: break
-      }
+      try await consume(session.execute(bound.command, parameters: bound.parameters, endsTransaction: true))
     }
   }
 

@@ -1,5 +1,6 @@
 import ClientConnections
 import EventLoop
+import ClientConnections
 import Execution
 import Metadata
 import MySQLParser
@@ -16,7 +17,14 @@ package final class MySQLBackend {
   nonisolated static let maximumPrepared = 16_382
 
   package let session: ComputeSession
-  package unowned let client: MySQLSession
+  /// nil if it runs an event.
+  weak var client: MySQLSession?
+  let logins: MySQLLogins
+  package let listener: ClientListener
+  /// The variables of the stored program whose statement runs.
+  var locals: [ExactText: MySQLValue] = [:]
+  /// The rows that its statements have affected so far.
+  var programRows = 0
   /// That of the login.
   let firstCollation: MySQLCollation
   package var variables = MySQLVariables()
@@ -31,36 +39,47 @@ package final class MySQLBackend {
   var nextOptions: [DefinitionOption] = []
   var locks = Locks()
   let generatedKeys = GeneratedKeys()
-  private lazy var definitions = client.logins.makeDefinitions()
+  private lazy var definitions = logins.makeDefinitions()
 
-  init(user: String, client: MySQLSession, collation: MySQLCollation) throws(SQLError) {
-    let factory = client.logins.factory
+  convenience init(user: String, client: MySQLSession, collation: MySQLCollation) throws(SQLError) {
+    try self.init(client.logins, client.listener, user: user, host: client.host, collation: collation) {
+      factory, database throws(SQLError) in
+      try factory.session(user: user, database: database, parameters: [], client: client)
+    }
+    self.client = client
+    if client.capabilities.contains(.foundRows) { variables.mode.insert(.foundRows) }
+  }
+
+  init(
+    _ logins: MySQLLogins, _ listener: ClientListener, user: String, host: String, collation: MySQLCollation,
+    open: (SessionFactory, _ database: String) throws(SQLError) -> ComputeSession
+  ) throws(SQLError) {
+    let factory = logins.factory
     guard factory.image.featureLevel >= FeatureLevel.mysql else {
       throw SQLError(
         .featureNotSupported, "MySQL's protocol needs feature level \(FeatureLevel.mysql)",
         hint: "Once all nodes run this version: kunlog cluster upgrade")
     }
-    session = try factory.session(
-      user: user, database: factory.image.databases[WellKnown.firstDatabase]?.name ?? "", parameters: [], client: client
-    )
-    (self.client, firstCollation) = (client, collation)
+    session = try open(factory, factory.image.databases[WellKnown.firstDatabase]?.name ?? "")
+    (self.logins, self.listener, firstCollation) = (logins, listener, collation)
     session.dialect = MySQLDialect(backend: self)
-    if client.capabilities.contains(.foundRows) { variables.mode.insert(.foundRows) }
     let initial: KeyValuePairs<String, MySQLValue> = [
-      "connection_id()": .integer(client.processID), "current_user()": .text(user + "@%"),
+      "connection_id()": .integer(session.info.processID), "current_user()": .text(user + "@%"),
       "@@collation_connection": .text(collation.name),
-      "@@max_connections": .integer(client.listener.configuration.maximumSessions),
-      "@@port": .integer(client.logins.port),
+      "@@max_connections": .integer(listener.configuration.maximumSessions),
+      "@@port": .integer(logins.port),
     ]
     for (name, value) in initial { variables.values[name] = value }
     for name in ["user()", "session_user()", "system_user()"] {
-      variables.values[name] = .text("\(user)@\(client.host)")
+      variables.values[name] = .text("\(user)@\(host)")
     }
     for name in ["client", "connection", "results"] {
       try variables.set("character_set_\(name)", to: .text(collation.characterSet), .standard)
     }
     try applyVariables()
   }
+
+  package var uptimeSeconds: UInt64 { (Loop.now - logins.startedAt) / 1_000_000_000 }
 
   func cancel() { session.cancel() }
 
@@ -113,7 +132,7 @@ package final class MySQLBackend {
     defer { session.releaseUnusedLocks() }
     if let bound {
       try await run(bound)
-    } else if let bound = try await newSharedPlan(text) {
+    } else if locals.isEmpty, let bound = try await newSharedPlan(text) {
       try await run(bound)
     } else {
       let parsed = try await parse(text.text, arguments: text.text == text.template ? text.values : [])
@@ -123,12 +142,12 @@ package final class MySQLBackend {
         try await countAllRows(of: query)
       }
     }
-    variables.rowCount = client.format == nil ? completion.affectedRows : -1
+    variables.rowCount = client?.format == nil ? completion.affectedRows : -1
   }
 
   func lookedUp(rows: Int) { (variables.foundRows, variables.rowCount, warnings) = (rows, -1, []) }
 
-  private func run(_ statement: MySQLStatement, _ text: String) async throws(SQLError) {
+  func run(_ statement: MySQLStatement, _ text: String) async throws(SQLError) {
     switch statement {
     case .planned(.select(var query)):
       query.limit = query.limit ?? variables.selectLimit.map(Expression.integer)
@@ -190,6 +209,7 @@ package final class MySQLBackend {
     case .definition(let definition):
       (kind, warnings) = (.definition, [])
       try await definitions.run(definition, text: text, in: self)
+    case .program(let arguments): try await runProgram(text, arguments)
     case .nothing: break
     }
   }
@@ -199,7 +219,7 @@ package final class MySQLBackend {
     let columns = names.enumerated().map {
       ResultColumn(name: $1, type: rows.first?[$0].integerValue == nil ? .text : .int8)
     }
-    try await client.send(RowBatch(columnCount: names.count, rows: rows), columns, self)
+    try await client?.send(RowBatch(columnCount: names.count, rows: rows), columns, self)
   }
 
   func kill(_ id: Int64, onlyQuery: Bool) async throws(SQLError) {
@@ -235,6 +255,8 @@ package final class MySQLBackend {
   private func execute(statement: (text: String, count: Int), _ arguments: [Expression]) async throws(SQLError) {
     guard arguments.count == statement.count else { throw SQLError(mysql: 1210, "Incorrect arguments to EXECUTE") }
     let text = MySQLText(statement.text, values: try await evaluate(arguments))
+    // A prepared statement does not see the variables of a program.
+    locals = [:]
     try await run(text, sharedPlan(text, last: nil))
   }
 }

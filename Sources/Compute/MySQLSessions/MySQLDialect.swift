@@ -9,6 +9,7 @@ struct MySQLDialect: Dialect {
 
   var chosenSchema: String? { backend?.variables.database }
   var generatedKeys: GeneratedKeys? { backend?.generatedKeys }
+  var programHost: (any ProgramHost)? { backend }
   var upsertsRowTwice: Bool { true }
   var writesNewestRows: Bool { true }
   var sendsWholeResults: Bool { true }

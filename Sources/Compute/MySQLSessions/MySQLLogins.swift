@@ -31,6 +31,7 @@ extension ClientListener {
   ) throws(NetworkError) {
     let logins = MySQLLogins(factory, makeDefinitions: makeDefinitions)
     logins.port = try listen(host: host, port: port) { MySQLSession(connection: $0, listener: $1, logins: logins) }
+    EventScheduler(logins, self)
   }
 }
 

@@ -104,7 +104,8 @@ extension MySQLSession {
     case .query(let bytes): return try await run(script: bytes, backend)
     case .useDatabase(let name): try backend.use(name)
     case .kill(let id): try await backend.kill(Int64(id), onlyQuery: false)
-    case .statistics: return stream.send(Array("Uptime: \(uptimeSeconds)  Threads: \(listener.sessionCount)".utf8))
+    case .statistics:
+      return stream.send(Array("Uptime: \(backend.uptimeSeconds)  Threads: \(listener.sessionCount)".utf8))
     case .resetConnection:
       return try open(
         user: backend.session.login.name, database: backend.variables.database ?? "", backend.firstCollation)
@@ -139,8 +140,6 @@ extension MySQLSession {
     }
     stream.sendOK(backend.takeCompletion(), capabilities)
   }
-
-  package var uptimeSeconds: UInt64 { (Loop.now - logins.startedAt) / 1_000_000_000 }
 
   private func run(script bytes: [UInt8], _ backend: MySQLBackend) async throws(SQLError) {
     guard !bytes.isEmpty else { throw SQLError(mysql: 1065, "Query was empty") }
@@ -186,6 +185,14 @@ extension MySQLSession {
       stream.sendColumns(format.fields, backend.status, capabilities)
     }
     return format
+  }
+
+  /// Ends a result of a procedure, if one is open. More follow, at least the end of the CALL.
+  func endResult(_ backend: MySQLBackend) {
+    guard format.take() != nil else { return }
+    var completion = Completion()
+    completion.status = backend.status.union(.moreResults)
+    stream.sendEnd(completion, capabilities)
   }
 
   /// Sends rows of the running statement. As in MySQL, a cursor gets all its rows at once.

@@ -37,7 +37,7 @@ package struct MySQLVariables: Sendable {
     }
   }
 
-  func text(_ variable: String) -> String { value("@@" + variable)?.text() ?? "" }
+  package func text(_ variable: String) -> String { value("@@" + variable)?.text() ?? "" }
   func seconds(_ variable: String) -> Int { min(max(Int(text(variable)) ?? 0, 1), 2_000_000) }
 
   /// The rows of SHOW VARIABLES.
@@ -65,6 +65,9 @@ package struct MySQLVariables: Sendable {
         throw refusal
       }
       value = MySQLValue(.boolean(place % 2 == 1), .bool)
+      if name == "event_scheduler", place % 2 == 0 {
+        throw SQLError(.featureNotSupported, "The scheduler is always on. Disable its events instead")
+      }
       if name == "autocommit" { isAutocommit = place % 2 == 1 }
     case _ where standard.type == .int8:
       guard MySQLValue.Kind(value.type).isNumber else {
@@ -126,17 +129,18 @@ package struct MySQLVariables: Sendable {
     """
     auto_increment_increment=1 auto_increment_offset=1 character_set_database=utf8mb4 character_set_server=utf8mb4
     character_set_system=utf8mb3 collation_database=utf8mb4_general_ci collation_server=utf8mb4_general_ci
-    div_precision_increment=4 error_count=0 explicit_defaults_for_timestamp=ON ft_min_word_len=1 have_query_cache=NO have_ssl=YES
+    div_precision_increment=4 error_count=0 explicit_defaults_for_timestamp=ON ft_min_word_len=3 have_query_cache=NO have_ssl=YES
     hostname=kunlog in_transaction=0 init_connect= license= local_infile=ON log_bin=OFF lower_case_file_system=OFF
     lower_case_table_names=0 max_allowed_packet=\(PacketStream.maximumMessageBytes) max_connections=0 max_prepared_stmt_count=\(MySQLBackend.maximumPrepared)
     net_buffer_length=16384 performance_schema=OFF port=0 protocol_version=10 query_cache_size=0 read_only=OFF server_id=1 socket=
     system_time_zone=UTC version=\(Greeting.version) version_comment=Kunlog version_compile_os=Linux warning_count=0
-    binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=1 innodb_file_per_table=ON
+    binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=3 innodb_file_per_table=ON
     """)
 
   /// docs/reference/mysql.md says which of them have an effect. Clients set the others as a matter of course.
   private static let defaults = table(
     """
+    event_scheduler=ON log_bin_trust_function_creators=ON max_sp_recursion_depth=255
     autocommit=ON big_tables=OFF character_set_client=utf8mb4 character_set_connection=utf8mb4 character_set_results=utf8mb4
     collation_connection=utf8mb4_general_ci default_storage_engine=InnoDB foreign_key_checks=ON group_concat_max_len=1048576
     innodb_lock_wait_timeout=50 innodb_strict_mode=ON interactive_timeout=28800 lc_messages=en_US lock_wait_timeout=86400

@@ -17,6 +17,8 @@ package struct PostgresDialect: Dialect {
 
   package func saveVariables() -> @LoopActor () -> Void { {} }
 
+  package var programHost: (any ProgramHost)? { nil }
+
   package func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue {
     throw SQLError(.featureNotSupported, "this function needs a session of MySQL's protocol")
   }

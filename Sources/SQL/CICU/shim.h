@@ -1,4 +1,4 @@
-// ICU's collators, whose functions have the library's version in their names. They are declared here, because the types of
+// ICU's collators and transliterators, whose functions have the library's version in their names. They are declared here, because the types of
 // <unicode/ucol.h> clash with those of Foundation's copy of ICU.
 #include <stdint.h>
 #include <unicode/uconfig.h>
@@ -22,4 +22,25 @@ static inline int kunlog_collator_compare(
     const struct kunlog_collator *collator, const void *left, int leftBytes, const void *right, int rightBytes) {
   int status = 0;
   return U_ICU_ENTRY_POINT_RENAME(ucol_strcollUTF8)(collator, left, leftBytes, right, rightBytes, &status);
+}
+
+struct kunlog_transliterator;
+struct kunlog_transliterator *U_ICU_ENTRY_POINT_RENAME(utrans_openU)(
+    const uint16_t *id, int32_t length, int direction, const uint16_t *rules, int32_t rulesLength, void *parseError, int *status);
+void U_ICU_ENTRY_POINT_RENAME(utrans_transUChars)(
+    const struct kunlog_transliterator *transliterator, uint16_t *text, int32_t *length, int32_t capacity, int32_t start,
+    int32_t *limit, int *status);
+
+static inline struct kunlog_transliterator *kunlog_transliterator_open(const uint16_t *id, int32_t length) {
+  int status = 0;
+  return U_ICU_ENTRY_POINT_RENAME(utrans_openU)(id, length, 0, 0, 0, 0, &status);
+}
+
+// Converts a text in place. Returns its new length, or -1 if the room is too small.
+static inline int32_t kunlog_transliterate(
+    const struct kunlog_transliterator *transliterator, uint16_t *text, int32_t length, int32_t capacity) {
+  int status = 0;
+  int32_t limit = length;
+  U_ICU_ENTRY_POINT_RENAME(utrans_transUChars)(transliterator, text, &length, capacity, 0, &limit, &status);
+  return status > 0 ? -1 : length;
 }

@@ -14,6 +14,9 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
   case truncate(RelationName)
   case createView(CreateViewStatement, ifNotExists: Bool)
   case dropViews([RelationName], ifExists: Bool)
+  case createProgram(MySQLProgram, orReplace: Bool, ifNotExists: Bool)
+  case alterProgram(MySQLProgram)
+  case dropProgram(MySQLProgram.Kind, RelationName, ifExists: Bool)
   case createUser(String, password: String?, ifNotExists: Bool)
   /// nil: the session's user.
   case setPassword(user: String?, String)

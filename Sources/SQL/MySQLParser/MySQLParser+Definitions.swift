@@ -13,11 +13,15 @@ extension MySQLParser {
     }
     let orReplace = take("or", "replace")
     if take("algorithm", "=") { _ = try word() }
-    if take("definer", "=") { _ = try userName() }
+    let definer = take("definer", "=") ? try userName() : nil
     if take("sql", "security") { _ = try word() }
+    if let kind = MySQLProgram.Kind(rawValue: key) {
+      place += 1
+      return try programDefinition(verb, kind, definer: definer, orReplace: orReplace)
+    }
     let modifier = take(any: "temporary", "unique", "fulltext", "online", "ignore")
     guard let noun = take(any: "table", "tables", "index", "view", "database", "schema", "user", "sequence") else {
-      let known = ["trigger", "procedure", "function", "event", "role", "server", "spatial", "tablespace"]
+      let known = ["aggregate", "package", "role", "server", "spatial", "tablespace"]
       throw known.contains(key) ? unsupported("\(verb) \(key)".uppercased()) : unexpected()
     }
     let isOptional = takeCondition()
@@ -93,9 +97,12 @@ extension MySQLParser {
         name: words.joined(separator: " "), columns: parser.key == "(" ? try parser.names() : [])
     }
     try expect("on")
-    take("table")
+    let kind = take(any: "table", "function", "procedure") ?? "table"
     var objects = GrantStatement.Objects.contents(ofSchema: nil)
-    if !take("*", ".", "*") {
+    if kind != "table" {
+      let name = try relation()
+      objects = .routines([.init([name.schema, name.name.lowercased()].compactMap { $0 }, types: nil, kind: kind)])
+    } else if !take("*", ".", "*") {
       let name = try relation()
       objects = take(".", "*") ? .contents(ofSchema: name.name.replacing("\\_", with: "_")) : .named([name])
     }
@@ -108,7 +115,8 @@ extension MySQLParser {
     }
     return .grant(
       GrantStatement(
-        isGrant: isGrant, privileges, on: .table, objects, grantees: users, hasOption: take("with", "grant", "option")),
+        isGrant: isGrant, privileges, on: kind == "table" ? .table : .function, objects, grantees: users,
+        hasOption: take("with", "grant", "option")),
       passwords: passwords)
   }
 

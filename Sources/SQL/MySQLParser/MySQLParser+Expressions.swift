@@ -157,6 +157,21 @@ extension MySQLParser {
       if take("*") { return .column(parts, isStar: true, location: start) }
       parts.append(try name())
     }
+    if key == "(", parts.count <= 2 {
+      let arguments = try enclosed(mayBeEmpty: true) { try $0.expression() }
+      return .function(
+        FunctionCall(
+          name: parts.dropLast() + [parts[parts.count - 1].lowercased()], arguments: arguments, location: start))
+    }
+    if parts.count == 1, session != nil, let value = locals[parts[0].lowercased()] {
+      return .call("_value", Expression(value))
+    }
+    if parts.count == 2, ["new", "old"].contains(parts[0].lowercased()), programScope?.definition?.trigger != nil {
+      guard scope.variable(parts[0]) != nil else {
+        throw SQLError(mysql: 1363, "There is no \(parts[0].uppercased()) row in this trigger")
+      }
+      scope.program.rowColumns.append(parts[1])
+    }
     if parts.count == 2, parts[0] == rowAlias { parts[0] = "excluded" }
     return .column(parts, isStar: false, location: start)
   }
@@ -224,6 +239,7 @@ extension MySQLParser {
   }
 
   mutating func sessionValue(_ name: String) -> Expression? {
+    if programScope != nil { return scope.sessionValue(name) }
     guard let value = session?(name) else { return nil }
     parsed.readsSession = true
     // Not a bare literal, which ORDER BY would take for a position.
@@ -238,7 +254,9 @@ extension MySQLParser {
   private mutating func variable() throws(SQLError) -> Expression {
     let name = try variableName()
     if fieldVariables.contains(name) { return .column([name], isStar: false, location: -1) }
-    guard session != nil else { throw SQLError(mysql: 1351, "A view, default or check cannot contain a variable") }
+    guard session != nil || programScope != nil else {
+      throw SQLError(mysql: 1351, "A view, default or check cannot contain a variable")
+    }
     guard let value = sessionValue(name) else {
       throw SQLError(mysql: 1193, "Unknown system variable '\(name.dropFirst(2))'")
     }

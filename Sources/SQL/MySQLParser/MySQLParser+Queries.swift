@@ -44,6 +44,7 @@ extension MySQLParser {
     }
     try into()
     try locking(&query)
+    try into()
     return query
   }
 
@@ -55,7 +56,11 @@ extension MySQLParser {
     query.locking = [LockingClause(strength: isShared ? .share : .update, wait: wait, relations: relations)]
   }
 
-  mutating func rowCount() throws(SQLError) -> Expression { key == "?" ? try placeholder() : .integer(try integer()) }
+  mutating func rowCount() throws(SQLError) -> Expression {
+    if key == "?" { return try placeholder() }
+    return isAtName && (locals[key] != nil || programScope?.variable(key) != nil)
+      ? try operand() : .integer(try integer())
+  }
 
   /// NULL is the lowest value.
   mutating func order() throws(SQLError) -> [SortItem] {
@@ -70,7 +75,7 @@ extension MySQLParser {
   private mutating func into() throws(SQLError) {
     guard take("into") else { return }
     guard key != "outfile", key != "dumpfile" else { throw unsupported("writing a file on the server") }
-    intoVariables = try list { try $0.variableName() }
+    intoVariables = try list { try $0.programScope != nil && $0.isAtName ? $0.name() : $0.variableName() }
   }
 
   private mutating func withClause() throws(SQLError) -> WithClause? {
@@ -174,7 +179,9 @@ extension MySQLParser {
 
   // MARK: FROM
 
-  private var isAtAlias: Bool { isAtName && !(key == "window" && peek(2).key == "as") }
+  private var isAtAlias: Bool {
+    isAtName && !(key == "window" && peek(2).key == "as") && !(key == "end" && programScope != nil)
+  }
 
   mutating func joins() throws(SQLError) -> FromItem {
     let outer = depth

@@ -11,6 +11,10 @@ extension MySQLParser {
       let query = try query()
       return intoVariables.isEmpty ? .planned(.select(query)) : .into(intoVariables, query)
     }
+    if ["call", "signal", "resignal", "get"].contains(key) || key == "begin" && peek().key == "not" {
+      _ = try body(of: nil)
+      return .program(arguments: arguments ?? [])
+    }
     let word = try take(.word, "a statement").key
     switch word {
     case "insert", "replace": return .planned(try insert(replaces: word == "replace"))
@@ -40,14 +44,15 @@ extension MySQLParser {
       guard take(any: "table", "tables") != nil else { throw unexpected("TABLE") }
       return .maintenance(word, try list { try $0.relation() })
     case "flush":
-      guard !tokens.contains(where: { $0.key == "lock" || $0.key == "export" }) else {
+      let words = tokens[place...].prefix { $0.kind != .end && $0.key != ";" }
+      guard !words.contains(where: { $0.key == "lock" || $0.key == "export" }) else {
         throw unsupported("FLUSH TABLES with a lock")
       }
-      place = tokens.count - 1
+      place = words.endIndex
       return .nothing
     case "create", "alter", "drop", "rename", "truncate": return .definition(try definition(word))
     case "grant", "revoke": return .definition(try grant(isGrant: word == "grant"))
-    case "handler", "call", "xa", "checksum", "change", "reset", "purge", "install", "signal":
+    case "handler", "xa", "checksum", "change", "reset", "purge", "install":
       throw unsupported(word.uppercased())
     default:
       place -= 1
@@ -65,7 +70,7 @@ extension MySQLParser {
     if isAtName, key != "replace" {
       var show = MySQLStatement.Show("columns")
       let table = try relation()
-      (show.database, show.name, show.pattern) = (table.schema, table.name, token.kind == .end ? nil : try word())
+      (show.database, show.name, show.pattern) = (table.schema, table.name, isAtEnd ? nil : try word())
       return .show(show)
     }
     guard case .planned(let inner) = try statement() else { throw unsupported("EXPLAIN of this statement") }
@@ -98,7 +103,7 @@ extension MySQLParser {
     case "start":
       try expect("transaction")
       let options =
-        token.kind == .end
+        isAtEnd
         ? [] : try list { $0.take("with", "consistent", "snapshot") ? nil : try $0.transactionOption() }
       statement.options = options.compactMap { $0 }
       return .transaction(statement, takesSnapshot: options.contains(nil))
@@ -157,7 +162,7 @@ extension MySQLParser {
     return .with(settings, try statement())
   }
 
-  private mutating func settings() throws(SQLError) -> [MySQLStatement.Setting] {
+  mutating func settings() throws(SQLError) -> [MySQLStatement.Setting] {
     if take("names") || take("character", "set") || take("charset") {
       var collation = take("default") ? .standard : try MySQLCollation.of(characterSet: word())
       if take("collate"), !take("default") { collation = try .named(word()) }
@@ -168,11 +173,18 @@ extension MySQLParser {
     let scope = take(any: "session", "local", "global")
     var name = token.kind == .variable ? try variableName() : "@@" + (try word()).lowercased()
     if name == "@@kunlog", take(".") { name += "." + (try word()).lowercased() }
-    guard scope != "global", !name.hasPrefix("@@global.") else { throw unsupported("SET GLOBAL") }
+    if scope == "global" || name.hasPrefix("@@global.") {
+      // They can be set to what they always are.
+      name = name.replacing("@@global.", with: "@@")
+      guard ["@@event_scheduler", "@@log_bin_trust_function_creators"].contains(name) else {
+        throw unsupported("SET GLOBAL")
+      }
+    }
     if !take(":=") { try expect("=") }
     if take("default") { return [.init(name: name, value: nil)] }
     let isBareWord =
-      name.hasPrefix("@@") && token.kind == .word && key != "null" && (peek().kind == .end || peek().key == ",")
+      name.hasPrefix("@@") && token.kind == .word && key != "null" && locals[key] == nil
+      && (peek().kind == .end || [",", ";"].contains(peek().key))
     return [.init(name: name, value: isBareWord ? .string(try word()) : try expression())]
   }
 

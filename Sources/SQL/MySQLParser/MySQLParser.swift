@@ -36,21 +36,46 @@ package struct MySQLParser {
   /// The name that an INSERT gives to its new row.
   var rowAlias: String?
 
-  /// - Parameter arguments: the values of `?`; nil makes parameters of them.
-  /// - Throws: 1064 with the place; 1235 for what Kunlog does not support.
-  package static func parse(_ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, session: Session? = nil)
-    throws(SQLError) -> Parsed
-  {
+  /// Set within the body of a stored program.
+  var programScope: ProgramScope?
+  /// The values of a running program's variables, by their names in lower case.
+  var locals: [ExactText: MySQLValue] = [:]
+
+  init(_ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, session: Session? = nil) throws(SQLError) {
     var lexer = MySQLLexer(Array(text.utf8), mode: mode)
-    let tokens = try lexer.all()
-    var parser = MySQLParser(lexer: lexer, tokens: tokens, mode: mode, session: session, arguments: arguments)
-    for (token, next) in zip(tokens, tokens.dropFirst()) where token.kind == .variable && next.key == ":=" {
-      parser.assignedVariables.insert(token.text.lowercased())
-    }
+    tokens = try lexer.all()
+    (self.lexer, self.mode, self.session, self.arguments) = (lexer, mode, session, arguments)
+    noteAssignedVariables(in: tokens[...])
+  }
+
+  /// - Parameter arguments: the values of `?`; nil makes parameters of them.
+  /// - Parameter locals: the variables of the stored program that runs the statement.
+  /// - Throws: 1064 with the place; 1235 for what Kunlog does not support.
+  package static func parse(
+    _ text: String, mode: MySQLMode, arguments: [MySQLValue]? = nil, locals: [ExactText: MySQLValue] = [:],
+    session: Session? = nil
+  ) throws(SQLError) -> Parsed {
+    var parser = try MySQLParser(text, mode: mode, arguments: arguments, session: session)
+    parser.locals = locals
     parser.parsed.statement = try parser.statement()
-    guard parser.token.kind == .end else { throw parser.unexpected() }
+    try parser.expectEnd()
     return parser.parsed
   }
+
+  mutating func noteAssignedVariables(in tokens: ArraySlice<Token>) {
+    assignedVariables = []
+    for (token, next) in zip(tokens, tokens.dropFirst()) where token.kind == .variable && next.key == ":=" {
+      assignedVariables.insert(token.text.lowercased())
+    }
+  }
+
+  mutating func expectEnd() throws(SQLError) {
+    take(";")
+    guard token.kind == .end else { throw unexpected() }
+  }
+
+  /// Whether the statement ends here.
+  var isAtEnd: Bool { token.kind == .end || key == ";" }
 
   // MARK: Views
 

@@ -42,7 +42,8 @@ package struct MySQLScript: Sendable {
     var values: [MySQLValue] = []
     var context = LiteralContext()
     var token = try lexer.next()
-    while token.kind != .end, token.key != ";" {
+    var program = ProgramContext()
+    while token.kind != .end, token.key != ";" || program.goesOn(lexer.text(start..<token.start), mode) {
       let following = try lexer.next()
       if token.kind == .string, String(validating: token.content, as: UTF8.self) == nil {
         let introducer = context.followsIntroducer ? "" : " _binary"
@@ -54,6 +55,7 @@ package struct MySQLScript: Sendable {
         values.append(value)
       }
       context.pass(token)
+      program.pass(token, before: following)
       token = following
     }
     var statement = MySQLText(try text(start..<token.start, replacing: binary))
@@ -186,5 +188,33 @@ private struct LiteralContext {
     case "?": hasPlaceholder = true
     default: break
     }
+  }
+}
+
+/// Knows whether a semicolon is within the body of a stored program.
+private struct ProgramContext {
+  private var count = 0
+  private var mayDefine = false
+  private var isProgram = false
+  /// Blocks that are open. The parser decides where this says none.
+  private var depth = 0
+  private var followsEnd = false
+
+  mutating func pass(_ token: Token, before next: Token) {
+    count += 1
+    if count == 1 {
+      (mayDefine, isProgram) = (
+        token.key == "create" || token.key == "alter", token.key == "begin" && next.key == "not"
+      )
+    }
+    if mayDefine, count <= 9, MySQLProgram.Kind(rawValue: token.key) != nil { isProgram = true }
+    guard isProgram else { return }
+    if !followsEnd, ["begin", "case", "loop"].contains(token.key) { depth += 1 }
+    if token.key == "end", !["if", "while", "repeat"].contains(next.key) { depth -= 1 }
+    followsEnd = token.key == "end"
+  }
+
+  func goesOn(_ text: @autoclosure () -> String, _ mode: MySQLMode) -> Bool {
+    isProgram && (depth > 0 || MySQLParser.isIncomplete(text(), mode: mode))
   }
 }

@@ -27,6 +27,8 @@ package indirect enum MySQLStatement: Sendable, Hashable {
   /// ANALYZE, OPTIMIZE, CHECK and REPAIR TABLE.
   case maintenance(String, [RelationName])
   case definition(MySQLDefinition)
+  /// CALL, SIGNAL, GET DIAGNOSTICS or BEGIN NOT ATOMIC: see `MySQLParser.parse(block:)`.
+  case program(arguments: [MySQLValue])
   /// A comment, or a statement that has nothing to do here.
   case nothing
 
@@ -35,6 +37,8 @@ package indirect enum MySQLStatement: Sendable, Hashable {
     package var name: String
     /// nil: DEFAULT.
     package var value: Expression?
+
+    package init(name: String, value: Expression?) { (self.name, self.value) = (name, value) }
   }
 
   package struct Show: Sendable, Hashable {

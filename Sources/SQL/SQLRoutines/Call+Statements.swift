@@ -38,7 +38,9 @@ extension Call {
 
   private func statements(_ source: Program.Source) throws(SQLError) -> [NestedStatement] {
     switch source {
-    case .query(let sql): return [try statement(sql.text, sql.tree, sql.names, variables)]
+    case .query(let sql):
+      try readSession(for: sql)
+      return [try statement(sql.text, sql.tree, sql.names, variables)]
     case .cursor(let slot, let arguments):
       guard let cursor = routine.program.variables[slot].cursor else { return [] }
       for (slot, sql) in zip(cursor.parameters, arguments) {
@@ -60,8 +62,9 @@ extension Call {
     var answer = RoutineAnswer()
     for var statement in try statements(source) {
       statement.keptRows = rows
-      do { answer = try host.ask(.run(statement)) } catch {
-        throw routine.function.isProcedural ? error.within("SQL statement \"\(statement.text)\"") : error
+      do { answer = try host.ask(mysql.isTopLevel ? topLevel(.planned(statement)) : .run(statement)) } catch {
+        throw routine.function.isProcedural && routine.program.mysql == nil
+          ? error.within("SQL statement \"\(statement.text)\"") : error
       }
     }
     return answer

@@ -20,14 +20,14 @@ extension Call {
         let number = quickInteger(sql)
       {
         variables[target.slot].scalar = .integer(number)
-      } else if let jump = try run(step.action) {
+      } else if let jump = try mysql.isGuarded ? runGuarded(step.action) : run(step.action) {
         return jump
       }
     }
     return nil
   }
 
-  private func run(_ action: Program.Action) throws(SQLError) -> Jump? {
+  func run(_ action: Program.Action) throws(SQLError) -> Jump? {
     switch action {
     case .block(let label, let slots, let body, let handlers, let state):
       for slot in slots { try declare(slot) }
@@ -37,6 +37,9 @@ extension Call {
     case .assign(let target, let sql): try assign(value(sql, as: place(of: target).type), to: target)
     case .choice(let branches, let otherwise):
       for branch in branches where try isTrue(branch.condition) { return try run(branch.body) }
+      if otherwise == nil, routine.program.mysql != nil {
+        throw SQLError(mysql: 1339, "Case not found for CASE statement")
+      }
       guard let otherwise else {
         throw SQLError(SQLState(rawValue: "20000"), "case not found", hint: "CASE statement is missing ELSE part.")
       }
@@ -63,6 +66,7 @@ extension Call {
       for (target, item) in items { try assign(diagnostic(item, isStacked: isStacked), to: target) }
     case .run(let source, let targets, let isStrict): try run(source, into: targets, isStrict: isStrict)
     case .call(let sql): try callProcedure(sql)
+    case .mysql(let action): return try run(action)
     case .open(let slot, let source, let isScroll): try open(slot, source, isScroll: isScroll)
     case .fetch(let slot, let direction, let count, let targets):
       try fetch(slot, direction, count: count, into: targets)

@@ -25,6 +25,7 @@ final class Call {
   var caught: SQLError?
   /// Whether the error on its way out names this call in its context already.
   var isInContext = false
+  var mysql = MySQLState()
   /// Those that are known to fit the variables' present types.
   private var plans: [ExpressionPlan?]
 
@@ -34,7 +35,7 @@ final class Call {
     (self.routine, self.result, self.interpreter) = (routine, result, interpreter)
     interpreter.callCount += 1
     number = interpreter.callCount
-    variables = values + repeatElement(.null, count: routine.program.variables.count - values.count)
+    variables = values + repeatElement(.null, count: max(0, routine.program.variables.count - values.count))
     isOpen = Array(repeating: false, count: variables.count)
     plans = Array(repeating: nil, count: routine.plans.count)
   }
@@ -49,6 +50,7 @@ final class Call {
     guard interpreter.depth < Interpreter.maximumDepth else { throw Interpreter.tooDeep }
     do {
       // After an error, the rollback leaves it.
+      guard routine.program.mysql == nil else { return try asStoredProgram(body) }
       if routine.changesSession { try host.ask(.enter(routine.function)) }
       let value = try body()
       if routine.changesSession { try host.ask(.leave) }
@@ -62,6 +64,12 @@ final class Call {
       (foundSlot, variables[found]) = (found, Value(.boolean(false), .bool))
       _ = try run([block])
       if let returned { return returned }
+      if routine.program.mysql != nil, !routine.function.isProcedure {
+        guard routine.function.result == .trigger else {
+          throw SQLError(mysql: 1321, "FUNCTION \(routine.function.name) ended without RETURN")
+        }
+        return variables[variables[0].isNull ? 1 : 0]
+      }
       if result == .void || routine.function.returnsSet { return Value(.text(""), .void) }
       step = nil
       guard routine.function.outputs.isEmpty else { return outputs }
@@ -128,6 +136,7 @@ final class Call {
 
   var context: String {
     let function = routine.function
+    if function.isMySQL { return "stored program \"\(function.name)\"" }
     guard function.isProcedural else { return "SQL function \"\(function.name)\"" }
     return
       "PL/pgSQL function \(function.id.rawValue == 0 ? function.name : function.signature.replacing(", ", with: ","))"
@@ -221,9 +230,11 @@ final class Call {
   }
 
   func value(_ sql: Program.SQL, as target: SQLType? = nil, isExact: Bool = false) throws(SQLError) -> Value {
+    try readSession(for: sql)
     let plan = try plan(sql, as: target)
     var value: Value
-    if let expression = plan.expression {
+    // At the top level, a function needs a statement of its own to run in.
+    if let expression = plan.expression, !mysql.isTopLevel || !expression.dependencies.runsRoutines {
       switch plan.direct {
       case .constant(let constant)?: value = Value(constant, expression.type)
       case .variable(let slot, nil)? where variables[slot].fields != nil && expression.type.isRow:
@@ -249,7 +260,7 @@ final class Call {
   }
 
   func isTrue(_ sql: Program.SQL) throws(SQLError) -> Bool {
-    if let number = quickInteger(sql) { return number == 1 }
+    if sql.sessionSlots.isEmpty, let number = quickInteger(sql) { return number == 1 }
     return try value(sql, as: .bool).scalar == .boolean(true)
   }
 

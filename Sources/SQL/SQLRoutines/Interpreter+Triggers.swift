@@ -1,4 +1,5 @@
 import Metadata
+import SQLTree
 import SQLPlan
 import SQLTypes
 
@@ -53,8 +54,10 @@ extension Interpreter {
       let (trigger, rows) = (armed.trigger, [Value(row: new, armed.rowType), Value(row: firing.old, armed.rowType)])
       guard try applies(armed, rows) else { continue }
       let decides = trigger.kind.contains(.row) && trigger.kind.moment != .row
+      let routine = try routine(of: armed)
       let call = Call(
-        try routine(trigger.functionID), rows + armed.facts, result: decides ? armed.rowType : .record, self)
+        routine, rows + (routine.function.isMySQL ? [] : armed.facts), result: decides ? armed.rowType : .record, self)
+      call.mysql.table = armed.relation
       if !trigger.oldTable.isEmpty { call.tables[trigger.oldTable] = (armed.relation, firing.oldRows) }
       if !trigger.newTable.isEmpty { call.tables[trigger.newTable] = (armed.relation, firing.newRows) }
       let result = try call.run()
@@ -63,6 +66,13 @@ extension Interpreter {
       if new != nil { new = row }
     }
     return new ?? firing.old
+  }
+
+  private func routine(of armed: ArmedTrigger) throws(SQLError) -> Routine {
+    guard armed.trigger.builtInName != nil else { return try routine(armed.trigger.functionID) }
+    // The trigger's own id is that of its WHEN.
+    let function = try armed.trigger.vectorFunction(id: ObjectID(rawValue: ~armed.id.rawValue))
+    return try routine(function.id) { function }
   }
 
   /// WHEN runs as a function in SQL.
@@ -79,16 +89,17 @@ extension Interpreter {
 
   /// Whether these triggers can run for many rows before the first is written, as none of them looks at a table.
   package func seeOnlyTheirRow(_ triggers: [ArmedTrigger]) throws(SQLError) -> Bool {
-    let reaching: Set = [
-      "select", "insert", "update", "delete", "merge", "execute", "perform", "call", "table", "open", "do", "for",
-      "from",
-    ]
-    for armed in triggers {
-      let words = try routine(armed.trigger.functionID).program.words
-      guard words.isDisjoint(with: reaching), words.allSatisfy({ planner.image.functions(named: $0).isEmpty }) else {
-        return false
-      }
-    }
+    for armed in triggers where try reachesTables(routine(of: armed).program) { return false }
     return true
   }
+
+  func reachesTables(_ program: Program) -> Bool {
+    !program.words.isDisjoint(with: Self.reaching)
+      || program.words.contains { !planner.image.functions(named: $0).isEmpty }
+  }
+
+  private static let reaching: Set = [
+    "select", "insert", "update", "delete", "replace", "merge", "execute", "perform", "call", "table", "open", "do",
+    "for", "from",
+  ]
 }

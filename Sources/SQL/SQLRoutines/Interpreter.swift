@@ -21,6 +21,8 @@ package final class Interpreter {
   /// What plans depend on besides the catalog.
   private(set) var environment: [String] = []
   private(set) var generation = 0
+  /// What LAST_INSERT_ID() gives until the function or trigger ends that has inserted the row.
+  var nestedInsertID: Int64?
   var calls: [Call] = []
   var callCount = 0
   var depth = 0
@@ -46,21 +48,12 @@ package final class Interpreter {
   package func call(_ id: ObjectID, asSet: Bool, types: SQLType, _ arguments: ArraySlice<StoredValue>) throws(SQLError)
     -> StoredValue
   {
-    let (routine, types, image) = (try routine(id), types.composite?.attributes.map(\.type) ?? [.void], planner.image)
+    let (routine, types) = (try routine(id), types.composite?.attributes.map(\.type) ?? [.void])
     let function = routine.function
     guard function.result != .trigger else {
       throw SQLError(.featureNotSupported, "trigger functions can only be called as triggers")
     }
-    guard
-      allowed.contains(id)
-        || image.privileges(of: image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0), on: id).contains(
-          .execute)
-    else {
-      throw SQLError(
-        .insufficientPrivilege,
-        "permission denied for \(function.isProcedure ? "procedure" : "function") \(function.name)")
-    }
-    allowed.insert(id)
+    try checkExecute(function)
     if function.isStrict, arguments.contains(.null) {
       return asSet ? .text(function.returnsSet ? "{}" : "{NULL}") : .null
     }
@@ -72,9 +65,40 @@ package final class Interpreter {
       let type = argument.isOutput ? outputs.popFirst() : nil
       return argument.isInput ? inputs.popFirst() : function.isProcedural ? Value(.null, type ?? .text) : nil
     }
-    let call = Call(routine, values + [Value(.null, types[0])], result: types[0], self)
+    let call = Call(routine, values + (function.isMySQL ? [] : [Value(.null, types[0])]), result: types[0], self)
     let value = try call.run()
     return asSet ? .text(ArrayText.text(function.returnsSet ? call.set : [value.storedText])) : value.stored
+  }
+
+  func checkExecute(_ function: FunctionDefinition) throws(SQLError) {
+    guard !allowed.contains(function.id) else { return }
+    let role = planner.image.role(named: planner.session.user)?.id ?? ObjectID(rawValue: 0)
+    try checkExecute(function, as: role)
+    allowed.insert(function.id)
+  }
+
+  func checkExecute(_ function: FunctionDefinition, as role: ObjectID) throws(SQLError) {
+    guard planner.image.privileges(of: role, on: function.id).contains(.execute) else {
+      throw SQLError(
+        .insufficientPrivilege,
+        "permission denied for \(function.isProcedure ? "procedure" : "function") \(function.name)")
+    }
+  }
+
+  /// A statement of MySQL's client that is a program, such as CALL. Its own statements run as the client's would.
+  package func run(_ program: Program) throws(SQLError) {
+    var function = FunctionDefinition.block("")
+    function.traits["language"] = "mysql"
+    let call = Call(try Routine(function, program), [], result: .void, self)
+    call.mysql.isTopLevel = true
+    _ = try call.run()
+  }
+
+  /// The same for an event.
+  package func run(event: FunctionDefinition) throws(SQLError) {
+    let call = Call(try Routine(event), [], result: .void, self)
+    (call.mysql.isTopLevel, call.mysql.role) = (true, event.ownerID)
+    _ = try call.run()
   }
 
   /// DO.

@@ -1,4 +1,6 @@
 import Metadata
+import MySQLParser
+import MySQLValues
 import SQLParser
 import SQLPlan
 import SQLTree
@@ -14,11 +16,21 @@ final class Routine {
   /// Declared types by slot; valid in one generation of the interpreter.
   var types: [Int: SQLType] = [:]
   var generation = -1
+  /// Of a stored program of MySQL's dialect: how values are made to fit each variable, and the result.
+  let fits: [ColumnFit?]
+  private(set) var resultFit: ColumnFit?
 
-  init(_ function: FunctionDefinition) throws(SQLError) {
+  /// - Parameter given: for a function without a body.
+  init(_ function: FunctionDefinition, _ given: Program? = nil) throws(SQLError) {
     self.function = function
-    program = try function.program()
+    let stored = function.isMySQL && given == nil ? try MySQLParser.parse(stored: function.body) : nil
+    let program = if let known = given ?? stored?.program { known } else { try function.program() }
+    self.program = program
     changesSession = function.isSecurityDefiner || !function.settings.isEmpty
+    fits = program.variables.map { variable in
+      variable.mysqlType.flatMap(MySQLType.init(encoded:)).map { program.fit($0, variable.name) }
+    }
+    resultFit = stored?.definition.result.map { program.fit($0, function.name + "()") }
     plans = Array(repeating: [], count: program.sqlCount)
   }
 }
@@ -79,10 +91,19 @@ extension FunctionDefinition {
   }
 
   package func program() throws(SQLError) -> Program {
+    if isMySQL { return try MySQLParser.parse(stored: body).program }
     let named = (isProcedural ? arguments : inputs).enumerated().map { ["$\($0 + 1)", $1.name] }
     var head = ProgramParser.Head(
       name: name, variables: result == .trigger ? Self.triggerVariables.map { [$0] } : named + [["$0"]])
     (head.returnsSet, head.returnsValue) = (returnsSet, outputs.isEmpty && result ?? .void != .void)
     return try ProgramParser.parse(body, isProcedural: isProcedural, head)
+  }
+}
+
+extension Program {
+  func fit(_ type: MySQLType, _ name: String) -> ColumnFit {
+    ColumnFit(
+      type, column: name, isStrict: mysql?.contains(.strict) == true,
+      refusesZeroDates: mysql?.contains(.noZeroDate) == true)
   }
 }

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLPlan
 import SQLTree
 import SQLTypes
@@ -29,6 +30,10 @@ package enum RoutineRequest: Sendable {
   case cursorNumber
   /// The answer has the next rows, and `rest` unless they are the last.
   case nextRows(any PendingRows)
+  /// The answer has the values of `@name`, `@@name` or `name()`.
+  case variables([String])
+  case setVariable(String, MySQLValue)
+  case topLevel(TopLevelStatement)
 }
 
 /// Rows of an answer that wait at the session, as long as somebody holds this.
@@ -65,6 +70,26 @@ package struct RoutineAnswer: Sendable {
   /// nil if `rows` are all that were asked for.
   package var rest: (any PendingRows)?
   package var count: Int
+  /// The first key that an INSERT has generated.
+  package var insertID: Int64?
+  package var values: [MySQLValue] = []
 
   package init(count: Int = 0) { self.count = count }
+}
+
+/// A statement of a procedure that MySQL's client has called. It runs like one of the client's: it may commit, define
+/// objects, and send rows.
+package struct TopLevelStatement: Sendable {
+  package enum Content: Sendable {
+    /// The client gets its rows if `keptRows` is 0.
+    case planned(NestedStatement)
+    /// With the values of the variables that it sees.
+    case text(String, [ExactText: MySQLValue])
+  }
+
+  package var content: Content
+  /// Whose privileges count, and in which database; nil: the session's.
+  package var role: ObjectID?
+  package var schema: ObjectID?
+  package var mode: MySQLMode
 }

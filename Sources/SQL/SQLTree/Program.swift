@@ -20,7 +20,11 @@ package struct Program: Sendable {
     /// Its number in the program.
     package let number: Int
 
-    package init(_ text: String, _ tree: Statement, names: [Name], number: Int) {
+    /// The variables that stand for values of the session, and are read before each run.
+    package let sessionSlots: [Int]
+
+    package init(_ text: String, _ tree: Statement, names: [Name], number: Int, sessionSlots: [Int] = []) {
+      self.sessionSlots = sessionSlots
       (self.text, self.tree, self.names, self.number) = (text, tree, names, number)
     }
   }
@@ -31,6 +35,8 @@ package struct Program: Sendable {
     package var type: TypeName?
     /// `other%TYPE`.
     package var like: Target?
+    /// In MySQL's dialect: the encoded `MySQLType`. nil for `@name` and its kin, which belong to the session.
+    package var mysqlType: String?
     package var isConstant = false
     package var isNotNull = false
     package var initial: SQL?
@@ -84,6 +90,7 @@ package struct Program: Sendable {
     case fetch(Int, CursorStatement.Direction, count: SQL?, into: [Target])
     case close(Int)
     case endTransaction(commits: Bool, isChained: Bool)
+    case mysql(MySQLAction)
   }
 
   package final class Step: Sendable {
@@ -119,6 +126,10 @@ package struct Program: Sendable {
   /// The names and keywords in its text.
   package var words: Set<String> = []
   package var sqlCount = 0
+  /// nil unless it is a stored program of MySQL's dialect.
+  package var mysql: MySQLMode?
+  /// The columns that a trigger of that dialect names behind NEW and OLD.
+  package var rowColumns: [String] = []
 
   package init() {}
 }

@@ -257,9 +257,10 @@ extension Statement {
   /// The expression of a SELECT that has nothing else.
   package var onlyExpression: Expression? {
     guard case .select(let select) = self, case .select(let core) = select.body, core.targets.count == 1,
-      select == SelectStatement(body: .select(SelectCore(targets: core.targets)))
+      case var bare = SelectStatement(body: .select(SelectCore(targets: core.targets)))
     else { return nil }
-    return core.targets[0].expression
+    bare.mysql = select.mysql
+    return select == bare ? core.targets[0].expression : nil
   }
 
   /// The table or view whose rows it changes.

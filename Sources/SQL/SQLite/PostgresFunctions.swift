@@ -18,8 +18,8 @@ package enum PostgresFunctions {
     + TemplateFunctions.all + RowFunctions.all + KeptValueFunctions.all + JSONMemberFunctions.all
     + EnumFunctions.all + NetworkFunctions.all + JSONPathFunctions.all + RangeFunctions.all
     + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all + MySQLCalls.all
-    + RecordedSessionFunctions.all + FrameFunctions.all
-  package static let aggregates: [AggregateFunction] = AggregateFunctions.all
+    + TextSearchFunctions.all + RecordedSessionFunctions.all + FrameFunctions.all
+  package static let aggregates: [AggregateFunction] = AggregateFunctions.all + [IndexKeyFunctions.rarest]
 
   /// Collations for types whose stored text does not sort by its bytes. Texts that are no valid values are sorted by
   /// their bytes.

@@ -1,4 +1,5 @@
 import SQLTypes
+import TextSearch
 
 /// The session data that functions use: clock, time zone, user, settings. The connection's owner sets it before each
 /// statement. Confined to the thread of its database.
@@ -45,6 +46,8 @@ package final class SessionContext {
   /// How elements of arrays are stored.
   var elements: ConversionContext { conversion.forElements }
 
+  var textQueries: [(text: String, query: TextQuery?)] = []
+  var lastAnalyzer: TextAnalyzer?
   private var regularExpressions: [ExactText: RegularExpression] = [:]
 
   /// By default in UTC, with the system's time zones and without a catalog.

@@ -14,6 +14,15 @@ package struct KeyTable: Sendable, Hashable {
     case paths
     /// Of an array of this type.
     case elements(SQLType)
+    /// Of a `tsvector`.
+    case lexemes
+    /// `gin_trgm_ops`.
+    case trigrams
+    /// MySQL's FULLTEXT.
+    case words
+
+    /// Whether the keys are texts, not hashes.
+    package var hasTexts: Bool { self == .lexemes || self == .trigrams || self == .words }
 
     /// The function that gives the keys of a value as a JSON array.
     package var keys: FunctionImplementation {
@@ -21,6 +30,9 @@ package struct KeyTable: Sendable, Hashable {
       case .document: .sqlite("pg_index_jsonb")
       case .paths: .sqlite("pg_index_jsonb_paths")
       case .elements(let type): .inline("pg_index_array(\(type.oid), $1)")
+      case .lexemes: .sqlite("pg_index_lexemes")
+      case .trigrams: .sqlite("pg_index_trigrams")
+      case .words: .sqlite("pg_index_words")
       }
     }
   }
@@ -34,11 +46,15 @@ package struct KeyTable: Sendable, Hashable {
 
   /// Those of an index; empty if no query can use it: other kinds, other types, and partial indexes.
   package static func tables(of index: IndexDefinition, in table: TableDefinition) -> [KeyTable] {
-    guard index.options.method == "gin", index.options.condition == nil else { return [] }
+    guard index.options.method == "gin" || index.options.hasTextKeys, index.options.condition == nil else { return [] }
     return index.parts.enumerated().compactMap { place, part in
       let type = part.expression?.type ?? table.columns[part.column - 1].type
       let kind: Kind
-      if type.oid == SQLType.jsonb.oid {
+      if index.options.hasTextKeys, let texts = textKind(type, operatorClass: part.operatorClass) {
+        kind = texts
+      } else if index.options.method != "gin" {
+        return nil
+      } else if type.oid == SQLType.jsonb.oid {
         kind = part.operatorClass == "jsonb_path_ops" ? .paths : .document
       } else if type.isArray {
         kind = .elements(type)
@@ -49,6 +65,15 @@ package struct KeyTable: Sendable, Hashable {
         indexID: index.id, part: place + 1, kind: kind,
         value: part.expression?.storageExpression ?? TabletSchema.quoted(table.columns[part.column - 1].name))
     }
+  }
+
+  /// The operator class of MySQL's FULLTEXT.
+  package static let wordClass = "mysql_word_ops"
+
+  /// The keys of a GIN or GiST index if they are texts.
+  package static func textKind(_ type: SQLType, operatorClass: String?) -> Kind? {
+    if type.oid == SQLType.tsvector.oid { return .lexemes }
+    return operatorClass == wordClass ? .words : operatorClass?.hasSuffix("_trgm_ops") == true ? .trigrams : nil
   }
 
   /// What the names of an index's key tables, and of their triggers, begin with.
@@ -68,7 +93,8 @@ package struct KeyTable: Sendable, Hashable {
       let collation = type?.sqliteCollation.map { " COLLATE \($0)" } ?? ""
       return "p\(place + 1) \(type?.sqliteColumnType ?? "INTEGER")\(collation)"
     }
-    return "CREATE TABLE IF NOT EXISTS main.\(quotedName) (k INTEGER, \(columns.joined(separator: ", ")), "
+    return
+      "CREATE TABLE IF NOT EXISTS main.\(quotedName) (k \(kind.hasTexts ? "TEXT" : "INTEGER"), \(columns.joined(separator: ", ")), "
       + "PRIMARY KEY (k, \(Self.places(key)))) WITHOUT ROWID"
   }
 

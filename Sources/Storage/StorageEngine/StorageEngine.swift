@@ -81,8 +81,10 @@ package protocol StorageEngine: AnyObject {
   ///
   /// - Parameter isAlone: whether the transaction has used no other shard.
   func changes(of id: TransactionName, isAlone: Bool) async throws(SQLError) -> [TabletChangeset]
-  /// Whether others must respect what the transaction has read until it ends, even if it has changed nothing.
+  /// Whether others must respect what the transaction has read or locked until it ends, even if it has changed nothing.
   func protectsReads(_ id: TransactionName) -> Bool
+  /// Protects the transaction's locks. False if it was prepared under another leader, and has lost some.
+  func keepLocks(of id: TransactionName) -> Bool
   /// Takes the locks of a transaction that was prepared under another leader, according to its changes. Waits for
   /// present holders. The locks are held until the transaction commits (`EngineEntry.commit`) or is rolled back.
   func adopt(_ id: TransactionName, _ changesets: [TabletChangeset]) async

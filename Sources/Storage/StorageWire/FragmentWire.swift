@@ -174,6 +174,7 @@ extension ShardSession {
     formats.intervalStyle = wire.intervalStyle
     formats.byteaOutput = wire.byteaOutput
     formats.extraFloatDigits = wire.extraFloatDigits
+    formats.search = wire.searchSettings
   }
 
   package var wire: Kunlog_Storage_V1_SessionContext {
@@ -189,6 +190,7 @@ extension ShardSession {
       $0.intervalStyle = formats.intervalStyle
       $0.byteaOutput = formats.byteaOutput
       $0.extraFloatDigits = formats.extraFloatDigits
+      $0.searchSettings = formats.search
     }
   }
 }

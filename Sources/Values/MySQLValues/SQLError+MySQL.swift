@@ -10,6 +10,18 @@ extension SQLError {
       mysql: 1300, "Invalid utf8mb4 character string: '\(ByteaText.hexadecimal(Array(bytes.prefix(32))).uppercased())'")
   }
 
+  /// What SIGNAL raises. Clients of both protocols get its SQLSTATE.
+  package init(signal state: String, number: Int, _ message: String) {
+    self.init(SQLState(rawValue: state), message)
+    routine = Self.signalPrefix + String(number)
+  }
+
+  private static let signalPrefix = "SIGNAL "
+
+  var signalNumber: Int? {
+    routine.flatMap { $0.hasPrefix(Self.signalPrefix) ? Int($0.dropFirst(Self.signalPrefix.count)) : nil }
+  }
+
   /// The number, if the error was made with one.
   package var mysqlNumber: Int? { sqlState.rawValue.first == "M" ? Int(sqlState.rawValue.dropFirst()) : nil }
 }

@@ -88,13 +88,13 @@ extension SQLType {
       SQLType.intervalArray.oid, SQLType.byteaArray.oid, SQLType.float4Array.oid, SQLType.float8Array.oid:
       return true
     // Arrays of the types with a form of their own.
-    case 651, 775, 1040, 1041, 3905, 3907, 3909, 3911, 3913, 3927: return true
+    case 651, 775, 1040, 1041, 3735, 3770, 3905, 3907, 3909, 3911, 3913, 3927: return true
     default: return oid >= SQLType.firstUserOID || definition != nil
     }
   }
 
   /// Whether the type is `regclass`, `regtype` or a similar one: an oid printed as a name.
   package var isRegistered: Bool {
-    [24, 2202, 2203, 2204, 2205, 2206, 3734, 3769, 4089, 4096, 4191].contains(oid)
+    [24, 2202, 2203, 2204, 2205, 2206, 4089, 4096, 4191].contains(oid)
   }
 }

@@ -191,6 +191,11 @@ extension SQLType {
   /// The type `jsonb`.
   package static let jsonb = SQLType(oid: 3802)
   package static let jsonpath = SQLType(oid: 4072)
+  /// The types of text search.
+  package static let tsvector = SQLType(oid: 3614)
+  package static let tsquery = SQLType(oid: 3615)
+  package static let regconfig = SQLType(oid: 3734)
+  package static let regdictionary = SQLType(oid: 3769)
   /// The type `regnamespace`.
   package static let regnamespace = SQLType(oid: 4089)
   /// The type `regrole`.

@@ -204,12 +204,12 @@ import Testing
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(15)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(16)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 14, not 15",
+            .featureNotSupported, "the leader understands feature level 15, not 16",
             hint: "Run a newer version of kunlog.")))
   }
 

@@ -26,9 +26,12 @@ struct PreparedTransactionTests {
   }
 
   @discardableResult
-  private func prepare(_ shard: ShardFixture, _ transaction: [UInt8], _ sequence: UInt64 = 1) async throws -> Bool {
+  private func prepare(_ shard: ShardFixture, _ transaction: [UInt8], _ sequence: UInt64 = 1, keepsLocks: Bool = false)
+    async throws -> Bool
+  {
     try await shard.client.prepare(
-      transaction, as: id(sequence), participants: both, atMicroseconds: 0, on: ShardFixture.shard)
+      transaction, as: id(sequence), participants: both, atMicroseconds: 0, keepsLocks: keepsLocks,
+      on: ShardFixture.shard)
   }
 
   /// Waits for a condition.
@@ -162,6 +165,28 @@ struct PreparedTransactionTests {
     shard.metadata.decide(id(1), .commit, both)
     #expect(try await shard.ids() == [1])
     #expect(try await shard.insert(2, "two").count == 2)
+    await shard.finish()
+  }
+
+  @Test(
+    "Locks that others depend on outlast the first phase without changes, and a new leader says that it has lost them")
+  func keptLocks() async throws {
+    let shard = ShardFixture()
+    try await shard.start()
+    shard.metadata.createTable(1)
+    shard.metadata.isSilent = true
+    let transaction = shard.newID()
+    _ = try await shard.answers(shard.request("DELETE FROM t1 WHERE 0", in: transaction))
+    #expect(try await prepare(shard, transaction, keepsLocks: true))
+    #expect(try await prepare(shard, transaction, keepsLocks: true))
+    await shard.stopNode(try await shard.leader())
+    let refused = await #expect(throws: ShardFailure.self) { try await prepare(shard, transaction, keepsLocks: true) }
+    let lost = SQLError(
+      .serializationFailure, "the shard changed its leader while the transaction was committing",
+      hint: "Retry the transaction.")
+    #expect(refused == .statement(lost, nil))
+    shard.metadata.decide(id(1), .abort, both)
+    #expect(try await shard.insert(1, "one").count == 2)
     await shard.finish()
   }
 

@@ -69,7 +69,8 @@ struct ShardTests {
       { try await shard.client.commit(alone, on: ShardFixture.shard) },
       {
         _ = try await shard.client.prepare(
-          part, as: name, participants: [ShardFixture.shard], atMicroseconds: 0, on: ShardFixture.shard)
+          part, as: name, participants: [ShardFixture.shard], atMicroseconds: 0, keepsLocks: false,
+          on: ShardFixture.shard)
       },
       {
         let insert = "INSERT INTO t1 (id, name) VALUES (1, 'again')"

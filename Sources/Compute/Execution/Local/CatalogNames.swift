@@ -15,7 +15,7 @@ struct CatalogNames: Sendable {
     var context = ConversionContext(transactionTimestamp: transactionTimeMicroseconds)
     context.findTimeZone = { TimeZones.found($0) }
     context.timeZone = context.zone(named: session.timeZone) ?? .utc
-    (formats ?? ValueFormats(session.settings)).apply(to: &context)
+    context.setFormats(formats ?? ValueFormats(session.settings))
     context.findObject = { (type, name) throws(SQLError) in try find(type, name) }
     context.nameObject = { type, oid in name(type, oid) }
     context.findType = { oid in image.describedTypes[ObjectID(rawValue: oid)] }

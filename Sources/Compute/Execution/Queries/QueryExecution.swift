@@ -225,6 +225,7 @@ package struct QueryExecution {
       request.isSerializable = transaction.isSerializable
       request.isReadOnly = transaction.isReadOnly
       request.savepoints = transaction.savepoints.map(\.number)
+      if locks { transaction.locked.insert(shard) }
       // A shard alters tablets for the transaction, which a rollback undoes like a write.
       if transaction.redefines(fragments) {
         transaction.wrote(shard)

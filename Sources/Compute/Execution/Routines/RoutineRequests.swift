@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import MySQLValues
 import SQLPlan
 import SQLRoutines
 import SQLTree
@@ -12,6 +13,10 @@ package struct RoutineState {
   package var statement: NestedStatement?
   package var depth = 0
   var triggerDepth = 0
+  /// Whether the running write is the action of a foreign key, for which MySQL's triggers do not fire.
+  var isKeyAction = false
+  /// The user variables that MySQL's triggers and functions have set in a session of PostgreSQL's dialect.
+  var variables: [ExactText: MySQLValue] = [:]
   /// Whether a procedure may end the transaction, and whether one has during the client's statement.
   var mayCommit = false
   var hasCommitted = false
@@ -34,19 +39,16 @@ struct RoutineRequests {
   static let savepointPrefix = "\0"
 
   func answer(_ request: RoutineRequest) async throws(SQLError) -> RoutineAnswer {
-    guard let scope = session.scope, let transaction = session.transaction else {
-      throw SQLError(.featureNotSupported, "a function cannot use the database here")
-    }
+    guard let scope = session.scope else { throw Self.noDatabase }
     try scope.check()
+    if let answer = try await answerWithoutTransaction(request, scope) { return answer }
+    guard let transaction = session.transaction else { throw Self.noDatabase }
     switch request {
     case .run(let statement):
       // A trigger of a foreign key's action sees the transaction's snapshot.
       return try await transaction.reading(newest: false) { () throws(SQLError) in
         try await run(statement, within: scope)
       }
-    case .notice(let level, let fields):
-      session.report(SQLNotice(severity: Severity(rawValue: level.uppercased()) ?? .notice, fields: fields))
-      if await session.client?.flushAndDrain() == false { scope.cancel() }
     case .setSavepoint:
       transaction.canRestart = false
       session.transactions.setHiddenSavepoint(in: transaction)
@@ -62,13 +64,64 @@ struct RoutineRequests {
     case .cursorNumber:
       session.routines.lastCursor += 1
       return RoutineAnswer(count: session.routines.lastCursor)
-    case .nextRows(let pending):
-      guard let pending = pending as? StoredAnswer, let batch = try await pending.source.next() else { break }
-      var answer = RoutineAnswer()
-      (answer.rows, answer.rest) = (batch.rows, pending)
-      return answer
+    case .notice, .nextRows, .variables, .setVariable, .topLevel: break
     }
     return RoutineAnswer()
+  }
+
+  private static let noDatabase = SQLError(.featureNotSupported, "a function cannot use the database here")
+
+  /// nil for the other requests.
+  private func answerWithoutTransaction(_ request: RoutineRequest, _ scope: StatementScope) async throws(SQLError)
+    -> RoutineAnswer?
+  {
+    var answer = RoutineAnswer()
+    let host = session.dialect.programHost
+    switch request {
+    case .notice(let level, let fields):
+      session.report(SQLNotice(severity: Severity(rawValue: level.uppercased()) ?? .notice, fields: fields))
+      if await session.client?.flushAndDrain() == false { scope.cancel() }
+    case .nextRows(let pending):
+      guard let pending = pending as? StoredAnswer, let batch = try await pending.source.next() else { break }
+      (answer.rows, answer.rest) = (batch.rows, pending)
+    case .variables(let names):
+      for name in names {
+        guard let value = host == nil ? standInValue(name) : host?.variable(name) else {
+          throw SQLError(mysql: 1193, "Unknown system variable '\(name.drop { $0 == "@" })'")
+        }
+        answer.values.append(value)
+      }
+    case .setVariable(let name, let value):
+      if let host { host.setVariable(name, to: value) } else { session.routines.variables[name] = value }
+    case .topLevel(let statement):
+      guard let host else { throw Self.noDatabase }
+      try? session.services.local.pause(scope)
+      session.scope = nil
+      defer {
+        if !scope.isOver { session.scope = scope }
+        session.noteNewContext()
+      }
+      let kept = if case .planned(let planned) = statement.content { planned.keptRows } else { 0 }
+      let count = try await host.run(statement) { result throws(SQLError) in
+        answer = try await collect(result, keeping: kept)
+      }
+      if answer.columns == nil { answer.count = count }
+    default: return nil
+    }
+    return answer
+  }
+
+  /// What a stored program of MySQL's dialect sees of a session of PostgreSQL's.
+  private func standInValue(_ name: String) -> MySQLValue? {
+    switch name {
+    case "current_user()": .text(session.user + "@%")
+    case "user()", "session_user()", "system_user()": .text(session.login.name + "@%")
+    case "database()", "schema()": .text(session.settings.searchPath.first)
+    case "connection_id()": .integer(session.info.processID)
+    case "last_insert_id()": .integer(session.sequences.last.flatMap { session.sequences.values[$0] } ?? 0)
+    case "row_count()", "found_rows()": .integer(0)
+    default: name.hasPrefix("@@") || !name.hasPrefix("@") ? nil : session.routines.variables[name] ?? .null
+    }
   }
 
   private func end(_ transaction: SessionTransaction, commits: Bool, isChained: Bool) async throws(SQLError) {
@@ -97,10 +150,13 @@ struct RoutineRequests {
     (session.scope, session.routines.statement, session.routines.depth) = (scope, statement, outer.depth + 1)
     session.routines.mayCommit = outer.mayCommit && statement.mayCommit && statement.tree.runsProcedure
     session.transaction?.hasNestedStatements = true
+    (session.routines.isKeyAction, session.sequences.firstOfStatement) = (false, nil)
+    let given = session.sequences.givenInStatement
     session.transaction?.canRestart = false
     defer {
       scope.finish()
       if !parent.isOver { session.scope = parent }
+      (session.routines.isKeyAction, session.sequences.givenInStatement) = (outer.isKeyAction, given)
       (session.routines.statement, session.routines.depth, session.routines.mayCommit) = (
         outer.statement, outer.depth, outer.mayCommit
       )
@@ -134,7 +190,11 @@ struct RoutineRequests {
   }
 
   private func collect(_ result: StatementResult, keeping limit: Int) async throws(SQLError) -> RoutineAnswer {
-    if case .done(let outcome) = result { return RoutineAnswer(count: outcome.rowCount) }
+    if case .done(let outcome) = result {
+      var answer = RoutineAnswer(count: outcome.rowCount)
+      if case .inserted(_, let first) = outcome { answer.insertID = first }
+      return answer
+    }
     guard case .rows(let source) = result else { return RoutineAnswer() }
     defer { source.close() }
     var (answer, rest) = (RoutineAnswer(), RowStore?.none)
@@ -177,7 +237,8 @@ extension RowBatch {
 
 extension ComputeSession {
   /// Runs the body on a thread of the local engine.
-  func interpreting<Result: Sendable>(_ body: @escaping @Sendable (Interpreter) throws -> Result) async throws(SQLError)
+  package func interpreting<Result: Sendable>(_ body: @escaping @Sendable (Interpreter) throws -> Result)
+    async throws(SQLError)
     -> Result
   {
     try await inScope { (scope) throws(SQLError) in

@@ -32,6 +32,7 @@ package struct Triggers {
       guard let trigger = $0.trigger, trigger.kind.moment == moment, firing.contains(trigger.firing) else {
         return false
       }
+      if session.routines.isKeyAction, image.mysqlOrder(of: $0) != nil { return false }
       return event != .update || trigger.columns.isEmpty || trigger.columns.contains { columns.contains($0) }
     }.compactMap { ArmedTrigger($0, on: relation, event, rowType: rowType, image) }
   }

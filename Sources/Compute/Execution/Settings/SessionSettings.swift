@@ -128,7 +128,7 @@ package struct SessionSettings {
   /// How the session reads dates.
   private var dates: ConversionContext {
     var context = ConversionContext.standard
-    ValueFormats(all).apply(to: &context)
+    context.setFormats(ValueFormats(all))
     context.findTimeZone = { TimeZones.rule(named: $0) }
     if let zone = TimeZones.rule(named: known("TimeZone")) { context.timeZone = zone }
     return context

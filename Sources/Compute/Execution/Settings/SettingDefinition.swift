@@ -17,6 +17,7 @@ package struct SettingDefinition: Sendable {
     case dateStyle
     case timeZone
     case searchPath
+    case searchConfiguration
     /// See `ReplicaReading`.
     case moment
   }
@@ -59,6 +60,11 @@ package struct SettingDefinition: Sendable {
       }
       return choice
     case .text, .searchPath: return value
+    case .searchConfiguration:
+      guard let language = try? SearchLanguage.named(value) else {
+        throw invalid(value, hint: "pg_ts_config lists them.")
+      }
+      return "pg_catalog." + language.name
     case .moment: return try ReplicaReading.normalized(moment: value, context())
     case .clientEncoding:
       return try ClientEncoding(named: value).name

@@ -16,7 +16,12 @@ enum SettingTable {
   /// The PostgreSQL release whose behaviour Kunlog follows. Drivers parse it.
   static let serverVersion = "15.8"
 
-  private static let all: [SettingDefinition] = reported + effective + rules + accepted + shown
+  private static let all: [SettingDefinition] = reported + effective + search + rules + accepted + shown
+
+  private static let search = SearchSettings.defaults.enumerated().map {
+    SettingDefinition(
+      name: $1.name, kind: $0 == 0 ? .searchConfiguration : .real(minimum: 0, maximum: 1), standard: $1.value)
+  }
 
   private static let rules = Rule.allCases.map {
     SettingDefinition(name: $0.settingName, kind: .boolean, standard: "on", summary: $0.summary)
@@ -105,7 +110,7 @@ enum SettingTable {
       SettingDefinition(name: "cpu_tuple_cost", kind: .real(minimum: 0, maximum: 1e300), standard: "0.01"),
       SettingDefinition(name: "default_table_access_method", kind: .text, standard: "heap"),
       SettingDefinition(name: "default_tablespace", kind: .text, standard: ""),
-      SettingDefinition(name: "default_text_search_config", kind: .text, standard: "pg_catalog.simple"),
+
       SettingDefinition(
         name: "extra_float_digits", kind: .integer(minimum: -15, maximum: 3, unit: .none), standard: "1"),
       SettingDefinition(name: "lc_messages", kind: .text, standard: "C"),

@@ -123,7 +123,7 @@ package final class ComputeSession: SessionBackend {
   /// nil if the session has never had any.
   var usedAdvisoryLocks: AdvisoryLocks? { knownAdvisoryLocks }
   /// When the running statement began: microseconds since 2000-01-01 UTC.
-  var statementMicroseconds: Int64 = 0
+  package var statementMicroseconds: Int64 = 0
 
   init(
     services: ExecutionServices, dialect: any Dialect, role: RoleDefinition, database: DatabaseDefinition,
@@ -458,6 +458,9 @@ extension ComputeSession {
     context.workMemoryBytes = statementSettings.workMemoryBytes
     return context
   }
+
+  /// Makes a waiting interpreter read the session again: another statement has run, at another time.
+  func noteNewContext() { settingsVersion += 1 }
 
   /// Changes when `localContext` does.
   var stamp: UInt64 { settingsVersion &+ services.metadata.catalogIndex &+ UInt64(transaction?.number ?? 0) }

@@ -1,5 +1,7 @@
 import EventLoop
 import Metadata
+import MySQLValues
+import SQLRoutines
 import SQLTypes
 
 /// How a statement's behaviour depends on the client's SQL dialect. All dialects share the trees of statements.
@@ -31,6 +33,19 @@ package protocol Dialect {
   func saveVariables() -> @LoopActor () -> Void
   /// Calls a function that needs the dialect's state of the session. The first argument is its name.
   func callSessionFunction(_ arguments: [StoredValue]) async throws(SQLError) -> StoredValue
+  /// nil if the session has no variables of MySQL's dialect.
+  var programHost: (any ProgramHost)? { get }
+}
+
+/// What MySQL's stored programs need of a session of that dialect.
+@LoopActor
+package protocol ProgramHost: AnyObject {
+  /// `@name`, `@@name` or `name()`; nil if there is no such thing.
+  func variable(_ name: String) -> MySQLValue?
+  func setVariable(_ name: String, to value: MySQLValue)
+  /// - Parameter collect: takes the result of a query whose rows are not for the client.
+  func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
+    async throws(SQLError) -> Int
 }
 
 /// The keys that AUTO_INCREMENT has generated in the running statement.

@@ -99,7 +99,7 @@ package final class ExecutionServices {
   }
 
   /// Microseconds since 2000-01-01 UTC.
-  var now: Int64 { clock() - Self.epochMicroseconds }
+  package var now: Int64 { clock() - Self.epochMicroseconds }
 }
 
 extension ExecutionServices {

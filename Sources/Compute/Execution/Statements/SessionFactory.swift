@@ -29,6 +29,18 @@ package final class SessionFactory: SessionBackendFactory {
 
   package var image: Image { services.metadata.image }
 
+  package var catalogIndex: UInt64 { services.metadata.catalogIndex }
+  /// Microseconds since 2000-01-01 UTC.
+  package var now: Int64 { services.now }
+
+  /// A session in the first database that no client has logged in to.
+  package func backgroundSession(of id: ObjectID, client: any SessionClient) throws(SQLError) -> ComputeSession {
+    guard let role = image.roles[id], let database = image.databases[WellKnown.firstDatabase] else {
+      throw SQLError(.undefinedObject, "role with OID \(id) does not exist")
+    }
+    return ComputeSession(services: services, dialect: dialect, role: role, database: database, client: client)
+  }
+
   /// The verifiers of both protocols.
   package func verifier(user: String) throws(SQLError) -> String? {
     guard image.clusterID != nil else {

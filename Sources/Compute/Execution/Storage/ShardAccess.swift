@@ -29,10 +29,11 @@ package protocol ShardAccess: AnyObject {
   /// repeated with the same result. Returns false if the transaction wrote nothing there; it has then ended on that
   /// shard.
   ///
+  /// - Parameter keepsLocks: see `PrepareRequest`.
   /// - Throws: as `commit`. After `.interrupted`, the transaction may be prepared.
   func prepare(
     _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
-    on shardID: ShardID
+    keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool
 
   /// The time for a commit over several shards: now, or after all commits that this node has seen.

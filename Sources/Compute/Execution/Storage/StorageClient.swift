@@ -98,7 +98,7 @@ package final class StorageClient: ShardAccess {
 
   package func prepare(
     _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
-    on shardID: ShardID
+    keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
     defer { forget(transactionID, on: shardID) }
     let request = Kunlog_Storage_V1_PrepareRequest.with {
@@ -108,6 +108,7 @@ package final class StorageClient: ShardAccess {
       $0.globalTransaction = id.storageWire
       $0.participants = participants.map(\.rawValue)
       $0.timeMicroseconds = time
+      $0.keepsLocks = keepsLocks
     }
     return try await askLeader(of: shardID, StorageMethods.prepare, request) { response in
       switch response.kind {

@@ -61,7 +61,7 @@ package final class AdvisoryLocks {
   }
 
   /// Throws once if locks were lost.
-  func check() throws(SQLError) {
+  package func check() throws(SQLError) {
     guard let loss else { return }
     self.loss = nil
     throw loss

@@ -43,6 +43,8 @@ package final class SessionTransaction {
   private(set) var written: Set<ShardID> = []
   /// The written shards where it only keeps rows from being changed, for foreign keys.
   private(set) var onlyLocked: Set<ShardID> = []
+  /// The shards where it has locked rows or values without changing them.
+  var locked: Set<ShardID> = []
   /// What foreign keys have to check before its end.
   var references = DeferredReferences()
   var pending = PendingWork()
@@ -235,6 +237,7 @@ package final class SessionTransaction {
     joined = []
     written = []
     onlyLocked = []
+    locked = []
     epochs = [:]
   }
 

@@ -241,7 +241,9 @@ package struct TransactionControl {
 
   /// Commits on the written shards and tells the others that the transaction has ended.
   private func commit(_ transaction: SessionTransaction) async throws(SQLError) {
-    let (definitions, onlyLocked) = (lastingDefinitions(of: transaction), transaction.onlyLocked)
+    let (definitions, locked, onlyLocked) = (
+      lastingDefinitions(of: transaction), transaction.locked, transaction.onlyLocked
+    )
     // What only reads has its place among the others at its snapshot, and needs no check.
     let isReader = transaction.isSerializable && definitions == nil && transaction.written == onlyLocked
     let written = isReader ? [] : transaction.written
@@ -263,7 +265,8 @@ package struct TransactionControl {
         () async -> Result<Void, SQLError> in
         do throws(SQLError) {
           try await session.services.coordinator.commit(
-            id, on: written, onlyLocked: onlyLocked, definitions: definitions, failure: self.commitError)
+            id, on: written, locked: locked, onlyLocked: onlyLocked, definitions: definitions, failure: self.commitError
+          )
           return .success(try await self.awaitFullsync(on: written.subtracting(onlyLocked)))
         } catch {
           return .failure(error)

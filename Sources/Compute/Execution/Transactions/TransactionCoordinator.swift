@@ -43,11 +43,11 @@ package final class TransactionCoordinator {
   /// Commits a transaction on all written shards. Returns once the log has recorded the decision.
   ///
   /// - Parameters:
-  ///   - onlyLocked: those of the shards where it has only locked rows.
+  ///   - locked, onlyLocked: see `CommitCoordinator.begin`.
   ///   - definitions: the id under which the log holds its definitions; they take effect with the decision.
   ///   - failure: makes the client's error for a shard that cannot commit.
   func commit(
-    _ transactionID: [UInt8], on written: Set<ShardID>, onlyLocked: Set<ShardID> = [],
+    _ transactionID: [UInt8], on written: Set<ShardID>, locked: Set<ShardID> = [], onlyLocked: Set<ShardID> = [],
     definitions: GlobalTransactionID? = nil,
     failure: (ShardFailure, ShardID) -> SQLError
   ) async throws(SQLError) {
@@ -65,7 +65,7 @@ package final class TransactionCoordinator {
       throw error
     }
     let run = CommitRun(
-      definitions ?? ledger.next(metadata.image.transactions), transactionID, written, onlyLocked,
+      definitions ?? ledger.next(metadata.image.transactions), transactionID, written, locked, onlyLocked,
       hasDefinitions: definitions != nil, self)
     watch(run)
     switch await run.outcome() {
@@ -206,7 +206,8 @@ package final class TransactionCoordinator {
     private(set) var reasons: [ShardID: ShardFailure] = [:]
 
     init(
-      _ id: GlobalTransactionID, _ transactionID: [UInt8], _ shards: Set<ShardID>, _ onlyLocked: Set<ShardID>,
+      _ id: GlobalTransactionID, _ transactionID: [UInt8], _ shards: Set<ShardID>, _ locked: Set<ShardID>,
+      _ onlyLocked: Set<ShardID>,
       hasDefinitions: Bool,
       _ owner: TransactionCoordinator
     ) {
@@ -216,7 +217,7 @@ package final class TransactionCoordinator {
       participants = shards.sorted()
       timeMicroseconds = owner.shards.nextCommitMicroseconds()
       (machine, pending) = CommitCoordinator.begin(
-        id, shards: shards, onlyLocked: onlyLocked, hasDefinitions: hasDefinitions)
+        id, shards: shards, locked: locked, onlyLocked: onlyLocked, hasDefinitions: hasDefinitions)
     }
 
     /// Starts the commit and waits for the client's answer; nil if the outcome is unknown.
@@ -285,7 +286,8 @@ package final class TransactionCoordinator {
     private func prepare(_ shard: ShardID) async {
       do throws(ShardFailure) {
         let hasWritten = try await owner.shards.prepare(
-          transactionID, as: id, participants: participants, atMicroseconds: timeMicroseconds, on: shard)
+          transactionID, as: id, participants: participants, atMicroseconds: timeMicroseconds,
+          keepsLocks: machine.keepingLocks.contains(shard), on: shard)
         step(hasWritten ? .prepared(shard) : .wroteNothing(shard))
       } catch {
         reasons[shard] = error

@@ -154,6 +154,8 @@ struct ForeignKeyChecks {
     else { return }
     let old = changes.map(\.old)
     let key = reference.key
+    let outer = exchange(&session.routines.isKeyAction, with: true)
+    defer { session.routines.isKeyAction = outer }
     switch action(reference, isDelete: isDelete) {
     case .noAction: return
     case .restrict:

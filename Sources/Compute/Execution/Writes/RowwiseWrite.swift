@@ -47,6 +47,11 @@ final class RowwiseWrite {
     !session.image.triggers(of: $0.id).isEmpty
   }
 
+  /// Whether the table has triggers of MySQL's dialect. They see no generated key before an insert, and REPLACE as a delete and an insert.
+  private lazy var hasMySQLTriggers = session.image.triggers(of: plan.table.id).contains {
+    session.image.mysqlOrder(of: $0) != nil
+  }
+
   var rowMoment: Trigger.Kind { [.row, plan.isView ? .instead : .before] }
 
   init(
@@ -113,8 +118,13 @@ final class RowwiseWrite {
   /// Inserts complete rows.
   func insert(_ given: [[StoredValue]]) async throws {
     var rows = given
-    if case .rows(_, let automatic?) = plan.source { try await session.writes.number(&rows, automatic) }
-    let changes = try rows.map { Change(event: .insert, leaf: try leaf(for: $0), new: $0) }
+    if case .rows(_, let automatic?) = plan.source {
+      if !hasMySQLTriggers { try await session.writes.number(&rows, automatic) }
+      for place in rows.indices where automatic.replacesZero && rows[place][automatic.column].isNull {
+        rows[place][automatic.column] = .integer(0)
+      }
+    }
+    let changes = try rows.map { Change(event: .insert, leaf: hasMySQLTriggers ? nil : try leaf(for: $0), new: $0) }
     guard plan.conflict != nil else { return try await apply(changes) }
     for change in changes { for proposed in try await admit([change]) { try await upsert(proposed) } }
   }
@@ -171,12 +181,22 @@ final class RowwiseWrite {
   /// The changes that policies and BEFORE triggers let pass.
   private func admit(_ changes: [Change]) async throws -> [Change] {
     try await check(.old, changes)
-    let admitted = try await passTriggers(changes)
+    var admitted = try await passTriggers(changes)
+    if hasMySQLTriggers, changes.first?.event == .insert {
+      var rows = admitted.compactMap(\.new)
+      if case .rows(_, let automatic?) = plan.source { try await session.writes.number(&rows, automatic) }
+      for (place, row) in rows.enumerated() { (admitted[place].new, admitted[place].leaf) = (row, try leaf(for: row)) }
+    }
     try await check(.new, admitted)
     return admitted
   }
 
   private func passTriggers(_ changes: [Change]) async throws -> [Change] {
+    if let first = changes.first, isReplacement(first) {
+      try await session.triggers.fire(
+        changes.map { firing(rowMoment, Change(event: .delete, leaf: $0.leaf, old: $0.old)) })
+      return changes
+    }
     let rows = try await session.triggers.fire(changes.map { firing(rowMoment, $0) })
     return zip(changes, rows).compactMap { given, row in
       var change = given
@@ -202,7 +222,13 @@ final class RowwiseWrite {
     keys[change.event, default: CheckedKeys(checks)].add(checks.values(of: change.new ?? old, old: old)[...])
   }
 
+  private func isReplacement(_ change: Change) -> Bool { change.event == .update && plan.replaces && hasMySQLTriggers }
+
   func noteTriggers(of change: Change) throws {
+    guard !isReplacement(change) else {
+      try noteTriggers(of: Change(event: .delete, leaf: change.leaf, old: change.old))
+      return try noteTriggers(of: Change(event: .insert, leaf: change.leaf, new: change.new))
+    }
     let tableID = change.leaf?.tableID ?? plan.table.id
     let armed = triggers(.row, change.event, on: tableID)
     guard !armed.isEmpty else { return }

@@ -147,6 +147,7 @@ struct ShardWrites {
       transaction.wrote(
         chunk.shardID,
         onlyLocks: !redefines && chunk.sources.allSatisfy { $0.fragment.isLookup && !$0.fragment.isLockOnly })
+      if chunk.sources.contains(where: \.fragment.isLookup) { transaction.locked.insert(chunk.shardID) }
     }
     return ShardReader(
       request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))

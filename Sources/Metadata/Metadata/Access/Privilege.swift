@@ -83,7 +83,7 @@ package enum PrivilegeScope: Sendable, Hashable, Comparable {
     case .object: target.all
     case .column: target == .table ? [.select, .insert, .update, .references] : []
     case _ where target != .schema && target != .database, .closed: []
-    case .contents: PrivilegeTarget.table.all.union([.usage, .create])
+    case .contents: PrivilegeTarget.table.all.union([.usage, .create, .execute])
     case .new(let kind, _): kind == .database || kind == target ? [] : kind.all
     case .withheld(let kind, _): kind.isPublicByDefault && target == .database ? kind.all : []
     }

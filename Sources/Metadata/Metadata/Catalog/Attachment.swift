@@ -66,6 +66,13 @@ package struct Trigger: Sendable, Hashable {
   /// As `pg_trigger.tgenabled`: O (on), D (off), R (for replicas), A (always).
   package var firing = "O"
 
+  /// Trigger functions that are not in the catalog, with PostgreSQL's oids. Since feature level 15.
+  package static let builtIns: [String: UInt32] = [
+    "tsvector_update_trigger": 3752, "tsvector_update_trigger_column": 3753,
+  ]
+
+  package var builtInName: String? { Self.builtIns.first { $0.value == functionID.rawValue }?.key }
+
   package init(_ kind: Kind, functionID: ObjectID) { (self.kind, self.functionID) = (kind, functionID) }
 }
 
@@ -139,6 +146,12 @@ extension Image {
         ColumnDefinition(
           name: $0.name, type: $0.type, defaultExpression: option(OptionName.columnDefault + $0.name, of: view.id))
       })
+  }
+
+  /// A trigger's place among those of MySQL's dialect, which is its argument; nil for one of PostgreSQL's.
+  package func mysqlOrder(of attachment: Attachment) -> Double? {
+    guard let trigger = attachment.trigger, functions[trigger.functionID]?.isMySQL == true else { return nil }
+    return trigger.arguments.first.flatMap { Double($0) } ?? 0
   }
 
   /// By id.

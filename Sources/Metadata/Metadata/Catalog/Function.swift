@@ -44,7 +44,14 @@ package struct FunctionDefinition: Sendable, Hashable {
   /// What only compute nodes read, by the names in function.proto. Since feature level 6.
   package var traits: [String: String] = [:]
 
-  package var isProcedural: Bool { traits["language"] == "plpgsql" }
+  package var isProcedural: Bool { traits["language"] == "plpgsql" || isMySQL }
+  /// A stored program of MySQL's dialect: see `MySQLProgram`. Since feature level 15.
+  package var isMySQL: Bool { traits["language"] == "mysql" }
+  /// The `time_zone` of one of MySQL's events. It is kept as a setting, which dumps have too.
+  package var mysqlTimeZone: String {
+    get { traits[OptionName.setting + "kunlog.time_zone"] ?? "SYSTEM" }
+    set { traits[OptionName.setting + "kunlog.time_zone"] = newValue }
+  }
   package var isProcedure: Bool { traits["kind"] == "procedure" }
   package var isSecurityDefiner: Bool { traits["security"] == "definer" }
   /// Its SET clauses.

@@ -31,6 +31,8 @@ package struct IndexOptions: Sendable, Hashable {
   package var condition: IndexExpression?
   /// Of a constraint; nil: it is not deferrable.
   package var deferral: Deferral?
+  /// Whether tablets keep the lexemes, trigrams or words of its texts. Older indexes of such operator classes are empty.
+  package var hasTextKeys = false
   package init(
     method: String = "btree", includedColumns: [Int] = [], condition: IndexExpression? = nil, deferral: Deferral? = nil
   ) {

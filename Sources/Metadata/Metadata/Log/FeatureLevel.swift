@@ -1,7 +1,7 @@
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 14
+  package static let newest: UInt32 = 15
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -63,6 +63,8 @@ package enum FeatureLevel {
   package static let pieces: UInt32 = 13
   /// Followers serve reads, and all parts of a transaction are logged with one time.
   package static let followerReads: UInt32 = 14
+  /// Text search and its indexes (`IndexOptions.hasTextKeys`); stored programs of MySQL's dialect.
+  package static let textSearch: UInt32 = 15
 
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4

@@ -928,6 +928,9 @@ package nonisolated struct Kunlog_Metadata_V1_IndexOptions: Sendable {
 
   package var deferral: Kunlog_Metadata_V1_Deferral = .none
 
+  /// Tablets keep the lexemes, trigrams or words of its texts. Since feature level 15.
+  package var textKeys: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -935,44 +938,68 @@ package nonisolated struct Kunlog_Metadata_V1_IndexOptions: Sendable {
   fileprivate var _condition: Kunlog_Metadata_V1_IndexExpression? = nil
 }
 
-package nonisolated struct Kunlog_Metadata_V1_Index: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_Index: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var id: UInt32 = 0
+  package var id: UInt32 {
+    get {_storage._id}
+    set {_uniqueStorage()._id = newValue}
+  }
 
-  package var schemaID: UInt32 = 0
+  package var schemaID: UInt32 {
+    get {_storage._schemaID}
+    set {_uniqueStorage()._schemaID = newValue}
+  }
 
-  package var name: String = String()
+  package var name: String {
+    get {_storage._name}
+    set {_uniqueStorage()._name = newValue}
+  }
 
-  package var tableID: UInt32 = 0
+  package var tableID: UInt32 {
+    get {_storage._tableID}
+    set {_uniqueStorage()._tableID = newValue}
+  }
 
-  package var parts: [Kunlog_Metadata_V1_IndexPart] = []
+  package var parts: [Kunlog_Metadata_V1_IndexPart] {
+    get {_storage._parts}
+    set {_uniqueStorage()._parts = newValue}
+  }
 
-  package var unique: Bool = false
+  package var unique: Bool {
+    get {_storage._unique}
+    set {_uniqueStorage()._unique = newValue}
+  }
 
   /// Set where it stands for a constraint of the same name.
-  package var constraint: Kunlog_Metadata_V1_KeyKind = .none
+  package var constraint: Kunlog_Metadata_V1_KeyKind {
+    get {_storage._constraint}
+    set {_uniqueStorage()._constraint = newValue}
+  }
 
   /// The partitioned table's index that it belongs to; 0: none.
-  package var parentID: UInt32 = 0
+  package var parentID: UInt32 {
+    get {_storage._parentID}
+    set {_uniqueStorage()._parentID = newValue}
+  }
 
   /// Not set: a B-tree without INCLUDE and WHERE.
   package var options: Kunlog_Metadata_V1_IndexOptions {
-    get {_options ?? Kunlog_Metadata_V1_IndexOptions()}
-    set {_options = newValue}
+    get {_storage._options ?? Kunlog_Metadata_V1_IndexOptions()}
+    set {_uniqueStorage()._options = newValue}
   }
   /// Returns true if `options` has been explicitly set.
-  package var hasOptions: Bool {self._options != nil}
+  package var hasOptions: Bool {_storage._options != nil}
   /// Clears the value of `options`. Subsequent reads from it will return its default value.
-  package mutating func clearOptions() {self._options = nil}
+  package mutating func clearOptions() {_uniqueStorage()._options = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _options: Kunlog_Metadata_V1_IndexOptions? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Metadata_V1_Sequence: @unchecked Sendable {
@@ -2355,7 +2382,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".IndexOptions"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}text_keys\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2367,6 +2394,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
       case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.includedColumns) }()
       case 3: try { try decoder.decodeSingularMessageField(value: &self._condition) }()
       case 4: try { try decoder.decodeSingularEnumField(value: &self.deferral) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.textKeys) }()
       default: break
       }
     }
@@ -2389,6 +2417,9 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if self.deferral != .none {
       try visitor.visitSingularEnumField(value: self.deferral, fieldNumber: 4)
     }
+    if self.textKeys != false {
+      try visitor.visitSingularBoolField(value: self.textKeys, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2397,6 +2428,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if lhs.includedColumns != rhs.includedColumns {return false}
     if lhs._condition != rhs._condition {return false}
     if lhs.deferral != rhs.deferral {return false}
+    if lhs.textKeys != rhs.textKeys {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2406,71 +2438,123 @@ nonisolated extension Kunlog_Metadata_V1_Index: SwiftProtobuf.Message, SwiftProt
   package static let protoMessageName: String = _protobuf_package + ".Index"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}schema_id\0\u{1}name\0\u{3}table_id\0\u{1}parts\0\u{1}unique\0\u{1}constraint\0\u{3}parent_id\0\u{1}options\0")
 
+  fileprivate class _StorageClass {
+    var _id: UInt32 = 0
+    var _schemaID: UInt32 = 0
+    var _name: String = String()
+    var _tableID: UInt32 = 0
+    var _parts: [Kunlog_Metadata_V1_IndexPart] = []
+    var _unique: Bool = false
+    var _constraint: Kunlog_Metadata_V1_KeyKind = .none
+    var _parentID: UInt32 = 0
+    var _options: Kunlog_Metadata_V1_IndexOptions? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _id = source._id
+      _schemaID = source._schemaID
+      _name = source._name
+      _tableID = source._tableID
+      _parts = source._parts
+      _unique = source._unique
+      _constraint = source._constraint
+      _parentID = source._parentID
+      _options = source._options
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.id) }()
-      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.schemaID) }()
-      case 3: try { try decoder.decodeSingularStringField(value: &self.name) }()
-      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.tableID) }()
-      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.parts) }()
-      case 6: try { try decoder.decodeSingularBoolField(value: &self.unique) }()
-      case 7: try { try decoder.decodeSingularEnumField(value: &self.constraint) }()
-      case 8: try { try decoder.decodeSingularUInt32Field(value: &self.parentID) }()
-      case 9: try { try decoder.decodeSingularMessageField(value: &self._options) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt32Field(value: &_storage._id) }()
+        case 2: try { try decoder.decodeSingularUInt32Field(value: &_storage._schemaID) }()
+        case 3: try { try decoder.decodeSingularStringField(value: &_storage._name) }()
+        case 4: try { try decoder.decodeSingularUInt32Field(value: &_storage._tableID) }()
+        case 5: try { try decoder.decodeRepeatedMessageField(value: &_storage._parts) }()
+        case 6: try { try decoder.decodeSingularBoolField(value: &_storage._unique) }()
+        case 7: try { try decoder.decodeSingularEnumField(value: &_storage._constraint) }()
+        case 8: try { try decoder.decodeSingularUInt32Field(value: &_storage._parentID) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._options) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.id != 0 {
-      try visitor.visitSingularUInt32Field(value: self.id, fieldNumber: 1)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._id != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._id, fieldNumber: 1)
+      }
+      if _storage._schemaID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._schemaID, fieldNumber: 2)
+      }
+      if !_storage._name.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._name, fieldNumber: 3)
+      }
+      if _storage._tableID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._tableID, fieldNumber: 4)
+      }
+      if !_storage._parts.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._parts, fieldNumber: 5)
+      }
+      if _storage._unique != false {
+        try visitor.visitSingularBoolField(value: _storage._unique, fieldNumber: 6)
+      }
+      if _storage._constraint != .none {
+        try visitor.visitSingularEnumField(value: _storage._constraint, fieldNumber: 7)
+      }
+      if _storage._parentID != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._parentID, fieldNumber: 8)
+      }
+      try { if let v = _storage._options {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
     }
-    if self.schemaID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.schemaID, fieldNumber: 2)
-    }
-    if !self.name.isEmpty {
-      try visitor.visitSingularStringField(value: self.name, fieldNumber: 3)
-    }
-    if self.tableID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.tableID, fieldNumber: 4)
-    }
-    if !self.parts.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.parts, fieldNumber: 5)
-    }
-    if self.unique != false {
-      try visitor.visitSingularBoolField(value: self.unique, fieldNumber: 6)
-    }
-    if self.constraint != .none {
-      try visitor.visitSingularEnumField(value: self.constraint, fieldNumber: 7)
-    }
-    if self.parentID != 0 {
-      try visitor.visitSingularUInt32Field(value: self.parentID, fieldNumber: 8)
-    }
-    try { if let v = self._options {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
-    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_Index, rhs: Kunlog_Metadata_V1_Index) -> Bool {
-    if lhs.id != rhs.id {return false}
-    if lhs.schemaID != rhs.schemaID {return false}
-    if lhs.name != rhs.name {return false}
-    if lhs.tableID != rhs.tableID {return false}
-    if lhs.parts != rhs.parts {return false}
-    if lhs.unique != rhs.unique {return false}
-    if lhs.constraint != rhs.constraint {return false}
-    if lhs.parentID != rhs.parentID {return false}
-    if lhs._options != rhs._options {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._id != rhs_storage._id {return false}
+        if _storage._schemaID != rhs_storage._schemaID {return false}
+        if _storage._name != rhs_storage._name {return false}
+        if _storage._tableID != rhs_storage._tableID {return false}
+        if _storage._parts != rhs_storage._parts {return false}
+        if _storage._unique != rhs_storage._unique {return false}
+        if _storage._constraint != rhs_storage._constraint {return false}
+        if _storage._parentID != rhs_storage._parentID {return false}
+        if _storage._options != rhs_storage._options {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -53,6 +53,11 @@ extension Analyzer {
       let id = rangeTable.add(query, name: alias.name, isLateral: usesNeighbours)
       return (.relation(id), [try scopeItem(id, alias.name, alias, at: location)])
     case .function(let calls, _, let hasOrdinality, let alias, let columns, let location):
+      if calls.count == 1, !hasOrdinality, let select = try wordStatistics(calls[0]) {
+        return try fromItem(
+          .subquery(select, isLateral: false, alias: alias ?? TableAlias(name: "ts_stat"), location: location), scope,
+          outer: outer)
+      }
       return try functionInFrom(calls, hasOrdinality, alias, columns, scope, at: location)
     case .join(let join): return try joined(join, scope, outer: outer)
     }
@@ -316,6 +321,9 @@ extension Analyzer {
       guard call.arguments.count < 2 else {
         throw typing.noFunction(call, try expressions.all(call.arguments, scope).map(\.type))
       }
+      if try isTextVector(call, scope) {
+        return try elementsFunction(call, scope)
+      }
       let array = try arrayArgument(call, scope)
       return setFunction(.elements(array), of: array.type.elementType?.withoutDomain.base ?? .text)
     case "generate_subscripts":
@@ -351,6 +359,13 @@ extension Analyzer {
     var function = RangeTable.SetFunction(kind: kind, type: type, isLateral: false)
     function.isLateral = function.arguments.contains { !QueryWalker.outerRelations(of: $0, rangeTable).isEmpty }
     return function
+  }
+
+  private func isTextVector(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> Bool {
+    // As GROUP BY would read it, so that calls in the argument add nothing to FROM.
+    let outer = exchange(&clause, with: .groupBy)
+    defer { clause = outer }
+    return (try? expressions.all(call.arguments, scope))?.first?.type == .tsvector
   }
 
   private func arrayArgument(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {

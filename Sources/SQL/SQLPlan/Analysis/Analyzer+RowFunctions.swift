@@ -25,7 +25,23 @@ private struct ElementsFunction {
     "jsonb_path_query_tz": ElementsFunction([.jsonb, .jsonpath, .jsonb, .bool], 2, "pg_jsonb_path_query_tz", .jsonb),
     "jsonb_object_keys": ElementsFunction([.jsonb], 1, "pg_jsonb_keys"),
     "json_object_keys": ElementsFunction([.json], 1, "pg_json_keys"),
+    "unnest": ElementsFunction(
+      [.tsvector], 1, "pg_ts_unnest", row(["lexeme": .text, "positions": .int2Array, "weights": .textArray])),
+    "ts_token_type": ElementsFunction(
+      [.text], 1, "pg_ts_token_type", row(["tokid": .int4, "alias": .text, "description": .text])),
+    "ts_parse": ElementsFunction([.text, .text], 2, "pg_ts_parse", row(["tokid": .int4, "token": .text])),
+    "ts_debug": ElementsFunction(
+      [.regconfig, .text], 2, "pg_ts_debug",
+      row([
+        "alias": .text, "description": .text, "token": .text, "dictionaries": SQLType(oid: 3770),
+        "dictionary": .regdictionary,
+        "lexemes": .textArray,
+      ])),
   ]
+
+  private static func row(_ columns: KeyValuePairs<String, SQLType>) -> SQLType {
+    .record(of: columns.map { .init(name: $0, type: $1) })
+  }
 }
 
 // Functions that return rows, by way of arrays.
@@ -35,6 +51,15 @@ extension Analyzer {
     guard let function = ElementsFunction.all[call.name.last ?? ""] else { return nil }
     let call = ArgumentNames.positional(call) ?? call
     var arguments = try expressions.all(call.arguments, scope)
+    if call.name.last == "ts_debug", arguments.count == 1 {
+      arguments.insert(try typing.builtIn("get_current_ts_config"), at: 0)
+    }
+    if function.implementation.hasPrefix("pg_ts_"), function.argumentTypes[0] == .text,
+      arguments.first?.type.category == .numeric
+    {
+      // A parser's oid.
+      arguments[0] = try typing.cast(arguments[0], to: .text, at: -1)
+    }
     guard arguments.count >= function.minimumCount, arguments.count <= function.argumentTypes.count,
       zip(arguments, function.argumentTypes).allSatisfy({ typing.canCoerce($0.type, $1, .implicit) })
     else { throw typing.noFunction(call, arguments.map(\.type)) }
@@ -53,6 +78,24 @@ extension Analyzer {
       implementation: .sqlite(implementation))
     return setFunction(
       .elements(.call(TypedExpression.Call(signature: signature, arguments: arguments, type: .textArray))), of: type)
+  }
+
+  /// `ts_stat('query', 'weights')` as a subquery; nil for other functions.
+  func wordStatistics(_ call: FunctionCall) throws(SQLError) -> SelectStatement? {
+    guard call.name.last == "ts_stat", (1...2).contains(call.arguments.count) else { return nil }
+    let texts = call.arguments.compactMap { if case .constant(.string(let text), _) = $0 { text } else { nil } }
+    guard texts.count == call.arguments.count, case .select? = try planner.parse(texts[0]).first?.statement else {
+      throw unsupported("ts_stat with anything but a SELECT as a literal", at: call.location)
+    }
+    let weights = ArrayText.text(texts.dropFirst().flatMap { $0.uppercased().filter("ABCD".contains).map(String.init) })
+    let vector = weights == "{}" ? "s.v" : "ts_filter(s.v, '\(weights)')"
+    let sql = """
+      SELECT u.lexeme AS word, count(*)::int AS ndoc, sum(coalesce(cardinality(u.positions), 1))::int AS nentry
+      FROM (\(texts[0])
+      ) AS s (v), unnest(\(vector)) AS u GROUP BY 1
+      """
+    guard case .select(let select)? = try planner.parse(sql).first?.statement else { return nil }
+    return select
   }
 
   /// `jsonb_each` and its kin.

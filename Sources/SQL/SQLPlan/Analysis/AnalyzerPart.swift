@@ -19,6 +19,20 @@ extension AnalyzerPart {
     one == other || mysql != nil && one.utf8.count == other.utf8.count && one.lowercased() == other.lowercased()
   }
 
+  /// Whether a name may be that of a built-in function or operator. Those of extensions are in their extension's schema.
+  func isBuiltIn(_ name: QualifiedName) -> Bool {
+    guard let schema = name.dropLast().last, schema != "pg_catalog" else { return true }
+    return planner.image.extensions.values.contains { planner.image.schemas[$0.schemaID]?.name == schema }
+  }
+
+  /// Refuses what older storage nodes would not understand.
+  func requireLevel(_ level: UInt32, for subject: String, at location: SourceLocation) throws(SQLError) {
+    guard level > planner.image.featureLevel else { return }
+    throw failure(
+      .featureNotSupported, "\(subject) needs feature level \(level)", at: location,
+      hint: "Once all nodes run this version: kunlog cluster upgrade")
+  }
+
   /// An error with its position.
   func failure(
     _ state: SQLState, _ message: String, at location: SourceLocation = -1, detail: String? = nil, hint: String? = nil

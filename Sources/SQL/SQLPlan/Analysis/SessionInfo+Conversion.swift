@@ -17,9 +17,7 @@ extension SessionInfo {
     context.findTimeZone = timeZones.find
     guard let zone = context.zone(named: timeZone) else { return nil }
     context.timeZone = zone
-    context.setFormats(
-      dateStyle: settings["datestyle"] ?? "", intervalStyle: settings["intervalstyle"] ?? "",
-      byteaOutput: settings["bytea_output"] ?? "", extraFloatDigits: settings["extra_float_digits"] ?? "")
+    context.setFormats(ValueFormats(settings))
     return context
   }
 }

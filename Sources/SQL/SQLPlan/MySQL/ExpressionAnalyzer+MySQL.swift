@@ -113,6 +113,7 @@ extension ExpressionAnalyzer {
     case .function(let call) where call.name == Self.postgresExpression:
       return try analyzer.inDialect(nil) { () throws(SQLError) in try all(call.arguments, scope).first }
     case .function(let call) where call.name.count == 1: return try mysqlCall(call, scope)
+    case .function(let call) where call.name[0] != "mysql": return try storedFunction(call, scope)
     default: return nil
     }
   }
@@ -155,6 +156,34 @@ extension ExpressionAnalyzer {
     if let value = try typing.dateCall(name, arguments) { return value }
     if let value = try typing.otherCall(name, arguments) { return value }
     guard MySQLFunction.named(name).isEmpty else { return try typing.mysqlFunction(name, arguments) }
+    if let value = try storedFunction(call, scope) { return value }
     return try plainCall(name, catalog.functions(named: name), arguments, call)
+  }
+
+  /// A call of a function that users have defined, in either dialect; nil if there is none.
+  private func storedFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    guard let function = routines(named: call.name, asOverloads: false).first(where: { $0.isMySQL && !$0.isProcedure })
+    else {
+      return try routine(call, scope).map { routine throws(SQLError) in try value(of: routine, at: call.location) }
+    }
+    guard call.arguments.count == function.arguments.count else {
+      throw SQLError(
+        mysql: 1318,
+        "Incorrect number of arguments for FUNCTION \(function.name); expected \(function.arguments.count), got \(call.arguments.count)"
+      )
+    }
+    guard ![.check, .defaultValue, .generation].contains(analyzer.clause) else {
+      throw SQLError(
+        mysql: 1901,
+        "Function or expression '\(function.name)()' cannot be used in a default, check or generated column")
+    }
+    noteCall(of: function, at: call.location)
+    // The function makes its arguments fit.
+    let arguments = try all(call.arguments, scope).map(typing.resolveUnknown)
+    let result = resolved(function.result ?? .void)
+    let typed = RoutineCall(
+      function: function, arguments: arguments, places: [],
+      result: result.category == .string ? result.with(collation: .folded) : result)
+    return try value(of: typed, at: call.location)
   }
 }

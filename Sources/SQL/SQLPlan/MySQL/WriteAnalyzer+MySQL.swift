@@ -68,6 +68,14 @@ extension WriteAnalyzer {
     if seen.autoIncrement?.column == index { return .constant(.null, column.type) }
     let value = try defaultValue(column)
     guard value.isNullLiteral, column.isNotNull, !column.isGenerated else { return value }
+    // A trigger may still fill it.
+    if mode.contains(.strict),
+      planner.image.triggers(of: table.id).contains(where: {
+        $0.trigger?.kind.contains([.before, .insert, .row]) == true
+      })
+    {
+      return value
+    }
     guard !mode.contains(.strict) || seen.declared(index)?.name == .enumeration else {
       throw SQLError(mysql: 1364, "Field '\(column.name)' doesn't have a default value")
     }

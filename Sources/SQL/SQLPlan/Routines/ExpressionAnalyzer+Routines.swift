@@ -42,7 +42,7 @@ extension TypedExpression {
 
 extension ExpressionAnalyzer {
   /// The routines of a name, in the order of the search path.
-  func routines(named name: QualifiedName) -> [FunctionDefinition] {
+  func routines(named name: QualifiedName, asOverloads: Bool = true) -> [FunctionDefinition] {
     let all = planner.image.functions(named: name.last ?? "")
     analyzer.dependencies.functions[name.last ?? ""] = all
     guard !all.isEmpty else { return [] }
@@ -53,7 +53,7 @@ extension ExpressionAnalyzer {
         planner.image.schema
       )
       .flatMap { schema in all.filter { $0.schemaID == schema.id } }.filter {
-        seen.insert($0.key.argumentTypes).inserted
+        !asOverloads || seen.insert($0.key.argumentTypes).inserted
       }
   }
 
@@ -78,11 +78,14 @@ extension ExpressionAnalyzer {
       !$0.candidate.signature.isVariadic && $1.candidate.signature.isVariadic
     }
     let builtIn =
-      call.name.count == 1 && !isProcedure
-      ? typing.candidates(catalog.functions(named: call.name[0]), count: given.count) : []
+      isBuiltIn(call.name) && !isProcedure
+      ? typing.candidates(catalog.functions(named: call.name.last ?? ""), count: given.count) : []
     switch typing.choose(
       matches.map(\.candidate).reduce(builtIn) { known, own in
-        known.contains { $0.types == own.types } ? known : known + [own]
+        // With a schema, the user's function comes first.
+        call.name.count > 1
+          ? known.filter { $0.signature.resultType == .void || $0.types != own.types } + [own]
+          : known.contains { $0.types == own.types } ? known : known + [own]
       }, types)
     {
     case .none where builtIn.isEmpty: throw typing.noFunction(call, types)
@@ -104,13 +107,17 @@ extension ExpressionAnalyzer {
           at: call.location,
           hint: isProcedure ? "To call a function, use SELECT." : "To call a procedure, use CALL.")
       }
-      analyzer.dependencies.called.insert(function.id)
-      if analyzer.viewDepth == analyzer.variableDepth, analyzer.clause != .defaultValue {
-        analyzer.dependencies.routineSchemas.insert(function.schemaID)
-      }
-      if analyzer.viewDepth == 0 { analyzer.routineReferences[call.location] = function.id }
+      noteCall(of: function, at: call.location)
       return try bind(function, given, to: targets, chosen, at: call.location)
     }
+  }
+
+  func noteCall(of function: FunctionDefinition, at location: SourceLocation) {
+    analyzer.dependencies.called.insert(function.id)
+    if analyzer.viewDepth == analyzer.variableDepth, analyzer.clause != .defaultValue {
+      analyzer.dependencies.routineSchemas.insert(function.schemaID)
+    }
+    if analyzer.viewDepth == 0 { analyzer.routineReferences[location] = function.id }
   }
 
   private func notUnique(_ call: FunctionCall, _ types: [SQLType]) -> SQLError {

@@ -48,7 +48,7 @@ extension ExpressionAnalyzer {
     guard let (slot, rest) = slot(name), rest.count <= 1 else { return nil }
     guard let field = rest.first else { return value(slot) }
     guard let fields = try fields(ofVariable: Array(name.dropLast())) else { return nil }
-    guard let place = fields.firstIndex(where: { $0.name == field }) else {
+    guard let place = fields.firstIndex(where: { isSameName($0.name, field) }) else {
       throw failure(.undefinedColumn, "record \"\(name[name.count - 2])\" has no field \"\(field)\"")
     }
     return value(slot, field: place)
@@ -87,7 +87,7 @@ extension ExpressionAnalyzer {
     if name.count > 1, let found = variables.names.last(where: { $0.label == name[0] && $0.name == name[1] }) {
       return (found.slot, name.dropFirst(2))
     }
-    return variables.names.last { $0.name == name.first }.map { ($0.slot, name.dropFirst()) }
+    return variables.names.last { isSameName($0.name, name.first ?? "") }.map { ($0.slot, name.dropFirst()) }
   }
 
   private func value(_ slot: Int, field: Int? = nil) -> TypedExpression {

@@ -79,6 +79,8 @@ package struct RowwisePlan: Sendable {
   package var returning: Returning?
   /// How updated rows count; nil: once.
   package var counting: RowCounting?
+  /// MySQL's REPLACE, which updates the row that is in the way.
+  package var replaces = false
   /// The other tables of MySQL's UPDATE or DELETE.
   package var companions: [RowwisePlan] = []
   /// Such a statement can name a row twice. If the first change is in the way of the second, that one is skipped.
@@ -100,6 +102,8 @@ extension Image {
   package func triggers(of id: ObjectID) -> [Attachment] {
     let inherited =
       tables[id]?.partition.map { triggers(of: $0.parentID).filter { $0.trigger?.kind.contains(.row) == true } } ?? []
-    return ((attachments[id] ?? []).filter { $0.trigger != nil } + inherited).sorted { $0.name < $1.name }
+    return ((attachments[id] ?? []).filter { $0.trigger != nil } + inherited).sorted {
+      (mysqlOrder(of: $0) ?? -.infinity, $0.name) < (mysqlOrder(of: $1) ?? -.infinity, $1.name)
+    }
   }
 }

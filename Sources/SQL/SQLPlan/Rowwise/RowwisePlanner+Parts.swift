@@ -94,6 +94,7 @@ extension RowwisePlanner {
     var plan = RowwisePlan(
       table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
+    plan.replaces = replaces
     let mayMove = reinsertsRows || neededColumns == nil && (image.isDivided(table) || table.partition != nil)
     let events = plan.events + (mayMove && plan.events.contains(.update) ? [.insert, .delete] : [])
     if events.contains(.insert), !target.isView { plan.insertion = try insertion() }

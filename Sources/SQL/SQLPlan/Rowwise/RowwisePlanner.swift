@@ -29,6 +29,7 @@ final class RowwisePlanner {
   /// See `RowwisePlan`.
   var (reinsertsRows, isOneOfSeveral) = (false, false)
   var counting: RowCounting?
+  var replaces = false
 
   var table: TableDefinition { target.table }
   var row: [TypedExpression] { table.columns.indices.map { analyzer.writes.column($0, of: target.relation) } }
@@ -98,7 +99,7 @@ final class RowwisePlanner {
 
   func plan(_ insert: InsertStatement, isCopy: Bool = false) throws(SQLError) -> RowwisePlan {
     var statement = insert
-    counting = insert.counting
+    (counting, replaces) = (insert.counting, insert.replaces)
     if target.named.id != table.id {
       var width = isCopy ? target.columns.count : 0
       if insert.columns.isEmpty, case .query(let select) = insert.source {

@@ -1,13 +1,13 @@
 import SQLTypes
 import TabletSQL
 
-/// Conditions that a GIN index serves: `@>`, `<@`, `&&`, `?`, `?|`, `?&`, `= ANY (column)`.
+/// Conditions that a GIN index serves: `@>`, `<@`, `&&`, `?`, `?|`, `?&`, `= ANY (column)`; for texts see `SQLWriter+TextLookups`.
 ///
 /// SQLite has no such index. So the condition is preceded by one that it implies: the row's key is among those that the
 /// index's key table has for the wanted keys.
 extension SQLWriter {
   /// Rows of a common key are counted up to here, to find the rarest one.
-  private static let countedRows = 1000
+  static let countedRows = 1000
 
   /// A condition of WHERE or ON.
   mutating func filter(_ condition: TypedExpression) throws(SQLError) -> SQLText {
@@ -26,15 +26,22 @@ extension SQLWriter {
   ) throws(SQLError) -> SQLText {
     guard place == .storage, !inlinesConstants else { return try write(&self) }
     var lookups: [Int: SQLText] = [:]
+    var served: [TypedExpression] = []
     for conjunct in conjuncts {
       guard let (relation, text) = try lookup(conjunct), lookups[relation] == nil,
         lookupRelation == relation || self.lookups[relation] == nil, !isSingle(relation, conjuncts)
       else { continue }
       lookups[relation] = text
+      served.append(conjunct)
     }
     guard !lookups.isEmpty else { return try write(&self) }
     let outer = replacements
     defer { replacements = outer }
+    for conjunct in served {
+      guard let isExact = try exactness(conjunct) else { continue }
+      let rest = try expression(conjunct)
+      replacements[conjunct] = "(\(trusted: OptionalSQL.start)\(isExact) OR \(trusted: OptionalSQL.end)\(rest))"
+    }
     for relation in lookups.keys {
       // Else SQLite would prefer any index over a compared column.
       for column in Self.fixedColumns(relation, conjuncts, onlyEqual: false) {
@@ -70,6 +77,7 @@ extension SQLWriter {
 
   /// A condition on the row's key that a condition implies, with its relation; nil if no index serves it.
   private mutating func lookup(_ condition: TypedExpression) throws(SQLError) -> (relation: Int, text: SQLText)? {
+    if let found = try textLookup(condition) { return found }
     switch condition {
     case .and(let items):
       for item in items { if let found = try lookup(item) { return found } }
@@ -119,14 +127,17 @@ extension SQLWriter {
   }
 
   /// Whether it is the same for all rows.
-  private static func isFixed(_ value: TypedExpression) -> Bool {
+  static func isFixed(_ value: TypedExpression) -> Bool {
     value.relations.isEmpty && !value.isVolatile && !value.hasSubquery
   }
 
   /// The part of a GIN index over this column or expression.
-  private func indexed(_ value: TypedExpression) -> (relation: Int, keys: TableIndexes.Keys)? {
+  ///
+  /// - Parameter kind: nil for one with hashes.
+  func indexed(_ value: TypedExpression, by kind: KeyTable.Kind? = nil) -> (relation: Int, keys: TableIndexes.Keys)? {
     let relations = value.relations
-    guard relations.count == 1, let relation = relations.first, case let all = rangeTable[relation].indexes.keys,
+    guard relations.count == 1, let relation = relations.first,
+      case let all = rangeTable[relation].indexes.keys.filter({ $0.kind == kind || kind == nil && !$0.kind.hasTexts }),
       !all.isEmpty, tables[relation]?.slot != nil,
       let text = definitionText(value.unwrapped, of: relation, isKey: false)
     else { return nil }
@@ -151,14 +162,19 @@ extension SQLWriter {
     let count: SQLText =
       "SELECT count(*) FROM (SELECT 1 FROM \(table) AS n WHERE n.k = e.value LIMIT \(Self.countedRows))"
     let rarest: SQLText = "SELECT e.value FROM json_each(\(wanted)) AS e ORDER BY (\(count)) LIMIT 1"
+    return try rows(relation, "SELECT p1 FROM \(table) WHERE k = (\(rarest))", orAllIf: "\(wanted) = '[]'")
+  }
+
+  /// The rows whose keys a query returns as `p1`, or all if the index cannot help.
+  func rows(_ relation: Int, _ query: SQLText, orAllIf condition: SQLText) throws(SQLError) -> SQLText {
     let own = SQLText(name: rangeTable[relation].indexes.rowColumn)
     let slot = tables[relation]?.slot ?? 0
-    return "\(try rowKey(relation)) IN (SELECT p1 FROM (SELECT p1 FROM \(table) WHERE k = (\(rarest)) "
-      + "UNION ALL SELECT \(own) FROM \(slot: .table(slot)) WHERE \(wanted) = '[]'))"
+    return "\(try rowKey(relation)) IN (SELECT p1 FROM (\(query) "
+      + "UNION ALL SELECT \(own) FROM \(slot: .table(slot)) WHERE \(condition)))"
   }
 
   /// The column that identifies a row. In key tables, it is `p1`.
-  private func rowKey(_ relation: Int) throws(SQLError) -> SQLText {
+  func rowKey(_ relation: Int) throws(SQLError) -> SQLText {
     let owner: SQLText
     if case .written(let slot)? = tables[relation] {
       owner = SQLText(slot: .table(slot))
@@ -168,7 +184,7 @@ extension SQLWriter {
     return "\(owner).\(name: rangeTable[relation].indexes.rowColumn)"
   }
 
-  private func keyTable(_ relation: Int, _ keys: TableIndexes.Keys) -> SQLText {
+  func keyTable(_ relation: Int, _ keys: TableIndexes.Keys) -> SQLText {
     let slot = tables[relation]?.slot ?? 0
     return SQLText(slot: .keyTable(slot, part: keys.part, indexes: keys.indexes))
   }

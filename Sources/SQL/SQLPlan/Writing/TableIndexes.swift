@@ -35,7 +35,7 @@ struct TableIndexes {
         conditions.append(condition.storageExpression)
       }
     }
-    for index in indexes where index.options.method == "gin" {
+    for index in indexes where !index.options.isOrdered {
       let tables = KeyTable.tables(of: index, in: table)
       guard !tables.isEmpty, let counterparts = Self.counterparts(of: index, table, image) else { continue }
       keys += tables.map { Keys(kind: $0.kind, part: $0.part, value: $0.value, indexes: counterparts) }

@@ -3,11 +3,12 @@ import SQLTypes
 /// Functions that PostgreSQL has in extensions.
 enum ExtensionFunctions {
   static let all: [ScalarFunction] =
-    hstore + similarities + [
+    hstore + [
       ScalarFunction("pg_digest", 2) { a, _ throws(SQLError) in
         let bytes = a.blob(0)
         switch a.text(1).lowercased() {
         case "md5": return .blob(Digest.md5(bytes))
+        case "sha1": return .blob(Digest.sha1(bytes))
         case "sha224": return .blob(Digest.sha256(bytes, is224: true))
         case "sha256": return .blob(Digest.sha256(bytes))
         case "sha384": return .blob(Digest.sha512(bytes, is384: true))
@@ -17,29 +18,6 @@ enum ExtensionFunctions {
         }
       }
     ]
-
-  // MARK: pg_trgm
-
-  /// The trigrams of a text's words, each preceded by two blanks and followed by one.
-  private static func trigrams(_ text: String) -> Set<String> {
-    var trigrams: Set<String> = []
-    for word in TextFunctions.lower(text).split(whereSeparator: { !$0.isLetter && !$0.isNumber }) {
-      let letters = Array("  " + word + " ")
-      for place in 0..<letters.count - 2 { trigrams.insert(String(letters[place...place + 2])) }
-    }
-    return trigrams
-  }
-
-  private static let similarities: [ScalarFunction] = [
-    ScalarFunction("pg_similarity", 2) { a, _ throws(SQLError) in
-      let (one, other) = (trigrams(a.text(0)), trigrams(a.text(1)))
-      let all = one.union(other).count
-      return .real(all == 0 ? 0 : Double(Float(one.intersection(other).count) / Float(all)))
-    },
-    ScalarFunction("pg_trigrams", 1) { a, _ throws(SQLError) in
-      .text(ArrayText.text(trigrams(a.text(0)).sorted { Array($0.utf8).lexicographicallyPrecedes(Array($1.utf8)) }))
-    },
-  ]
 
   // MARK: hstore
 

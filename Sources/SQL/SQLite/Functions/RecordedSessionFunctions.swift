@@ -55,9 +55,7 @@ extension SessionContext {
         hint: "Install the same version of tzdata on all machines.")
     }
     (context.timeZone, context.transactionTimestamp) = (zone, session.transactionMicroseconds)
-    context.setFormats(
-      dateStyle: session.formats.dateStyle, intervalStyle: session.formats.intervalStyle,
-      byteaOutput: session.formats.byteaOutput, extraFloatDigits: session.formats.extraFloatDigits)
+    context.setFormats(session.formats)
     return State(
       conversion: context, statementTimestamp: session.transactionMicroseconds,
       names: (session.user, session.sessionUser, session.database))

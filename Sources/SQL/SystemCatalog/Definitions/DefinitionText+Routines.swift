@@ -5,7 +5,7 @@ import SQLTypes
 // Triggers, functions and procedures.
 extension DefinitionText {
   func action(_ trigger: Trigger) -> String {
-    "EXECUTE FUNCTION \(image.functions[trigger.functionID].map { names.name(of: $0) } ?? "")(\(trigger.arguments.map(Quoting.literal).joined(separator: ", ")))"
+    "EXECUTE FUNCTION \(image.functions[trigger.functionID].map { names.name(of: $0) } ?? trigger.builtInName ?? "")(\(trigger.arguments.map(Quoting.literal).joined(separator: ", ")))"
   }
 
   func triggerDefinition(_ oid: UInt32, isPretty: Bool) -> String? {

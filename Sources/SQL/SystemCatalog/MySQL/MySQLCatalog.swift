@@ -28,6 +28,7 @@ struct MySQLCatalog: CatalogPart {
     case "key_column_usage": rows(keyColumns)
     case "partitions": rows(partitionRows)
     case "views": mysqlViews.map(viewRow)
+    case "routines", "parameters", "triggers", "events": programRows(relation)
     case "engines":
       [
         [

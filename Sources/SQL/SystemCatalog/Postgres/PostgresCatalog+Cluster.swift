@@ -79,8 +79,11 @@ extension PostgresCatalog {
     }
   }
 
+  static let mysqlLanguage: UInt32 = 14_200
+
   func languages() -> [CatalogRow] {
     [
+      ["oid": .oid(Self.mysqlLanguage), "lanname": .name("mysql"), "lanpltrusted": .boolean(true)],
       ["oid": .oid(12), "lanname": .name("internal")], ["oid": .oid(14), "lanname": .name("sql")],
       ["oid": .oid(CatalogOID.proceduralLanguage), "lanname": .name("plpgsql"), "lanpltrusted": .boolean(true)],
     ]

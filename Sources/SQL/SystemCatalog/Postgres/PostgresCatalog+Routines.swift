@@ -16,7 +16,8 @@ extension PostgresCatalog {
         "pronargs": .number(function.inputs.count), "proargtypes": .text(oids(function.inputs).joined(separator: " ")),
         "proacl": CatalogGrants(objects).accessList(function.id),
       ]
-      row["prolang"] = .oid(function.isProcedural ? CatalogOID.proceduralLanguage : 14)
+      row["prolang"] = .oid(
+        function.isMySQL ? Self.mysqlLanguage : function.isProcedural ? CatalogOID.proceduralLanguage : 14)
       row["prokind"] = .text(function.isProcedure ? "p" : "f")
       row["procost"] = .real(traits["cost"].flatMap(Double.init) ?? 100)
       row["prorows"] = .real(traits["rows"].flatMap(Double.init) ?? (function.returnsSet ? 1000 : 0))

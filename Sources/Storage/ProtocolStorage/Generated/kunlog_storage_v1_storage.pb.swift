@@ -723,6 +723,9 @@ package nonisolated struct Kunlog_Storage_V1_SessionContext: Sendable {
   /// The session's work_mem; 0: the default.
   package var workMemoryBytes: UInt64 = 0
 
+  /// default_text_search_config and the three thresholds of pg_trgm, with blanks between them; empty: the defaults.
+  package var searchSettings: String = String()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1074,6 +1077,10 @@ package nonisolated struct Kunlog_Storage_V1_PrepareRequest: Sendable {
 
   /// The time of the commit for reads of a past moment, the same on all shards; 0: the leader's.
   package var timeMicroseconds: Int64 = 0
+
+  /// Writes on other shards depend on its locks here. It is prepared even without changes, and a repeated request fails at a
+  /// later leader, which has only the locks of the changes.
+  package var keepsLocks: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2465,7 +2472,7 @@ nonisolated extension Kunlog_Storage_V1_SnapshotPoint: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SessionContext"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0\u{3}search_settings\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2484,6 +2491,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
       case 9: try { try decoder.decodeSingularStringField(value: &self.extraFloatDigits) }()
       case 10: try { try decoder.decodeSingularStringField(value: &self.sessionUser) }()
       case 11: try { try decoder.decodeSingularUInt64Field(value: &self.workMemoryBytes) }()
+      case 12: try { try decoder.decodeSingularStringField(value: &self.searchSettings) }()
       default: break
       }
     }
@@ -2523,6 +2531,9 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if self.workMemoryBytes != 0 {
       try visitor.visitSingularUInt64Field(value: self.workMemoryBytes, fieldNumber: 11)
     }
+    if !self.searchSettings.isEmpty {
+      try visitor.visitSingularStringField(value: self.searchSettings, fieldNumber: 12)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2538,6 +2549,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if lhs.extraFloatDigits != rhs.extraFloatDigits {return false}
     if lhs.sessionUser != rhs.sessionUser {return false}
     if lhs.workMemoryBytes != rhs.workMemoryBytes {return false}
+    if lhs.searchSettings != rhs.searchSettings {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -3107,7 +3119,7 @@ nonisolated extension Kunlog_Storage_V1_GlobalTransaction: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Storage_V1_PrepareRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PrepareRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}transaction_id\0\u{3}global_transaction\0\u{1}participants\0\u{3}time_microseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}transaction_id\0\u{3}global_transaction\0\u{1}participants\0\u{3}time_microseconds\0\u{3}keeps_locks\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3121,6 +3133,7 @@ nonisolated extension Kunlog_Storage_V1_PrepareRequest: SwiftProtobuf.Message, S
       case 4: try { try decoder.decodeSingularMessageField(value: &self._globalTransaction) }()
       case 5: try { try decoder.decodeRepeatedUInt32Field(value: &self.participants) }()
       case 6: try { try decoder.decodeSingularInt64Field(value: &self.timeMicroseconds) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.keepsLocks) }()
       default: break
       }
     }
@@ -3149,6 +3162,9 @@ nonisolated extension Kunlog_Storage_V1_PrepareRequest: SwiftProtobuf.Message, S
     if self.timeMicroseconds != 0 {
       try visitor.visitSingularInt64Field(value: self.timeMicroseconds, fieldNumber: 6)
     }
+    if self.keepsLocks != false {
+      try visitor.visitSingularBoolField(value: self.keepsLocks, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3159,6 +3175,7 @@ nonisolated extension Kunlog_Storage_V1_PrepareRequest: SwiftProtobuf.Message, S
     if lhs._globalTransaction != rhs._globalTransaction {return false}
     if lhs.participants != rhs.participants {return false}
     if lhs.timeMicroseconds != rhs.timeMicroseconds {return false}
+    if lhs.keepsLocks != rhs.keepsLocks {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

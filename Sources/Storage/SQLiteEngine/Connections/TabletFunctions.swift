@@ -35,9 +35,7 @@ final class TabletFunctions {
       context.conversion.timeZone = context.conversion.zone(named: session.timeZone) ?? .utc
     }
     if session.formats != self.session?.formats {
-      context.conversion.setFormats(
-        dateStyle: session.formats.dateStyle, intervalStyle: session.formats.intervalStyle,
-        byteaOutput: session.formats.byteaOutput, extraFloatDigits: session.formats.extraFloatDigits)
+      context.conversion.setFormats(session.formats)
     }
     context.user = session.user
     context.sessionUser = session.sessionUser.isEmpty ? session.user : session.sessionUser

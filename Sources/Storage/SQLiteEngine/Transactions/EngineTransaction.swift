@@ -18,6 +18,8 @@ final class EngineTransaction {
   var locked: Set<TabletID> = []
   /// It was prepared under another leader: its changes are in the log only.
   var isAdopted = false
+  /// Writes on other shards depend on its locks, so it is prepared even without changes.
+  var keepsLocks = false
   /// It consists of writes to one tablet that ran on the loop.
   var isBrief = false
   /// Open savepoints, outermost first. They are set in a view before its next write.

@@ -127,7 +127,9 @@ extension SQLiteEngine {
     return affected
   }
 
-  package func protectsReads(_ id: TransactionName) -> Bool { transactions[id]?.reads.tablets.isEmpty == false }
+  package func protectsReads(_ id: TransactionName) -> Bool {
+    transactions[id].map { $0.keepsLocks || !$0.reads.tablets.isEmpty } ?? false
+  }
 }
 
 extension SQLError {

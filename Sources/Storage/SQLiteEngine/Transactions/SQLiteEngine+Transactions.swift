@@ -66,9 +66,15 @@ extension SQLiteEngine {
       throw error
     }
     for view in transaction.views.values { view.dropChanges() }
-    transaction.isSealed = !changed.isEmpty || isChecked && protectsReads(id)
+    transaction.isSealed = !changed.isEmpty || transaction.keepsLocks || isChecked && protectsReads(id)
     (transaction.sealed, transaction.commitsAlone) = (written, isAlone)
     return changed.sorted { $0.tabletID < $1.tabletID }
+  }
+
+  package func keepLocks(of id: TransactionName) -> Bool {
+    guard let transaction = transactions[id], !transaction.isAdopted else { return false }
+    transaction.keepsLocks = true
+    return true
   }
 
   package func rollback(_ id: TransactionName) async {

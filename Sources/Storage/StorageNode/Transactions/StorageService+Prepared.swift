@@ -29,10 +29,21 @@ extension StorageService {
             .internalError, "the name \(preparation.id) is that of another prepared transaction",
             hint: "Start the compute node anew, so that it takes a new incarnation."))
       }
+      if request.keepsLocks {
+        guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
+        guard engine.keepLocks(of: id) else {
+          return failure(
+            SQLError(
+              .serializationFailure, "the shard changed its leader while the transaction was committing",
+              hint: "Retry the transaction."))
+        }
+      }
       return .with { $0.preparedIndex = known.index }
     }
     guard let entry = transactions[id] else { return await unknownToPrepare() }
     entry.isBusy = true
+    // If the engine has ended the transaction, preparing it says why.
+    if request.keepsLocks { _ = engine.keepLocks(of: id) }
     return await prepare(entry, preparation)
   }
 

@@ -120,7 +120,7 @@ extension MySQLFunction {
     MySQLFunction("match", "tit*t>f", acceptsNull: true) { a in
       .real(
         WordSearch(a.text(0), isBoolean: a.integer(1) != 0).score(
-          a.values.dropFirst(2).compactMap(\.textValue).joined(separator: " ")))
+          a.values.dropFirst(2).compactMap(\.textValue)))
     },
   ]
 

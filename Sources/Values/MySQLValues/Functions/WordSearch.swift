@@ -1,57 +1,108 @@
-import SQLTypes
-
-/// MATCH … AGAINST: a text's score is how often it has the query's words.
-struct WordSearch {
-  private struct Term {
-    /// `+`: required; `-`: excluded.
-    var sign: Unicode.Scalar?
-    /// Sequences of words, of which one must be there. Each word has a blank before it, and behind it unless it is a prefix.
-    var phrases: [String]
+/// MATCH … AGAINST, with InnoDB's words and operators. A text's score is how often it has the query's words.
+package struct WordSearch {
+  private indirect enum Term {
+    /// Words that follow each other; usually one.
+    case phrase([String])
+    case prefix(String)
+    case group([Item])
   }
 
-  private var terms: [Term] = []
+  private struct Item {
+    /// `+`: required; `-`: excluded; `~`: it only lowers the score.
+    var sign: Unicode.Scalar?
+    var term: Term
+  }
 
-  init(_ query: String, isBoolean: Bool) {
-    guard isBoolean else {
-      terms = [Term(phrases: Self.words(query).map { " \($0) " })]
-      return
-    }
+  /// Indexes depend on these two, so they never change.
+  private static let lengths = 3...84
+  private static let stopWords = Set(
+    texts: words("about are com for from how that the this was what when where who will with und www"))
+
+  private let items: [Item]
+
+  package init(_ query: String, isBoolean: Bool) {
     var rest = query.unicodeScalars[...]
-    var sign: Unicode.Scalar?
-    var depth = 0
+    items = Self.items(&rest, isBoolean: isBoolean, depth: 0)
+  }
+
+  private static func items(_ rest: inout Substring.UnicodeScalarView, isBoolean: Bool, depth: Int) -> [Item] {
+    var (items, sign) = ([Item](), Unicode.Scalar?.none)
     while let first = rest.first {
-      guard first == "\"" || Self.isInWord(first) else {
-        rest.removeFirst()
-        if first == "(", depth == 0 { terms.append(Term(sign: sign, phrases: [])) }
-        depth = max(0, depth + (first == "(" ? 1 : first == ")" ? -1 : 0))
-        sign = first == "+" || first == "-" ? first : nil
-        continue
+      let part = rest.prefix(while: isInWord)
+      rest = part.isEmpty ? rest.dropFirst() : rest[part.endIndex...]
+      var term: Term?
+      if !part.isEmpty {
+        let word = words(String(part)).joined()
+        term = isBoolean && rest.first == "*" ? .prefix(word) : isIndexed(word) ? .phrase([word]) : nil
+      } else if first == "\"", let end = rest.firstIndex(of: "\"") {
+        let phrase = words(String(rest[..<end])).drop { !isIndexed($0) }
+        (term, rest) = (phrase.isEmpty ? nil : .phrase(Array(phrase)), rest[end...].dropFirst())
+      } else if isBoolean, first == "(", depth < 32 {
+        term = .group(Self.items(&rest, isBoolean: true, depth: depth + 1))
+      } else if isBoolean, first == ")", depth > 0 {
+        break
       }
-      let part = first == "\"" ? rest.dropFirst().prefix { $0 != "\"" } : rest.prefix(while: Self.isInWord)
-      rest = rest[part.endIndex...].dropFirst(first == "\"" ? 1 : 0)
-      if depth == 0 { terms.append(Term(sign: sign, phrases: [])) }
-      terms[terms.count - 1].phrases.append(
-        " " + Self.words(String(part)).joined(separator: " ") + (rest.first == "*" ? "" : " "))
-      sign = nil
+      if let term { items.append(Item(sign: sign, term: term)) }
+      sign = isBoolean && "+-~".unicodeScalars.contains(first) ? first : nil
+    }
+    return items
+  }
+
+  /// No phrase leads from one column to the next.
+  func score(_ columns: [String]) -> Double {
+    Double(Self.score(.group(items), columns.flatMap { Self.words($0) + [""] }))
+  }
+
+  private static func score(_ term: Term, _ words: [String]) -> Int {
+    switch term {
+    case .prefix(let start): return words.count { $0.hasPrefix(start) && isIndexed($0) }
+    case .phrase(let phrase): return words.indices.count { words[$0...].starts(with: phrase) { $0 == $1 } }
+    case .group(let items):
+      var (total, lowered) = (0, 0)
+      for item in items {
+        let count = score(item.term, words)
+        if item.sign == (count == 0 ? "+" : "-") { return 0 }
+        if item.sign == "~" { lowered += count } else { total += count }
+      }
+      return max(min(total, 1), total - lowered)
     }
   }
 
-  func score(_ text: String) -> Double {
-    let words = " " + Self.words(text).joined(separator: " ") + " "
-    var total = 0
-    for term in terms {
-      let count = term.phrases.reduce(0) { $0 + TextFunctions.split(words, $1).count - 1 }
-      if term.sign == (count == 0 ? "+" : "-") { return 0 }
-      total += count
+  // MARK: The index
+
+  /// The words that an index keeps of a text.
+  package static func keys(_ text: String) -> [String] {
+    Set(texts: words(text).filter(isIndexed)).map(\.text).sorted()
+  }
+
+  /// - Parameter isSpread: each column has an index of its own, so none needs to have two of the words.
+  package func search(isSpread: Bool) -> KeySearch {
+    let all = Self.search(.group(items)).alternatives
+    return KeySearch(
+      isSpread ? all.map { $0.max { $0.utf8.count < $1.utf8.count }.map { [$0] } ?? [] } : all, isExact: false)
+  }
+
+  private static func search(_ term: Term) -> KeySearch {
+    switch term {
+    case .prefix(let start): return KeySearch([[start + KeySearch.prefixMark]], isExact: false)
+    case .phrase(let words): return KeySearch([words.filter(isIndexed)], isExact: false)
+    case .group(let items):
+      let required = items.filter { $0.sign == "+" }.map { search($0.term) }
+      return required.isEmpty ? .any(items.filter { $0.sign == nil }.map { search($0.term) }) : .all(required)
     }
-    return Double(total)
+  }
+
+  private static func isIndexed(_ word: String) -> Bool {
+    lengths.contains(word.unicodeScalars.count) && !stopWords.contains(word)
   }
 
   /// A combining mark belongs to the word that it stands in.
   private static func isInWord(_ scalar: Unicode.Scalar) -> Bool {
+    if scalar.isASCII { return (scalar.value | 0x20) &- 0x61 < 26 || scalar.value &- 0x30 < 10 || scalar == "_" }
     let properties = scalar.properties
-    return properties.isAlphabetic || properties.numericType != nil || properties.isGraphemeExtend || scalar == "_"
+    return properties.isAlphabetic || properties.numericType != nil || properties.isGraphemeExtend
   }
+
   private static func words(_ text: String) -> [String] {
     FoldedText.letters(text).unicodeScalars.split { !isInWord($0) }.map { String($0) }
   }

@@ -83,6 +83,14 @@ enum CastTable {
     regoperator oid implicit =
     oid regcollation implicit =
     regcollation oid implicit =
+    oid regconfig implicit =
+    regconfig oid implicit =
+    int4 regconfig implicit =
+    int8 regconfig implicit pg_int8_to_oid
+    regconfig int4 assignment =
+    oid regdictionary implicit =
+    regdictionary oid implicit =
+    int4 regdictionary implicit =
     text bpchar implicit pg_rtrim_blanks
     text varchar implicit =
     bpchar text implicit =

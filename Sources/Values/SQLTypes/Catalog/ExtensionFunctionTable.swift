@@ -29,8 +29,8 @@ enum ExtensionFunctionTable {
     ~ citext citext => bool pg_regex_nocase
     !~ citext text => bool (NOT pg_regex_nocase($1, $2))
     !~ citext citext => bool (NOT pg_regex_nocase($1, $2))
-    % text text => bool (pg_similarity($1, $2) >= 0.3)
-    <-> text text => float4 (1 - pg_similarity($1, $2))
+    % text text => bool stable (pg_similarity($1, $2) >= pg_similarity_threshold(0))
+    <-> text text => float4 pg_to_float4(1 - pg_similarity($1, $2))
     = hstore hstore => bool ($1 = $2)
     <> hstore hstore => bool ($1 <> $2)
     -> hstore text => text pg_hstore_get

@@ -83,11 +83,16 @@ package final class FunctionSignature: Sendable, Hashable {
   package let implementation: FunctionImplementation
   /// How to compute an aggregate in parts, if possible.
   package let parts: AggregateParts?
+  /// The cluster's feature level from which on all storage nodes have it.
+  package let featureLevel: UInt32
+
+  /// `FeatureLevel.textSearch`.
+  package static let textSearchLevel: UInt32 = 15
 
   package init(
     kind: FunctionKind, name: String, argumentTypes: [SQLType], isVariadic: Bool = false, resultType: SQLType,
     isStrict: Bool = true, volatility: Volatility = .immutable, implementation: FunctionImplementation,
-    parts: AggregateParts? = nil
+    parts: AggregateParts? = nil, featureLevel: UInt32 = 0
   ) {
     self.kind = kind
     self.name = name
@@ -98,6 +103,7 @@ package final class FunctionSignature: Sendable, Hashable {
     self.volatility = volatility
     self.implementation = implementation
     self.parts = parts
+    self.featureLevel = featureLevel
   }
 
   package static func == (left: FunctionSignature, right: FunctionSignature) -> Bool {

@@ -10,9 +10,11 @@ package enum FunctionTableReader {
   /// The signatures of all tables.
   static func standardFunctions() -> [FunctionSignature] {
     var all = ComparisonOperators.signatures()
-    for (kind, table) in standardTables {
-      for line in table.split(separator: "\n") where !line.hasPrefix("--") {
-        all.append(signature(kind, line))
+    for (level, tables) in [(0, standardTables), (FunctionSignature.textSearchLevel, laterTables)] {
+      for (kind, table) in tables {
+        for line in table.split(separator: "\n") where !line.hasPrefix("--") {
+          all.append(signature(kind, line, featureLevel: level))
+        }
       }
     }
     return all + castFunctions(besides: all)
@@ -22,7 +24,8 @@ package enum FunctionTableReader {
   private static func castFunctions(besides known: [FunctionSignature]) -> [FunctionSignature] {
     let taken = Set(known.filter { $0.argumentTypes.count == 1 }.map { [$0.name, String($0.argumentTypes[0].oid)] })
     return standardCasts().compactMap { cast in
-      guard !cast.isBinaryCoercible, !cast.target.isRegistered, !cast.target.isArray, cast.target != .oid,
+      guard !cast.isBinaryCoercible, !cast.target.isRegistered, cast.target != .regconfig,
+        cast.target != .regdictionary, !cast.target.isArray, cast.target != .oid,
         let name = cast.target.entry?.name,
         !taken.contains([name, String(cast.source.oid)])
       else { return nil }
@@ -61,8 +64,16 @@ package enum FunctionTableReader {
     ]
   }
 
+  private static var laterTables: [(FunctionKind, String)] {
+    [
+      (.function, TextSearchFunctionTable.functions), (.infixOperator, TextSearchFunctionTable.operators),
+      (.prefixOperator, TextSearchFunctionTable.prefixOperators),
+    ]
+  }
+
   /// Parses one line of a table.
-  package static func signature(_ kind: FunctionKind, _ line: Substring) -> FunctionSignature {
+  package static func signature(_ kind: FunctionKind, _ line: Substring, featureLevel: UInt32 = 0) -> FunctionSignature
+  {
     let words = line.split(separator: " ")
     guard let arrow = words.firstIndex(of: "=>"), arrow >= 1, words.count > arrow + 2 else {
       preconditionFailure("function table: \(line)")
@@ -96,7 +107,7 @@ package enum FunctionTableReader {
     return FunctionSignature(
       kind: kind, name: String(words[0]), argumentTypes: Array(arguments), isVariadic: isVariadic,
       resultType: type(String(words[arrow + 1])), isStrict: isStrict, volatility: volatility,
-      implementation: implementation(pieces[0], typed: typed), parts: parts)
+      implementation: implementation(pieces[0], typed: typed), parts: parts, featureLevel: featureLevel)
   }
 
   private static func implementation(_ text: String, typed: Bool) -> FunctionImplementation {

@@ -55,16 +55,18 @@ package struct ConversionContext: Sendable {
     findType = { _ in nil }
   }
 
-  /// Sets the output styles and the date order, from the texts printed by SHOW; empty ones mean the default.
-  package mutating func setFormats(
-    dateStyle: String, intervalStyle: String, byteaOutput: String, extraFloatDigits: String
-  ) {
-    let parts = dateStyle.split(separator: ",").map { trimSpaces(String($0)) }
-    self.dateStyle = parts.first.flatMap { DateStyle(rawValue: $0) } ?? .iso
+  /// The configuration of text search and the thresholds of `pg_trgm`.
+  package private(set) var search = SearchSettings("")
+
+  /// Takes a session's settings.
+  package mutating func setFormats(_ formats: ValueFormats) {
+    let parts = formats.dateStyle.split(separator: ",").map { trimSpaces(String($0)) }
+    dateStyle = parts.first.flatMap { DateStyle(rawValue: $0) } ?? .iso
     dateOrder = parts.last.flatMap { DateOrder(rawValue: $0) } ?? .monthDayYear
-    self.intervalStyle = IntervalStyle(rawValue: intervalStyle) ?? .postgres
-    self.byteaOutput = ByteaOutput(rawValue: byteaOutput) ?? .hexadecimal
-    self.extraFloatDigits = Int(extraFloatDigits) ?? 1
+    intervalStyle = IntervalStyle(rawValue: formats.intervalStyle) ?? .postgres
+    byteaOutput = ByteaOutput(rawValue: formats.byteaOutput) ?? .hexadecimal
+    extraFloatDigits = Int(formats.extraFloatDigits) ?? 1
+    search = SearchSettings(formats.search)
   }
 
   /// The settings for storing array elements: UTC and the default styles, so that all sessions read them alike.

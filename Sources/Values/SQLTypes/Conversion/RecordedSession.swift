@@ -20,7 +20,7 @@ package struct RecordedSession: Sendable, Hashable {
   package var text: String {
     RecordText.text([
       timeZone, formats.dateStyle, formats.intervalStyle, formats.byteaOutput, formats.extraFloatDigits,
-      String(transactionMicroseconds), user, sessionUser, database,
+      String(transactionMicroseconds), user, sessionUser, database, formats.search,
     ])
   }
 
@@ -31,6 +31,7 @@ package struct RecordedSession: Sendable, Hashable {
     var formats = ValueFormats()
     (formats.dateStyle, formats.intervalStyle) = (fields[1], fields[2])
     (formats.byteaOutput, formats.extraFloatDigits) = (fields[3], fields[4])
+    if fields.count > 9 { formats.search = fields[9] }
     self.init(
       timeZone: fields[0], formats: formats, transactionMicroseconds: time, user: fields[6], sessionUser: fields[7],
       database: fields[8])

@@ -63,14 +63,15 @@ final class ObservedShards: ShardAccess {
 
   func prepare(
     _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
-    on shardID: ShardID
+    keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
     prepares.append(shardID)
     guard shardID != forgetfulShard else {
       real.rollback(transactionID, on: shardID)
       throw .transactionLost
     }
-    return try await real.prepare(transactionID, as: id, participants: participants, atMicroseconds: time, on: shardID)
+    return try await real.prepare(
+      transactionID, as: id, participants: participants, atMicroseconds: time, keepsLocks: keepsLocks, on: shardID)
   }
 
   func keepPreparing(_ transactionID: [UInt8], as id: GlobalTransactionID, on shardID: ShardID) async -> Bool {

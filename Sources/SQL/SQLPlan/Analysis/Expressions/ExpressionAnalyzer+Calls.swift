@@ -14,7 +14,7 @@ extension ExpressionAnalyzer {
     }
     if analyzer.clause == .select, mayReturnSet, let relation = try setReturning(call, scope) { return relation }
     if let routine = try routine(call, scope) { return try value(of: routine, at: call.location) }
-    guard let name = call.name.last, call.name.count == 1 || call.name[call.name.count - 2] == "pg_catalog" else {
+    guard let name = call.name.last, isBuiltIn(call.name) else {
       let arguments = try all(call.arguments, scope).map(\.type)
       throw typing.noFunction(call, arguments)
     }
@@ -27,6 +27,7 @@ extension ExpressionAnalyzer {
       return try function(positional, scope)
     }
     if let record = try analyzer.populatedRecord(call, scope) { return record }
+    if name == "set_limit", call.arguments.count == 1 { return try setLimit(call, scope) }
     if name == "overlaps", call.arguments.count == 4 { return try overlaps(call, scope) }
     let signatures = catalog.functions(named: name)
     if signatures.contains(where: { $0.kind == .aggregate }) { return try aggregate(name, signatures, call, scope) }
@@ -87,6 +88,15 @@ extension ExpressionAnalyzer {
         at: call.location,
         hint: "Could not choose a best candidate function. You might need to add explicit type casts.")
     }
+  }
+
+  /// `set_limit` of `pg_trgm` is another way to set its threshold.
+  private func setLimit(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {
+    let value = try typing.cast(
+      typing.cast(analyze(call.arguments[0], scope), to: .float4, at: call.location), to: .text, at: -1)
+    let set = try typing.builtIn(
+      "set_config", .text(SearchSettings.defaults[1].name), value, .constant(.boolean(false), .bool))
+    return try typing.cast(set, to: .float4, at: -1)
   }
 
   private func isExact(_ candidates: [TypeResolver.Candidate], _ types: [SQLType]) -> Bool {

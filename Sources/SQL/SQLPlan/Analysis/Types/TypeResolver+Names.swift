@@ -18,6 +18,9 @@ extension TypeResolver {
       throw failure(.undefinedObject, "type \"\(last)\" does not exist", at: name.location)
     }
     if last == "bit" || last == "varbit" { throw unsupported("type \(last)", at: name.location) }
+    if [.tsvector, .tsquery, .regconfig, .regdictionary].contains(type) {
+      try requireLevel(FeatureLevel.textSearch, for: "type \(last)", at: name.location)
+    }
     type.modifier = try modifier(type, name)
     if type.category == .pseudo,
       ![SQLType.record.oid, SQLType.void.oid, SQLType.anyarray.oid].contains(type.oid) || name.arrayDimensions > 0

@@ -139,6 +139,7 @@ extension TypeResolver {
     _ candidate: Candidate, _ arguments: [TypedExpression], at location: SourceLocation,
     places: [SourceLocation] = []
   ) throws(SQLError) -> TypedExpression.Call {
+    try requireLevel(candidate.signature.featureLevel, for: candidate.signature.name, at: location)
     var element: SQLType?
     for (type, argument) in zip(candidate.types, arguments) where argument.type.oid != SQLType.unknown.oid {
       if isArrayPolymorphic(type) { element = element ?? argument.type.elementType?.base }
@@ -202,7 +203,7 @@ extension TypeResolver {
   }
 
   private func operatorSymbol(_ name: QualifiedName, at location: SourceLocation) throws(SQLError) -> String {
-    if name.count > 1, name[0] != "pg_catalog" {
+    if !isBuiltIn(name) {
       throw failure(
         .undefinedFunction, "operator does not exist: \(name.joined(separator: "."))", at: location)
     }

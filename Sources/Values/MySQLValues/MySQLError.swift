@@ -1,18 +1,18 @@
-import MySQLValues
-import SQLTypes
-
 /// An error or warning with MySQL's number. Messages that applications read have MySQL's form; the others stay as they are.
 package struct MySQLError: Sendable, Equatable {
   package let number: Int
   package let message: String
 
-  package var sqlState: String { Self.states[number] ?? "HY000" }
+  package let sqlState: String
 
   /// - Parameter database: the session's; nil if it has none.
   package init(_ error: SQLError, database: String? = nil) {
     let whole = [error.message, error.detail, error.hint].compactMap { $0?.trimmingSuffixPoint }.joined(separator: ". ")
     let (number, message) = error.mysqlNumber.map { ($0, nil) } ?? Self.worded(error, database)
-    (self.number, self.message) = (number, message ?? whole)
+    (self.number, self.message) = (
+      error.signalNumber ?? number, error.signalNumber == nil ? message ?? whole : error.message
+    )
+    sqlState = error.signalNumber == nil ? Self.states[number] ?? "HY000" : error.sqlState.rawValue
   }
 
   private static func worded(_ error: SQLError, _ database: String?) -> (Int, String?) {
@@ -51,6 +51,8 @@ package struct MySQLError: Sendable, Equatable {
         "Cannot \(isParent ? "delete or update a parent" : "add or update a child") row: a foreign key constraint fails \(place)"
       )
     case .numericValueOutOfRange: return (text.contains("for column") ? 1264 : 1690, nil)
+    case .insufficientPrivilege where text.contains("for function") || text.contains("for procedure"):
+      return (1370, nil)
     case .checkViolation where text.hasPrefix("no partition"): return (1526, nil)
     case .queryCanceled: return (text.contains("timeout") ? 1969 : 1317, nil)
     case .groupingError: return (text.contains("must appear") ? 1055 : 1111, nil)
@@ -81,7 +83,15 @@ package struct MySQLError: Sendable, Equatable {
   ]
 
   private static let states: [Int: String] = """
-    01000 1265
+    01000 1265 1642
+    02000 1329 1643
+    0A000 1312 1314 1336 1415
+    0K000 1645
+    20000 1339
+    24000 1325 1326
+    2F003 1303
+    2F005 1321
+    35000 1758
     08004 1040
     08S01 1043 1047 1053 1153 1157
     21000 1222 1241 1242
@@ -96,7 +106,7 @@ package struct MySQLError: Sendable, Equatable {
     28000 1045
     3D000 1046
     40001 1213
-    42000 1044 1049 1055 1061 1063 1064 1065 1066 1067 1068 1072 1074 1075 1091 1115 1139 1142 1172 1231 1235 1305 1426 1427 1439 1461 1582 1701
+    42000 1044 1049 1055 1061 1063 1064 1065 1066 1067 1068 1072 1074 1075 1091 1115 1139 1142 1172 1231 1235 1304 1305 1308 1309 1310 1313 1318 1319 1320 1324 1327 1330 1331 1332 1333 1337 1338 1370 1407 1413 1414 1426 1427 1439 1461 1582 1701
     42S01 1050
     42S02 1051 1109 1146 4092
     42S21 1060

@@ -1,0 +1,76 @@
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLValues
+import MySQLWire
+import SQLRoutines
+import SQLTree
+
+// CALL and events. The interpreter runs the program on a thread, and hands each of its statements back to the session.
+extension MySQLBackend: ProgramHost {
+  func runProgram(_ text: String, _ arguments: [MySQLValue]) async throws(SQLError) {
+    let mode = variables.mode
+    // As in MySQL, a procedure's rows do not go into a cursor.
+    if case .cursor? = client?.destination { client?.destination = .binary }
+    try await interpret { try $0.run(MySQLParser.parse(block: text, mode: mode, arguments: arguments)) }
+    kind = .other
+  }
+
+  func interpret(_ body: @escaping @Sendable (Interpreter) throws -> Void) async throws(SQLError) {
+    session.statementMicroseconds = session.services.now
+    programRows = 0
+    try await session.interpreting(body)
+    (completion.affectedRows, completion.insertID) = (programRows, 0)
+  }
+
+  package func variable(_ name: String) -> MySQLValue? {
+    switch name {
+    case "condition.number": warnings.first.map { .integer($0.error.number) } ?? .null
+    case "condition.state": .text(warnings.first?.error.sqlState)
+    case "condition.message": .text(warnings.first?.error.message)
+    case "current_user()": .text(session.user + "@%")
+    default: Self.value(name, variables, isInBlock: session.transaction?.isBlock == true, levels: warnings.map(\.level))
+    }
+  }
+
+  package func setVariable(_ name: String, to value: MySQLValue) { variables.values[name] = kept(value) }
+
+  package func run(_ statement: TopLevelStatement, collect: (StatementResult) async throws(SQLError) -> Void)
+    async throws(SQLError) -> Int
+  {
+    let former = (
+      database: variables.database, mode: variables.mode, locals: locals, statement: session.routines.statement
+    )
+    let database = statement.schema.flatMap { session.image.schemas[$0]?.name } ?? former.database
+    let mode = statement.mode.union(former.mode.intersection(.foundRows))
+    (variables.database, variables.mode, completion.affectedRows, completion.insertID) = (database, mode, 0, 0)
+    if database != former.database { try applyVariables() }
+    if let role = statement.role { try session.settings.enter(as: session.image.roles[role]?.name ?? "") }
+    defer {
+      if statement.role != nil { session.settings.leave() }
+      // SET sql_mode stays in force.
+      if variables.mode == mode { variables.mode = former.mode }
+      (variables.database, locals, session.routines.statement) = (former.database, former.locals, former.statement)
+      if database != former.database { try? applyVariables() }
+      client?.endResult(self)
+      session.releaseUnusedLocks()
+    }
+    switch statement.content {
+    case .text(let text, let values):
+      locals = values
+      try await run(MySQLText(text), nil)
+    case .planned(let planned):
+      session.routines.statement = planned
+      var known = session.plans.cachedCommand(planned.text, declaredTypes: [])
+      if known?.tree != planned.tree { known = try await command(planned.tree, text: planned.text, types: []) }
+      guard let known else { return 0 }
+      let bound = Bound(command: known, parameters: planned.values)
+      if planned.keptRows == 0 { try await run(bound) } else { try await execute(bound, consume: collect) }
+      variables.rowCount =
+        planned.keptRows > 0 ? (planned.keptRows == 1 ? 1 : 0) : client?.format == nil ? completion.affectedRows : -1
+    }
+    programRows += max(0, variables.rowCount)
+    return variables.rowCount
+  }
+}

@@ -1,0 +1,247 @@
+import MySQLValues
+import SQLTree
+
+// The bodies of stored programs: blocks, declarations and control structures.
+extension MySQLParser {
+  /// Only within `body`.
+  var scope: ProgramScope {
+    _read { yield programScope! }
+    _modify { yield &programScope! }
+  }
+
+  /// One statement, as a program and as it was written.
+  mutating func body(of definition: MySQLProgram?) throws(SQLError) -> (program: Program, text: String) {
+    guard programScope == nil else {
+      throw SQLError(mysql: 1303, "Can't create a stored program from within another one")
+    }
+    if definition != nil { arguments = [] }
+    let names = definition?.parameters.map { $0.name.lowercased() } ?? []
+    guard Set(texts: names).count == names.count else { throw SQLError(mysql: 1330, "Duplicate parameter") }
+    programScope = ProgramScope(definition, mode: mode.subtracting(.latin1Client))
+    defer { programScope = nil }
+    let (start, found) = (place, scope.slot("found"))
+    let root = try step()
+    scope.program.body = .procedural(root, found: found)
+    scope.program.words = Set(tokens[start..<place].map { $0.kind == .quotedName ? $0.text.lowercased() : $0.key })
+    guard definition?.kind != .function || scope.hasReturn else {
+      throw SQLError(mysql: 1320, "No RETURN found in FUNCTION \(definition?.name.name ?? "")")
+    }
+    return (scope.program, lexer.text(tokens[start].start..<peek(-1).end))
+  }
+
+  func step(_ name: String, _ action: Program.Action) -> Program.Step { Program.Step(line: 0, name, action) }
+
+  private mutating func step() throws(SQLError) -> Program.Step {
+    let outer = (depth, scope.declared)
+    defer { (depth, scope.declared) = outer }
+    try descend()
+    var label: String?
+    if peek().key == ":" {
+      label = try name().lowercased()
+      guard !scope.declared.labels.contains(where: { $0.name == label }) else {
+        throw SQLError(mysql: 1309, "Redefining label \(label ?? "")")
+      }
+      place += 1
+      guard ["begin", "loop", "while", "repeat"].contains(key) else { throw unexpected("BEGIN or a loop") }
+      scope.declared.labels.append((label ?? "", key != "begin"))
+    }
+    let word = take(any: "begin", "loop", "while", "repeat", "if", "case", "leave", "iterate", "return")
+    let action: Program.Action =
+      switch word {
+      case "begin": try block(label)
+      case "loop", "while", "repeat": try loop(word ?? "", label)
+      case "if", "case": try choice(word ?? "")
+      case "leave", "iterate": try jump(continues: word == "iterate")
+      case "return": try result()
+      default: try simpleStatement()
+      }
+    if let label, isAtName, try name().lowercased() != label { throw SQLError(mysql: 1310, "End-label without match") }
+    return step(word ?? "statement", action)
+  }
+
+  /// Statements with their semicolons, up to one of the words.
+  private mutating func steps(until ends: String...) throws(SQLError) -> [Program.Step] {
+    var all: [Program.Step] = []
+    while !ends.contains(key) {
+      all.append(try step())
+      try expect(";")
+    }
+    return all
+  }
+
+  /// An expression as a SELECT.
+  mutating func sqlExpression(_ wrap: (Expression) -> Expression = { $0 }) throws(SQLError) -> Program.SQL {
+    let start = beginSQL()
+    let value = try expression()
+    return sql(from: start, .select(SelectStatement([wrap(value)], mode: mode)))
+  }
+
+  private mutating func condition() throws(SQLError) -> Program.SQL {
+    try sqlExpression { .not(.not($0, location: -1), location: -1) }
+  }
+
+  mutating func beginSQL() -> SourceLocation {
+    noteAssignedVariables(in: tokens[place...].prefix { $0.key != ";" })
+    return location
+  }
+
+  mutating func sql(from start: SourceLocation, _ tree: Statement) -> Program.SQL {
+    let text = lexer.text(start..<max(start, peek(-1).end))
+    return scope.takeSQL(text, tree)
+  }
+
+  // MARK: Control
+
+  private mutating func loop(_ word: String, _ label: String?) throws(SQLError) -> Program.Action {
+    let test = word == "while" ? try condition() : nil
+    if word == "while" { try expect("do") }
+    var body = try steps(until: word == "repeat" ? "until" : "end")
+    if take("until") { body.append(step("until", .leave(label: nil, continues: false, try condition()))) }
+    try expect("end", word)
+    return .loop(label: label, .while(test), body)
+  }
+
+  private mutating func choice(_ word: String) throws(SQLError) -> Program.Action {
+    var (before, operand) = ([Program.Step](), Program.Name?.none)
+    if word == "case", key != "when" {
+      // It is computed once, into a variable that takes any type.
+      let name = "case \(location)"
+      let (value, slot) = (try sqlExpression(), scope.slot(name))
+      (before, operand) = ([step(word, .mysql(.set(.init(slot), value)))], Program.Name(name, slot: slot))
+      scope.declared.variables += [operand!]
+    }
+    if word == "case" { try expect("when") }
+    var branches: [(condition: Program.SQL, body: [Program.Step])] = []
+    repeat {
+      let test =
+        if let operand {
+          try sqlExpression {
+            .binary(["="], left: .column([operand.name], isStar: false, location: -1), right: $0, location: -1)
+          }
+        } else { try condition() }
+      try expect("then")
+      branches.append((test, try steps(until: "elseif", "when", "else", "end")))
+    } while take(word == "if" ? "elseif" : "when")
+    let otherwise: [Program.Step]? = take("else") ? try steps(until: "end") : word == "if" ? [] : nil
+    try expect("end", word)
+    return sequence(before + [step(word, .choice(branches, otherwise: otherwise))])
+  }
+
+  func sequence(_ steps: [Program.Step]) -> Program.Action {
+    steps.count == 1 ? steps[0].action : .block(label: nil, variables: [], steps, handlers: [], state: 0)
+  }
+
+  private mutating func jump(continues: Bool) throws(SQLError) -> Program.Action {
+    let label = try name().lowercased()
+    guard scope.declared.labels.contains(where: { $0.name == label && ($0.isLoop || !continues) }) else {
+      throw SQLError(mysql: 1308, "\(continues ? "ITERATE" : "LEAVE") with no matching label: \(label)")
+    }
+    return .leave(label: label, continues: continues, nil)
+  }
+
+  private mutating func result() throws(SQLError) -> Program.Action {
+    guard scope.definition?.kind == .function else {
+      throw SQLError(mysql: 1313, "RETURN is only allowed in a FUNCTION")
+    }
+    scope.hasReturn = true
+    return .mysql(.return(try sqlExpression()))
+  }
+
+  // MARK: Declarations
+
+  private mutating func block(_ given: String?) throws(SQLError) -> Program.Action {
+    take("not", "atomic")
+    let (label, outer) = (given ?? "block \(location)", scope.declared)
+    var (initials, handlers) = ([Program.Step](), [Program.Handler]())
+    while take("declare") {
+      if peek().key == "handler" {
+        handlers.append(try handler(exiting: label, besides: handlers))
+      } else if peek().key == "cursor" {
+        guard handlers.isEmpty else { throw SQLError(mysql: 1338, "Cursor declaration after handler declaration") }
+        try cursor(besides: outer.cursors.count)
+      } else if !handlers.isEmpty || scope.declared.cursors.count > outer.cursors.count {
+        throw SQLError(mysql: 1337, "Variable or condition declaration after cursor or handler declaration")
+      } else if peek().key == "condition" {
+        let name = try name().lowercased()
+        try expect("condition", "for")
+        scope.declared.conditions.append((name, try conditionValue()))
+      } else {
+        initials += try variables(besides: outer.variables.count)
+      }
+      try expect(";")
+    }
+    let body = try steps(until: "end")
+    try expect("end")
+    let cursors = scope.declared.cursors.dropFirst(outer.cursors.count).map(\.slot)
+    let guarded = step("block", .mysql(.guarded(handlers, cursors: cursors, body)))
+    return .block(label: label, variables: [], initials + [guarded], handlers: [], state: 0)
+  }
+
+  /// Returns what gives them their first values.
+  private mutating func variables(besides outer: Int) throws(SQLError) -> [Program.Step] {
+    let (names, type) = (try list { try $0.name() }, try variableType())
+    let initial =
+      take("default") ? try sqlExpression() : scope.takeSQL("NULL", .select(SelectStatement([.null], mode: mode)))
+    return try names.map { name throws(SQLError) in
+      guard !scope.declared.variables[outer...].contains(where: { $0.name == name.lowercased() }) else {
+        throw SQLError(mysql: 1331, "Duplicate variable: \(name)")
+      }
+      let slot = scope.declare(name, type)
+      return step("declare", .mysql(.set(.init(slot), initial)))
+    }
+  }
+
+  private mutating func cursor(besides outer: Int) throws(SQLError) {
+    let name = try name().lowercased()
+    guard !scope.declared.cursors[outer...].contains(where: { $0.name == name }) else {
+      throw SQLError(mysql: 1333, "Duplicate cursor: \(name)")
+    }
+    try expect("cursor", "for")
+    let start = beginSQL()
+    let select = try query()
+    guard exchange(&intoVariables, with: []).isEmpty else {
+      throw SQLError(mysql: 1323, "Cursor SELECT must not have INTO")
+    }
+    let (query, slot) = (sql(from: start, .select(select)), scope.slot(name))
+    scope.declared.cursors.append((name, slot, query))
+  }
+
+  private mutating func handler(exiting label: String, besides others: [Program.Handler]) throws(SQLError)
+    -> Program.Handler
+  {
+    guard let kind = take(any: "continue", "exit") else { throw unexpected("CONTINUE or EXIT") }
+    try expect("handler", "for")
+    let conditions = try list { parser -> Program.Condition in
+      parser.take("sqlwarning")
+        ? .warning
+        : parser.take("not", "found")
+          ? .notFound : parser.take("sqlexception") ? .exception : try parser.conditionValue()
+    }
+    guard !others.contains(where: { !Set($0.conditions).isDisjoint(with: conditions) }) else {
+      throw SQLError(mysql: 1413, "Duplicate handler declared in the same block")
+    }
+    // It cannot jump to the labels around it.
+    let labels = exchange(&scope.declared.labels, with: [])
+    defer { scope.declared.labels = labels }
+    return Program.Handler(conditions, exit: kind == "exit" ? label : nil, try step())
+  }
+
+  /// An error's number, an SQLSTATE, or the name of one.
+  mutating func conditionValue() throws(SQLError) -> Program.Condition {
+    if token.kind == .number { return .number(try integer()) }
+    guard take("sqlstate") else {
+      let name = try name().lowercased()
+      guard let known = scope.declared.conditions.last(where: { $0.name == name }) else {
+        throw SQLError(mysql: 1319, "Undefined CONDITION: \(name)")
+      }
+      return known.value
+    }
+    take("value")
+    let state = try string()
+    guard state.utf8.count == 5, !state.hasPrefix("00"), state.utf8.allSatisfy({ $0 &- 0x30 < 10 || $0 &- 0x41 < 26 })
+    else {
+      throw SQLError(mysql: 1407, "Bad SQLSTATE: '\(state)'")
+    }
+    return .state(state)
+  }
+}

@@ -1,0 +1,139 @@
+import MySQLValues
+import SQLTree
+
+// CREATE, ALTER and DROP of stored programs, up to their bodies.
+extension MySQLParser {
+  /// Reads `MySQLProgram.stored`.
+  package static func parse(stored text: String) throws(SQLError) -> (definition: MySQLProgram, program: Program) {
+    let words =
+      text.hasPrefix("/*mysql ") ? text.dropFirst(2).prefix { $0 != "*" }.split(separator: " " as Character) : []
+    let mode = MySQLMode(rawValue: words.count > 1 ? UInt16(words[1]) ?? 0 : 0)
+    var parser = try MySQLParser(text, mode: mode)
+    guard let kind = MySQLProgram.Kind(rawValue: parser.key) else {
+      throw parser.unexpected("FUNCTION, PROCEDURE, TRIGGER or EVENT")
+    }
+    parser.place += 1
+    var (definition, program) = try parser.program(kind, definer: nil)
+    definition.modeText = words.count > 2 ? String(words[2]) : ""
+    try parser.expectEnd()
+    return (definition, program)
+  }
+
+  /// CALL, SIGNAL, GET DIAGNOSTICS or BEGIN NOT ATOMIC, as a program of one statement.
+  package static func parse(block text: String, mode: MySQLMode, arguments: [MySQLValue]) throws(SQLError) -> Program {
+    var parser = try MySQLParser(text, mode: mode, arguments: arguments)
+    return try parser.body(of: nil).program
+  }
+
+  /// Whether a statement has ended too early: the semicolon behind it belongs to the body of a program.
+  static func isIncomplete(_ text: String, mode: MySQLMode) -> Bool {
+    guard var parser = try? MySQLParser(text, mode: mode, session: { _ in .null }) else { return false }
+    return (try? parser.statement()) == nil && parser.token.kind == .end
+  }
+
+  /// Behind the word that names the kind.
+  mutating func programDefinition(_ verb: String, _ kind: MySQLProgram.Kind, definer: String?, orReplace: Bool)
+    throws(SQLError)
+    -> MySQLDefinition
+  {
+    let isOptional = takeCondition()
+    switch verb {
+    case "create":
+      return .createProgram(
+        try program(kind, definer: definer).definition, orReplace: orReplace, ifNotExists: isOptional)
+    case "drop": return .dropProgram(kind, try relation(), ifExists: isOptional)
+    case "alter" where kind != .trigger:
+      var change = MySQLProgram(kind: kind, name: try relation(), definer: definer, mode: mode)
+      try kind == .event ? eventOptions(&change) : characteristics(&change)
+      if kind == .event, take("do") { change.body = try body(of: change).text }
+      return .alterProgram(change)
+    default: throw unexpected()
+    }
+  }
+
+  private mutating func program(_ kind: MySQLProgram.Kind, definer: String?) throws(SQLError) -> (
+    definition: MySQLProgram, program: Program
+  ) {
+    var definition = MySQLProgram(kind: kind, name: try relation(), definer: definer, mode: mode)
+    switch kind {
+    case .function, .procedure:
+      let start = token.end
+      definition.parameters = try enclosed(mayBeEmpty: true) { parser in
+        let mode = kind == .procedure ? parser.take(any: "in", "out", "inout") : nil
+        return .init(name: try parser.name(), mode: mode ?? "in", type: try parser.variableType())
+      }
+      definition.parameterText = lexer.text(start..<peek(-1).start)
+      if kind == .function {
+        try expect("returns")
+        definition.result = try variableType()
+      }
+      try characteristics(&definition)
+    case .trigger:
+      guard let timing = take(any: "before", "after"), let event = take(any: "insert", "update", "delete") else {
+        throw unexpected("BEFORE or AFTER, and INSERT, UPDATE or DELETE")
+      }
+      try expect("on")
+      definition.trigger = .init(isBefore: timing == "before", event: event, table: try relation())
+      try expect("for", "each", "row")
+      if let side = take(any: "follows", "precedes") {
+        definition.trigger?.neighbour = try word()
+        definition.trigger?.precedes = side == "precedes"
+      }
+    case .event:
+      try eventOptions(&definition)
+      guard definition.schedule != nil else { throw unexpected("ON SCHEDULE") }
+      try expect("do")
+    }
+    let (program, text) = try body(of: definition)
+    definition.body = text
+    return (definition, program)
+  }
+
+  mutating func variableType() throws(SQLError) -> MySQLType {
+    guard key != "row", peek().key != "of" else { throw unsupported("a variable of type ROW or TYPE OF") }
+    return try type(isOfColumn: true).completed(.standard)
+  }
+
+  private mutating func characteristics(_ definition: inout MySQLProgram) throws(SQLError) {
+    while true {
+      let start = place
+      if take("comment") {
+        definition.comment = try string()
+      } else if take("deterministic") || take("not", "deterministic") {
+        definition.isDeterministic = tokens[start].key != "not"
+      } else if take("sql", "security", "invoker") || take("sql", "security", "definer") {
+        definition.isInvoker = peek(-1).key == "invoker"
+      } else if take("contains", "sql") || take("no", "sql") || take("reads", "sql", "data")
+        || take("modifies", "sql", "data")
+      {
+        definition.access = tokens[start..<place].map { $0.key.uppercased() }.joined(separator: " ")
+      } else if !take("language", "sql") {
+        return
+      }
+    }
+  }
+
+  private mutating func eventOptions(_ definition: inout MySQLProgram) throws(SQLError) {
+    if take("on", "schedule") {
+      var schedule = MySQLProgram.Schedule()
+      if take("every") {
+        (schedule.every, schedule.unit) = (try expression(), key)
+        _ = try unit()
+        guard MySQLProgram.Schedule.units[schedule.unit] != nil else { throw unsupported("EVERY with this unit") }
+        if take("starts") { schedule.start = try expression() }
+        if take("ends") { schedule.end = try expression() }
+      } else {
+        try expect("at")
+        schedule.start = try expression()
+      }
+      definition.schedule = schedule
+    }
+    if take("on", "completion", "preserve") || take("on", "completion", "not", "preserve") {
+      definition.isPreserved = peek(-2).key != "not"
+    }
+    if take("rename", "to") { definition.newName = try relation() }
+    if let state = take(any: "enable", "disable") { definition.isEnabled = state == "enable" }
+    take("on", "slave")
+    if take("comment") { definition.comment = try string() }
+  }
+}

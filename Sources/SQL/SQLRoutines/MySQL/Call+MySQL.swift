@@ -1,0 +1,222 @@
+import Metadata
+import MySQLValues
+import SQLPlan
+import SQLTree
+
+/// What a run of one of MySQL's stored programs has beyond its variables.
+struct MySQLState {
+  /// Whether only procedures lie between it and the client.
+  var isTopLevel = false
+  /// Whose privileges count there; nil: the session's.
+  var role: ObjectID?
+  /// That of a trigger.
+  var table: ObjectID?
+  /// For each open block, from the outermost.
+  var handlers: [[Program.Handler]] = []
+  /// Whether this call or one that waits for it has a handler.
+  var isGuarded = false
+  /// Set once an error has found no handler, so that none sees it on its way out.
+  var isFailing = false
+  /// The last condition, for GET DIAGNOSTICS.
+  var condition: SQLError?
+  var cursors: [Int: (answer: RoutineAnswer, next: Int)] = [:]
+}
+
+// The statements of MySQL's stored programs.
+extension Call {
+  /// Runs the body with the program's definer and database.
+  func asStoredProgram(_ body: () throws(SQLError) -> Value) throws(SQLError) -> Value {
+    for (slot, fit) in routine.fits.enumerated() {
+      if let fit { variables[slot] = try fitted(variables[slot], fit) }
+    }
+    mysql.isGuarded = interpreter.calls.contains(where: \.mysql.isGuarded)
+    // At the top level each statement brings them along, because a commit ends what `enter` has set.
+    let enters = routine.changesSession && !mysql.isTopLevel && interpreter.reachesTables(routine.program)
+    if enters { try host.ask(.enter(routine.function)) }
+    let insertID = interpreter.nestedInsertID
+    defer {
+      // A handler may go on after the error.
+      if enters { _ = try? host.ask(.leave) }
+      if !routine.function.isProcedure { interpreter.nestedInsertID = insertID }
+    }
+    return try body()
+  }
+
+  func topLevel(_ content: TopLevelStatement.Content) -> RoutineRequest {
+    let schema = routine.function.id.rawValue == 0 ? nil : routine.function.schemaID
+    return .topLevel(
+      TopLevelStatement(content: content, role: mysql.role, schema: schema, mode: routine.program.mysql ?? []))
+  }
+
+  func run(_ action: Program.MySQLAction) throws(SQLError) -> Jump? {
+    switch action {
+    case .guarded(let handlers, let cursors, let body):
+      let wasGuarded = exchange(&mysql.isGuarded, with: mysql.isGuarded || !handlers.isEmpty)
+      mysql.handlers.append(handlers)
+      defer {
+        mysql.handlers.removeLast()
+        mysql.isGuarded = wasGuarded
+        for slot in cursors { mysql.cursors[slot] = nil }
+      }
+      return try run(body)
+    case .set(let target, let sql): try store(value(sql), in: target)
+    case .return(let sql):
+      let value = try value(sql)
+      returned = if let fit = routine.resultFit { try fitted(value, fit) } else { value }
+      return .return
+    case .run(let sql, let targets): return try run(sql, into: targets)
+    case .call(let name, let arguments): try call(name, arguments)
+    case .other(let text, let names):
+      guard mysql.isTopLevel else {
+        throw SQLError(
+          mysql: 1422, "This statement needs a procedure that MySQL's client has called: \(text.prefix(80))")
+      }
+      let values = names.map { (ExactText($0.name), MySQLValue(variables[$0.slot].stored, variables[$0.slot].type)) }
+      rowCount = try host.ask(topLevel(.text(text, Dictionary(values) { $1 }))).count
+    case .open(let slot, let sql):
+      guard mysql.cursors[slot] == nil else { throw SQLError(mysql: 1325, "Cursor is already open") }
+      mysql.cursors[slot] = (try run(.query(sql)), 0)
+    case .fetch(let slot, let targets): try fetch(slot, into: targets)
+    case .close(let slot): guard mysql.cursors.removeValue(forKey: slot) != nil else { throw Self.closedCursor }
+    case .signal(let state, let isAgain, let items): return try signal(state, isAgain: isAgain, items)
+    case .diagnostics(let number, let items): try diagnostics(number, items)
+    }
+    return nil
+  }
+
+  // MARK: Variables
+
+  /// Reads the values of the session that the SQL names.
+  func readSession(for sql: Program.SQL) throws(SQLError) {
+    guard !sql.sessionSlots.isEmpty else { return }
+    let names = sql.sessionSlots.map { routine.program.variables[$0].name }
+    for (place, var value) in try host.ask(.variables(names)).values.enumerated() {
+      if !mysql.isTopLevel, names[place] == "row_count()" { value = .integer(rowCount) }
+      if let id = interpreter.nestedInsertID, names[place] == "last_insert_id()" { value = .integer(id) }
+      let isText = MySQLValue.Kind(value.type) == .text
+      set(sql.sessionSlots[place], Value(value.value, isText ? .text.with(collation: .folded) : value.type))
+    }
+  }
+
+  private func fitted(_ value: Value, _ fit: ColumnFit) throws(SQLError) -> Value {
+    Value(try fit.fitted(MySQLValue(value.stored, value.type), interpreter.conversion), fit.type.stored)
+  }
+
+  func store(_ value: Value, in target: Program.Target) throws(SQLError) {
+    let name = routine.program.variables[target.slot].name
+    if let column = target.field {
+      try store(value, inColumn: column)
+    } else if let fit = routine.fits[target.slot] {
+      set(target.slot, try fitted(value, fit))
+    } else if name.hasPrefix("@") {
+      try host.ask(.setVariable(name, MySQLValue(value.stored, value.type)))
+    } else {
+      set(target.slot, value)
+    }
+  }
+
+  /// `SET NEW.name = value`.
+  private func store(_ value: Value, inColumn name: String) throws(SQLError) {
+    let image = interpreter.planner.image
+    guard let seen = mysql.table.flatMap({ image.tables[$0] }).map({ MySQLTable($0, image) }),
+      let index = seen.column(named: name),
+      variables[0].fields?.indices.contains(index) == true
+    else { throw SQLError(mysql: 1054, "Unknown column '\(name)' in 'NEW'") }
+    let type = seen.table.columns[index].type
+    let fitting = seen.declared(index) == nil ? value : try fitted(value, routine.program.fit(seen.type(index), name))
+    variables[0].fields?[index] = try interpreter.convert(fitting, to: type).stored
+  }
+
+  // MARK: Queries
+
+  private static let closedCursor = SQLError(mysql: 1326, "Cursor is not open")
+  private static let noData = SQLError(mysql: 1329, "No data - zero rows fetched, selected, or processed")
+
+  private func run(_ sql: Program.SQL, into targets: [Program.Target]?) throws(SQLError) -> Jump? {
+    if targets == nil, !mysql.isTopLevel, case .select = sql.tree {
+      throw SQLError(mysql: 1312, "PROCEDURE \(routine.function.name) can't return a result set in the given context")
+    }
+    let answer = try run(.query(sql), keeping: targets == nil ? 0 : 1)
+    (rowCount, mysql.condition) = (answer.count, caught)
+    if let id = answer.insertID, !mysql.isTopLevel { interpreter.nestedInsertID = id }
+    guard let targets, !targets.isEmpty else { return nil }
+    guard answer.columns?.count == targets.count else {
+      throw SQLError(mysql: 1222, "The used SELECT statements have a different number of columns")
+    }
+    guard let row = answer.rows.first else { return try warn(Self.noData) }
+    try store(row, answer, in: targets)
+    guard answer.count == 1 else { throw SQLError(mysql: 1172, "Result consisted of more than one row") }
+    return nil
+  }
+
+  private func store(_ row: [StoredValue], _ answer: RoutineAnswer, in targets: [Program.Target]) throws(SQLError) {
+    for (place, column) in (answer.columns ?? []).enumerated() {
+      try store(Value(row[place], column.type), in: targets[place])
+    }
+  }
+
+  private func fetch(_ slot: Int, into targets: [Program.Target]) throws(SQLError) {
+    guard var (answer, next) = mysql.cursors[slot] else { throw Self.closedCursor }
+    guard answer.columns?.count == targets.count else {
+      throw SQLError(mysql: 1328, "Incorrect number of FETCH variables")
+    }
+    while next >= answer.rows.count {
+      guard let rest = answer.rest else { throw Self.noData }
+      let part = try host.ask(.nextRows(rest))
+      (answer.rows, answer.rest, next) = (part.rows, part.rest, 0)
+      mysql.cursors[slot] = (answer, next)
+    }
+    mysql.cursors[slot]?.next = next + 1
+    try store(answer.rows[next], answer, in: targets)
+  }
+
+  // MARK: CALL
+
+  private func call(_ name: QualifiedName, _ arguments: [(value: Program.SQL, target: Program.Target?)])
+    throws(SQLError)
+  {
+    let function = try procedure(name)
+    guard arguments.count == function.arguments.count else {
+      throw SQLError(
+        mysql: 1318,
+        "Incorrect number of arguments for PROCEDURE \(function.name); expected \(function.arguments.count), got \(arguments.count)"
+      )
+    }
+    var values: [Value] = []
+    for (place, parameter) in function.arguments.enumerated() {
+      guard !parameter.isOutput || arguments[place].target != nil else {
+        throw SQLError(mysql: 1414, "OUT or INOUT argument \(place + 1) for routine \(function.name) is not a variable")
+      }
+      values.append(parameter.isInput ? try value(arguments[place].value) : .null)
+    }
+    if let role = mysql.role {
+      try interpreter.checkExecute(function, as: role)
+    } else {
+      try interpreter.checkExecute(function)
+    }
+    let callee = Call(try interpreter.routine(function.id), values, result: .void, interpreter)
+    callee.mysql.isTopLevel = mysql.isTopLevel
+    if mysql.isTopLevel { callee.mysql.role = function.isSecurityDefiner ? function.ownerID : mysql.role }
+    _ = try callee.run()
+    rowCount = callee.rowCount
+    for (place, parameter) in function.arguments.enumerated() where parameter.isOutput {
+      if let target = arguments[place].target { try store(callee.variables[place], in: target) }
+    }
+  }
+
+  private func procedure(_ name: QualifiedName) throws(SQLError) -> FunctionDefinition {
+    let image = interpreter.planner.image
+    let own =
+      image.schemas[routine.function.schemaID]?.name
+      ?? interpreter.planner.session.searchPath.last { !$0.isEmpty && !$0.hasPrefix("pg_temp") }
+    guard let database = name.dropLast().last ?? own else { throw SQLError(mysql: 1046, "No database selected") }
+    let found = image.functions(named: name[name.count - 1].lowercased()).first {
+      $0.isProcedure && $0.schemaID == image.schemaNames[database]
+    }
+    guard let found else { throw SQLError(mysql: 1305, "PROCEDURE \(database).\(name[name.count - 1]) does not exist") }
+    guard found.isMySQL else {
+      throw SQLError(.featureNotSupported, "procedure \(found.name) can only be called in PostgreSQL's dialect")
+    }
+    return found
+  }
+}
