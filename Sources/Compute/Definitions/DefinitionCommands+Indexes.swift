@@ -37,11 +37,11 @@ extension DefinitionCommands {
     var parts: [IndexDefinition.Part] = []
     for part in statement.parts { parts.append(try indexPart(part, of: table, statement, text: text)) }
     var options = IndexOptions(method: statement.method)
-    options.hasTextKeys =
+    options.hasTypedKeys =
       !options.isOrdered && session.image.featureLevel >= FeatureLevel.textSearch
       && parts.contains {
-        KeyTable.textKind($0.expression?.type ?? table.columns[$0.column - 1].type, operatorClass: $0.operatorClass)
-          != nil
+        $0.expression != nil
+          || KeyTable.textKind(table.columns[$0.column - 1].type, operatorClass: $0.operatorClass) != nil
       }
     for name in statement.including { options.includedColumns.append(try columnNumber(name, of: table)) }
     if let condition = statement.condition {

@@ -46,13 +46,13 @@ package struct KeyTable: Sendable, Hashable {
 
   /// Those of an index; empty if no query can use it: other kinds, other types, and partial indexes.
   package static func tables(of index: IndexDefinition, in table: TableDefinition) -> [KeyTable] {
-    guard index.options.method == "gin" || index.options.hasTextKeys, index.options.condition == nil else { return [] }
+    guard index.options.method == "gin" || index.options.hasTypedKeys, index.options.condition == nil else { return [] }
     return index.parts.enumerated().compactMap { place, part in
       let type = part.expression?.type ?? table.columns[part.column - 1].type
       let kind: Kind
-      if index.options.hasTextKeys, let texts = textKind(type, operatorClass: part.operatorClass) {
+      if index.options.hasTypedKeys, let texts = textKind(type, operatorClass: part.operatorClass) {
         kind = texts
-      } else if index.options.method != "gin" {
+      } else if index.options.method != "gin" || part.expression != nil && !index.options.hasTypedKeys {
         return nil
       } else if type.oid == SQLType.jsonb.oid {
         kind = part.operatorClass == "jsonb_path_ops" ? .paths : .document

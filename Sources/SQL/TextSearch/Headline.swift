@@ -9,8 +9,8 @@ package struct Headline {
 
     /// A URL or hyphenated word, which is shown by its parts.
     var isCompound: Bool { [.url, .numhword, .asciihword, .hword].contains(kind) }
-    /// 1 or 0.
-    var words: Int { kind == .blank || kind == .tag || isCompound ? 0 : 1 }
+    /// A word counts once for each term that it matches, as in PostgreSQL.
+    var words: Int { kind == .blank || kind == .tag || isCompound ? 0 : max(1, terms.count) }
     var hits: Int { terms.isEmpty ? 0 : 1 }
   }
 

@@ -31,8 +31,9 @@ package struct IndexOptions: Sendable, Hashable {
   package var condition: IndexExpression?
   /// Of a constraint; nil: it is not deferrable.
   package var deferral: Deferral?
-  /// Whether tablets keep the lexemes, trigrams or words of its texts. Older indexes of such operator classes are empty.
-  package var hasTextKeys = false
+  /// Whether tablets know the types and operator classes of its parts, which they need for the keys of texts and of
+  /// expressions. Older indexes have no such keys.
+  package var hasTypedKeys = false
   package init(
     method: String = "btree", includedColumns: [Int] = [], condition: IndexExpression? = nil, deferral: Deferral? = nil
   ) {

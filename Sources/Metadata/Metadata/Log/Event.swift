@@ -135,7 +135,7 @@ extension Event {
     case .databaseAltered: FeatureLevel.grantors
     case .privilege(.changed(let grant)): grant.grantor == nil ? grant.scope.featureLevel : FeatureLevel.grantors
     case .schemaCreated(let schema) where schema.databaseID != nil || schema.session != nil: FeatureLevel.comments
-    case .indexCreated(let index) where index.options.hasTextKeys: FeatureLevel.textSearch
+    case .indexCreated(let index) where index.options.hasTypedKeys: FeatureLevel.textSearch
     case .indexCreated(let index) where index.options.deferral != nil:
       index.constraint == .primaryKey ? FeatureLevel.keyOptions : FeatureLevel.deferrableKeys
     case .indexCreated(let index) where !index.isPlain: FeatureLevel.indexOptions

@@ -27,7 +27,7 @@ extension IndexOptions {
       $0.includedColumns = includedColumns.map(UInt32.init)
       if let condition { $0.condition = condition.wire }
       $0.deferral = Deferral.wire(deferral)
-      $0.textKeys = hasTextKeys
+      $0.typedKeys = hasTypedKeys
     }
   }
 
@@ -37,7 +37,7 @@ extension IndexOptions {
       method: nonEmpty(wire.method) ?? IndexOptions().method, includedColumns: wire.includedColumns.map(Int.init),
       condition: wire.hasCondition ? IndexExpression(wire: wire.condition) : nil,
       deferral: Deferral(rawValue: wire.deferral.rawValue))
-    hasTextKeys = wire.textKeys
+    hasTypedKeys = wire.typedKeys
   }
 }
 

@@ -928,8 +928,8 @@ package nonisolated struct Kunlog_Metadata_V1_IndexOptions: Sendable {
 
   package var deferral: Kunlog_Metadata_V1_Deferral = .none
 
-  /// Tablets keep the lexemes, trigrams or words of its texts. Since feature level 15.
-  package var textKeys: Bool = false
+  /// Tablets know the types and operator classes of its parts. Since feature level 15.
+  package var typedKeys: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2382,7 +2382,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".IndexOptions"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}text_keys\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}typed_keys\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2394,7 +2394,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
       case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.includedColumns) }()
       case 3: try { try decoder.decodeSingularMessageField(value: &self._condition) }()
       case 4: try { try decoder.decodeSingularEnumField(value: &self.deferral) }()
-      case 5: try { try decoder.decodeSingularBoolField(value: &self.textKeys) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.typedKeys) }()
       default: break
       }
     }
@@ -2417,8 +2417,8 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if self.deferral != .none {
       try visitor.visitSingularEnumField(value: self.deferral, fieldNumber: 4)
     }
-    if self.textKeys != false {
-      try visitor.visitSingularBoolField(value: self.textKeys, fieldNumber: 5)
+    if self.typedKeys != false {
+      try visitor.visitSingularBoolField(value: self.typedKeys, fieldNumber: 5)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2428,7 +2428,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if lhs.includedColumns != rhs.includedColumns {return false}
     if lhs._condition != rhs._condition {return false}
     if lhs.deferral != rhs.deferral {return false}
-    if lhs.textKeys != rhs.textKeys {return false}
+    if lhs.typedKeys != rhs.typedKeys {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

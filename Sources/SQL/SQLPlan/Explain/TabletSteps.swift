@@ -9,7 +9,9 @@ package struct TabletSteps: Sendable {
 
   /// - Parameter estimate: that of the fragment.
   func nodes(_ relations: [RelationAccess], _ estimate: RowEstimate) -> [Explanation.Node] {
-    var nodes = lines.filter { !$0.isNested }.compactMap { scan($0.text, relations, estimate.widthBytes) }
+    var nodes = lines.indices.filter { !lines[$0].isNested }.compactMap {
+      scan(lines[$0].text, keyTables: keyTables(after: $0), relations, estimate.widthBytes)
+    }
     func wrap(_ type: String) {
       nodes = [Explanation.Node(title: type, type: type, children: nodes, estimate: estimate)]
     }
@@ -18,11 +20,26 @@ package struct TabletSteps: Sendable {
       wrap(text.hasSuffix("DISTINCT") ? "Unique" : "Sort")
       if text.hasSuffix("GROUP BY") { wrap("Group") }
     }
-    return nodes + lines.filter(\.isNested).compactMap { scan($0.text, relations, estimate.widthBytes) }
+    return nodes + lines.filter(\.isNested).compactMap { scan($0.text, keyTables: [], relations, estimate.widthBytes) }
+  }
+
+  /// The GIN indexes that give the keys for the look-up in this line.
+  private func keyTables(after place: Int) -> [String] {
+    let following = lines[(place + 1)...].prefix { $0.isNested || !$0.text.hasPrefix("S") }
+    var names: [String] = []
+    for words in following.map({ $0.text.split(separator: " ") })
+    where words.count > 5 && words[0] == "SEARCH" && words[1].count > 1 && !words[1].dropFirst().allSatisfy(\.isNumber)
+      && ["(k=?)", "(k>?"].contains(words[5]) && !names.contains(String(words[1]))
+    {
+      names.append(String(words[1]))
+    }
+    return names
   }
 
   /// From `SCAN r0`, or `SEARCH r0 USING COVERING INDEX name (a=? AND b>?)`.
-  private func scan(_ text: String, _ relations: [RelationAccess], _ widthBytes: Int) -> Explanation.Node? {
+  private func scan(_ text: String, keyTables: [String], _ relations: [RelationAccess], _ widthBytes: Int)
+    -> Explanation.Node?
+  {
     let words = text.split(separator: " ").map(String.init)
     guard words.count > 1, words[0] == "SCAN" || words[0] == "SEARCH",
       let relation = relations.first(where: { "r\($0.rangeID)" == words[1] })
@@ -35,12 +52,23 @@ package struct TabletSteps: Sendable {
     } else if words.contains(where: { $0 == "PRIMARY" }) {
       index = relation.keyName
     }
-    let type = index == nil ? "Seq Scan" : words.contains { $0 == "COVERING" } ? "Index Only Scan" : "Index Scan"
+    let isBitmap = index != nil && !keyTables.isEmpty
+    if isBitmap { index = nil }
+    let type =
+      isBitmap
+      ? "Bitmap Heap Scan"
+      : index == nil ? "Seq Scan" : words.contains { $0 == "COVERING" } ? "Index Only Scan" : "Index Scan"
     var node = Explanation.Node(
       title: "\(type)\(index.map { " using \($0)" } ?? "") on \(relation.name)", type: type,
       properties: [("Relation Name", .text(relation.name))] + (index.map { [("Index Name", .text($0))] } ?? []))
     node.estimate = relation.estimate.part(of: relation.tablets.count)
     node.estimate?.widthBytes = widthBytes
+    for name in keyTables where isBitmap {
+      node.children.append(
+        Explanation.Node(
+          title: "Bitmap Index Scan on \(name)", type: "Bitmap Index Scan", properties: [("Index Name", .text(name))],
+          estimate: node.estimate))
+    }
     let condition = words.drop { !$0.hasPrefix("(") }.filter { $0 != "LEFT-JOIN" }.joined(separator: " ")
     if index != nil, !condition.isEmpty { node.details = [("Index Cond", condition)] }
     return node

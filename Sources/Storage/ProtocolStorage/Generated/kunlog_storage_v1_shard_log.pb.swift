@@ -386,55 +386,49 @@ package nonisolated struct Kunlog_Storage_V1_MovePosition: Sendable {
   package init() {}
 }
 
-package nonisolated struct Kunlog_Storage_V1_ArrivedChanges: @unchecked Sendable {
+package nonisolated struct Kunlog_Storage_V1_ArrivedChanges: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var after: Kunlog_Storage_V1_MovePosition {
-    get {_storage._after ?? Kunlog_Storage_V1_MovePosition()}
-    set {_uniqueStorage()._after = newValue}
+    get {_after ?? Kunlog_Storage_V1_MovePosition()}
+    set {_after = newValue}
   }
   /// Returns true if `after` has been explicitly set.
-  package var hasAfter: Bool {_storage._after != nil}
+  package var hasAfter: Bool {self._after != nil}
   /// Clears the value of `after`. Subsequent reads from it will return its default value.
-  package mutating func clearAfter() {_uniqueStorage()._after = nil}
+  package mutating func clearAfter() {self._after = nil}
 
   package var upTo: Kunlog_Storage_V1_MovePosition {
-    get {_storage._upTo ?? Kunlog_Storage_V1_MovePosition()}
-    set {_uniqueStorage()._upTo = newValue}
+    get {_upTo ?? Kunlog_Storage_V1_MovePosition()}
+    set {_upTo = newValue}
   }
   /// Returns true if `upTo` has been explicitly set.
-  package var hasUpTo: Bool {_storage._upTo != nil}
+  package var hasUpTo: Bool {self._upTo != nil}
   /// Clears the value of `upTo`. Subsequent reads from it will return its default value.
-  package mutating func clearUpTo() {_uniqueStorage()._upTo = nil}
+  package mutating func clearUpTo() {self._upTo = nil}
 
-  package var kind: OneOf_Kind? {
-    get {return _storage._kind}
-    set {_uniqueStorage()._kind = newValue}
-  }
+  package var kind: Kunlog_Storage_V1_ArrivedChanges.OneOf_Kind? = nil
 
   package var changes: Data {
     get {
-      if case .changes(let v)? = _storage._kind {return v}
+      if case .changes(let v)? = kind {return v}
       return Data()
     }
-    set {_uniqueStorage()._kind = .changes(newValue)}
+    set {kind = .changes(newValue)}
   }
 
   package var schema: Kunlog_Storage_V1_LoggedTabletChange {
     get {
-      if case .schema(let v)? = _storage._kind {return v}
+      if case .schema(let v)? = kind {return v}
       return Kunlog_Storage_V1_LoggedTabletChange()
     }
-    set {_uniqueStorage()._kind = .schema(newValue)}
+    set {kind = .schema(newValue)}
   }
 
   /// As in BeginArrival, for the following changes; 0: unchanged.
-  package var logFrom: UInt64 {
-    get {_storage._logFrom}
-    set {_uniqueStorage()._logFrom = newValue}
-  }
+  package var logFrom: UInt64 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -446,7 +440,8 @@ package nonisolated struct Kunlog_Storage_V1_ArrivedChanges: @unchecked Sendable
 
   package init() {}
 
-  fileprivate var _storage = _StorageClass.defaultInstance
+  fileprivate var _after: Kunlog_Storage_V1_MovePosition? = nil
+  fileprivate var _upTo: Kunlog_Storage_V1_MovePosition? = nil
 }
 
 /// Carries out the decision on a prepared transaction: applies or drops its changes. Has no effect if the transaction is
@@ -605,98 +600,104 @@ package nonisolated struct Kunlog_Storage_V1_SchemaEntry: Sendable {
   package init() {}
 }
 
-package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
+package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var tabletID: UInt64 = 0
+  package var tabletID: UInt64 {
+    get {_storage._tabletID}
+    set {_uniqueStorage()._tabletID = newValue}
+  }
 
-  package var kind: Kunlog_Storage_V1_LoggedTabletChange.OneOf_Kind? = nil
+  package var kind: OneOf_Kind? {
+    get {return _storage._kind}
+    set {_uniqueStorage()._kind = newValue}
+  }
 
   package var create: Kunlog_Storage_V1_CreateTablet {
     get {
-      if case .create(let v)? = kind {return v}
+      if case .create(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_CreateTablet()
     }
-    set {kind = .create(newValue)}
+    set {_uniqueStorage()._kind = .create(newValue)}
   }
 
   package var drop: Bool {
     get {
-      if case .drop(let v)? = kind {return v}
+      if case .drop(let v)? = _storage._kind {return v}
       return false
     }
-    set {kind = .drop(newValue)}
+    set {_uniqueStorage()._kind = .drop(newValue)}
   }
 
   package var createIndex: Kunlog_Storage_V1_CreateTabletIndex {
     get {
-      if case .createIndex(let v)? = kind {return v}
+      if case .createIndex(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_CreateTabletIndex()
     }
-    set {kind = .createIndex(newValue)}
+    set {_uniqueStorage()._kind = .createIndex(newValue)}
   }
 
   package var dropIndex: UInt32 {
     get {
-      if case .dropIndex(let v)? = kind {return v}
+      if case .dropIndex(let v)? = _storage._kind {return v}
       return 0
     }
-    set {kind = .dropIndex(newValue)}
+    set {_uniqueStorage()._kind = .dropIndex(newValue)}
   }
 
   /// TRUNCATE. The value is the tablet's new generation.
   package var clear: UInt64 {
     get {
-      if case .clear(let v)? = kind {return v}
+      if case .clear(let v)? = _storage._kind {return v}
       return 0
     }
-    set {kind = .clear(newValue)}
+    set {_uniqueStorage()._kind = .clear(newValue)}
   }
 
   package var alter: Kunlog_Storage_V1_AlterTablet {
     get {
-      if case .alter(let v)? = kind {return v}
+      if case .alter(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_AlterTablet()
     }
-    set {kind = .alter(newValue)}
+    set {_uniqueStorage()._kind = .alter(newValue)}
   }
 
   /// Copies the tablet's rows for the definition that it is to get.
   package var beginShadow: Kunlog_Storage_V1_AlterTablet {
     get {
-      if case .beginShadow(let v)? = kind {return v}
+      if case .beginShadow(let v)? = _storage._kind {return v}
       return Kunlog_Storage_V1_AlterTablet()
     }
-    set {kind = .beginShadow(newValue)}
+    set {_uniqueStorage()._kind = .beginShadow(newValue)}
   }
 
   /// Drops the copy.
   package var endShadow: Bool {
     get {
-      if case .endShadow(let v)? = kind {return v}
+      if case .endShadow(let v)? = _storage._kind {return v}
       return false
     }
-    set {kind = .endShadow(newValue)}
+    set {_uniqueStorage()._kind = .endShadow(newValue)}
   }
 
   /// Drops this many of the conflicts for which the tablet is set aside.
   package var dropConflicts: UInt64 {
     get {
-      if case .dropConflicts(let v)? = kind {return v}
+      if case .dropConflicts(let v)? = _storage._kind {return v}
       return 0
     }
-    set {kind = .dropConflicts(newValue)}
+    set {_uniqueStorage()._kind = .dropConflicts(newValue)}
   }
 
   /// A copy with the tablet's present definition takes its place. Since feature level 12.
   package var compact: Bool {
     get {
-      if case .compact(let v)? = kind {return v}
+      if case .compact(let v)? = _storage._kind {return v}
       return false
     }
-    set {kind = .compact(newValue)}
+    set {_uniqueStorage()._kind = .compact(newValue)}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -721,6 +722,8 @@ package nonisolated struct Kunlog_Storage_V1_LoggedTabletChange: Sendable {
   }
 
   package init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Storage_V1_CreateTablet: Sendable {
@@ -913,6 +916,9 @@ package nonisolated struct Kunlog_Storage_V1_LoggedIndex: Sendable {
   /// Rows may share a value of this unique index for a while. Compute nodes check it; the shard locks the values.
   package var isDeferrable: Bool = false
 
+  /// Whether its parts have `type_oid` and `operator_class`.
+  package var typedKeys: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -931,6 +937,12 @@ package nonisolated struct Kunlog_Storage_V1_LoggedIndexPart: Sendable {
 
   /// An expression instead of a column, in SQLite's dialect. `column` is 0 then.
   package var expression: String = String()
+
+  /// The type of `expression`.
+  package var typeOid: UInt32 = 0
+
+  /// Empty: the default.
+  package var operatorClass: String = String()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1705,116 +1717,74 @@ nonisolated extension Kunlog_Storage_V1_ArrivedChanges: SwiftProtobuf.Message, S
   package static let protoMessageName: String = _protobuf_package + ".ArrivedChanges"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}after\0\u{3}up_to\0\u{1}changes\0\u{1}schema\0\u{3}log_from\0")
 
-  fileprivate class _StorageClass {
-    var _after: Kunlog_Storage_V1_MovePosition? = nil
-    var _upTo: Kunlog_Storage_V1_MovePosition? = nil
-    var _kind: Kunlog_Storage_V1_ArrivedChanges.OneOf_Kind?
-    var _logFrom: UInt64 = 0
-
-      // This property is used as the initial default value for new instances of the type.
-      // The type itself is protecting the reference to its storage via CoW semantics.
-      // This will force a copy to be made of this reference when the first mutation occurs;
-      // hence, it is safe to mark this as `nonisolated(unsafe)`.
-      static nonisolated(unsafe) let defaultInstance = _StorageClass()
-
-    private init() {}
-
-    init(copying source: _StorageClass) {
-      _after = source._after
-      _upTo = source._upTo
-      _kind = source._kind
-      _logFrom = source._logFrom
-    }
-  }
-
-  fileprivate mutating func _uniqueStorage() -> _StorageClass {
-    if !isKnownUniquelyReferenced(&_storage) {
-      _storage = _StorageClass(copying: _storage)
-    }
-    return _storage
-  }
-
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    _ = _uniqueStorage()
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      while let fieldNumber = try decoder.nextFieldNumber() {
-        // The use of inline closures is to circumvent an issue where the compiler
-        // allocates stack space for every case branch when no optimizations are
-        // enabled. https://github.com/apple/swift-protobuf/issues/1034
-        switch fieldNumber {
-        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._after) }()
-        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._upTo) }()
-        case 3: try {
-          var v: Data?
-          try decoder.decodeSingularBytesField(value: &v)
-          if let v = v {
-            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
-            _storage._kind = .changes(v)
-          }
-        }()
-        case 4: try {
-          var v: Kunlog_Storage_V1_LoggedTabletChange?
-          var hadOneofValue = false
-          if let current = _storage._kind {
-            hadOneofValue = true
-            if case .schema(let m) = current {v = m}
-          }
-          try decoder.decodeSingularMessageField(value: &v)
-          if let v = v {
-            if hadOneofValue {try decoder.handleConflictingOneOf()}
-            _storage._kind = .schema(v)
-          }
-        }()
-        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._logFrom) }()
-        default: break
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._after) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._upTo) }()
+      case 3: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .changes(v)
         }
+      }()
+      case 4: try {
+        var v: Kunlog_Storage_V1_LoggedTabletChange?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .schema(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .schema(v)
+        }
+      }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.logFrom) }()
+      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every if/case branch local when no optimizations
-      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-      // https://github.com/apple/swift-protobuf/issues/1182
-      try { if let v = _storage._after {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-      } }()
-      try { if let v = _storage._upTo {
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-      } }()
-      switch _storage._kind {
-      case .changes?: try {
-        guard case .changes(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularBytesField(value: v, fieldNumber: 3)
-      }()
-      case .schema?: try {
-        guard case .schema(let v)? = _storage._kind else { preconditionFailure() }
-        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-      }()
-      case nil: break
-      }
-      if _storage._logFrom != 0 {
-        try visitor.visitSingularUInt64Field(value: _storage._logFrom, fieldNumber: 5)
-      }
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._after {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._upTo {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    switch self.kind {
+    case .changes?: try {
+      guard case .changes(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 3)
+    }()
+    case .schema?: try {
+      guard case .schema(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    }()
+    case nil: break
+    }
+    if self.logFrom != 0 {
+      try visitor.visitSingularUInt64Field(value: self.logFrom, fieldNumber: 5)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_ArrivedChanges, rhs: Kunlog_Storage_V1_ArrivedChanges) -> Bool {
-    if lhs._storage !== rhs._storage {
-      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
-        let _storage = _args.0
-        let rhs_storage = _args.1
-        if _storage._after != rhs_storage._after {return false}
-        if _storage._upTo != rhs_storage._upTo {return false}
-        if _storage._kind != rhs_storage._kind {return false}
-        if _storage._logFrom != rhs_storage._logFrom {return false}
-        return true
-      }
-      if !storagesAreEqual {return false}
-    }
+    if lhs._after != rhs._after {return false}
+    if lhs._upTo != rhs._upTo {return false}
+    if lhs.kind != rhs.kind {return false}
+    if lhs.logFrom != rhs.logFrom {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2116,175 +2086,213 @@ nonisolated extension Kunlog_Storage_V1_LoggedTabletChange: SwiftProtobuf.Messag
   package static let protoMessageName: String = _protobuf_package + ".LoggedTabletChange"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}tablet_id\0\u{1}create\0\u{1}drop\0\u{3}create_index\0\u{3}drop_index\0\u{1}clear\0\u{1}alter\0\u{3}begin_shadow\0\u{3}end_shadow\0\u{3}drop_conflicts\0\u{1}compact\0")
 
+  fileprivate class _StorageClass {
+    var _tabletID: UInt64 = 0
+    var _kind: Kunlog_Storage_V1_LoggedTabletChange.OneOf_Kind?
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _tabletID = source._tabletID
+      _kind = source._kind
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
-      case 2: try {
-        var v: Kunlog_Storage_V1_CreateTablet?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .create(let m) = current {v = m}
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt64Field(value: &_storage._tabletID) }()
+        case 2: try {
+          var v: Kunlog_Storage_V1_CreateTablet?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .create(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .create(v)
+          }
+        }()
+        case 3: try {
+          var v: Bool?
+          try decoder.decodeSingularBoolField(value: &v)
+          if let v = v {
+            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
+            _storage._kind = .drop(v)
+          }
+        }()
+        case 4: try {
+          var v: Kunlog_Storage_V1_CreateTabletIndex?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .createIndex(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .createIndex(v)
+          }
+        }()
+        case 5: try {
+          var v: UInt32?
+          try decoder.decodeSingularUInt32Field(value: &v)
+          if let v = v {
+            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
+            _storage._kind = .dropIndex(v)
+          }
+        }()
+        case 6: try {
+          var v: UInt64?
+          try decoder.decodeSingularUInt64Field(value: &v)
+          if let v = v {
+            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
+            _storage._kind = .clear(v)
+          }
+        }()
+        case 7: try {
+          var v: Kunlog_Storage_V1_AlterTablet?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .alter(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .alter(v)
+          }
+        }()
+        case 8: try {
+          var v: Kunlog_Storage_V1_AlterTablet?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .beginShadow(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .beginShadow(v)
+          }
+        }()
+        case 9: try {
+          var v: Bool?
+          try decoder.decodeSingularBoolField(value: &v)
+          if let v = v {
+            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
+            _storage._kind = .endShadow(v)
+          }
+        }()
+        case 10: try {
+          var v: UInt64?
+          try decoder.decodeSingularUInt64Field(value: &v)
+          if let v = v {
+            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
+            _storage._kind = .dropConflicts(v)
+          }
+        }()
+        case 11: try {
+          var v: Bool?
+          try decoder.decodeSingularBoolField(value: &v)
+          if let v = v {
+            if _storage._kind != nil {try decoder.handleConflictingOneOf()}
+            _storage._kind = .compact(v)
+          }
+        }()
+        default: break
         }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .create(v)
-        }
-      }()
-      case 3: try {
-        var v: Bool?
-        try decoder.decodeSingularBoolField(value: &v)
-        if let v = v {
-          if self.kind != nil {try decoder.handleConflictingOneOf()}
-          self.kind = .drop(v)
-        }
-      }()
-      case 4: try {
-        var v: Kunlog_Storage_V1_CreateTabletIndex?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .createIndex(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .createIndex(v)
-        }
-      }()
-      case 5: try {
-        var v: UInt32?
-        try decoder.decodeSingularUInt32Field(value: &v)
-        if let v = v {
-          if self.kind != nil {try decoder.handleConflictingOneOf()}
-          self.kind = .dropIndex(v)
-        }
-      }()
-      case 6: try {
-        var v: UInt64?
-        try decoder.decodeSingularUInt64Field(value: &v)
-        if let v = v {
-          if self.kind != nil {try decoder.handleConflictingOneOf()}
-          self.kind = .clear(v)
-        }
-      }()
-      case 7: try {
-        var v: Kunlog_Storage_V1_AlterTablet?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .alter(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .alter(v)
-        }
-      }()
-      case 8: try {
-        var v: Kunlog_Storage_V1_AlterTablet?
-        var hadOneofValue = false
-        if let current = self.kind {
-          hadOneofValue = true
-          if case .beginShadow(let m) = current {v = m}
-        }
-        try decoder.decodeSingularMessageField(value: &v)
-        if let v = v {
-          if hadOneofValue {try decoder.handleConflictingOneOf()}
-          self.kind = .beginShadow(v)
-        }
-      }()
-      case 9: try {
-        var v: Bool?
-        try decoder.decodeSingularBoolField(value: &v)
-        if let v = v {
-          if self.kind != nil {try decoder.handleConflictingOneOf()}
-          self.kind = .endShadow(v)
-        }
-      }()
-      case 10: try {
-        var v: UInt64?
-        try decoder.decodeSingularUInt64Field(value: &v)
-        if let v = v {
-          if self.kind != nil {try decoder.handleConflictingOneOf()}
-          self.kind = .dropConflicts(v)
-        }
-      }()
-      case 11: try {
-        var v: Bool?
-        try decoder.decodeSingularBoolField(value: &v)
-        if let v = v {
-          if self.kind != nil {try decoder.handleConflictingOneOf()}
-          self.kind = .compact(v)
-        }
-      }()
-      default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.tabletID != 0 {
-      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 1)
-    }
-    switch self.kind {
-    case .create?: try {
-      guard case .create(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    }()
-    case .drop?: try {
-      guard case .drop(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularBoolField(value: v, fieldNumber: 3)
-    }()
-    case .createIndex?: try {
-      guard case .createIndex(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
-    }()
-    case .dropIndex?: try {
-      guard case .dropIndex(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 5)
-    }()
-    case .clear?: try {
-      guard case .clear(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
-    }()
-    case .alter?: try {
-      guard case .alter(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
-    }()
-    case .beginShadow?: try {
-      guard case .beginShadow(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    }()
-    case .endShadow?: try {
-      guard case .endShadow(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularBoolField(value: v, fieldNumber: 9)
-    }()
-    case .dropConflicts?: try {
-      guard case .dropConflicts(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
-    }()
-    case .compact?: try {
-      guard case .compact(let v)? = self.kind else { preconditionFailure() }
-      try visitor.visitSingularBoolField(value: v, fieldNumber: 11)
-    }()
-    case nil: break
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._tabletID != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._tabletID, fieldNumber: 1)
+      }
+      switch _storage._kind {
+      case .create?: try {
+        guard case .create(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      }()
+      case .drop?: try {
+        guard case .drop(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularBoolField(value: v, fieldNumber: 3)
+      }()
+      case .createIndex?: try {
+        guard case .createIndex(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      }()
+      case .dropIndex?: try {
+        guard case .dropIndex(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularUInt32Field(value: v, fieldNumber: 5)
+      }()
+      case .clear?: try {
+        guard case .clear(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
+      }()
+      case .alter?: try {
+        guard case .alter(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+      }()
+      case .beginShadow?: try {
+        guard case .beginShadow(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      }()
+      case .endShadow?: try {
+        guard case .endShadow(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularBoolField(value: v, fieldNumber: 9)
+      }()
+      case .dropConflicts?: try {
+        guard case .dropConflicts(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 10)
+      }()
+      case .compact?: try {
+        guard case .compact(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularBoolField(value: v, fieldNumber: 11)
+      }()
+      case nil: break
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_LoggedTabletChange, rhs: Kunlog_Storage_V1_LoggedTabletChange) -> Bool {
-    if lhs.tabletID != rhs.tabletID {return false}
-    if lhs.kind != rhs.kind {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._tabletID != rhs_storage._tabletID {return false}
+        if _storage._kind != rhs_storage._kind {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2609,7 +2617,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedCheck: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedIndex"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}index_id\0\u{1}name\0\u{1}parts\0\u{3}is_unique\0\u{1}constraint\0\u{1}condition\0\u{1}method\0\u{3}is_deferrable\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}index_id\0\u{1}name\0\u{1}parts\0\u{3}is_unique\0\u{1}constraint\0\u{1}condition\0\u{1}method\0\u{3}is_deferrable\0\u{3}typed_keys\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2625,6 +2633,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
       case 6: try { try decoder.decodeSingularStringField(value: &self.condition) }()
       case 7: try { try decoder.decodeSingularStringField(value: &self.method) }()
       case 8: try { try decoder.decodeSingularBoolField(value: &self.isDeferrable) }()
+      case 9: try { try decoder.decodeSingularBoolField(value: &self.typedKeys) }()
       default: break
       }
     }
@@ -2655,6 +2664,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
     if self.isDeferrable != false {
       try visitor.visitSingularBoolField(value: self.isDeferrable, fieldNumber: 8)
     }
+    if self.typedKeys != false {
+      try visitor.visitSingularBoolField(value: self.typedKeys, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2667,6 +2679,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
     if lhs.condition != rhs.condition {return false}
     if lhs.method != rhs.method {return false}
     if lhs.isDeferrable != rhs.isDeferrable {return false}
+    if lhs.typedKeys != rhs.typedKeys {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2674,7 +2687,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndex: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedIndexPart"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{3}is_descending\0\u{3}nulls_first\0\u{1}expression\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}column\0\u{3}is_descending\0\u{3}nulls_first\0\u{1}expression\0\u{3}type_oid\0\u{3}operator_class\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2686,6 +2699,8 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, 
       case 2: try { try decoder.decodeSingularBoolField(value: &self.isDescending) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.nullsFirst) }()
       case 4: try { try decoder.decodeSingularStringField(value: &self.expression) }()
+      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.typeOid) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self.operatorClass) }()
       default: break
       }
     }
@@ -2704,6 +2719,12 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, 
     if !self.expression.isEmpty {
       try visitor.visitSingularStringField(value: self.expression, fieldNumber: 4)
     }
+    if self.typeOid != 0 {
+      try visitor.visitSingularUInt32Field(value: self.typeOid, fieldNumber: 5)
+    }
+    if !self.operatorClass.isEmpty {
+      try visitor.visitSingularStringField(value: self.operatorClass, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2712,6 +2733,8 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, 
     if lhs.isDescending != rhs.isDescending {return false}
     if lhs.nullsFirst != rhs.nullsFirst {return false}
     if lhs.expression != rhs.expression {return false}
+    if lhs.typeOid != rhs.typeOid {return false}
+    if lhs.operatorClass != rhs.operatorClass {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

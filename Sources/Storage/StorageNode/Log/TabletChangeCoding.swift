@@ -144,10 +144,14 @@ enum TabletChangeCoding {
           $0.isDescending = part.isDescending
           $0.nullsFirst = part.nullsFirst
           $0.expression = part.expression?.storageExpression ?? ""
+          guard index.options.hasTypedKeys else { return }
+          $0.typeOid = part.expression?.type.stored.oid ?? 0
+          $0.operatorClass = part.operatorClass ?? ""
         }
       }
       $0.isUnique = index.isUnique
       $0.isDeferrable = index.options.deferral != nil
+      $0.typedKeys = index.options.hasTypedKeys
       $0.constraint =
         switch index.constraint {
         case nil: 0
@@ -172,21 +176,25 @@ enum TabletChangeCoding {
       case 2: .unique
       default: nil
       }
+    var options = IndexOptions(
+      method: message.method.isEmpty ? IndexOptions().method : message.method,
+      condition: expression(message.condition), deferral: message.isDeferrable ? .initiallyImmediate : nil)
+    options.hasTypedKeys = message.typedKeys
     return IndexDefinition(
       id: ObjectID(rawValue: message.indexID), schemaID: ObjectID(rawValue: 0), name: message.name, tableID: table.id,
       parts: message.parts.map {
         IndexDefinition.Part(
           column: Int($0.column), isDescending: $0.isDescending, nullsFirst: $0.nullsFirst,
-          expression: expression($0.expression))
+          expression: expression($0.expression, type: $0.typeOid),
+          operatorClass: $0.operatorClass.isEmpty ? nil : $0.operatorClass)
       },
       isUnique: message.isUnique, constraint: constraint,
-      options: IndexOptions(
-        method: message.method.isEmpty ? IndexOptions().method : message.method,
-        condition: expression(message.condition), deferral: message.isDeferrable ? .initiallyImmediate : nil))
+      options: options)
   }
 
   /// nil if the text is empty. Tablets do not need PostgreSQL's text.
-  private static func expression(_ text: String) -> IndexExpression? {
-    text.isEmpty ? nil : IndexExpression(expression: "", storageExpression: text)
+  private static func expression(_ text: String, type: UInt32 = 0) -> IndexExpression? {
+    text.isEmpty
+      ? nil : IndexExpression(expression: "", storageExpression: text, type: type == 0 ? .bool : SQLType(oid: type))
   }
 }
