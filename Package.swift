@@ -221,11 +221,12 @@ let package = Package(
         target(
           "SystemCatalog", ["CatalogLists", "Metadata", "MySQLParser", "MySQLValues", "SQLPlan", "SQLTypes"],
           optimizedForSize),
-        target("TextSearch", ["SQLTypes", "CICU", "CStemmer"]),
-        target("SQLite", ["MySQLValues", "SQLTypes", "TextSearch", "CICU", "CSQLite"]),
+        target("TextSearch", ["SQLTypes", "CICU", "CStemmer"], optimizedForSize),
+        target("SQLite", ["MySQLValues", "SQLTypes", "TextSearch", "CCrypt", "CICU", "CSQLite"]),
         target(
           "SQLRoutines", ["Metadata", "MySQLParser", "MySQLValues", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes"]),
         target("TabletSQL", ["Metadata", "SQLTypes"]),
+        .systemLibrary(name: "CCrypt", providers: [.apt(["libcrypt-dev"])]),
         .systemLibrary(name: "CICU", providers: [.apt(["libicu-dev"])]),
         .systemLibrary(name: "CStemmer", providers: [.apt(["libstemmer-dev"])]),
         .systemLibrary(name: "CPgQuery", providers: [.apt(["libpg-query-dev"])]),

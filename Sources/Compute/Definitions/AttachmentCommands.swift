@@ -70,6 +70,16 @@ struct AttachmentCommands {
         attachment.content = .trigger(trigger)
         return .attachment(.set(attachment))
       }
+    case .references(let areChecked):
+      let hasKeys = !image.foreignKeys(of: table.id).isEmpty || !image.references(to: table.id).isEmpty
+      guard session.isSuperuser || !hasKeys else {
+        throw SQLError(
+          .insufficientPrivilege, "permission denied: the triggers of foreign keys are system triggers",
+          hint: "Write TRIGGER USER.")
+      }
+      return image.family(of: table.id).flatMap {
+        image.setting(OptionName.uncheckedReferences, of: $0.id, to: areChecked || !hasKeys ? nil : "on")
+      }
     case .rowSecurity(let isForced, let isOn):
       return image.setting(
         isForced ? OptionName.forcedRowSecurity : OptionName.rowSecurity, of: table.id, to: isOn ? "on" : nil)

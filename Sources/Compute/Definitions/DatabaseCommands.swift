@@ -16,7 +16,7 @@ struct DatabaseCommands {
   func create(_ name: String, _ options: [DefinitionOption], text: String) async throws(SQLError) {
     try refuseBlock("CREATE DATABASE")
     try checkMayCreate("create")
-    var owner = session.roleID
+    var (owner, locales) = (session.roleID, [String: String]())
     for option in options {
       let value = option.value.text
       let place = text.characterPosition(of: option.location)
@@ -28,15 +28,29 @@ struct DatabaseCommands {
           throw SQLError(
             .featureNotSupported, "encoding \"\(value)\" is not supported", hint: "Use UTF8.", position: place)
         }
-      // Text is always ordered by code point.
-      case "locale", "lc_collate", "lc_ctype", "locale_provider", "icu_locale", "strategy", "tablespace",
+      case "locale", "lc_collate", "lc_ctype", "icu_locale": locales[option.name] = value
+      case "locale_provider", "strategy", "tablespace",
         "connection_limit", "allow_connections", "is_template":
         break
       default:
         throw SQLError(.syntaxError, "option \"\(option.name)\" not recognized", position: place)
       }
     }
-    try await session.append([.createDatabase(name: name, ownerID: owner)])
+    let plain = ["C", "POSIX"]
+    let classes = (locales["lc_ctype"] ?? locales["locale"]).flatMap {
+      plain.contains($0) && session.image.featureLevel >= FeatureLevel.textSearch ? $0 : nil
+    }
+    try await session.append(
+      [.createDatabase(name: name, ownerID: owner)]
+        + session.image.setting(OptionName.characterClasses, of: nil, to: classes))
+    if let order = locales["icu_locale"] ?? locales["lc_collate"] ?? locales["locale"],
+      !(plain + [""]).contains(String(order.prefix { $0 != "." }))
+    {
+      session.report(
+        .warning(
+          .warning, "text in database \"\(name)\" is ordered by code point, not as in \(order)",
+          detail: "COLLATE on a column or an expression orders it as in a language."))
+    }
   }
 
   private func checkMayCreate(_ verb: String) throws(SQLError) {

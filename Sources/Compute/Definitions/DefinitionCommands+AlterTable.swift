@@ -47,17 +47,18 @@ extension DefinitionCommands {
       if !statement.actions.allSatisfy(\.onlyValidates) { try await session.lockForDefinition([table.id]) }
       try await alter(table.id, statement.actions, text: text, scope)
     }
-    // Tablets do not refuse duplicates of a deferrable key, so nobody may write while the rows are checked.
-    guard statement.actions.contains(where: { needsCheckOfDeferrableKey($0, table) }) else { return try await run() }
+    // Tablets do not refuse what contradicts these keys, so nobody may write while the rows are checked.
+    guard statement.actions.contains(where: { needsQuietTable($0, table) }) else { return try await run() }
     try await session.transactions.checkDeferredKeys(of: table)
     try await session.atomically(run)
   }
 
-  private func needsCheckOfDeferrableKey(_ action: AlterTableAction, _ table: TableDefinition) -> Bool {
+  private func needsQuietTable(_ action: AlterTableAction, _ table: TableDefinition) -> Bool {
     switch action {
-    case .addConstraint(let constraint): constraint.isDeferrable
-    case .addColumn(let column, _): column.constraints.contains(where: \.isDeferrable)
-    case .setType: session.image.indexes(ofFamily: table.id).contains { $0.options.deferral != nil }
+    case .addConstraint(let constraint): constraint.isCheckedByComputeNodes
+    case .addColumn(let column, _): column.constraints.contains(where: \.isCheckedByComputeNodes)
+    case .setType:
+      session.image.indexes(ofFamily: table.id).contains { $0.options.deferral != nil || $0.options.hasOwnConflicts }
     default: false
     }
   }
@@ -294,7 +295,7 @@ final class TableAlteration {
     guard let old = before.tables[id] else { return [] }
     func constraints(_ table: TableDefinition, _ image: Image) -> [String] {
       table.foreignKeys.map(\.name) + table.checks.map(\.name)
-        + image.indexes(of: id).filter { $0.constraint != nil }.map(\.name)
+        + image.indexes(of: id).filter { $0.isConstraint }.map(\.name)
     }
     let known = constraints(old, before)
     return constraints(table, after).filter { !known.contains($0) }.map { .dropConstraint($0) }
@@ -365,6 +366,12 @@ extension DefinitionCommands {
       index.constraint == nil
       ? .dropIndexes([index.id], isCascade: false) : .alterTable(index.tableID, [.dropConstraint(index.name)])
     try await session.append([removal, .alterObject(inherited.id, .name(index.name))])
+  }
+}
+
+extension ConstraintDeclaration {
+  fileprivate var isCheckedByComputeNodes: Bool {
+    if case .exclusion = kind { true } else { isDeferrable || nullsAreEqual }
   }
 }
 

@@ -35,7 +35,7 @@ extension DefinitionCommands {
       guard
         table.checks.contains(where: { $0.name == constraint })
           || table.foreignKeys.contains(where: { $0.name == constraint })
-          || session.image.indexes(of: table.id).contains(where: { $0.constraint != nil && $0.name == constraint })
+          || session.image.indexes(of: table.id).contains(where: { $0.isConstraint && $0.name == constraint })
       else {
         throw SQLError(
           .undefinedObject, "constraint \"\(constraint)\" for table \"\(table.name)\" does not exist")

@@ -11,6 +11,7 @@ extension DefinitionCommands {
   func key(_ constraint: ConstraintDeclaration, columns: [String]) -> KeyDraft {
     var key = KeyDraft(name: constraint.name, kind: .unique, columns: columns)
     if case .primaryKey = constraint.kind { key.kind = .primaryKey }
+    key.nullsAreEqual = constraint.nullsAreEqual
     if constraint.isDeferrable {
       key.deferral = constraint.isInitiallyDeferred ? .initiallyDeferred : .initiallyImmediate
     }

@@ -15,7 +15,7 @@ extension DefinitionCommands {
   func checkRows(for draft: IndexDraft, in table: TableDefinition, _ scope: StatementScope) async throws(SQLError) {
     guard draft.mayRefuseRows, !session.isNew(table.id) else { return }
     let (parts, rows) = (draft.parts, session.image.sqlName(of: table))
-    let trial = IndexTrial(table: table, parts: parts, condition: draft.options.condition?.expression)
+    let trial = IndexTrial(table: table, parts: parts, options: draft.options)
     if draft.hasExpressions { _ = try await session.queries.rows(ofOwn: trial.evaluation(in: rows), [], scope) }
     guard draft.isUnique else { return }
     // An index without the partition key will be refused anyway.
@@ -36,8 +36,9 @@ extension IndexDraft {
 struct IndexTrial {
   var table: TableDefinition
   var parts: [IndexDefinition.Part]
-  /// Of a partial index.
-  var condition: String?
+  var options: IndexOptions
+
+  private var condition: String? { options.condition?.expression }
 
   /// Computes its expressions for all rows, which may fail.
   func evaluation(in rows: String) -> String {
@@ -45,21 +46,29 @@ struct IndexTrial {
     return "SELECT \(counts.map { "count(\($0))" }.joined(separator: ", ")) FROM \(rows) WHERE (\(condition ?? "true"))"
   }
 
-  /// Gives the first key that two rows have, or no row.
+  /// Gives the first key that two rows have, or no row. For an exclusion constraint, it gives the keys of both.
   func duplicate(in rows: String) -> String {
     let names = parts.map { part in
       part.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.columns[part.column - 1].name)
     }
     let list = names.joined(separator: ", ")
-    let tests = names.map(NullTest.isNotNull) + (condition.map { ["(\($0))"] } ?? [])
+    let tests = (options.nullsAreEqual ? [] : names.map(NullTest.isNotNull)) + ["(\(condition ?? "true"))"]
+    guard !options.isExclusion else {
+      let all = "\(rows) WHERE \(tests.joined(separator: " AND "))"
+      return ExclusionQuery(parts: names, operators: options.exclusion).sql(
+        all, all, place: "pg_catalog.row_number() OVER ()")
+    }
     return
       "SELECT \(list) FROM \(rows) WHERE \(tests.joined(separator: " AND ")) GROUP BY \(list) HAVING count(*) > 1 LIMIT 1"
   }
 
   func error(_ key: [StoredValue], index: String, _ image: Image, _ context: ConversionContext) -> SQLError {
-    SQLError(
-      .uniqueViolation, "could not create unique index \"\(index)\"",
-      detail: "\(ViolationDetail(table: table, image: image, context: context).key(parts, key)) is duplicated.",
+    let detail = ViolationDetail(table: table, image: image, context: context)
+    return SQLError(
+      options.isExclusion ? .exclusionViolation : .uniqueViolation,
+      "could not create \(options.isExclusion ? "exclusion constraint" : "unique index") \"\(index)\"",
+      detail: options.isExclusion
+        ? detail.conflict(parts, key, with: "key") : "\(detail.key(parts, key)) is duplicated.",
       schema: image.schemas[table.schemaID]?.name, table: table.name, constraint: index)
   }
 }

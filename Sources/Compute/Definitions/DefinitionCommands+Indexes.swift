@@ -16,6 +16,12 @@ extension DefinitionCommands {
       throw SQLError(
         .activeSQLTransaction, "CREATE INDEX CONCURRENTLY cannot run inside a transaction block")
     }
+    // Tablets do not refuse a second null, so nobody may write while the rows are checked.
+    if statement.nullsAreEqual, !session.isInBlock {
+      var locked = statement
+      locked.isConcurrent = false
+      return try await session.atomically { () throws(SQLError) in try await createIndex(locked, text: text, scope) }
+    }
     var table = try session.catalog.table(statement.table, text: text)
     try session.catalog.checkOwner(of: .table(table))
     try await session.awaitSchemaChange(of: table.id, scope)
@@ -34,22 +40,7 @@ extension DefinitionCommands {
       session.report(.skipped(.duplicateTable, message + ", skipping"))
       return
     }
-    var parts: [IndexDefinition.Part] = []
-    for part in statement.parts { parts.append(try indexPart(part, of: table, statement, text: text)) }
-    var options = IndexOptions(method: statement.method)
-    options.hasTypedKeys =
-      !options.isOrdered && session.image.featureLevel >= FeatureLevel.textSearch
-      && parts.contains {
-        $0.expression != nil
-          || KeyTable.textKind(table.columns[$0.column - 1].type, operatorClass: $0.operatorClass) != nil
-      }
-    for name in statement.including { options.includedColumns.append(try columnNumber(name, of: table)) }
-    if let condition = statement.condition {
-      options.condition = try session.alterationPlanner(session.image).indexExpression(
-        condition, .condition, of: table, text: text)
-    }
-    let draft = IndexDraft(
-      name: statement.name, tableID: table.id, parts: parts, isUnique: statement.isUnique, options: options)
+    let draft = try draft(statement, on: table, session.alterationPlanner(session.image), text: text)
     try await checkRows(for: draft, in: table, scope)
     do {
       try await build(draft, on: table, text: text, scope)
@@ -59,9 +50,9 @@ extension DefinitionCommands {
       return try await createIndex(statement, text: text, scope)
     }
     let drafted = IndexDefinition(
-      id: table.id, schemaID: table.schemaID, name: "", tableID: table.id, parts: parts, isUnique: false,
-      options: options)
-    if !options.isOrdered, KeyTable.tables(of: drafted, in: table).isEmpty {
+      id: table.id, schemaID: table.schemaID, name: "", tableID: table.id, parts: draft.parts, isUnique: false,
+      options: draft.options)
+    if !draft.options.isOrdered, KeyTable.tables(of: drafted, in: table).isEmpty {
       session.report(
         SQLNotice(
           severity: .notice,
@@ -70,10 +61,67 @@ extension DefinitionCommands {
     }
   }
 
+  private func draft(_ statement: CreateIndexStatement, on table: TableDefinition, _ planner: Planner, text: String)
+    throws(SQLError) -> IndexDraft
+  {
+    var parts: [IndexDefinition.Part] = []
+    for part in statement.parts { parts.append(try indexPart(part, of: table, statement, planner, text: text)) }
+    var options = IndexOptions(method: statement.method)
+    (options.nullsAreEqual, options.exclusion) = (statement.nullsAreEqual && statement.isUnique, statement.operators)
+    if options.hasOwnConflicts { try session.requireLevel(FeatureLevel.textSearch, for: "this constraint") }
+    if session.image.featureLevel >= FeatureLevel.textSearch {
+      options.parameters = statement.options.map { "\($0.name)=\($0.value == .none ? "true" : $0.value.text)" }
+    }
+    options.hasTypedKeys =
+      !options.isOrdered && session.image.featureLevel >= FeatureLevel.textSearch
+      && parts.contains {
+        $0.expression != nil
+          || KeyTable.textKind(table.columns[$0.column - 1].type, operatorClass: $0.operatorClass) != nil
+      }
+    for name in statement.including { options.includedColumns.append(try columnNumber(name, of: table)) }
+    if let condition = statement.condition {
+      options.condition = try planner.indexExpression(
+        condition, .condition, of: table, text: text)
+    }
+    return IndexDraft(
+      name: statement.name, tableID: table.id, parts: parts, isUnique: statement.isUnique, options: options)
+  }
+
+  /// The index of an exclusion constraint.
+  func exclusion(
+    _ statement: CreateIndexStatement, _ constraint: ConstraintDeclaration, on table: TableDefinition,
+    _ planner: Planner, text: String
+  ) throws(SQLError) -> IndexDraft {
+    try checkMethod(statement)
+    guard ["btree", "hash", "gist", "spgist"].contains(statement.method) else {
+      throw SQLError(
+        .featureNotSupported, "access method \"\(statement.method)\" does not support exclusion constraints")
+    }
+    var draft = try draft(statement, on: table, planner, text: text)
+    for (part, name) in zip(draft.parts, statement.operators) {
+      let key = part.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.name(of: part))
+      _ = try planner.condition("\(key) \(name) \(key)", on: table, rows: [table.name])
+      guard name == "=" || statement.method.hasSuffix("gist") && ["<>", "&&", "-|-"].contains(name) else {
+        throw SQLError(
+          .wrongObjectType,
+          "operator \(name) cannot be in an exclusion constraint with access method \"\(statement.method)\"",
+          hint: "All methods take =. GiST also takes <>, && and -|-.")
+      }
+    }
+    draft.name = constraint.name
+    if constraint.isDeferrable {
+      draft.options.deferral = constraint.isInitiallyDeferred ? .initiallyDeferred : .initiallyImmediate
+    }
+    return draft
+  }
+
   /// Refuses kinds of indexes that do not exist, and what a kind cannot do.
   private func checkMethod(_ statement: CreateIndexStatement) throws(SQLError) {
     let method = statement.method
-    guard ["btree", "hash", "brin", "gin", "gist", "spgist"].contains(method) else {
+    guard
+      ["btree", "hash", "brin", "gin", "gist", "spgist"].contains(method)
+        || ["bloom": "bloom", "hnsw": "vector", "ivfflat": "vector"][method].map(session.image.hasExtension) == true
+    else {
       throw SQLError(.undefinedObject, "access method \"\(method)\" does not exist")
     }
     func refuse(_ what: String) -> SQLError {
@@ -96,7 +144,8 @@ extension DefinitionCommands {
   }
 
   private func indexPart(
-    _ part: CreateIndexStatement.Part, of table: TableDefinition, _ statement: CreateIndexStatement, text: String
+    _ part: CreateIndexStatement.Part, of table: TableDefinition, _ statement: CreateIndexStatement, _ planner: Planner,
+    text: String
   ) throws(SQLError) -> IndexDefinition.Part {
     // As in PostgreSQL, nulls sort last by default, and first if the order is descending.
     let nullsFirst = part.nulls == .byDirection ? part.isDescending : part.nulls == .first
@@ -107,7 +156,7 @@ extension DefinitionCommands {
       result.column = try columnNumber(name, of: table)
       type = table.columns[result.column - 1].type
     case .expression(let expression):
-      let translated = try session.alterationPlanner(session.image).indexExpression(
+      let translated = try planner.indexExpression(
         expression, .key, of: table, text: text)
       // A column in parentheses is a column.
       if case .column(let name, false, _) = expression, let number = table.columnNumber(name.last ?? "") {
@@ -119,7 +168,7 @@ extension DefinitionCommands {
     }
     result.operatorClass = try OperatorClasses.checked(
       part.operatorClass, for: type, method: statement.method,
-      takesScalars: session.image.extensions.values.contains { $0.name == "btree_" + statement.method })
+      takesScalars: session.image.hasExtension("btree_" + statement.method))
     if statement.isUnique, type.hasSeveralForms {
       throw SQLError(
         .featureNotSupported, "unique indexes over type \(type.displayName) are not supported")

@@ -160,6 +160,7 @@ extension DefinitionCommands {
             kind: kind, columns: index.parts.map { source.columns[$0.column - 1].name },
             includedColumns: index.options.includedColumns.map { source.columns[$0 - 1].name },
             deferral: index.options.deferral))
+        draft.keys[draft.keys.count - 1].nullsAreEqual = index.options.nullsAreEqual
       } else {
         parts.indexes.append((index, source))
       }

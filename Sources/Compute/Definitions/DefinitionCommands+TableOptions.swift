@@ -53,6 +53,11 @@ extension DefinitionCommands {
     guard !value.isEmpty || !needsValue else {
       throw SQLError(.invalidParameterValue, "parameter \"\(option.name)\" needs a value", position: place)
     }
+    guard
+      needsValue || value.isEmpty || value == "auto" || Double(value) != nil || SettingDefinition.boolean(value) != nil
+    else {
+      throw SQLError(.invalidParameterValue, "invalid value for option \"\(option.name)\": \(value)", position: place)
+    }
     return value
   }
 

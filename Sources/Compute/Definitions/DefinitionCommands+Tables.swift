@@ -10,6 +10,12 @@ import SessionModel
 /// CREATE TABLE.
 extension DefinitionCommands {
   func createTable(_ statement: CreateTableStatement, text: String) async throws(SQLError) {
+    let hasExclusions = statement.constraints.contains { if case .exclusion = $0.kind { true } else { false } }
+    guard hasExclusions else { return try await create(statement, text: text) }
+    try await session.atomically { () throws(SQLError) in try await create(statement, text: text) }
+  }
+
+  private func create(_ statement: CreateTableStatement, text: String) async throws(SQLError) {
     try refuseUnsupported(statement)
     let schema = try await session.temporaryObjects.creationSchema(
       statement.name, isTemporary: statement.isTemporary)
@@ -55,12 +61,12 @@ extension DefinitionCommands {
     let expressions = try defaultTexts(statement, draft.columns, text: text)
     guard let membership = draft.partition,
       let standard = session.image.standardPartition(of: membership.parentID, besides: membership.bound)
-    else { return try await record(draft, expressions, statement, copied) }
+    else { return try await record(draft, expressions, statement, copied, text: text) }
     let partition = draft
     try await session.atomically { () throws(SQLError) in
       try await session.lockForDefinition([standard.id])
       try await checkRows(of: standard, besides: partition)
-      try await record(partition, expressions, statement, copied)
+      try await record(partition, expressions, statement, copied, text: text)
     }
   }
 
@@ -81,7 +87,7 @@ extension DefinitionCommands {
   }
 
   private func record(
-    _ draft: TableDraft, _ expressions: [String], _ statement: CreateTableStatement, _ copied: TableParts
+    _ draft: TableDraft, _ expressions: [String], _ statement: CreateTableStatement, _ copied: TableParts, text: String
   ) async throws(SQLError) {
     let events = try await appendTried([.createTable(draft)], relation: draft.name, expressions: expressions)
     guard let id = events.createdTable else { return }
@@ -94,6 +100,11 @@ extension DefinitionCommands {
     }
     remember(id, statement.onCommit)
     try await create(copied, of: id)
+    for constraint in statement.constraints {
+      guard case .exclusion(let index) = constraint.kind, let table = session.image.tables[id] else { continue }
+      let draft = try exclusion(index, constraint, on: table, session.alterationPlanner(session.image), text: text)
+      try await appendTried([.createIndex(draft)], relation: table.name)
+    }
   }
 
   private func refuseUnsupported(_ statement: CreateTableStatement) throws(SQLError) {
@@ -110,7 +121,9 @@ extension DefinitionCommands {
     var kept = keys.filter { $0.kind == .primaryKey }
     for key in keys where key.kind != .primaryKey {
       if let place = kept.firstIndex(where: {
-        ($0.columns, $0.includedColumns, $0.deferral) == (key.columns, key.includedColumns, key.deferral)
+        ($0.columns, $0.includedColumns, $0.deferral, $0.nullsAreEqual) == (
+          key.columns, key.includedColumns, key.deferral, key.nullsAreEqual
+        )
       }) {
         kept[place].name = kept[place].name ?? key.name
       } else {
@@ -192,6 +205,7 @@ extension DefinitionCommands {
       where TableDefinition.heapOptions.contains(option.name)
         || option.name.hasPrefix(TableDefinition.mysqlOptionPrefix):
         draft.options[option.name] = try value(of: option, at: place)
+      case "oids" where SettingDefinition.boolean(option.value.text) == false: break
       case TableDefinition.groupOption:
         guard !isPartition else {
           throw SQLError(
@@ -323,7 +337,7 @@ extension DefinitionCommands {
       column.isGenerated = true
     case .foreignKey(let key):
       draft.foreignKeys.append(try foreignKey(key, name: constraint.name, columns: [column.name], in: draft))
-    case .exclusion: throw SQLError(.featureNotSupported, "exclusion constraints are not supported", position: place)
+    case .exclusion: break
     case .unsupported(let name): throw SQLError(.featureNotSupported, "\(name) is not supported", position: place)
     }
   }
@@ -353,7 +367,7 @@ extension DefinitionCommands {
     case .primaryKey(let columns), .unique(let columns): draft.keys.append(key(constraint, columns: columns))
     case .foreignKey(let key):
       draft.foreignKeys.append(try foreignKey(key, name: constraint.name, columns: key.columns, in: draft))
-    case .exclusion: throw SQLError(.featureNotSupported, "exclusion constraints are not supported")
+
     case .unsupported(let name): throw SQLError(.featureNotSupported, "\(name) is not supported")
     default: break
     }
@@ -484,7 +498,8 @@ extension SQLType {
     ]
     guard (elementType ?? self).oid != SQLType.record.oid else { return false }
     let stored = (self.stored.elementType ?? self).stored
-    return storable.contains { $0.oid == stored.oid }
+    // The oids of functions and operators change with the program's version.
+    return [.regclass, .regtype, .regnamespace, .regrole].contains(stored) || storable.contains { $0.oid == stored.oid }
   }
 
   /// Whether equal values can be stored as different bytes. Tablets would not find duplicates, so such types cannot be

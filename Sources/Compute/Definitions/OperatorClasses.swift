@@ -14,7 +14,9 @@ enum OperatorClasses {
     (.interval, "interval_ops"), (.uuid, "uuid_ops"), (.jsonb, "jsonb_ops"), (.oid, "oid_ops"),
     (.inet, "inet_ops"), (cidr, "inet_ops"), (.macaddr, "macaddr_ops"), (.macaddr8, "macaddr8_ops"),
     (.citext, "citext_ops"), (.hstore, "hstore_ops"), (.tsvector, "tsvector_ops"), (.tsquery, "tsquery_ops"),
-    (.regconfig, "oid_ops"),
+    (.regconfig, "oid_ops"), (.regclass, "oid_ops"), (.regtype, "oid_ops"), (.bit, "bit_ops"), (.varbit, "varbit_ops"),
+    (.money, "money_ops"), (.ltree, "ltree_ops"),
+    (.vector, "vector_ops"), (.tid, "tid_ops"),
   ]
 
   /// The default class of a type in a B-tree.
@@ -22,10 +24,14 @@ enum OperatorClasses {
     switch type.entry?.typtype {
     case "e": "enum_ops"
     case "r": "range_ops"
+    case "m": "multirange_ops"
     case "d" where type.definition?.domain != nil: type.definition?.domain.flatMap { orderedClass($0.base) }
     default: ordered.first { $0.type.oid == type.oid }?.name
     }
   }
+
+  private static let distances = Dictionary(
+    uniqueKeysWithValues: ["l2", "ip", "cosine", "l1"].map { ("vector_\($0)_ops", [SQLType.vector]) })
 
   /// Classes that are not a type's default, by the index's kind.
   private static let others: [String: [String: [SQLType]]] = [
@@ -42,6 +48,7 @@ enum OperatorClasses {
     "gin": ["jsonb_path_ops": [.jsonb], "gin_trgm_ops": [.text, .varchar], KeyTable.wordClass: [.text, .varchar]],
     "gist": ["gist_trgm_ops": [.text, .varchar], "inet_ops": [.inet, cidr]],
     "spgist": ["text_ops": [.text, .varchar]],
+    "hnsw": distances, "ivfflat": distances,
   ]
 
   /// The default class of a type; nil if indexes of this kind cannot contain it.
@@ -52,6 +59,7 @@ enum OperatorClasses {
       if type.definition?.composite != nil { return "record_ops" }
       return orderedClass(type)
     case "brin":
+      if type.entry?.typtype == "r" { return "range_inclusion_ops" }
       guard let name = ordered.first(where: { $0.type.oid == type.oid })?.name, type.oid != SQLType.jsonb.oid,
         type.oid != SQLType.bool.oid
       else { return nil }
@@ -61,11 +69,16 @@ enum OperatorClasses {
       if type.oid == SQLType.hstore.oid { return "gin_hstore_ops" }
       if type.oid == SQLType.tsvector.oid { return "tsvector_ops" }
       return type.oid == SQLType.jsonb.oid ? "jsonb_ops" : nil
+    case "ivfflat": return type.oid == SQLType.vector.oid ? "vector_l2_ops" : nil
     case "gist":
-      if type.entry?.typtype == "r" { return "range_ops" }
+      if type == .ltree || type == .point { return type == .point ? "point_ops" : "gist_ltree_ops" }
+      if type.category == .range { return orderedClass(type) }
       if type.oid == SQLType.tsvector.oid || type.oid == SQLType.tsquery.oid { return orderedClass(type) }
       return type.oid == SQLType.hstore.oid ? "gist_hstore_ops" : nil
-    case "spgist": return type.oid == SQLType.text.oid || type.oid == SQLType.varchar.oid ? "text_ops" : nil
+    case "bloom": return [.int4, .text, .varchar].contains(type.base) ? orderedClass(type) : nil
+    case "spgist":
+      if type.entry?.typtype == "r" { return "range_ops" }
+      return type.oid == SQLType.text.oid || type.oid == SQLType.varchar.oid ? "text_ops" : nil
     default: return nil
     }
   }

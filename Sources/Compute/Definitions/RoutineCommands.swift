@@ -6,7 +6,7 @@ import SQLRoutines
 import SQLTree
 import SQLTypes
 
-/// CREATE, ALTER, DROP and COMMENT for functions and procedures.
+/// CREATE, ALTER, DROP and COMMENT for functions, procedures and aggregates.
 @LoopActor
 struct RoutineCommands {
   let session: ComputeSession
@@ -18,7 +18,14 @@ struct RoutineCommands {
     case .alter(let definition):
       var function = try owned(definition.reference)
       try apply(definition, to: &function)
-      if function.key != session.image.functions[function.id]?.key { try planner.checkUnusedByTables([function.id]) }
+      if function.key != session.image.functions[function.id]?.key {
+        try planner.checkUnusedByTables([function.id])
+        if let aggregate = session.image.functions.values.first(where: { $0.typeObjects.contains(function.id) }) {
+          throw SQLError(
+            .dependentObjectsStillExist, "cannot rename a function that aggregate \(aggregate.name) calls",
+            hint: "Drop the aggregate first.")
+        }
+      }
       try await session.append([.function(.alter(function))])
     case .comment(let reference, let text):
       try await session.append([.setComment(Comment(objectID: owned(reference).id, subject: .object, text: text))])
@@ -53,14 +60,21 @@ struct RoutineCommands {
       returnsSet: definition.returnsSet, body: definition.standardBody ?? "")
     function.traits = ["kind": definition.reference.kind]
     if definition.standardBody != nil { (function.traits["language"], function.traits["body"]) = ("sql", "standard") }
-    try apply(definition, to: &function)
-    try planner.sign(&function, definition, text: text)
+    if function.isAggregate {
+      try session.requireLevel(FeatureLevel.textSearch, for: "CREATE AGGREGATE")
+      try planner.define(aggregate: &function, definition, text: text)
+    } else {
+      try apply(definition, to: &function)
+      try planner.sign(&function, definition, text: text)
+    }
     if let known = session.image.functionNames[function.key].flatMap({ session.image.functions[$0] }),
       definition.orReplace
     {
       try session.catalog.checkOwner(known.ownerID, definition.reference.kind, known.name)
     }
-    if session.settings.flag("check_function_bodies") { try planner.check(function.program(), of: function) }
+    if session.settings.flag("check_function_bodies"), !function.isAggregate {
+      try planner.check(function.program(), of: function)
+    }
     try await session.append([.function(.create(function, orReplace: definition.orReplace))])
   }
 

@@ -95,7 +95,7 @@ extension TableAlteration {
 
   private func hasConstraint(_ name: String) -> Bool {
     table.checks.contains { $0.name == name } || table.foreignKeys.contains { $0.name == name }
-      || after.indexes(of: id).contains { $0.constraint != nil && $0.name == name }
+      || after.indexes(of: id).contains { $0.isConstraint && $0.name == name }
   }
 
   // MARK: Columns

@@ -15,7 +15,11 @@ extension TableAlteration {
           expression.map { CheckText($0.expression).names(column) } ?? false
         }
     }
-    if !readers.isEmpty { try add(.dropIndexes(readers.map(\.id), isCascade: false)) }
+    for index in readers {
+      try add(
+        index.isConstraint
+          ? .alterTable(index.tableID, [.dropConstraint(index.name)]) : .dropIndexes([index.id], isCascade: false))
+    }
     return readers
   }
 

@@ -29,7 +29,7 @@ extension TableAlteration {
     }
     try await checkBound(of: partition)
     for index in after.indexes(of: partition.id) where index.isUnique && before.indexes[index.id] == nil {
-      let trial = IndexTrial(table: partition, parts: index.parts, condition: index.options.condition?.expression)
+      let trial = IndexTrial(table: partition, parts: index.parts, options: index.options)
       guard let key = try await firstRow(trial.duplicate(in: before.sqlName(of: partition))) else { continue }
       throw trial.error(key, index: index.name, after, session.conversionContext)
     }

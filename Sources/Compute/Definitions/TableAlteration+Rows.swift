@@ -31,7 +31,10 @@ extension TableAlteration {
       if !constraint.isNotValid { require(.check(added.name)) }
     case .primaryKey(let columns), .unique(let columns): try await addKey(definitions.key(constraint, columns: columns))
     case .foreignKey(let key): try await addForeignKey(key, constraint)
-    case .exclusion: throw SQLError(.featureNotSupported, "exclusion constraints are not supported")
+    case .exclusion(let statement):
+      let known = Set(after.indexes(of: id).map(\.id))
+      try add(.createIndex(try definitions.exclusion(statement, constraint, on: table, planner, text: text)))
+      for index in after.indexes(of: id) where !known.contains(index.id) { require(.unique(index.id)) }
     case .unsupported(let name): throw SQLError(.featureNotSupported, "\(name) is not supported")
     default: throw SQLError(.featureNotSupported, "this constraint is not supported")
     }
@@ -46,7 +49,7 @@ extension TableAlteration {
     guard index.tableID == id else {
       throw SQLError(.objectNotInPrerequisiteState, "index \"\(name)\" does not belong to table \"\(table.name)\"")
     }
-    guard index.constraint == nil else {
+    guard !index.isConstraint else {
       throw SQLError(.objectNotInPrerequisiteState, "index \"\(name)\" is already associated with a constraint")
     }
     let detail = "Cannot create a primary key or unique constraint using such an index."
@@ -72,6 +75,7 @@ extension TableAlteration {
     try add(.dropIndexes([index.id], isCascade: false))
     var key = definitions.key(constraint, columns: columns)
     key.name = key.name ?? name
+    key.nullsAreEqual = index.options.nullsAreEqual
     if before.featureLevel >= FeatureLevel.keyOptions {
       key.includedColumns = index.options.includedColumns.map { table.columns[$0 - 1].name }
     }
@@ -208,7 +212,7 @@ extension TableAlteration {
       if let row = try await firstRow(sql) { throw checkError(name, of: table, row) }
     case .unique(let id):
       guard let index = after.indexes[id] else { return }
-      let trial = IndexTrial(table: table, parts: index.parts, condition: index.options.condition?.expression)
+      let trial = IndexTrial(table: table, parts: index.parts, options: index.options)
       guard let key = try await firstRow(trial.duplicate(in: rows)) else { return }
       throw trial.error(key, index: index.name, after, session.conversionContext)
     }

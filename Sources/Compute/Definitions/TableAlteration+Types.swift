@@ -135,7 +135,8 @@ extension TableAlteration {
   private var endangeredIndexes: [IndexDefinition] {
     let merging = convertedColumns.filter { !$0.conversion.keepsValuesDistinct }.map(\.position)
     return after.indexes(ofFamily: id).filter { index in
-      guard index.isUnique, index.parentID == nil else { return false }
+      guard index.isUnique || index.options.isExclusion, index.parentID == nil else { return false }
+      if index.options.hasOwnConflicts { return true }
       return readsConvertedColumn(index.options.condition?.expression)
         || index.parts.contains { part in
           part.expression.map { readsConvertedColumn($0.expression) } ?? merging.contains(part.column)
@@ -189,7 +190,7 @@ extension TableAlteration {
       if let row = try await firstRow(sql) { throw checkError(check.name, of: member, row) }
     }
     for index in indexesWithExpressions(of: member) {
-      let trial = IndexTrial(table: member, parts: index.parts, condition: index.options.condition?.expression)
+      let trial = IndexTrial(table: member, parts: index.parts, options: index.options)
       _ = try await firstRow(trial.evaluation(in: rows(of: member)))
     }
   }

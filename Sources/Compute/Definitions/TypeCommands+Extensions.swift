@@ -7,27 +7,25 @@ import SessionModel
 
 /// CREATE and DROP EXTENSION. What extensions bring is built in: installing one makes its types known.
 extension TypeCommands {
-  /// The version of each extension in PostgreSQL 15.
-  private static let available = [
-    "btree_gin": "1.3", "btree_gist": "1.7", "citext": "1.6", "hstore": "1.8", "pg_trgm": "1.6", "pgcrypto": "1.3",
-    "unaccent": "1.1", "uuid-ossp": "1.1", "pg_stat_statements": "1.10",
-  ]
   /// PostgreSQL has it from the start.
   private static let standard = "plpgsql"
 
   func createExtension(_ statement: CreateExtensionStatement, text: String) async throws(SQLError) {
     let name = statement.name
-    if name == Self.standard || session.image.extensions.values.contains(where: { $0.name == name }) {
+    if name == Self.standard || session.image.hasExtension(name) {
       let message = "extension \"\(name)\" already exists"
       guard statement.ifNotExists else { throw SQLError(.duplicateObject, message) }
       return session.report(.skipped(.duplicateObject, message + ", skipping"))
     }
-    guard let version = Self.available[name] else {
+    guard let version = BuiltInExtension.all.first(where: { $0.name == name })?.version else {
       throw SQLError(
         .featureNotSupported, "extension \"\(name)\" is not available",
         detail:
-          "Kunlog has built in what these extensions bring: \(Self.available.keys.sorted().joined(separator: ", ")).",
+          "Kunlog has built in what these extensions bring: \(BuiltInExtension.all.map(\.name).joined(separator: ", ")).",
         hint: "Remove CREATE EXTENSION if the application does not need \(name).")
+    }
+    if ["bloom", "ltree", "vector"].contains(name) {
+      try session.requireLevel(FeatureLevel.textSearch, for: "extension \"\(name)\"")
     }
     var schemaName: String?
     for option in statement.options where option.name == "schema" { schemaName = option.value.text }
@@ -61,11 +59,11 @@ extension TypeCommands {
 
   /// Columns of the extension's type would lose it.
   private func checkIsUnused(_ installed: ExtensionDefinition) throws(SQLError) {
-    guard let type = SQLType.named(installed.name), type.isOfExtension else { return }
+
     var users: [String] = []
     for table in session.image.tables.values.sorted(by: { $0.id < $1.id })
     where session.image.schemas[table.schemaID] != nil {
-      for column in table.columns where column.type.oid == type.oid || column.type.elementType?.oid == type.oid {
+      for column in table.columns where column.type.extensionName == installed.name {
         users.append("column \(column.name) of table \(table.name) depends on type \(installed.name)")
       }
     }

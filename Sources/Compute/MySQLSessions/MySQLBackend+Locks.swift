@@ -64,6 +64,8 @@ extension MySQLBackend {
       guard try await take(key, seconds: seconds) else { return .integer(0) }
       locks.names[name] = (count ?? 0) + 1
       return .integer(1)
+    case ("is_used_lock", _?): return .integer(Int64(session.info.processID))
+    case ("is_used_lock", nil): return await LockRows(session: session).holder(ofAdvisory: key)
     case ("release_all_locks", _):
       let count = locks.names.values.reduce(0, +)
       while let name = locks.names.keys.first { _ = try await namedLock("release_lock", name.text, seconds: 0) }

@@ -63,6 +63,7 @@ package final class MySQLBackend {
     session = try open(factory, factory.image.databases[WellKnown.firstDatabase]?.name ?? "")
     (self.logins, self.listener, firstCollation) = (logins, listener, collation)
     session.dialect = MySQLDialect(backend: self)
+    session.valueWarnings = ValueWarnings()
     let initial: KeyValuePairs<String, MySQLValue> = [
       "connection_id()": .integer(session.info.processID), "current_user()": .text(user + "@%"),
       "@@collation_connection": .text(collation.name),
@@ -103,7 +104,23 @@ package final class MySQLBackend {
   package func warn(_ warning: SQLError, level: String = "Note") {
     if completion.warnings == 0 { warnings = [] }
     completion.warnings += 1
-    if warnings.count < 64 { warnings.append((level, MySQLError(warning, database: variables.database))) }
+    if warnings.count < ValueWarnings.maximumKept {
+      warnings.append((level, MySQLError(warning, database: variables.database)))
+    }
+  }
+
+  /// Warns of the values that a statement has made to fit, and of the rows that INSERT IGNORE has skipped.
+  func warnOfChanges(by command: PreparedCommand) {
+    let (kept, count) = session.valueWarnings?.take() ?? ([], 0)
+    var skipped = 0
+    if case .insert(let insert)? = command.tree, insert.onConflict?.action == .nothing {
+      skipped = max(0, session.skippedRows)
+    }
+    guard count + skipped > 0 else { return }
+    let duplicate = SQLError(mysql: 1062, "Duplicate entry: a row was skipped")
+    let shown = kept + repeatElement(duplicate, count: min(skipped, ValueWarnings.maximumKept))
+    for warning in shown { warn(warning, level: "Warning") }
+    completion.warnings += count + skipped - shown.count
   }
 
   /// Ends the statement with an error.

@@ -17,6 +17,7 @@ package struct MySQLVariables: Sendable {
   // What follows from system variables.
   package var mode: MySQLMode = [.strict, .noZeroDate, .errorForDivisionByZero]
   private(set) var isAutocommit = true
+  private(set) var refusesUnsafeUpdates = false
   /// For queries without a LIMIT.
   private(set) var selectLimit: Int?
   private(set) var clientEncoding = ClientEncoding.utf8
@@ -69,6 +70,7 @@ package struct MySQLVariables: Sendable {
         throw SQLError(.featureNotSupported, "The scheduler is always on. Disable its events instead")
       }
       if name == "autocommit" { isAutocommit = place % 2 == 1 }
+      if name == "sql_safe_updates" { refusesUnsafeUpdates = place % 2 == 1 }
     case _ where standard.type == .int8:
       guard MySQLValue.Kind(value.type).isNumber else {
         throw SQLError(mysql: 1232, "Incorrect argument type to variable '\(name)'")
@@ -134,13 +136,13 @@ package struct MySQLVariables: Sendable {
     lower_case_table_names=0 max_allowed_packet=\(PacketStream.maximumMessageBytes) max_connections=0 max_prepared_stmt_count=\(MySQLBackend.maximumPrepared)
     net_buffer_length=16384 performance_schema=OFF port=0 protocol_version=10 query_cache_size=0 read_only=OFF server_id=1 socket=
     system_time_zone=UTC version=\(Greeting.version) version_comment=Kunlog version_compile_os=Linux warning_count=0
-    binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=3 innodb_file_per_table=ON
+    max_error_count=\(ValueWarnings.maximumKept) binlog_format=ROW innodb_autoinc_lock_mode=2 innodb_page_size=16384 innodb_ft_min_token_size=3 innodb_file_per_table=ON
     """)
 
   /// docs/reference/mysql.md says which of them have an effect. Clients set the others as a matter of course.
   private static let defaults = table(
     """
-    event_scheduler=ON log_bin_trust_function_creators=ON max_sp_recursion_depth=255
+    event_scheduler=ON log_bin_trust_function_creators=ON max_sp_recursion_depth=255 sql_safe_updates=OFF max_join_size=9223372036854775807
     autocommit=ON big_tables=OFF character_set_client=utf8mb4 character_set_connection=utf8mb4 character_set_results=utf8mb4
     collation_connection=utf8mb4_general_ci default_storage_engine=InnoDB foreign_key_checks=ON group_concat_max_len=1048576
     innodb_lock_wait_timeout=50 innodb_strict_mode=ON interactive_timeout=28800 lc_messages=en_US lock_wait_timeout=86400

@@ -276,6 +276,8 @@ final class PostgresSession: ClientSession {
     return isThere
   }
 
+  var preparedStatementNames: [String] { machine.statementNames.filter { !$0.isEmpty } }
+
   func preparedStatement(named name: String) -> (any ParsedStatement)? {
     machine.statementNumber(name).flatMap { statements[$0] }
   }

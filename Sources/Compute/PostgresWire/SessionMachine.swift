@@ -219,6 +219,8 @@ package struct SessionMachine: Sendable {
   /// The number of the prepared statement with this name.
   package func statementNumber(_ name: String) -> Int? { statements[name]?.id }
 
+  package var statementNames: [String] { statements.keys.map(\.text) }
+
   private mutating func receiveReady(_ message: FrontendMessage) -> Step {
     switch message {
     case .query(let sql): return receiveQuery(sql)

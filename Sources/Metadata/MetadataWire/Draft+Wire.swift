@@ -78,6 +78,7 @@ extension KeyDraft {
     self.init(
       name: nonEmpty(wire.name), kind: kind, columns: wire.columns, includedColumns: wire.includedColumns,
       deferral: Deferral(rawValue: wire.deferral.rawValue))
+    nullsAreEqual = wire.nullsAreEqual
   }
 
   var wire: Kunlog_Metadata_V1_KeyDraft {
@@ -87,6 +88,7 @@ extension KeyDraft {
       $0.columns = columns
       $0.includedColumns = includedColumns
       $0.deferral = Deferral.wire(deferral)
+      $0.nullsAreEqual = nullsAreEqual
     }
   }
 }

@@ -48,6 +48,20 @@ package enum SQLParser {
     return result.fingerprint
   }
 
+  /// Whether a string without a prefix has a backslash, whose meaning depends on `standard_conforming_strings`.
+  package static func hasPlainBackslash(_ text: String) -> Bool {
+    var text = text
+    return text.withUTF8 { bytes in
+      var scanner = SQLScanner(bytes)
+      while let token = scanner.next() {
+        if bytes[token.start] == UInt8(ascii: "'"), bytes[token.start..<token.end].contains(UInt8(ascii: "\\")) {
+          return true
+        }
+      }
+      return false
+    }
+  }
+
   /// The first `$n` outside strings, names and comments: its number and byte offset.
   package static func firstParameter(in text: String) -> (number: Int, location: SourceLocation)? {
     var text = text

@@ -18,6 +18,7 @@ extension TreeBuilder {
     case "CreateTableAsStmt":
       return body.string("objtype") == "OBJECT_MATVIEW" ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS"
     case "GrantStmt", "GrantRoleStmt": return body.flag("is_grant") ? "GRANT" : "REVOKE"
+    case "DefineStmt": return "CREATE " + objectKind(body.string("kind")).replacing("TS", with: "TEXT SEARCH ")
     case "FetchStmt": return body.flag("ismove") ? "MOVE" : "FETCH"
     case "CreateFunctionStmt": return body.flag("is_procedure") ? "CREATE PROCEDURE" : "CREATE FUNCTION"
     default: return names[type] ?? words(type.hasSuffix("Stmt") ? String(type.dropLast(4)) : type)
@@ -36,7 +37,7 @@ extension TreeBuilder {
     "CompositeTypeStmt": "CREATE TYPE", "ConstraintsSetStmt": "SET CONSTRAINTS", "CreateDomainStmt": "CREATE DOMAIN",
     "CreateEnumStmt": "CREATE TYPE", "CreateExtensionStmt": "CREATE EXTENSION", "CreatePLangStmt": "CREATE LANGUAGE",
     "CreateRangeStmt": "CREATE TYPE", "CreateStatsStmt": "CREATE STATISTICS", "CreateTrigStmt": "CREATE TRIGGER",
-    "DeclareCursorStmt": "DECLARE CURSOR", "DefineStmt": "CREATE TYPE, AGGREGATE or OPERATOR", "DoStmt": "DO",
+    "DeclareCursorStmt": "DECLARE CURSOR", "DoStmt": "DO",
     "DropOwnedStmt": "DROP OWNED", "ListenStmt": "LISTEN", "LoadStmt": "LOAD",
     "MergeStmt": "MERGE", "NotifyStmt": "NOTIFY", "ReassignOwnedStmt": "REASSIGN OWNED",
     "RefreshMatViewStmt": "REFRESH MATERIALIZED VIEW", "ReindexStmt": "REINDEX", "RuleStmt": "CREATE RULE",

@@ -46,15 +46,17 @@ extension TreeBuilder {
     constraint.isNotValid = body.flag("skip_validation")
     constraint.isNoInherit = body.flag("is_no_inherit")
     constraint.includedColumns = body.names("including")
+    constraint.nullsAreEqual = body.flag("nulls_not_distinct")
     constraint.indexName = body.optionalString("indexname")
-    constraint.isDeferrable = constraint.isKey && (body.flag("deferrable") || body.flag("initdeferred"))
-    constraint.isInitiallyDeferred = constraint.isKey && body.flag("initdeferred")
+    let isKey = constraint.isKey || body.string("contype") == "CONSTR_EXCLUSION"
+    constraint.isDeferrable = isKey && (body.flag("deferrable") || body.flag("initdeferred"))
+    constraint.isInitiallyDeferred = isKey && body.flag("initdeferred")
     return constraint
   }
 
   private func constraintKind(_ body: JSONValue) throws(SQLError) -> ConstraintDeclaration.Kind {
     if body.string("contype") == "CONSTR_FOREIGN" { return .foreignKey(try foreignKey(body)) }
-    let isKey = ["CONSTR_PRIMARY", "CONSTR_UNIQUE"].contains(body.string("contype"))
+    let isKey = ["CONSTR_PRIMARY", "CONSTR_UNIQUE", "CONSTR_EXCLUSION"].contains(body.string("contype"))
     if !isKey, body.flag("deferrable") || body.flag("initdeferred") { return .unsupported("DEFERRABLE") }
     switch body.string("contype") {
     case "CONSTR_NULL": return .null
@@ -65,9 +67,9 @@ extension TreeBuilder {
     case "CONSTR_GENERATED": return .generated(try required(body["raw_expr"]))
     case "CONSTR_CHECK": return .check(try required(body["raw_expr"]))
     case "CONSTR_PRIMARY", "CONSTR_UNIQUE":
-      if body.flag("nulls_not_distinct") { return .unsupported("NULLS NOT DISTINCT") }
+
       return body.string("contype") == "CONSTR_PRIMARY" ? .primaryKey(body.names("keys")) : .unique(body.names("keys"))
-    case "CONSTR_EXCLUSION": return .exclusion
+    case "CONSTR_EXCLUSION": return .exclusion(try exclusion(body))
     case "CONSTR_ATTR_NOT_DEFERRABLE", "CONSTR_ATTR_IMMEDIATE": return .unsupported("NOT DEFERRABLE")
     default: return .unsupported("DEFERRABLE")
     }
@@ -121,28 +123,38 @@ extension TreeBuilder {
     }
   }
 
+  private func exclusion(_ body: JSONValue) throws(SQLError) -> CreateIndexStatement {
+    let pairs = body.list("exclusions").compactMap { $0["List"]?.list("items") }.filter { $0.count == 2 }
+    var index = CreateIndexStatement(
+      name: nil, table: RelationName(name: ""), parts: try all(pairs.map { $0[0] }, indexPart), isUnique: false,
+      ifNotExists: false)
+    index.operators = pairs.map { $0[1]["List"]?.names("items").last ?? "" }
+    index.method = body.optionalString("access_method") ?? "btree"
+    (index.including, index.options) = (body.names("including"), options(body.list("options")))
+    index.condition = try optionalExpression(body["where_clause"])
+    return index
+  }
+
+  private func indexPart(_ value: JSONValue) throws(SQLError) -> CreateIndexStatement.Part {
+    let element = value["IndexElem"] ?? value
+    // Indexes are ordered by code point, whatever it says.
+    if let collation = element.names("collation").last { _ = try TextCollation(named: collation) }
+    let key: CreateIndexStatement.Key =
+      if let name = element.optionalString("name") { .column(name) } else { .expression(try required(element["expr"])) }
+    return CreateIndexStatement.Part(
+      key: key, isDescending: element.string("ordering") == "SORTBY_DESC",
+      nulls: nullsOrder(element.string("nulls_ordering")), operatorClass: element.names("opclass").last)
+  }
+
   func createIndex(_ body: JSONValue) throws(SQLError) -> Statement {
     guard let relation = body["relation"] else { throw SQLError(.internalError, "CREATE INDEX without a table") }
-    if body.flag("nulls_not_distinct") { throw unsupported("NULLS NOT DISTINCT") }
     try checkTablespace(body.optionalString("tableSpace"))
-    let parts = try all(body.list("indexParams")) { (value) throws(SQLError) -> CreateIndexStatement.Part in
-      let element = value["IndexElem"] ?? value
-      // Indexes are ordered by code point, whatever it says.
-      if let collation = element.names("collation").last { _ = try TextCollation(named: collation) }
-      let key: CreateIndexStatement.Key
-      if let name = element.optionalString("name") {
-        key = .column(name)
-      } else {
-        key = .expression(try self.required(element["expr"]))
-      }
-      return CreateIndexStatement.Part(
-        key: key, isDescending: element.string("ordering") == "SORTBY_DESC",
-        nulls: nullsOrder(element.string("nulls_ordering")), operatorClass: element.names("opclass").last)
-    }
+    let parts = try all(body.list("indexParams"), indexPart)
     var index = CreateIndexStatement(
       name: body.optionalString("idxname"), table: relationName(relation), parts: parts, isUnique: body.flag("unique"),
       ifNotExists: body.flag("if_not_exists"))
     index.isConcurrent = body.flag("concurrent")
+    (index.nullsAreEqual, index.options) = (body.flag("nulls_not_distinct"), options(body.list("options")))
     index.method = body.optionalString("accessMethod") ?? "btree"
     index.including = body.list("indexIncludingParams").map { ($0["IndexElem"] ?? $0).string("name") }
     index.condition = try optionalExpression(body["whereClause"])

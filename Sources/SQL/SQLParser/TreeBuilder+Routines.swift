@@ -7,6 +7,13 @@ extension TreeBuilder {
   func routineStatement(_ type: String, _ body: JSONValue) throws(SQLError) -> Statement? {
     switch type {
     case "CreateFunctionStmt", "AlterFunctionStmt": return .routine(try function(body))
+    case "DefineStmt" where body.string("kind") == "OBJECT_AGGREGATE": return .routine(try aggregate(body))
+    // Old dumps install the language that is always there.
+    case "CreateExtensionStmt"
+    where ownTokens.contains { $0.keyword == "language" } && body.string("extname") == "plpgsql":
+      return .maintenance("CREATE EXTENSION")
+    case "AlterOwnerStmt" where body.string("objectType") == "OBJECT_LANGUAGE" && body["object"]?.name == "plpgsql":
+      return .maintenance("ALTER LANGUAGE")
     case "DoStmt":
       let given = Dictionary(options(body.list("args")).map { ($0.name, $0.value) }) { $1 }
       guard case .string(let code)? = given["as"] else { throw SQLError(.syntaxError, "no inline code specified") }
@@ -64,14 +71,7 @@ extension TreeBuilder {
         function, kind: body.string("objtype").dropFirst("OBJECT_".count).lowercased())
       return .alter(definition)
     }
-    let modes = ["FUNC_PARAM_OUT": "o", "FUNC_PARAM_INOUT": "b", "FUNC_PARAM_VARIADIC": "v", "FUNC_PARAM_TABLE": "t"]
-    definition.parameters = try all(body.list("parameters").compactMap { $0["FunctionParameter"] }) {
-      (parameter) throws(SQLError) in
-      .init(
-        name: parameter.string("name"), type: try typeName(parameter["argType"], inRoutine: true),
-        mode: modes[parameter.string("mode")] ?? "i",
-        standard: try optionalExpression(parameter["defexpr"]))
-    }
+    definition.parameters = try parameters(body.list("parameters"))
     if let result = body["returnType"] {
       (definition.result, definition.returnsSet) = (try typeName(result, inRoutine: true), result.flag("setof"))
     }
@@ -80,6 +80,38 @@ extension TreeBuilder {
       let tokens = ownTokens
       definition.standardBody = tokens.first { $0.depth == 0 && ["return", "begin"].contains($0.keyword) }.map {
         text($0.start, tokens.last!.end)
+      }
+    }
+    return .create(definition)
+  }
+
+  private func parameters(_ values: [JSONValue]) throws(SQLError) -> [RoutineStatement.Parameter] {
+    let modes = ["FUNC_PARAM_OUT": "o", "FUNC_PARAM_INOUT": "b", "FUNC_PARAM_VARIADIC": "v", "FUNC_PARAM_TABLE": "t"]
+    return try all(values.compactMap { $0["FunctionParameter"] }) {
+      (parameter) throws(SQLError) in
+      .init(
+        name: parameter.string("name"), type: try typeName(parameter["argType"], inRoutine: true),
+        mode: modes[parameter.string("mode")] ?? "i",
+        standard: try optionalExpression(parameter["defexpr"]))
+    }
+  }
+
+  /// CREATE AGGREGATE. Its `result` is the type of the state.
+  private func aggregate(_ body: JSONValue) throws(SQLError) -> RoutineStatement {
+    var definition = RoutineStatement.Definition(.init(body.names("defnames"), types: nil, kind: "aggregate"))
+    guard !ownTokens.contains(where: { $0.keyword == "order" }) else {
+      throw unsupported("an ordered-set aggregate of users")
+    }
+    definition.parameters = try parameters(body.list("args").first?["List"]?.list("items") ?? [])
+    definition.orReplace = body.flag("replace")
+    for item in body.list("definition") {
+      let (name, type) = (item["DefElem"]?.string("defname").lowercased(), item["DefElem"]?["arg"]?["TypeName"])
+      if name == "stype", type != nil {
+        definition.result = try typeName(type, inRoutine: true)
+      } else if name == "basetype", type != nil {
+        definition.parameters = [.init(name: "", type: try typeName(type, inRoutine: true), mode: "i", standard: nil)]
+      } else {
+        definition.options += options([item])
       }
     }
     return .create(definition)
@@ -120,6 +152,9 @@ extension TreeBuilder {
     let isView = body.string("objtype") == "OBJECT_VIEW"
     var actions: [AttachmentStatement.Action] = []
     for command in body.list("cmds").compactMap({ $0["AlterTableCmd"] }) {
+      if command.string("subtype").hasSuffix("TrigAll") {
+        actions.append(.references(areChecked: command.string("subtype").contains("Enable")))
+      }
       switch command.string("subtype").dropFirst("AT_".count) {
       case "EnableTrig", "EnableTrigAll", "EnableTrigUser": actions.append(.firing(command.optionalString("name"), "O"))
       case "DisableTrig", "DisableTrigAll", "DisableTrigUser":
@@ -162,7 +197,7 @@ extension TreeBuilder {
             "DROP " + kind.uppercased(), relation, [.drop(kind: kind, name, ifExists: body.flag("missing_ok"))])
           : AttachmentStatement("COMMENT", relation, [.comment(kind: kind, name, body.optionalString("comment"))]))
     }
-    guard ["function", "procedure", "routine"].contains(kind), !objects.isEmpty else { return nil }
+    guard ["function", "procedure", "aggregate", "routine"].contains(kind), !objects.isEmpty else { return nil }
     let references = try all(objects) { (object) throws(SQLError) in try routineReference(object, kind: kind) }
     var definition = RoutineStatement.Definition(references[0])
     switch type {

@@ -221,7 +221,8 @@ extension TreeBuilder {
   func options(_ values: [JSONValue]) -> [DefinitionOption] {
     values.map { value in
       let body = value["DefElem"] ?? value
-      return DefinitionOption(name: body.string("defname"), value: optionValue(body), location: body.location)
+      let name = [body.optionalString("defnamespace"), body.string("defname")].compactMap(\.self).joined(separator: ".")
+      return DefinitionOption(name: name, value: optionValue(body), location: body.location)
     }
   }
 

@@ -107,7 +107,7 @@ package final class Interpreter {
   }
 
   func routine(_ id: ObjectID) throws(SQLError) -> Routine {
-    try routine(id) { planner.image.functions[id] }
+    try routine(id) { planner.image.functions[id]?.runnable }
   }
 
   func routine(_ id: ObjectID, _ definition: () -> FunctionDefinition?) throws(SQLError) -> Routine {

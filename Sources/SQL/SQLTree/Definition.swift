@@ -54,7 +54,8 @@ package struct ConstraintDeclaration: Sendable, Hashable {
     case unique([String])
     case check(Expression)
     case foreignKey(ForeignKeyDeclaration)
-    case exclusion
+    /// The index of an exclusion constraint; its name and table are empty.
+    case exclusion(CreateIndexStatement)
     /// A property of a constraint, by name, that is always refused.
     case unsupported(String)
   }
@@ -69,6 +70,8 @@ package struct ConstraintDeclaration: Sendable, Hashable {
   /// DEFERRABLE of a primary key or unique constraint; foreign keys have their own.
   package var isDeferrable = false
   package var isInitiallyDeferred = false
+  /// NULLS NOT DISTINCT.
+  package var nullsAreEqual = false
   /// INCLUDE, of a key.
   package var includedColumns: [String] = []
   package var location: SourceLocation
@@ -163,6 +166,11 @@ package struct CreateIndexStatement: Sendable, Hashable {
   package var isConcurrent = false
   package var method: String = "btree"
   package var including: [String] = []
+  package var nullsAreEqual = false
+  /// Of an exclusion constraint, for each part.
+  package var operators: [String] = []
+  /// WITH (…).
+  package var options: [DefinitionOption] = []
   package var condition: Expression?
   package init(name: String?, table: RelationName, parts: [Part], isUnique: Bool, ifNotExists: Bool) {
     self.name = name

@@ -4,7 +4,7 @@ package enum RoutineStatement: Sendable, Hashable {
   package struct Reference: Sendable, Hashable {
     package var name: QualifiedName
     package var types: [TypeName]?
-    /// function, procedure or routine.
+    /// function, procedure, aggregate or routine.
     package var kind: String
 
     package init(_ name: QualifiedName, types: [TypeName]?, kind: String) {
@@ -84,6 +84,8 @@ package struct AttachmentStatement: Sendable, Hashable {
     case comment(kind: String, String, String?)
     /// Of all triggers if there is no name; as `pg_trigger.tgenabled`.
     case firing(String?, String)
+    /// The part of ENABLE and DISABLE TRIGGER ALL that concerns foreign keys.
+    case references(areChecked: Bool)
     case rowSecurity(isForced: Bool, isOn: Bool)
     case viewOptions([DefinitionOption], resets: Bool)
     case viewDefault(column: String, Expression?)

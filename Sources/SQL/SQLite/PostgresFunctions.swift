@@ -11,15 +11,21 @@ package enum PostgresFunctions {
     context.connection = database
   }
 
+  private static let ofRareTypes = [
+    CryptoFunctions.all, VectorFunctions.all, BitFunctions.all, MoneyFunctions.all, LabelPathFunctions.all,
+    MultirangeFunctions.all,
+  ].flatMap(\.self)
+
   package static let scalars: [ScalarFunction] =
-    NumberFunctions.all + FloatFunctions.all + DegreeFunctions.all + TextScalarFunctions.all
+    ofRareTypes + NumberFunctions.all + FloatFunctions.all + DegreeFunctions.all + TextScalarFunctions.all
     + DateTimeScalarFunctions.all
     + TimeWithZoneFunctions.all + SessionFunctions.all + JSONFunctions.all + ArrayFunctions.all + RegexFunctions.all
     + TemplateFunctions.all + RowFunctions.all + KeptValueFunctions.all + JSONMemberFunctions.all
     + EnumFunctions.all + NetworkFunctions.all + JSONPathFunctions.all + RangeFunctions.all
-    + RecordFunctions.all + ArrayPartFunctions.all + ExtensionFunctions.all + MySQLCalls.all
+    + RecordFunctions.all + ArrayPartFunctions.all + HstoreFunctions.all + MySQLCalls.all
     + TextSearchFunctions.all + RecordedSessionFunctions.all + FrameFunctions.all
-  package static let aggregates: [AggregateFunction] = AggregateFunctions.all + [IndexKeyFunctions.rarest]
+  package static let aggregates: [AggregateFunction] =
+    AggregateFunctions.all + [IndexKeyFunctions.rarest] + VectorFunctions.aggregates + MultirangeFunctions.aggregates
 
   /// Collations for types whose stored text does not sort by its bytes. Texts that are no valid values are sorted by
   /// their bytes.

@@ -24,27 +24,39 @@ package enum TimeZoneDatabase {
     return zone
   }
 
+  /// The names of all zones, sorted.
+  package static let names = files(below: "").filter { $0.first?.isUppercase == true && zone(named: $0) != nil }
+    .sorted()
+
+  private static func files(below folder: String) -> [String] {
+    entries(in: directory + "/" + folder).filter { $0.first != "." && $0 != "posix" && $0 != "right" }.flatMap { name in
+      let inner = files(below: folder + name + "/")
+      return inner.isEmpty ? [folder + name] : inner
+    }
+  }
+
   private static func find(_ name: String) -> TimeZoneRule? {
     var path = directory
     // Look up each part in its folder. So case does not matter, and no name leads out of the directory.
     for part in name.split(separator: "/", omittingEmptySubsequences: false) {
-      guard !part.isEmpty, part.first != ".", let entry = entry(String(part), in: path) else { return nil }
+      guard !part.isEmpty, part.first != ".", let entry = entries(in: path).first(where: { $0.lowercased() == part })
+      else { return nil }
       path += "/" + entry
     }
     return read(path).flatMap { TimeZoneRule(name: String(path.dropFirst(directory.count + 1)), tzif: $0) }
   }
 
-  /// Finds a folder's entry by name, ignoring case.
-  private static func entry(_ name: String, in path: String) -> String? {
-    guard let folder = opendir(path) else { return nil }
+  private static func entries(in path: String) -> [String] {
+    guard let folder = opendir(path) else { return [] }
+    var names: [String] = []
     defer { closedir(folder) }
     while let entry = readdir(folder) {
       let found = withUnsafePointer(to: &entry.pointee.d_name) {
         $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
       }
-      if found.lowercased() == name { return found }
+      names.append(found)
     }
-    return nil
+    return names
   }
 
   private static func read(_ path: String) -> [UInt8]? {

@@ -72,7 +72,7 @@ package struct KeyTable: Sendable, Hashable {
 
   /// The keys of a GIN or GiST index if they are texts.
   package static func textKind(_ type: SQLType, operatorClass: String?) -> Kind? {
-    if type.oid == SQLType.tsvector.oid { return .lexemes }
+    if type.withoutDomain == .tsvector || operatorClass == IndexDefinition.Part.lexemeClass { return .lexemes }
     return operatorClass == wordClass ? .words : operatorClass?.hasSuffix("_trgm_ops") == true ? .trigrams : nil
   }
 

@@ -130,7 +130,7 @@ package enum TabletSchema {
     if !index.options.isOrdered { condition = " " + emptyCondition }
     return
       "CREATE \(index.isAlwaysUnique ? "UNIQUE " : "")INDEX IF NOT EXISTS \(quoted(indexName(index.id))) "
-      + (index.options.deferral == nil ? "" : deferrableMark + " ")
+      + (index.options.deferral == nil || !index.isUnique ? "" : deferrableMark + " ")
       + "ON \(quoted(tableName(id))) (\(parts.joined(separator: ", ")))" + condition
   }
 

@@ -59,14 +59,17 @@ package struct ColumnFit: Sendable {
       return .text(source.text(context))
     case .uuid:
       if let bytes = try? ByteaText.parseUUID(source.text(context)) { return .blob(bytes) }
-      try refuse(.invalidDatetimeFormat, "Incorrect uuid value: '\(source.text(context).prefix(128))'")
+      try refuse(context, .invalidDatetimeFormat, "Incorrect uuid value: '\(source.text(context).prefix(128))'")
       return .null
     default: return type.isText ? .text(try text(source, context)) : .blob(try bytes(source, context))
     }
   }
 
-  private func refuse(_ state: SQLState, _ message: @autoclosure () -> String) throws(SQLError) {
-    if isStrict { throw SQLError(state, "\(message()) for column '\(column)'") }
+  private func refuse(_ context: ConversionContext, _ state: SQLState, _ message: String) throws(SQLError) {
+    if isStrict { throw SQLError(state, "\(message) for column '\(column)'") }
+    let isCut = [.stringDataRightTruncation, .invalidDatetimeFormat].contains(state)
+    context.warnings?.add(
+      SQLError(isCut ? .dataException : state, "\(isCut ? "Data truncated" : message) for column '\(column)'"))
   }
 
   private func number(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> NumericValue {
@@ -74,10 +77,12 @@ package struct ColumnFit: Sendable {
     if isExact { return number }
     if source.numberText(context).text.isEmpty {
       try refuse(
+        context,
         .invalidTextRepresentation,
         "Incorrect \(type.range == nil ? type.name.rawValue : "integer") value: '\(source.text(context).prefix(128))'")
+    } else {
+      try refuse(context, .dataException, "Data truncated")
     }
-    try refuse(.dataException, "Data truncated")
     return number
   }
 
@@ -95,7 +100,14 @@ package struct ColumnFit: Sendable {
       whole = year < 70 ? year + 2000 : year < 100 ? year + 1900 : nil
     }
     if let whole, range.contains(whole) { return whole }
-    try refuse(type.name == .bit ? .stringDataRightTruncation : .numericValueOutOfRange, "Out of range value")
+    if whole == nil, type.name == .bigint, type.isUnsigned,
+      UInt64(try number(source, context).rounded(toScale: 0).text) != nil
+    {
+      throw SQLError(
+        .featureNotSupported,
+        "A bigint unsigned above \(Int64.max) is not supported, for column '\(column)'. Use decimal(20)")
+    }
+    try refuse(context, type.name == .bit ? .stringDataRightTruncation : .numericValueOutOfRange, "Out of range value")
     return type.name == .year || source.double(context) < 0 ? range.lowerBound : range.upperBound
   }
 
@@ -108,7 +120,7 @@ package struct ColumnFit: Sendable {
     }
     let highest = try NumericValue(parsing: largest)
     let fitting = min(max(number, type.isUnsigned ? .zero : highest.negated()), highest)
-    if fitting != number { try refuse(.numericValueOutOfRange, "Out of range value") }
+    if fitting != number { try refuse(context, .numericValueOutOfRange, "Out of range value") }
     return try MySQLValue(.text(fitting.text), .numeric).converted(to: type.stored, context)
   }
 
@@ -119,8 +131,9 @@ package struct ColumnFit: Sendable {
     let isRefused =
       type.name == .time
       ? source.time(context).map { MySQLTime.clamped($0) != $0 } ?? true : refusesZeroDates && value == zero
-    if value.isNull || isRefused || isStrict && source.isTruncated(as: type.stored, context) {
+    if value.isNull || isRefused || source.isTruncated(as: type.stored, context) {
       try refuse(
+        context,
         .invalidDatetimeFormat,
         "Incorrect \(type.name == .timestamp ? "datetime" : type.name.rawValue) value: '\(source.text(context).prefix(128))'"
       )
@@ -141,14 +154,14 @@ package struct ColumnFit: Sendable {
         return type.labels.enumerated().filter { number >> $0.offset & 1 == 1 }.map(\.element).joined(separator: ",")
       }
     }
-    try refuse(.dataException, "Data truncated")
+    try refuse(context, .dataException, "Data truncated")
     return found.joined(separator: ",")
   }
 
   private func text(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> String {
     var text = source.text(context)
     if source.type.base == .bytea, String(validating: source.bytes(context), as: UTF8.self) == nil {
-      try refuse(.invalidTextRepresentation, "Incorrect string value: bytes that are not UTF-8")
+      try refuse(context, .invalidTextRepresentation, "Incorrect string value: bytes that are not UTF-8")
       text = Self.repaired(source.bytes(context))
     }
     if type.name == .char { text = CharacterLength.trimmingTrailingBlanks(text) }
@@ -160,7 +173,7 @@ package struct ColumnFit: Sendable {
     }
     // Blanks, tabs and line ends are cut without an error.
     if text.unicodeScalars[kept.endIndex...].contains(where: { $0 != " " && !(9...13).contains($0.value) }) {
-      try refuse(.stringDataRightTruncation, "Data too long")
+      try refuse(context, .stringDataRightTruncation, "Data too long")
     }
     return type.name == .char ? CharacterLength.trimmingTrailingBlanks(String(kept)) : String(kept)
   }
@@ -181,7 +194,7 @@ package struct ColumnFit: Sendable {
     guard bytes.count > limit else {
       return type.name == .binary ? bytes + repeatElement(0, count: limit - bytes.count) : bytes
     }
-    try refuse(.stringDataRightTruncation, "Data too long")
+    try refuse(context, .stringDataRightTruncation, "Data too long")
     return Array(bytes.prefix(limit))
   }
 }

@@ -49,8 +49,7 @@ extension SQLType {
     case SQLType.interval.oid:
       return "interval" + IntervalFields(modifier: modifier).suffix
         + (fractionalSecondDigits.map { "(\($0))" } ?? "")
-    default:
-      return entry.displayName
+    default: return entry.displayName + (entry.form?.maximumModifier == nil ? "" : "(\(modifier))")
     }
   }
 
@@ -73,7 +72,7 @@ extension SQLType {
     "float": 701, "double precision": 701, "char": 1042, "character": 1042, "character varying": 1043,
     "nchar": 1042, "national character": 1042, "national character varying": 1043, "dec": 1700, "decimal": 1700,
     "time without time zone": 1083, "timestamp without time zone": 1114, "timestamp with time zone": 1184,
-    "time with time zone": 1266,
+    "time with time zone": 1266, "bit varying": 1562,
   ]
 }
 

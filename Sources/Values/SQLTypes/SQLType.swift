@@ -173,7 +173,26 @@ extension SQLType {
   /// The type `hstore`, as `citext`.
   package static let hstore = SQLType(oid: 14003)
   /// Whether the type, or that of its elements, is known only after CREATE EXTENSION.
-  package var isOfExtension: Bool { (14001...14004).contains(oid) }
+  package var isOfExtension: Bool { (14001...14010).contains(oid) }
+  /// The extension that makes it known.
+  package var extensionName: String? {
+    guard isOfExtension else { return nil }
+    return (elementType ?? self) == .lquery ? "ltree" : (elementType ?? self).entry?.name
+  }
+  /// Whether the type, or that of its elements, needs feature level 15.
+  package var isOfLevel15: Bool {
+    let own = (elementType ?? self).base
+    return own.entry?.typtype == "m"
+      || [.tsvector, .tsquery, .regconfig, .regdictionary, .bit, .varbit, .money, .point, .xml].contains(own)
+  }
+  package static let vector = SQLType(oid: 14005)
+  package static let ltree = SQLType(oid: 14007)
+  package static let lquery = SQLType(oid: 14009)
+  package static let bit = SQLType(oid: 1560)
+  package static let varbit = SQLType(oid: 1562)
+  package static let money = SQLType(oid: 790)
+  package static let point = SQLType(oid: 600)
+  package static let xml = SQLType(oid: 142)
   /// The type `inet`.
   package static let inet = SQLType(oid: 869)
   /// The type `macaddr`.

@@ -12,6 +12,8 @@ package enum TypeCategory: Character, Sendable {
   case string = "S"
   case timespan = "T"
   case userDefined = "U"
+  case bitString = "V"
+  case geometric = "G"
   case unknown = "X"
   /// Internal-use types such as `"char"`.
   case internalUse = "Z"
@@ -84,6 +86,12 @@ package enum TypeTable {
     scalar(oid, name, -1, .range, array: oid + 1, form: RangeForm(name: name, subtype: subtype))
   }
 
+  private static func multirange(_ oid: UInt32, array: UInt32, _ prefix: String, of subtype: SQLType) -> TypeEntry {
+    scalar(
+      oid, prefix + "multirange", -1, .range, array: array,
+      form: MultirangeForm(range: RangeForm(name: prefix + "range", subtype: subtype)))
+  }
+
   private static let scalars: [TypeEntry] = [
     scalar(16, "bool", display: "boolean", 1, .boolean, preferred: true, array: 1000),
     scalar(17, "bytea", -1, .userDefined, array: 1001),
@@ -96,17 +104,20 @@ package enum TypeTable {
     scalar(24, "regproc", 4, .numeric, array: 1008),
     scalar(25, "text", -1, .string, preferred: true, array: 1009),
     scalar(26, "oid", 4, .numeric, preferred: true, array: 1028),
-    scalar(27, "tid", 6, .userDefined, array: 1010),
+    scalar(27, "tid", 6, .userDefined, array: 1010, form: PlaceForm()),
     scalar(28, "xid", 4, .userDefined, array: 1011),
     scalar(29, "cid", 4, .userDefined, array: 1012),
     scalar(30, "oidvector", -1, .array, element: 26, array: 1013),
     scalar(114, "json", -1, .userDefined, array: 199),
+    scalar(142, "xml", -1, .userDefined, array: 143, form: XMLForm()),
     scalar(194, "pg_node_tree", -1, .internalUse),
+    scalar(600, "point", 16, .geometric, array: 1017, form: PointForm()),
     scalar(650, "cidr", -1, .network, array: 651, form: AddressForm(isNetwork: true)),
     scalar(700, "float4", display: "real", 4, .numeric, array: 1021),
     scalar(701, "float8", display: "double precision", 8, .numeric, preferred: true, array: 1022),
     scalar(705, "unknown", -2, .unknown),
     scalar(774, "macaddr8", 8, .userDefined, array: 775, form: HardwareAddressForm(byteCount: 8)),
+    scalar(790, "money", 8, .numeric, array: 791, form: MoneyForm()),
     scalar(829, "macaddr", 6, .userDefined, array: 1040, form: HardwareAddressForm(byteCount: 6)),
     scalar(869, "inet", -1, .network, preferred: true, array: 1041, form: AddressForm(isNetwork: false)),
     scalar(1033, "aclitem", 12, .userDefined, array: 1034),
@@ -118,6 +129,10 @@ package enum TypeTable {
     scalar(1184, "timestamptz", display: "timestamp with time zone", 8, .dateTime, preferred: true, array: 1185),
     scalar(1186, "interval", 16, .timespan, preferred: true, array: 1187),
     scalar(1266, "timetz", display: "time with time zone", 12, .dateTime, array: 1270),
+    scalar(1560, "bit", -1, .bitString, array: 1561, form: BitsForm(isVarying: false)),
+    scalar(
+      1562, "varbit", display: "bit varying", -1, .bitString, preferred: true, array: 1563,
+      form: BitsForm(isVarying: true)),
     scalar(1700, "numeric", -1, .numeric, array: 1231),
     scalar(2202, "regprocedure", 4, .numeric, array: 2207),
     scalar(2203, "regoper", 4, .numeric, array: 2208),
@@ -145,11 +160,17 @@ package enum TypeTable {
     range(3904, "int4range", of: .int4), range(3906, "numrange", of: .numeric),
     range(3908, "tsrange", of: .timestamp), range(3910, "tstzrange", of: .timestamptz),
     range(3912, "daterange", of: .date), range(3926, "int8range", of: .int8),
+    multirange(4451, array: 6150, "int4", of: .int4), multirange(4532, array: 6151, "num", of: .numeric),
+    multirange(4533, array: 6152, "ts", of: .timestamp), multirange(4534, array: 6153, "tstz", of: .timestamptz),
+    multirange(4535, array: 6155, "date", of: .date), multirange(4536, array: 6157, "int8", of: .int8),
     scalar(4089, "regnamespace", 4, .numeric, array: 4090),
     scalar(4096, "regrole", 4, .numeric, array: 4097),
     scalar(4191, "regcollation", 4, .numeric, array: 4192),
     scalar(14001, "citext", -1, .string, array: 14002),
     scalar(14003, "hstore", -1, .userDefined, array: 14004, form: HstoreForm()),
+    scalar(14005, "vector", -1, .userDefined, array: 14006, form: VectorForm()),
+    scalar(14007, "ltree", -1, .userDefined, array: 14008, form: LabelPathForm(isPattern: false)),
+    scalar(14009, "lquery", -1, .userDefined, array: 14010, form: LabelPathForm(isPattern: true)),
     scalar(5077, "anycompatible", 4, .pseudo),
     scalar(5078, "anycompatiblearray", -1, .pseudo),
     scalar(5079, "anycompatiblenonarray", 4, .pseudo),

@@ -9,8 +9,23 @@ import TableLocking
 
 /// `pg_locks`: the table locks of all compute nodes' sessions, and what they hold and wait for on the shards.
 @LoopActor
-struct LockRows {
+package struct LockRows {
   let session: ComputeSession
+
+  package init(session: ComputeSession) { self.session = session }
+
+  /// The process that has the advisory lock with this key; NULL if none has.
+  package func holder(ofAdvisory key: [Int64]) async -> StoredValue {
+    let name = key.flatMap { part in withUnsafeBytes(of: part.bigEndian, Array.init) }
+    let shards = await session.services.shards.transactions(onlyBlocking: false).values
+    guard
+      let holder = shards.flatMap(\.transactions).first(where: {
+        $0.advisoryLocks.contains { $0.name.suffix(name.count).elementsEqual(name) }
+      })
+    else { return .null }
+    return await session.services.activity.allSessions().session(of: holder.name).map { .integer(Int64($0.pid)) }
+      ?? .null
+  }
 
   /// Values in the order of the columns.
   func all() async -> [[StoredValue]] {

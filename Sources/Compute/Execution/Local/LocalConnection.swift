@@ -64,6 +64,7 @@ final class LocalConnection {
     (current.context, isInterpreterCurrent) = (context, false)
     session.conversion = CatalogNames(image: context.image, session: context.session)
       .conversion(transactionTimeMicroseconds: context.transactionTimeMicroseconds)
+    session.conversion.warnings = context.warnings
     session.statementTimestamp = context.statementTimeMicroseconds
     session.transactionID = context.transactionNumber
     session.user = context.session.user

@@ -57,6 +57,7 @@ package struct LocalContext: Sendable {
   package var transactionTimeMicroseconds: Int64
   /// Microseconds since 2000-01-01 UTC.
   package var statementTimeMicroseconds: Int64
+  var warnings: ValueWarnings?
   /// The session's `work_mem`.
   var workMemoryBytes = MemoryBudget.minimumBytes
   /// The result of txid_current().

@@ -18,6 +18,7 @@ package struct StatementPlans {
 
   /// The statements of a simple query.
   func split(_ sql: String) async throws(SQLError) -> [StatementText] {
+    try checkStrings(sql)
     session.lastRead.statement = nil
     // Only single statements have plans.
     if !isLarge(sql), cached(sql, []) != nil || hasSharedPlan(sql) {
@@ -30,6 +31,7 @@ package struct StatementPlans {
 
   /// Parses one statement and finds the types of its parameters and columns.
   func command(_ sql: String, declaredTypes: [UInt32]) async throws(SQLError) -> PreparedCommand {
+    try checkStrings(sql)
     if !isLarge(sql) {
       if let command = cachedCommand(sql, declaredTypes: declaredTypes)
         ?? (declaredTypes.isEmpty ? sharedCommand(sql) : nil)
@@ -41,6 +43,16 @@ package struct StatementPlans {
     guard let tree = try await singleStatement(sql) else { return PreparedCommand(text: sql, tree: nil) }
     try session.transactions.refuseWhereFailed(tree)
     return try await command(tree, text: sql, declaredTypes: declaredTypes)
+  }
+
+  /// Old dumps turn `standard_conforming_strings` off, and write E'…' where it matters.
+  private func checkStrings(_ sql: String) throws(SQLError) {
+    guard sql.utf8.contains(UInt8(ascii: "\\")), !session.settings.flag("standard_conforming_strings"),
+      SQLParser.hasPlainBackslash(sql)
+    else { return }
+    throw SQLError(
+      .featureNotSupported, "a backslash in a plain string is not supported while standard_conforming_strings is off",
+      hint: "Write E'…', or turn the setting on.")
   }
 
   /// The same for a parsed statement.

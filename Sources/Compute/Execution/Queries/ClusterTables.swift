@@ -6,7 +6,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 
-/// Tables of the catalog that show what runs: those of the schema `kunlog`, and the session's cursors.
+/// Tables of the catalog that show what runs: those of the schema `kunlog`, and those of sessions.
 @LoopActor
 struct ClusterTables {
   let session: ComputeSession
@@ -17,7 +17,9 @@ struct ClusterTables {
       return relation.name == RowwisePlan.givenName
         ? session.routines.writtenRows : session.routines.statement?.tables[relation.name]
     }
-    if relation.schema == "pg_catalog", relation.name == "pg_cursors" { return cursorRows() }
+    if relation.schema == "pg_catalog", let rows = SessionTables(session: session).rows(of: relation.name) {
+      return rows
+    }
     if relation.schema == "pg_catalog", relation.name == "pg_locks" { return await LockRows(session: session).all() }
     if relation.schema == "pg_catalog" { return await ActivityTables(session: session).rows(of: relation) }
     guard relation.schema == "kunlog" else { return nil }
@@ -47,18 +49,6 @@ struct ClusterTables {
         .integer(Int64(id.rawValue)), view.hasLagMilliseconds ? .integer(view.lagMilliseconds) : .null,
         .integer(view.fullRefreshes), .integer(Int64(clamping: node.rawValue)),
         view.failure.isEmpty ? .null : .text(failure),
-      ]
-    }
-  }
-
-  /// Rows of `pg_cursors`, values in the order of its columns.
-  private func cursorRows() -> [[StoredValue]] {
-    session.cursors.sorted { $0.key < $1.key }.map { name, cursor in
-      let declaration = cursor.declaration
-      return [
-        .text(name.text), .text(cursor.text), .integer(declaration.isHeld ? 1 : 0),
-        .integer(declaration.isBinary ? 1 : 0),
-        .integer(declaration.isScroll == false ? 0 : 1), .integer(cursor.createdMicroseconds),
       ]
     }
   }

@@ -48,7 +48,7 @@ enum SettingTable {
     SettingDefinition(
       name: "server_version", kind: .text, standard: serverVersion, isReadOnly: true),
     SettingDefinition(name: "session_authorization", kind: .text, standard: "", isReadOnly: true),
-    SettingDefinition(name: "standard_conforming_strings", kind: .fixed(["on", "true", "1", "yes"]), standard: "on"),
+    SettingDefinition(name: "standard_conforming_strings", kind: .boolean, standard: "on"),
     SettingDefinition(name: "TimeZone", kind: .timeZone, standard: "UTC"),
   ]
 

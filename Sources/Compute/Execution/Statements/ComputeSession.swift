@@ -81,6 +81,10 @@ package final class ComputeSession: SessionBackend {
   }
   /// Remaining statements of a query of several. They run in one transaction, as in a block.
   var statementsLeft = 0
+  /// Set by MySQL's dialect.
+  package var valueWarnings: ValueWarnings? { didSet { cachedConversion = nil } }
+  /// The rows that the last INSERT has not written, because others were in their way.
+  package var skippedRows = 0
   /// So many of its next writes on several shards go to one after another: see `ShardWrites`.
   var orderedWrites = 0
   /// Whether the running statement shares its transaction with others.
@@ -421,8 +425,9 @@ extension ComputeSession {
       context.transactionTimestamp = transactionMicroseconds
       return context
     }
-    let context = CatalogNames(image: image, session: info)
+    var context = CatalogNames(image: image, session: info)
       .conversion(transactionTimeMicroseconds: transactionMicroseconds, formats: formats)
+    context.warnings = valueWarnings
     cachedConversion = hasOwnCatalog ? nil : (index, context)
     return context
   }
@@ -455,6 +460,7 @@ extension ComputeSession {
       transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
       transactionNumber: transaction?.number ?? 0)
     context.stamp = stamp
+    context.warnings = valueWarnings
     context.workMemoryBytes = statementSettings.workMemoryBytes
     return context
   }

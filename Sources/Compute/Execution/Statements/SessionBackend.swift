@@ -145,6 +145,9 @@ package protocol SessionClient: AnyObject {
   /// For `EXECUTE`: a statement that the client prepared by message.
   func preparedStatement(named name: String) -> (any ParsedStatement)?
 
+  /// The names of those statements.
+  var preparedStatementNames: [String] { get }
+
   /// Cancels the session's statement, or ends the session with 57P01.
   func stop(ends: Bool)
 
@@ -157,6 +160,7 @@ package protocol SessionClient: AnyObject {
 
 extension SessionClient {
   package func preparedStatement(named name: String) -> (any ParsedStatement)? { nil }
+  package var preparedStatementNames: [String] { [] }
   package func stop(ends: Bool) {}
   package func notify(_ channel: String, payload: String, from processID: Int32) {}
   package func flushAndDrain() async -> Bool { true }

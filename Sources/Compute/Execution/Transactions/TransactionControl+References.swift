@@ -96,7 +96,7 @@ extension TransactionControl {
         $0.name == name.name && $0.trigger?.isConstraint == true && image.tables[$0.parentID]?.schemaID == schema.id
       }
       var keys: [(id: ObjectID, isDeferrable: Bool)] = []
-      if case .index(let index)? = image.relation(named: name.name, in: schema.id), index.constraint != nil {
+      if case .index(let index)? = image.relation(named: name.name, in: schema.id), index.isConstraint {
         let all = image.indexes(ofFamily: index.tableID)
         keys = all.filter { sequence(first: $0) { $0.parentID.flatMap { image.indexes[$0] } }.contains(index) }
           .map { ($0.id, index.options.deferral != nil) }

@@ -47,7 +47,7 @@ struct CheckedKeys {
     }
     for (place, check) in checks.distinct.enumerated() {
       let inputs = check.values.map { values[first + $0] }
-      if check.key.parts != nil || !inputs.contains(.null) { distinct[place].insert(inputs) }
+      if check.key.parts != nil || check.key.nullsAreEqual || !inputs.contains(.null) { distinct[place].insert(inputs) }
     }
     for (place, check) in checks.referenced.enumerated() {
       let change = Change(

@@ -19,7 +19,9 @@ struct ForeignKeyChecks {
   /// Checks what a statement has done, or notes it for the end of the transaction.
   func check(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) {
     try await UniqueKeyChecks(session: session).check(keys, scope)
-    guard let transaction = session.transaction, session.checksForeignKeys, !session.isReplica else { return }
+    guard let transaction = session.transaction, session.checksForeignKeys, !session.isReplica,
+      session.image.option(OptionName.uncheckedReferences, of: keys.checks.tableID) == nil
+    else { return }
     // The statement's changes are there: it cannot begin again if a tablet moves.
     transaction.canRestart = false
     if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }

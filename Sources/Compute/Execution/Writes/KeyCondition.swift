@@ -8,12 +8,18 @@ struct KeyCondition {
   let sql: String
   let values: [StoredValue]
 
-  init(_ names: [String], keys: [[StoredValue]]) {
-    let alternatives = keys.indices.map { place in
-      names.enumerated().map { "\($1) = $\(place * names.count + $0 + 1)" }.joined(separator: " AND ")
+  /// - Parameter operators: for each name, if they are not `=`. A null in a key stands for IS NULL.
+  init(_ names: [String], keys: [[StoredValue]], operators: [String] = []) {
+    var count = 0
+    let alternatives = keys.map { key in
+      names.indices.map { place in
+        guard !key[place].isNull else { return "\(names[place]) IS NOT DISTINCT FROM NULL" }
+        count += 1
+        return "\(names[place]) \(operators.isEmpty ? "=" : operators[place]) $\(count)"
+      }.joined(separator: " AND ")
     }
-    values = keys.flatMap { $0 }
-    guard names.count == 1, keys.count > 1 else {
+    values = keys.joined().filter { !$0.isNull }
+    guard names.count == 1, keys.count > 1, operators.isEmpty, count == keys.count else {
       sql = keys.count == 1 ? alternatives[0] : alternatives.map { "(\($0))" }.joined(separator: " OR ")
       return
     }

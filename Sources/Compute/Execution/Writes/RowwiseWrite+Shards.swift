@@ -62,10 +62,17 @@ extension RowwiseWrite {
 
   /// Returns the rows that were inserted. ON CONFLICT also applies to those whose value another piece has.
   func insertUnlessInConflict(_ changes: [Change]) async throws -> [Change] {
-    guard let insertion = plan.insertion, !insertion.spanningKeys.isEmpty,
+    guard let insertion = plan.insertion, !insertion.guardedKeys.isEmpty,
       try await UniqueKeyChecks(session: session).mayConflict(changes.compactMap(\.new), insertion, scope)
-    else { return try await sendInserts(changes) }
-    guard changes.count > 1 else { return [] }
+    else {
+      let written = try await sendInserts(changes)
+      outcome.offered += changes.count
+      return written
+    }
+    guard changes.count > 1 else {
+      outcome.offered += 1
+      return []
+    }
     let half = changes.count / 2
     return try await insertUnlessInConflict(Array(changes[..<half])) + insertUnlessInConflict(Array(changes[half...]))
   }

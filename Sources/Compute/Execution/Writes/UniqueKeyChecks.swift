@@ -4,9 +4,10 @@ import SQLPlan
 import SQLTypes
 import TabletSQL
 
-/// Enforces the unique indexes that a tablet cannot: deferrable ones, and those that span the pieces of a table.
+/// Enforces what a tablet cannot: deferrable keys, those that span the pieces of a table, NULLS NOT DISTINCT, and exclusion
+/// constraints.
 ///
-/// Written values are locked: by the tablet that has the row, and in a split table also at the piece that is the value's home.
+/// Written values are locked: by the tablet that has the row, and for the last three also at the tablet that is the value's home.
 /// So no other transaction can commit a row with one of them, and it is enough to count the newest rows.
 @LoopActor
 struct UniqueKeyChecks {
@@ -20,7 +21,7 @@ struct UniqueKeyChecks {
     for (check, written) in zip(keys.checks.distinct, keys.distinct) where !written.keys.isEmpty {
       guard let index = session.image.indexes[check.key.indexID] else { continue }
       transaction.canRestart = false
-      let values = try await values(of: check.key, written.keys).filter { !$0.contains(.null) }
+      let values = try await values(of: check.key, index, written.keys)
       try await lock(values, index, scope)
       guard check.isCounted else { continue }
       if let deferral = index.options.deferral,
@@ -33,25 +34,37 @@ struct UniqueKeyChecks {
     }
   }
 
-  /// Throws 23505 if two rows have one of the values.
+  /// Throws 23505 or 23P01 if a row with one of the values conflicts with another.
   func check(_ values: [Value], _ index: IndexDefinition, _ scope: StatementScope) async throws(SQLError) {
     guard let table = session.image.tables[index.tableID] else { return }
     let list = operands(index, table).joined(separator: ", ")
     for part in KeyCondition.parts(values) {
       let (rows, parameters) = rows(with: part, index, table)
-      let sql = "SELECT \(list) FROM \(rows) GROUP BY \(list) HAVING pg_catalog.count(*) > 1 LIMIT 1"
+      var sql = "SELECT \(list) FROM \(rows) GROUP BY \(list) HAVING pg_catalog.count(*) > 1 LIMIT 1"
+      if index.options.isExclusion {
+        let own = self.rows(with: part, index, table, areEqual: true).0
+        sql = ExclusionQuery(parts: operands(index, table), operators: index.options.exclusion).sql(
+          own, rows, place: "ctid")
+      }
       var found = try await newest(sql, parameters, scope)
-      if found != nil, session.image.spansPieces(index), session.transaction?.isRepeatableRead == false {
+      if found != nil, session.image.isGuarded(index), session.transaction?.isRepeatableRead == false {
         _ = try await lockRows(rows, parameters, index, scope)
         found = try await newest(sql, parameters, scope)
       }
       guard let found else { continue }
-      let key = ViolationDetail(table: table, image: session.image, context: session.conversionContext)
-        .key(index.parts, found)
+      let (detail, isExclusion) = (
+        ViolationDetail(table: table, image: session.image, context: session.conversionContext),
+        index.options.isExclusion
+      )
+      let key =
+        isExclusion
+        ? detail.conflict(index.parts, found, with: "existing key")
+        : "\(detail.key(index.parts, found)) already exists."
       let mayRead = session.image.privileges(of: session.roleID, on: table.id).contains(.select)
       throw SQLError(
-        .uniqueViolation, "duplicate key value violates unique constraint \"\(index.name)\"",
-        detail: mayRead ? "\(key) already exists." : nil, schema: session.image.schemas[table.schemaID]?.name,
+        isExclusion ? .exclusionViolation : .uniqueViolation,
+        "\(isExclusion ? "conflicting key value violates exclusion" : "duplicate key value violates unique") constraint \"\(index.name)\"",
+        detail: mayRead ? key : nil, schema: session.image.schemas[table.schemaID]?.name,
         table: table.name, constraint: index.name)
     }
   }
@@ -92,7 +105,7 @@ struct UniqueKeyChecks {
     return count
   }
 
-  /// Locks the values that the rows have in the plan's `spanningKeys`, and returns them.
+  /// Locks the values that the rows have in the plan's `guardedKeys`, and returns them.
   private func claim(_ rows: [[StoredValue]], _ plan: InsertPlan, _ scope: StatementScope) async throws(SQLError)
     -> [(IndexDefinition, TableDefinition, [Value])]
   {
@@ -101,12 +114,12 @@ struct UniqueKeyChecks {
       plan.router.tree.leaves[try plan.router.leaf(for: row)].tableID
     }
     var claimed: [(IndexDefinition, TableDefinition, [Value])] = []
-    for key in plan.spanningKeys {
+    for key in plan.guardedKeys {
       guard let index = session.image.indexes[key.indexID], let table = session.image.tables[index.tableID] else {
         continue
       }
       let inputs = zip(rows, tables).filter { $1 == table.id }.map { row, _ in key.columns.map { row[$0] } }
-      let values = try await values(of: key, inputs).filter { !$0.contains(.null) }
+      let values = try await values(of: key, index, inputs)
       try await lock(values, index, scope)
       claimed.append((index, table, values))
     }
@@ -115,22 +128,33 @@ struct UniqueKeyChecks {
 
   // MARK: Values
 
-  private func values(of key: UniqueKey, _ inputs: [[StoredValue]]) async throws(SQLError) -> [Value] {
-    guard let parts = key.parts else { return inputs }
-    return try await session.writes.completed(inputs.map { row in parts.map { $0.bound(row) } })
+  /// Those of the rows' values that can conflict without the tablet noticing it.
+  private func values(of key: UniqueKey, _ index: IndexDefinition, _ inputs: [[StoredValue]]) async throws(SQLError)
+    -> [Value]
+  {
+    var values = inputs
+    if let parts = key.parts {
+      values = try await session.writes.completed(inputs.map { row in parts.map { $0.bound(row) } })
+    }
+    guard key.nullsAreEqual else { return values.filter { !$0.contains(.null) } }
+    if key.parts != nil { values = values.filter { $0.last != .null }.map { Array($0.dropLast()) } }
+    return index.isAlwaysUnique && !session.image.spansPieces(index) ? values.filter { $0.contains(.null) } : values
   }
 
-  /// The same number for equal values. Others that share one only wait for each other.
+  /// The same number for values that can conflict. Others that share one only wait for each other.
   private func name(of value: Value, _ index: IndexDefinition, _ table: TableDefinition) -> UInt64 {
     let types = index.parts.map { ($0.expression?.type ?? table.columns[$0.column - 1].type).withoutDomain }
-    let hashed = zip(value, types).filter { PartitionHash.isReliable(for: $1) && $1.stored.oid != SQLType.timetz.oid }
+    let hashed = types.indices.filter { !index.options.isExclusion || index.options.exclusion[$0] == "=" }.map {
+      (value[$0], types[$0])
+    }
+    .filter { PartitionHash.isReliable(for: $1) && $1.stored.oid != SQLType.timetz.oid }
     return PartitionHash.hash(
       hashed.map(\.0) + [.integer(Int64(index.id.rawValue))], types: hashed.map(\.1) + [.int8])
   }
 
-  /// Locks values at their homes, if the index spans pieces.
+  /// Locks values at their homes, if the index is guarded.
   private func lock(_ values: [Value], _ index: IndexDefinition, _ scope: StatementScope) async throws(SQLError) {
-    guard let table = session.image.tables[index.tableID], session.image.spansPieces(index) else { return }
+    guard let table = session.image.tables[index.tableID], session.image.isGuarded(index) else { return }
     let names = values.map { name(of: $0, index, table) }.sorted()
     try await session.transactions.onNewestRows { () throws(SQLError) in
       try await session.withReplanning(scope) { () throws(AttemptFailure) in
@@ -159,11 +183,12 @@ struct UniqueKeyChecks {
     index.parts.map { $0.expression.map { "(\($0.expression))" } ?? TabletSchema.quoted(table.name(of: $0)) }
   }
 
-  /// What follows FROM for the rows with one of the values.
-  private func rows(with values: [Value], _ index: IndexDefinition, _ table: TableDefinition) -> (String, [StoredValue])
+  /// What follows FROM for the rows that conflict with one of the values, or that have one.
+  private func rows(with values: [Value], _ index: IndexDefinition, _ table: TableDefinition, areEqual: Bool = false)
+    -> (String, [StoredValue])
   {
     let name = [session.image.schemas[table.schemaID]?.name ?? "public", table.name].map(TabletSchema.quoted)
-    let equal = KeyCondition(operands(index, table), keys: values)
+    let equal = KeyCondition(operands(index, table), keys: values, operators: areEqual ? [] : index.options.exclusion)
     let partial = index.options.condition.map { " AND (\($0.expression))" } ?? ""
     return ("\(name.joined(separator: ".")) WHERE (\(equal.sql))\(partial)", equal.values)
   }

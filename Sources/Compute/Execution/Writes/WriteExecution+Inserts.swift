@@ -95,6 +95,7 @@ extension WriteExecution {
   /// Rows that are ready to be sent.
   private struct Slice {
     var fragments: [WriteFragment]
+    var count: Int
     /// Their keys, if the arbiter can check them only when it knows which rows were written.
     var openKeys: [[StoredValue]] = []
     /// Whether that check may fail even if no other rows come before.
@@ -107,8 +108,8 @@ extension WriteExecution {
     _ plan: InsertPlan, _ rows: [[StoredValue]], _ parameters: [StoredValue], _ arbiter: inout InsertArbiter,
     _ scope: StatementScope
   ) async throws(SQLError) -> Slice {
-    var slice = Slice(fragments: try await routed(plan, rows, parameters))
-    if !plan.spanningKeys.isEmpty {
+    var slice = Slice(fragments: try await routed(plan, rows, parameters), count: rows.count)
+    if !plan.guardedKeys.isEmpty {
       slice.replaced = try await UniqueKeyChecks(session: session).removeRows(inTheWayOf: rows, plan, scope)
     }
     guard let key = plan.arbiter else { return slice }
@@ -130,6 +131,7 @@ extension WriteExecution {
     try await shards(scope).send(
       slice.fragments, &outcome, mayCommit: mayCommit && !slice.repeatsKeys, isFirst: isFirst)
     outcome.affected += slice.replaced
+    outcome.offered += slice.count
     guard !slice.openKeys.isEmpty else { return }
     let written = Set(outcome.rowNumbers)
     do { try arbiter.check(slice.openKeys) { written.contains($0) } } catch { throw .failed(error) }

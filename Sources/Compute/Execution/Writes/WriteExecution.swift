@@ -43,6 +43,7 @@ package struct WriteExecution {
     if let keys = outcome.keys {
       try await failingAsync { () throws(SQLError) in try await session.foreignKeyChecks.check(keys, scope) }
     }
+    session.skippedRows = outcome.offered - outcome.affected
     return outcome
   }
 
@@ -99,6 +100,7 @@ package struct WriteExecution {
     }
     var outcome = writes[0].outcome
     outcome.affected = writes.reduce(0) { $0 + $1.outcome.affected }
+    session.skippedRows = outcome.offered - outcome.affected
     return outcome
   }
 

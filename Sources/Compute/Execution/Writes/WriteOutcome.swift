@@ -8,6 +8,8 @@ import SessionModel
 @LoopActor
 package struct WriteOutcome {
   var affected = 0
+  /// The rows that an INSERT has tried to write.
+  var offered = 0
   /// Rows that lookups have found.
   var lookedUp = 0
   /// The last rows that tablets have returned; nil if they return none.

@@ -8,7 +8,7 @@ package struct Attachment: Sendable, Hashable {
 
   /// In a command, 0 asks for a new one; an option then takes the place of one with its name.
   package var id = ObjectID(rawValue: 0)
-  /// In a command, 0 is the view or role that the same request creates.
+  /// In a command, 0 is the view, role or database that the same request creates.
   package var parentID: ObjectID
   package var name: String
   package var content: Content
@@ -104,6 +104,10 @@ package enum OptionName {
   package static let columnDefault = "default "
   /// Followed by the name of a table's check that was added as NOT VALID, and has not been validated since.
   package static let notValid = "not valid "
+  /// DISABLE TRIGGER ALL: writes to the table check no foreign keys.
+  package static let uncheckedReferences = "unchecked references"
+  /// Of a database whose LC_CTYPE is `C` or `POSIX`.
+  package static let characterClasses = "lc_ctype"
   /// `TableStatistics`.
   package static let statistics = "statistics"
 }

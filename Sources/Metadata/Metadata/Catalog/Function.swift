@@ -53,6 +53,8 @@ package struct FunctionDefinition: Sendable, Hashable {
     set { traits[OptionName.setting + "kunlog.time_zone"] = newValue }
   }
   package var isProcedure: Bool { traits["kind"] == "procedure" }
+  /// Its body folds the collected rows: see `Planner.define(aggregate:)`. Since feature level 15.
+  package var isAggregate: Bool { traits["kind"] == "aggregate" }
   package var isSecurityDefiner: Bool { traits["security"] == "definer" }
   /// Its SET clauses.
   package var settings: [(name: String, value: String)] {
@@ -61,9 +63,10 @@ package struct FunctionDefinition: Sendable, Hashable {
   }
   package var inputs: [Argument] { arguments.filter(\.isInput) }
   package var outputs: [Argument] { arguments.filter(\.isOutput) }
-  /// The types and relations that its arguments and its result name.
+  /// The types and relations that its arguments and its result name, and what an aggregate is made of.
   package var typeObjects: [ObjectID] {
     (arguments.map(\.type) + [result ?? .void]).map { $0.rowRelation ?? ObjectID(rawValue: $0.oid) }
+      + ["sfunc", "finalfunc", "stype"].compactMap { traits[$0].flatMap { UInt32($0) }.map(ObjectID.init(rawValue:)) }
   }
   package init(
     id: ObjectID, schemaID: ObjectID, name: String, ownerID: ObjectID, arguments: [Argument], result: SQLType?,

@@ -34,6 +34,13 @@ package struct IndexOptions: Sendable, Hashable {
   /// Whether tablets know the types and operator classes of its parts, which they need for the keys of texts and of
   /// expressions. Older indexes have no such keys.
   package var hasTypedKeys = false
+  /// NULLS NOT DISTINCT, of a unique index.
+  package var nullsAreEqual = false
+  /// Of an exclusion constraint: for each part, the operator by which two rows must not agree.
+  package var exclusion: [String] = []
+  /// WITH (…), each as `name=value`. They are only shown.
+  package var parameters: [String] = []
+
   package init(
     method: String = "btree", includedColumns: [Int] = [], condition: IndexExpression? = nil, deferral: Deferral? = nil
   ) {
@@ -43,13 +50,21 @@ package struct IndexOptions: Sendable, Hashable {
     self.condition = condition
   }
 
-  /// Whether tablets can look up rows by it. B-trees serve the first three methods.
-  package var isOrdered: Bool { ["btree", "hash", "brin"].contains(method) }
+  /// Whether tablets can look up rows by it. B-trees serve the first three methods, and exclusion constraints.
+  package var isOrdered: Bool { isExclusion || ["btree", "hash", "brin"].contains(method) }
+
+  package var isExclusion: Bool { !exclusion.isEmpty }
+
+  /// Whether rows can conflict in a way that tablets do not see, so that compute nodes look for it.
+  package var hasOwnConflicts: Bool { isExclusion || nullsAreEqual }
 }
 
 extension IndexDefinition {
   /// Whether it is what programs below feature level 3 know: a B-tree over columns.
   package var isPlain: Bool { options == IndexOptions() && parts.allSatisfy(\.isPlain) }
+
+  /// Whether it belongs to a primary key, a unique constraint or an exclusion constraint.
+  package var isConstraint: Bool { constraint != nil || options.isExclusion }
 
   /// Whether no two rows ever share a value, not even within a transaction.
   package var isAlwaysUnique: Bool { isUnique && options.deferral == nil }
@@ -67,6 +82,9 @@ extension IndexDraft {
 }
 
 extension IndexDefinition.Part {
+  /// The operator class of a `tsvector`.
+  package static let lexemeClass = "tsvector_ops"
+
   fileprivate var isPlain: Bool { expression == nil && operatorClass == nil }
 }
 

@@ -124,8 +124,11 @@ package struct KeyDraft: Sendable, Hashable {
   package var includedColumns: [String]
   package var deferral: Deferral?
 
+  package var nullsAreEqual = false
+
   /// The level from which the metadata log understands it.
   package var featureLevel: UInt32 {
+    if nullsAreEqual { return FeatureLevel.textSearch }
     if !includedColumns.isEmpty || deferral != nil && kind == .primaryKey { return FeatureLevel.keyOptions }
     return deferral == nil ? 1 : FeatureLevel.deferrableKeys
   }

@@ -130,12 +130,14 @@ extension Event {
     case .databaseDropped, .commentChanged: FeatureLevel.comments
     case .type: FeatureLevel.userTypes
     case .attachment: FeatureLevel.routines
-    case .function(.created(let function)) where function.isMySQL: FeatureLevel.textSearch
+    case .function(.created(let function)) where function.isMySQL || function.isAggregate: FeatureLevel.textSearch
     case .function(.created(let function)) where !function.traits.isEmpty: FeatureLevel.routines
     case .databaseAltered: FeatureLevel.grantors
     case .privilege(.changed(let grant)): grant.grantor == nil ? grant.scope.featureLevel : FeatureLevel.grantors
     case .schemaCreated(let schema) where schema.databaseID != nil || schema.session != nil: FeatureLevel.comments
-    case .indexCreated(let index) where index.options.hasTypedKeys: FeatureLevel.textSearch
+    case .indexCreated(let index)
+    where index.options.hasTypedKeys || index.options.hasOwnConflicts || !index.options.parameters.isEmpty:
+      FeatureLevel.textSearch
     case .indexCreated(let index) where index.options.deferral != nil:
       index.constraint == .primaryKey ? FeatureLevel.keyOptions : FeatureLevel.deferrableKeys
     case .indexCreated(let index) where !index.isPlain: FeatureLevel.indexOptions

@@ -171,6 +171,9 @@ extension Image {
     return !index.parts.contains { $0.column == key.column && $0.expression == nil }
   }
 
+  /// Whether compute nodes lock the index's values and look for conflicts, because a tablet would miss some.
+  package func isGuarded(_ index: IndexDefinition) -> Bool { index.options.hasOwnConflicts || spansPieces(index) }
+
   /// Why a table cannot have pieces; nil if it can.
   package func obstacleToSplit(_ table: TableDefinition) -> String? {
     if table.isMirror { return "it is a mirror table" }

@@ -26,7 +26,21 @@ extension TableDefinition {
   package static let coldAfterOption = "cold_after"
 
   /// Storage parameters of PostgreSQL's heap: stored for display, without effect.
-  package static let heapOptions: Set<String> = ["fillfactor", "autovacuum_enabled", "parallel_workers"]
+  package static let heapOptions: Set<String> = {
+    let vacuum =
+      "enabled vacuum_threshold vacuum_scale_factor vacuum_insert_threshold vacuum_insert_scale_factor vacuum_cost_delay "
+      + "vacuum_cost_limit freeze_min_age freeze_max_age freeze_table_age multixact_freeze_min_age multixact_freeze_max_age "
+      + "multixact_freeze_table_age"
+    let shared =
+      vacuum.split(separator: " ").map { "autovacuum_\($0)" } + [
+        "vacuum_index_cleanup", "vacuum_truncate", "log_autovacuum_min_duration",
+      ]
+    let own = [
+      "fillfactor", "toast_tuple_target", "parallel_workers", "autovacuum_analyze_threshold",
+      "autovacuum_analyze_scale_factor", "user_catalog_table",
+    ]
+    return Set(own + shared + shared.map { "toast." + $0 })
+  }()
 
   /// Whether the table is analysed and compacted without being asked for.
   package var hasAutovacuum: Bool {

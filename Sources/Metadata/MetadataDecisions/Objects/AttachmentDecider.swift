@@ -22,6 +22,7 @@ struct AttachmentDecider {
     for event in decision.events where draft.parentID.rawValue == 0 {
       if case .viewCreated(let view) = event { attachment.parentID = view.id }
       if case .roleCreated(let role) = event { attachment.parentID = role.id }
+      if case .databaseCreated(let database) = event { attachment.parentID = database.id }
     }
     let siblings = decision.image.attachments[attachment.parentID] ?? []
     guard ([attachment.parentID] + draft.dependencies).allSatisfy(decision.image.exists),

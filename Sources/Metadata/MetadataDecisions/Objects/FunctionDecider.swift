@@ -51,6 +51,7 @@ struct FunctionDecider {
         .duplicateFunction, "function \"\(draft.name)\" already exists with same argument types")
     }
     guard known.result == draft.result, known.returnsSet == draft.returnsSet, known.isProcedure == draft.isProcedure,
+      known.isAggregate == draft.isAggregate,
       known.outputs.count < 2 || known.outputs.map(\.type) == draft.outputs.map(\.type)
     else {
       throw Rejection(

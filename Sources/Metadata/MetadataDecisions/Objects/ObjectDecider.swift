@@ -108,7 +108,7 @@ struct ObjectDecider {
 
   func rename(_ index: IndexDefinition, _ name: String) throws(Rejection) {
     try decision.checkNewRelation(name, in: index.schemaID)
-    if index.constraint != nil, let table = decision.image.tables[index.tableID],
+    if index.isConstraint, let table = decision.image.tables[index.tableID],
       table.checks.contains(where: { $0.name == name })
     {
       throw Rejection(

@@ -31,7 +31,7 @@ extension AlterTableDecider {
 
   private func constraintExists(_ name: String, of table: TableDefinition) -> Bool {
     table.checks.contains { $0.name == name } || table.foreignKeys.contains { $0.name == name }
-      || decision.image.indexes(of: table.id).contains { $0.constraint != nil && $0.name == name }
+      || decision.image.indexes(of: table.id).contains { $0.isConstraint && $0.name == name }
   }
 
   private func checkNewConstraint(_ name: String, of table: TableDefinition) throws(Rejection) {
@@ -77,7 +77,7 @@ extension AlterTableDecider {
       }
       return
     }
-    guard let index = decision.image.indexes(of: table.id).first(where: { $0.constraint != nil && $0.name == name })
+    guard let index = decision.image.indexes(of: table.id).first(where: { $0.isConstraint && $0.name == name })
     else {
       throw noConstraint(name, table)
     }
@@ -102,7 +102,7 @@ extension AlterTableDecider {
     _ name: String, _ newName: String, of table: TableDefinition
   ) throws(Rejection) {
     try decision.checkName(newName)
-    if let index = decision.image.indexes(of: table.id).first(where: { $0.constraint != nil && $0.name == name }) {
+    if let index = decision.image.indexes(of: table.id).first(where: { $0.isConstraint && $0.name == name }) {
       return try ObjectDecider(decision).rename(index, newName)
     }
     if let place = table.foreignKeys.firstIndex(where: { $0.name == name }) {
@@ -160,12 +160,12 @@ extension AlterTableDecider {
       })
     let checked = try rules.checked(bound, name: table.name)
     // Those of the partitioned table hold for it now.
-    let hasForeignKeys =
-      !decision.image.foreignKeys(of: parent.id).isEmpty || !decision.image.references(to: parent.id).isEmpty
+    let inherited = decision.image.foreignKeys(of: parent.id).map(\.key)
+    let hasForeignKeys = !inherited.isEmpty || !decision.image.references(to: parent.id).isEmpty
     for member in decision.family(of: id) {
       try decision.alter(member, changesTablets: hasForeignKeys) {
         guard $0.id == id else { return }
-        $0.foreignKeys = []
+        $0.foreignKeys.removeAll { key in inherited.contains { $0.hasColumns(of: key) } }
         $0.partition = PartitionMembership(parentID: parent.id, bound: checked)
       }
     }

@@ -28,7 +28,7 @@ extension ForeignKeyDecider {
     guard let place = table.foreignKeys.firstIndex(where: { $0.name == name }) else {
       let isOther =
         table.checks.contains { $0.name == name }
-        || decision.image.indexes(of: table.id).contains { $0.constraint != nil && $0.name == name }
+        || decision.image.indexes(of: table.id).contains { $0.isConstraint && $0.name == name }
       throw isOther
         ? Rejection(
           .wrongObjectType, "constraint \"\(name)\" of relation \"\(table.name)\" is not a foreign key constraint")
@@ -40,19 +40,11 @@ extension ForeignKeyDecider {
     }
   }
 
-  /// Refuses to attach a table whose foreign keys the partitioned table does not have.
+  /// Refuses to attach a table with foreign keys, or references to it, that a partition cannot have.
   func checkForeignKeys(of table: TableDefinition, attachedTo parent: TableDefinition) throws(Rejection) {
     let inherited = decision.image.foreignKeys(of: parent.id).map(\.key)
-    for key in table.foreignKeys {
-      let isInherited = inherited.contains {
-        $0.columns == key.columns && $0.referencedTableID == key.referencedTableID
-          && $0.referencedColumns == key.referencedColumns
-      }
-      guard !isInherited else { continue }
-      throw Rejection(
-        .featureNotSupported, "foreign keys of a partition are not supported",
-        detail: "Table \"\(parent.name)\" has no foreign key like \"\(key.name)\" of table \"\(table.name)\".",
-        hint: "Declare the foreign key on the partitioned table.")
+    for key in table.foreignKeys where !inherited.contains(where: key.hasColumns) {
+      try checkOfPartition(isMatchFull: key.options.isMatchFull && key.columns.count > 1)
     }
     guard (decision.image.referencingTables[table.id] ?? []).isEmpty else {
       throw Rejection(
@@ -149,7 +141,7 @@ extension ForeignKeyDecider {
   ) throws(Rejection) {
     var column = table.columns[position - 1]
     column.type = type
-    for key in table.foreignKeys {
+    for key in decision.family(of: table.id).flatMap({ decision.image.tables[$0]?.foreignKeys ?? [] }) {
       guard let place = key.columns.firstIndex(of: position), let other = decision.image.tables[key.referencedTableID]
       else {
         continue
@@ -173,6 +165,13 @@ extension ForeignKeyDecider {
       .featureNotSupported,
       "converting column \"\(column.name)\" of foreign key constraint \"\(key.name)\" is not supported",
       hint: "Drop the constraint, and add it again afterwards.")
+  }
+}
+
+extension ForeignKeyDefinition {
+  func hasColumns(of other: ForeignKeyDefinition) -> Bool {
+    columns == other.columns && referencedTableID == other.referencedTableID
+      && referencedColumns == other.referencedColumns
   }
 }
 

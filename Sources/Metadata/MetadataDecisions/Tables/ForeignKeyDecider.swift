@@ -38,10 +38,8 @@ struct ForeignKeyDecider {
     _ draft: ForeignKeyDraft, of table: TableDefinition, id: ObjectID, ownKeys: [UniqueColumns], taken: Set<ExactText>
   ) throws(Rejection) -> ForeignKeyDefinition {
     try decision.require(FeatureLevel.foreignKeys, "foreign keys")
-    guard table.partition == nil else {
-      throw Rejection(
-        .featureNotSupported, "foreign keys of a partition are not supported",
-        hint: "Declare the foreign key on the partitioned table.")
+    if table.partition != nil {
+      try checkOfPartition(isMatchFull: draft.options.isMatchFull && draft.columns.count > 1)
     }
     let other = try draft.referencedTableID.map { (id) throws(Rejection) in try decision.table(id) } ?? table
     let isOwn = other.id == table.id
@@ -79,6 +77,15 @@ struct ForeignKeyDecider {
     return ForeignKeyDefinition(
       id: id, name: name, columns: columns, referencedTableID: other.id, referencedColumns: referenced,
       options: draft.options, setColumns: setColumns)
+  }
+
+  /// - Parameter isMatchFull: over several columns. A write through the partitioned table does not tell whose row has the nulls.
+  func checkOfPartition(isMatchFull: Bool) throws(Rejection) {
+    try decision.require(FeatureLevel.textSearch, "foreign keys of a partition")
+    guard isMatchFull else { return }
+    throw Rejection(
+      .featureNotSupported, "MATCH FULL in a foreign key of a partition is not supported",
+      hint: "Declare the foreign key on the partitioned table.")
   }
 
   func uniqueColumns(of id: ObjectID) -> [UniqueColumns] {
@@ -153,7 +160,7 @@ struct ForeignKeyDecider {
     let isTaken = { (name: String) in
       taken.contains(name) || table.foreignKeys.contains { $0.name == name }
         || table.checks.contains { $0.name == name }
-        || decision.image.indexes(of: table.id).contains { $0.constraint != nil && $0.name == name }
+        || decision.image.indexes(of: table.id).contains { $0.isConstraint && $0.name == name }
     }
     guard let name = draft.name else {
       return decision.chosenName(table.name, Decision.nameAddition(draft.columns), "fkey", isTaken: isTaken)

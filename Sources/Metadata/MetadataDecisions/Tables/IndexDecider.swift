@@ -16,7 +16,12 @@ struct IndexDecider {
     for column in columns where !table.columns.indices.contains(column - 1) {
       throw Rejection(.undefinedColumn, "column number \(column) of table \"\(table.name)\" does not exist")
     }
-    guard draft.options.deferral == nil else {
+    guard !draft.options.isExclusion || table.partitioning == nil && !table.isMirror else {
+      throw Rejection(
+        .featureNotSupported,
+        "exclusion constraints are not supported on \(table.isMirror ? "mirror" : "partitioned") tables")
+    }
+    guard draft.options.deferral == nil || draft.options.isExclusion else {
       throw Rejection(.featureNotSupported, "only a constraint can be deferred")
     }
     if let name = draft.name { try decision.checkNewRelation(name, in: table.schemaID) }
@@ -74,7 +79,8 @@ struct IndexDecider {
     }
     let columns = table.indexColumnNames(parts) + options.includedColumns.map { table.columns[$0 - 1].name }
     return decision.chosenRelationName(
-      table.name, Decision.nameAddition(columns), constraint == nil ? "idx" : "key", in: table.schemaID, taken: taken)
+      table.name, Decision.nameAddition(columns), options.isExclusion ? "excl" : constraint == nil ? "idx" : "key",
+      in: table.schemaID, taken: taken)
   }
 
   func dropIndexes(_ ids: [ObjectID]) throws(Rejection) {
@@ -92,7 +98,7 @@ struct IndexDecider {
           .dependentObjectsStillExist, "cannot drop index \(name) because index \(parentName) requires it",
           hint: "You can drop index \(parentName) instead.")
       }
-      if index.constraint != nil, let table = decision.image.tables[index.tableID] {
+      if index.isConstraint, let table = decision.image.tables[index.tableID] {
         let constraint =
           "constraint \(quotedIdentifier(index.name)) on table \(decision.displayName(table.name, in: table.schemaID))"
         throw Rejection(

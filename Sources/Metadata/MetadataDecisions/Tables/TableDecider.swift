@@ -212,10 +212,11 @@ struct TableDecider {
         .featureNotSupported, "the options of constraint \"\(name)\" need feature level \(key.featureLevel)",
         hint: "Once all nodes run this version: kunlog cluster upgrade")
     }
+    var options = IndexOptions(
+      includedColumns: key.includedColumns.compactMap(table.columnNumber), deferral: key.deferral)
+    options.nullsAreEqual = key.nullsAreEqual
     try IndexDecider(decision).createIndexTree(
-      on: table, name: name, parts: parts, isUnique: true, constraint: key.kind, parentID: nil,
-      options: IndexOptions(includedColumns: key.includedColumns.compactMap(table.columnNumber), deferral: key.deferral)
-    )
+      on: table, name: name, parts: parts, isUnique: true, constraint: key.kind, parentID: nil, options: options)
   }
 
   // Checks.

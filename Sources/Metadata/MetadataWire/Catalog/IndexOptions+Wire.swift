@@ -28,6 +28,7 @@ extension IndexOptions {
       if let condition { $0.condition = condition.wire }
       $0.deferral = Deferral.wire(deferral)
       $0.typedKeys = hasTypedKeys
+      ($0.nullsAreEqual, $0.exclusion, $0.parameters) = (nullsAreEqual, exclusion, parameters)
     }
   }
 
@@ -38,6 +39,7 @@ extension IndexOptions {
       condition: wire.hasCondition ? IndexExpression(wire: wire.condition) : nil,
       deferral: Deferral(rawValue: wire.deferral.rawValue))
     hasTypedKeys = wire.typedKeys
+    (nullsAreEqual, exclusion, parameters) = (wire.nullsAreEqual, wire.exclusion, wire.parameters)
   }
 }
 

@@ -931,6 +931,15 @@ package nonisolated struct Kunlog_Metadata_V1_IndexOptions: Sendable {
   /// Tablets know the types and operator classes of its parts. Since feature level 15.
   package var typedKeys: Bool = false
 
+  /// NULLS NOT DISTINCT. This and the following since feature level 15.
+  package var nullsAreEqual: Bool = false
+
+  /// Of an exclusion constraint: the operator of each part.
+  package var exclusion: [String] = []
+
+  /// WITH (…), each as `name=value`. They are only shown.
+  package var parameters: [String] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2382,7 +2391,7 @@ nonisolated extension Kunlog_Metadata_V1_IndexExpression: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".IndexOptions"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}typed_keys\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}method\0\u{3}included_columns\0\u{1}condition\0\u{1}deferral\0\u{3}typed_keys\0\u{3}nulls_are_equal\0\u{1}exclusion\0\u{1}parameters\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2395,6 +2404,9 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
       case 3: try { try decoder.decodeSingularMessageField(value: &self._condition) }()
       case 4: try { try decoder.decodeSingularEnumField(value: &self.deferral) }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.typedKeys) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.nullsAreEqual) }()
+      case 7: try { try decoder.decodeRepeatedStringField(value: &self.exclusion) }()
+      case 8: try { try decoder.decodeRepeatedStringField(value: &self.parameters) }()
       default: break
       }
     }
@@ -2420,6 +2432,15 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if self.typedKeys != false {
       try visitor.visitSingularBoolField(value: self.typedKeys, fieldNumber: 5)
     }
+    if self.nullsAreEqual != false {
+      try visitor.visitSingularBoolField(value: self.nullsAreEqual, fieldNumber: 6)
+    }
+    if !self.exclusion.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.exclusion, fieldNumber: 7)
+    }
+    if !self.parameters.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.parameters, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2429,6 +2450,9 @@ nonisolated extension Kunlog_Metadata_V1_IndexOptions: SwiftProtobuf.Message, Sw
     if lhs._condition != rhs._condition {return false}
     if lhs.deferral != rhs.deferral {return false}
     if lhs.typedKeys != rhs.typedKeys {return false}
+    if lhs.nullsAreEqual != rhs.nullsAreEqual {return false}
+    if lhs.exclusion != rhs.exclusion {return false}
+    if lhs.parameters != rhs.parameters {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -1288,6 +1288,9 @@ package nonisolated struct Kunlog_Metadata_V1_KeyDraft: Sendable {
   /// INCLUDE.
   package var includedColumns: [String] = []
 
+  /// NULLS NOT DISTINCT.
+  package var nullsAreEqual: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -4559,7 +4562,7 @@ nonisolated extension Kunlog_Metadata_V1_CheckDraft: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".KeyDraft"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}columns\0\u{1}deferral\0\u{3}included_columns\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}kind\0\u{1}columns\0\u{1}deferral\0\u{3}included_columns\0\u{3}nulls_are_equal\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4572,6 +4575,7 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
       case 3: try { try decoder.decodeRepeatedStringField(value: &self.columns) }()
       case 4: try { try decoder.decodeSingularEnumField(value: &self.deferral) }()
       case 5: try { try decoder.decodeRepeatedStringField(value: &self.includedColumns) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.nullsAreEqual) }()
       default: break
       }
     }
@@ -4593,6 +4597,9 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
     if !self.includedColumns.isEmpty {
       try visitor.visitRepeatedStringField(value: self.includedColumns, fieldNumber: 5)
     }
+    if self.nullsAreEqual != false {
+      try visitor.visitSingularBoolField(value: self.nullsAreEqual, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -4602,6 +4609,7 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
     if lhs.columns != rhs.columns {return false}
     if lhs.deferral != rhs.deferral {return false}
     if lhs.includedColumns != rhs.includedColumns {return false}
+    if lhs.nullsAreEqual != rhs.nullsAreEqual {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

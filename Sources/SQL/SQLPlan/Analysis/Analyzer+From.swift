@@ -25,7 +25,10 @@ extension Analyzer {
 
   private func add(_ item: Scope.Item, to scope: Scope, at location: SourceLocation) throws(SQLError) {
     if item.hasName, item.isRelationVisible,
-      scope.items.contains(where: { $0.hasName && $0.isRelationVisible && $0.name == item.name })
+      scope.items.contains(where: {
+        $0.hasName && $0.isRelationVisible && $0.name == item.name
+          && ($0.schema == item.schema || $0.schema == nil || item.schema == nil)
+      })
     {
       throw failure(
         .duplicateAlias, "table name \"\(item.name)\" specified more than once", at: location)
@@ -152,7 +155,11 @@ extension Analyzer {
     if SystemRelations.isRestricted(ObjectID(rawValue: found.oid)) {
       guardAccess(to: id, ObjectID(rawValue: found.oid), .select)
     }
-    return (id, try scopeItem(id, name.name, alias, schema: name.schema, at: name.location))
+    var schema = name.schema
+    if case .relation(let relation) = found, viewDepth == 0 {
+      schema = schema ?? planner.image.schemas[relation.schemaID].flatMap { $0.session == nil ? $0.name : nil }
+    }
+    return (id, try scopeItem(id, name.name, alias, schema: schema, at: name.location))
   }
 
   /// A sequence can be read as a table with one row.
@@ -321,8 +328,13 @@ extension Analyzer {
       guard call.arguments.count < 2 else {
         throw typing.noFunction(call, try expressions.all(call.arguments, scope).map(\.type))
       }
-      if try isTextVector(call, scope) {
-        return try elementsFunction(call, scope)
+      let given = argumentType(call, scope)
+      if given == .tsvector { return try elementsFunction(call, scope) }
+      if let range = (given?.entry?.form as? MultirangeForm).flatMap({ SQLType.named($0.range.name) }) {
+        let ranges = typing.call(
+          "unnest", try expressions.all(call.arguments, scope), range.arrayType ?? range,
+          .sqlite("pg_multirange_ranges"))
+        return setFunction(.elements(ranges), of: range)
       }
       let array = try arrayArgument(call, scope)
       return setFunction(.elements(array), of: array.type.elementType?.withoutDomain.base ?? .text)
@@ -361,11 +373,11 @@ extension Analyzer {
     return function
   }
 
-  private func isTextVector(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> Bool {
+  private func argumentType(_ call: FunctionCall, _ scope: Scope) -> SQLType? {
     // As GROUP BY would read it, so that calls in the argument add nothing to FROM.
     let outer = exchange(&clause, with: .groupBy)
     defer { clause = outer }
-    return (try? expressions.all(call.arguments, scope))?.first?.type == .tsvector
+    return (try? expressions.all(call.arguments, scope))?.first?.type
   }
 
   private func arrayArgument(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression {

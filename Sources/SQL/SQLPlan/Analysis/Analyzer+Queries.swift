@@ -198,8 +198,8 @@ extension Analyzer {
 
   /// 42883 for types without equality.
   func checkEquality(_ type: SQLType) throws(SQLError) {
-    if mysql == nil, type.oid == SQLType.json.oid {
-      throw failure(.undefinedFunction, "could not identify an equality operator for type json")
+    if mysql == nil, [.json, .xml, .point].contains(type) {
+      throw failure(.undefinedFunction, "could not identify an equality operator for type \(type.displayName)")
     }
   }
 

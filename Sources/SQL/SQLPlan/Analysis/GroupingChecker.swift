@@ -16,11 +16,25 @@ struct GroupingChecker {
     own = Set(select.from.flatMap(\.relations))
     var determined: Set<Int> = []
     for id in own {
-      guard case .table(let table) = analyzer.rangeTable[id].source,
+      var (source, columns) = (id, analyzer.rangeTable[id].columns.indices.map { analyzer.writes.column($0, of: id) })
+      // ALTER TABLE puts a subquery with the former columns around a view's table.
+      while case .subquery(let query) = analyzer.rangeTable[source].source, case .select(let inner) = query.body,
+        !inner.isGrouped,
+        inner.from.count == 1, case .relation(let table) = inner.from[0], inner.condition == nil,
+        !analyzer.relations.keys.contains(source),
+        inner.targets.allSatisfy({ if case .column(table, _, _) = $0 { true } else { false } })
+      {
+        columns = columns.map { if case .column(_, let index, _) = $0 { inner.targets[index] } else { $0 } }
+        source = table
+      }
+      guard case .table(let table) = analyzer.rangeTable[source].source,
         let key = analyzer.planner.image.rowKey(of: table.id)
       else { continue }
+      let grouped = common.compactMap {
+        if case .column(id, let index, _) = $0, index < columns.count { columns[index] } else { nil }
+      }
       let isGrouped = key.parts.allSatisfy { part in
-        common.contains(.column(relation: id, index: part.column - 1, table.columns[part.column - 1].type))
+        grouped.contains { if case .column(_, part.column - 1, _) = $0 { true } else { false } }
       }
       if isGrouped { determined.insert(id) }
     }

@@ -27,7 +27,9 @@ extension SQLType {
   func hasPart(where test: (SQLType) -> Bool) -> Bool {
     if test(self) { return true }
     if let element = elementType { return element.hasPart(where: test) }
-    if let range = entry?.form as? RangeForm { return range.subtype.hasPart(where: test) }
+    if let range = entry?.form as? RangeForm ?? (entry?.form as? MultirangeForm)?.range {
+      return range.subtype.hasPart(where: test)
+    }
     return definition?.parts.contains { $0.hasPart(where: test) } ?? false
   }
 

@@ -51,12 +51,17 @@ enum CatalogSignatures {
     pg_client_encoding => name stable 'UTF8'
     getdatabaseencoding => name stable 'UTF8'
     pg_tablespace_location oid => text stable ''
+    parse_ident text => text[] stable pg_catalog_parse_ident
+    parse_ident text bool => text[] stable pg_catalog_parse_ident
     to_regclass text => regclass stable pg_catalog_to_regclass
     to_regtype text => regtype stable pg_catalog_to_regtype
     to_regnamespace text => regnamespace stable pg_catalog_to_regnamespace
     to_regrole text => regrole stable pg_catalog_to_regrole
     has_tablespace_privilege oid text => bool stable 1
     has_language_privilege oid text => bool stable 1
+    has_parameter_privilege text text => bool stable pg_catalog_has_parameter_privilege
+    has_parameter_privilege name text text => bool stable pg_catalog_has_parameter_privilege
+    has_parameter_privilege oid text text => bool stable pg_catalog_has_parameter_privilege
     row_security_active regclass => bool stable pg_catalog_row_security_active
     pg_reload_conf => bool volatile 1
     pg_is_other_temp_schema oid => bool stable 0

@@ -10,7 +10,7 @@ extension SessionNames {
     for schema in parts.count > 1 ? [parts[parts.count - 2]] : searchPath {
       if let type = SQLType.named(parts[parts.count - 1]), type.isOfExtension,
         image.extensions.values.contains(where: {
-          $0.name == type.entry?.name && image.schemas[$0.schemaID]?.name == schema
+          $0.name == type.extensionName && image.schemas[$0.schemaID]?.name == schema
         })
       {
         return isArray ? type.arrayType : type
@@ -30,7 +30,8 @@ extension SessionNames {
     let type = image.described(SQLType(oid: oid))
     if type.isOfExtension {
       let name = (type.elementType ?? type).entry?.name ?? ""
-      let schema = image.extensions.values.first { $0.name == name }.map { schemaName($0.schemaID) } ?? "public"
+      let schema =
+        image.extensions.values.first { $0.name == type.extensionName }.map { schemaName($0.schemaID) } ?? "public"
       return (userType(named: name) == nil ? Quoting.name(schema) + "." : "") + name + (type.isArray ? "[]" : "")
     }
     guard let element = type.elementType ?? Optional(type),

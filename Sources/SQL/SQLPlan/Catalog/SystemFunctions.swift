@@ -26,7 +26,7 @@ package enum SystemFunctions {
   package static func function(oid: UInt32) -> SystemFunction? { byOID[oid] }
 
   /// All functions with this name.
-  static func functions(named name: String) -> [SystemFunction] { byName[name] ?? [] }
+  package static func functions(named name: String) -> [SystemFunction] { byName[name] ?? [] }
 
   private static let byOID = Dictionary(all.map { ($0.oid, $0) }, uniquingKeysWith: { first, _ in first })
   private static let byName = Dictionary(grouping: all, by: \.name)

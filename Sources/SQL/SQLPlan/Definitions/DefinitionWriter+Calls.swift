@@ -70,7 +70,9 @@ extension DefinitionWriter {
   }
 
   /// Functions that the planner makes of other syntax.
-  private static let ofThePlanner: Set<String> = ["array_subscript", "name_subscript", TypeResolver.rowFunction]
+  private static let ofThePlanner: Set<String> = [
+    "array_subscript", "name_subscript", TypeResolver.rowFunction, "ctid", "xmin",
+  ]
   private static let keywords: Set<String> = [
     "current_date", "current_time", "current_timestamp", "localtime", "localtimestamp", "current_user", "session_user",
     "user", "current_role", "current_catalog", "current_schema",

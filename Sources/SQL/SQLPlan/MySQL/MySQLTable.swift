@@ -139,6 +139,8 @@ extension Image {
 extension RequiredAccess {
   /// Whether the statement assigns to the column with this attribute number.
   package func updates(attribute: Int) -> Bool { columns[attribute]?.contains(.update) == true }
+
+  package func reads(attribute: Int) -> Bool { columns[attribute]?.contains(.select) == true }
 }
 
 extension Image {

@@ -143,7 +143,7 @@ extension TypeResolver {
       let type = analyzer.variableTypes[a[0]] ?? (a[1].type == .unknown ? .text : a[1].type.wide)
       return sessionCall(name, [a[0]] + type.literals, type)
     case ("last_insert_id", 1): return sessionCall(name, [try converted(a[0], to: .int8)], .int8)
-    case ("get_lock", 2), ("release_lock", 1), ("is_free_lock", 1), ("release_all_locks", 0):
+    case ("get_lock", 2), ("release_lock", 1), ("is_free_lock", 1), ("is_used_lock", 1), ("release_all_locks", 0):
       return sessionCall(name, try a.map { value throws(SQLError) in try converted(value, to: .text) }, .int8)
     default: return nil
     }

@@ -15,6 +15,11 @@ extension WriteAnalyzer {
         typing.coerceForAssignment(value, to: column.type, column: column.name, at: location), index, table)
     }
     let seen = MySQLTable(table, planner.image)
+    // As in MariaDB, NULL means now.
+    if column.isNotNull, seen.declared(index)?.name == .timestamp {
+      let now = try typing.converted(typing.builtIn("statement_timestamp"), to: column.type)
+      return value.isNullLiteral ? now : .coalesce([try fitted(value, to: index, of: seen, mode), now], now.type)
+    }
     let replacesNull = column.isNotNull && column.sequenceID == nil && mode.isDisjoint(with: [.strict, .refusesNull])
     if replacesNull, value.isNullLiteral { return implicitDefault(index, seen) }
     let fitting = try fitted(value, to: index, of: seen, mode)

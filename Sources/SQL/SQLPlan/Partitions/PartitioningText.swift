@@ -131,8 +131,8 @@ package struct PartitioningText {
   /// A value as printed in an expression: `1`, `'a'::text`.
   private func constant(_ value: StoredValue, _ type: SQLType) -> String {
     let text = boundLiteral(value, type)
-    let plain: [UInt32] = [SQLType.int4.oid, SQLType.bool.oid]
-    if plain.contains(type.oid), !text.hasPrefix("-") { return text }
+    if type.oid == SQLType.bool.oid { return value == .boolean(true) ? "true" : "false" }
+    if type.oid == SQLType.int4.oid, !text.hasPrefix("-") { return text }
     let name = names.userTypeName(type.withoutDomain.oid) ?? type.withoutDomain.base.displayName
     return (text.hasPrefix("'") ? text : Quoting.literal(text)) + "::" + name
   }

@@ -130,7 +130,7 @@ struct InsertPlanner {
           continue
         }
         let isInParts = place < statement.columns.count && !statement.columns[place].indirection.isEmpty
-        typed.append(try isInParts ? valueOfParts(row, index, scope) : value(row[place], index, scope))
+        typed.append(try isInParts ? valueOfParts(row, index, scope) : value(at: place, in: row, scope))
       }
       var parameters: [PlanParameter] = []
       for (index, item) in typed.enumerated() {
@@ -151,6 +151,26 @@ struct InsertPlanner {
       outputRelation: -1)
     return .query(
       try LockPlanner(analyzer: analyzer).plan(query, locking: []), slots: table.columns.indices.map { .source($0) })
+  }
+
+  /// A value of VALUES. In MySQL's dialect it may name columns: they have the values before it, or their defaults.
+  private func value(at place: Int, in row: [Expression], _ scope: Scope) throws(SQLError) -> TypedExpression {
+    do { return try value(row[place], given[place], scope) } catch {
+      guard statement.mysql != nil, error.sqlState == .undefinedColumn else { throw error }
+      var columns: [Scope.Column] = []
+      let written = try ExpressionText.text(row[place]).lowercased()
+      for (index, column) in table.columns.enumerated() where written.contains(column.name.lowercased()) {
+        let earlier = given.prefix(place).firstIndex(of: index)
+        let known =
+          if let earlier { try value(at: earlier, in: row, scope) } else { try analyzer.writes.defaultValue(column) }
+        if !known.isVolatile, column.sequenceID == nil || earlier != nil {
+          columns.append(Scope.Column(name: column.name, expression: known))
+        }
+      }
+      let inner = Scope(parent: scope)
+      inner.items = [Scope.Item(name: table.name, columns: columns, visibleColumns: columns)]
+      return try value(row[place], given[place], inner)
+    }
   }
 
   /// The columns that unique indexes may read, as indexes from 0.
@@ -372,7 +392,7 @@ struct InsertPlanner {
       columnTypes: table.columns.map(\.type), arbiter: arbiter)
     (plan.checks, plan.numbersRows) = (checks, numbersRows)
     plan.isPlain = statement.onConflict == nil && !statement.replaces
-    (plan.autoIncrement, plan.spanningKeys) = (autoIncrement, try spanningKeys(scope))
+    (plan.autoIncrement, plan.guardedKeys) = (autoIncrement, try guardedKeys(scope))
     plan.template.counting = statement.counting
     return (plan, columns)
   }
@@ -401,16 +421,18 @@ struct InsertPlanner {
 
   // MARK: - ON CONFLICT
 
-  /// See `InsertPlan.spanningKeys`.
-  private func spanningKeys(_ scope: Scope) throws(SQLError) -> [UniqueKey] {
+  /// See `InsertPlan.guardedKeys`.
+  private func guardedKeys(_ scope: Scope) throws(SQLError) -> [UniqueKey] {
     let image = analyzer.planner.image
     guard statement.onConflict != nil || statement.replaces,
-      image.leaves(of: table.id).contains(where: { image.isSplit($0.id) })
+      image.indexes(ofFamily: table.id).contains(where: image.isGuarded)
     else { return [] }
     let index = if let conflict = statement.onConflict { try arbiter(conflict, scope) } else { IndexDefinition?.none }
-    let keys = try UniqueKey.spanningPieces(of: table, arbiter: index, analyzer.planner)
+    let keys = try UniqueKey.guarded(of: table, arbiter: index, analyzer.planner)
     guard keys.isEmpty || isRowwise || statement.onConflict == nil else {
-      throw analyzer.unsupported("ON CONFLICT in this place, for a key by which the table is not split")
+      throw analyzer.unsupported(
+        "ON CONFLICT in this place, for an exclusion constraint, NULLS NOT DISTINCT or a key by which the table is not split"
+      )
     }
     return keys
   }
@@ -515,14 +537,18 @@ struct InsertPlanner {
 
   /// The unique index that the clause refers to; nil if it names none.
   func arbiter(_ conflict: OnConflict, _ scope: Scope) throws(SQLError) -> IndexDefinition? {
-    let indexes = analyzer.planner.image.indexes(of: table.id).filter(\.isUnique)
+    let indexes = analyzer.planner.image.indexes(of: table.id).filter { $0.isUnique || $0.options.isExclusion }
     let found: IndexDefinition?
     switch conflict.target {
     case .none:
       for index in indexes { try checkIsImmediate(index) }
       return nil
     case .constraint(let name):
-      found = indexes.first { $0.name == name && $0.constraint != nil }
+      found = indexes.first { $0.name == name && $0.isConstraint }
+      if found?.options.isExclusion == true {
+        throw analyzer.unsupported(
+          "ON CONFLICT with the name of an exclusion constraint", hint: "Write ON CONFLICT DO NOTHING.")
+      }
       guard found != nil else {
         throw analyzer.failure(
           .undefinedObject, "constraint \"\(name)\" for table \"\(table.name)\" does not exist")
@@ -543,7 +569,7 @@ struct InsertPlanner {
       }
       let predicate = try condition.map { (condition) throws(SQLError) in try translated(condition, .condition) }
       found = indexes.first { index in
-        Set(index.parts.filter { $0.expression == nil }.map(\.column)) == columns
+        index.isUnique && Set(index.parts.filter { $0.expression == nil }.map(\.column)) == columns
           && Set(texts: index.parts.compactMap { $0.expression.map { translated($0, .key, among: keys) } }) == keys
           && index.options.condition.map {
             translated($0, .condition, among: Set(texts: [predicate ?? ""])) == predicate

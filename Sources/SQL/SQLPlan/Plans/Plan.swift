@@ -361,7 +361,7 @@ package struct InsertPlan: Sendable {
   /// Whether all rows are inserted, or none: there is no ON CONFLICT.
   package var isPlain = true
   /// The keys to which ON CONFLICT or REPLACE apply although the row in the way may be in another piece.
-  package var spanningKeys: [UniqueKey] = []
+  package var guardedKeys: [UniqueKey] = []
   package var autoIncrement: AutoIncrement?
 
   /// In MySQL's dialect, NULL in this column stands for the next value of its sequence, and other values advance it.

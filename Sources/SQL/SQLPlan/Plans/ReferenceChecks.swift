@@ -37,6 +37,8 @@ package struct ReferenceChecks: Sendable {
     package var isCounted: Bool
   }
 
+  /// The table that the statement names.
+  package let tableID: ObjectID
   package private(set) var distinct: [Distinct] = []
   package private(set) var referencing: [Referencing] = []
   package private(set) var referenced: [Referenced] = []
@@ -50,13 +52,20 @@ package struct ReferenceChecks: Sendable {
   init?(writing table: TableDefinition, assigned: Set<Int>?, _ planner: Planner) throws(SQLError) {
     let image = planner.image
     let isAssigned = { (columns: [Int]) in assigned.map { !$0.isDisjoint(with: columns.map { $0 - 1 }) } ?? true }
-    let own = image.foreignKeys(of: table.id).filter { isAssigned($0.key.columns) }
+    tableID = table.id
+    // Keys of single partitions are looked up for all rows. A missing one is an error only if the partition has it.
+    let below = image.family(of: table.id).dropFirst().flatMap { member in
+      member.foreignKeys.map { (table: member, key: $0) }
+    }
+    let own = (image.foreignKeys(of: table.id) + below).filter { isAssigned($0.key.columns) }
     let others = assigned == nil ? [] : image.references(to: table.id).filter { isAssigned($0.key.referencedColumns) }
     // A partition's index that belongs to one of the table is checked with that one.
     let deferrable = image.indexes(ofFamily: table.id).filter { $0.options.deferral != nil }
-      .filter { ($0.tableID == table.id || $0.parentID == nil) && isAssigned($0.parts.map(\.column)) }
+      .filter {
+        ($0.tableID == table.id || $0.parentID == nil) && ($0.options.isExclusion || isAssigned($0.parts.map(\.column)))
+      }
     // A row that goes to another piece takes its values along.
-    var keys = try UniqueKey.spanningPieces(of: table, planner).filter { key in
+    var keys = try UniqueKey.guarded(of: table, planner).filter { key in
       let pieceKey = image.indexes[key.indexID].flatMap { image.pieceKey(of: $0.tableID) }
       return isAssigned(key.columns.map { $0 + 1 } + [pieceKey?.column].compactMap(\.self))
     }
@@ -88,6 +97,7 @@ package struct ReferenceChecks: Sendable {
   init?(deletingFrom table: TableDefinition, image: Image) {
     let others = image.references(to: table.id)
     guard !others.isEmpty else { return nil }
+    tableID = table.id
     written = Self.columns(others.flatMap(\.key.referencedColumns))
     referenced = others.map { table, key in
       Referenced(

@@ -1,7 +1,7 @@
 import Metadata
 import SQLTypes
 
-/// A unique index that tablets cannot enforce alone, and how a row's value in it is found.
+/// A unique index or exclusion constraint that tablets cannot enforce alone, and how a row's value in it is found.
 package struct UniqueKey: Sendable, Hashable {
   package var indexID: ObjectID
   /// The columns on which the value depends, from 0.
@@ -9,9 +9,12 @@ package struct UniqueKey: Sendable, Hashable {
   /// The parts of the value, with $1, $2 … for those columns; nil: they are the columns. A part is null if the row is not in
   /// the index.
   package var parts: [PlanParameter]?
+  /// Whether values with nulls count. Then `parts` has one more at the end, which is null only if the row is not in the index.
+  package var nullsAreEqual: Bool
 
   init(_ index: IndexDefinition, _ table: TableDefinition, _ planner: Planner) throws(SQLError) {
     indexID = index.id
+    nullsAreEqual = index.options.nullsAreEqual
     columns = index.parts.map { $0.column - 1 }
     guard index.options.condition != nil || columns.contains(where: { $0 < 0 || table.columns[$0].isGenerated }) else {
       return
@@ -29,19 +32,20 @@ package struct UniqueKey: Sendable, Hashable {
       TypedExpression.parameter((columns.firstIndex(of: column) ?? 0) + 1, analyzer.writes.column(column, of: id).type)
     }
     self.columns = columns
-    parts = try analyzer.writes.keyParameters(values, condition, id: id, row: row)
+    let mark: [TypedExpression] = nullsAreEqual ? [.constant(.boolean(true), .bool)] : []
+    parts = try analyzer.writes.keyParameters(values + mark, condition, id: id, row: row)
   }
 
-  /// The keys of the table and its partitions that span pieces.
+  /// The keys of the table and its partitions that compute nodes guard (`Image.isGuarded`).
   ///
   /// - Parameter arbiter: only this index, and those of partitions that belong to it.
-  static func spanningPieces(of table: TableDefinition, arbiter: IndexDefinition? = nil, _ planner: Planner)
+  static func guarded(of table: TableDefinition, arbiter: IndexDefinition? = nil, _ planner: Planner)
     throws(SQLError) -> [UniqueKey]
   {
     let image = planner.image
     var keys: [UniqueKey] = []
-    for leaf in image.leaves(of: table.id) where image.isSplit(leaf.id) {
-      for index in image.indexes(of: leaf.id) where image.spansPieces(index) {
+    for leaf in image.leaves(of: table.id) {
+      for index in image.indexes(of: leaf.id) where image.isGuarded(index) {
         let ancestry = sequence(first: index) { $0.parentID.flatMap { image.indexes[$0] } }
         if arbiter == nil || ancestry.contains(where: { $0.id == arbiter?.id }) {
           keys.append(try UniqueKey(index, leaf, planner))

@@ -10,6 +10,8 @@ struct RoutineCall {
   /// For each of the function's parameters, where the call gives it.
   var places: [Int?]
   var result: SQLType
+  /// Of an aggregate.
+  var state = SQLType.void
 
   /// The name of a single OUT parameter.
   var columnName: String? {
@@ -222,7 +224,8 @@ extension ExpressionAnalyzer {
     }
     return RoutineCall(
       function: function, arguments: arguments, places: function.arguments.indices.map(targets.firstIndex),
-      result: try result(of: function, concrete))
+      result: try result(of: function, concrete),
+      state: try concrete(resolved(function.traits["stype"].flatMap { UInt32($0) }.map { SQLType(oid: $0) } ?? .void)))
   }
 
   func result(of function: FunctionDefinition, _ concrete: (SQLType) throws(SQLError) -> SQLType) throws(SQLError)
@@ -270,37 +273,33 @@ extension ExpressionAnalyzer {
     guard ![.indexExpression, .indexPredicate, .generation].contains(analyzer.clause) else {
       throw unsupported(
         "function \(call.function.name) in \(analyzer.clause.name)",
-        hint: "Shards can only run functions in SQL that consist of one expression.")
+        hint: "Shards can only run functions that consist of one expression.")
     }
     analyzer.dependencies.runsRoutines = true
     if call.function.volatility == .stable { analyzer.dependencies.runsStableRoutines = true }
     return call.expression(asSet: false)
   }
 
-  /// The expression of a function in SQL that consists of one, so that shards can compute it and indexes can serve it.
+  /// The expression of a function that consists of one, so that shards can compute it and indexes can serve it.
   private func inlined(_ call: RoutineCall) -> TypedExpression? {
     let (function, arguments) = (call.function, call.arguments)
-    let body = function.body.lowercased().hasPrefix("return") ? "SELECT " + function.body.dropFirst(6) : function.body
+
     analyzer.dependencies.grants[function.id] = planner.image.grants[function.id] ?? []
-    guard !function.isProcedural, !function.isSecurityDefiner, function.settings.isEmpty,
+    guard let body = function.bodyAsSQL, !function.isSecurityDefiner, function.settings.isEmpty,
       call.result.category != .pseudo, call.result.composite == nil,
       analyzer.viewDepth < 4, !arguments.contains(where: { $0.isVolatile || $0.hasSubquery || $0.callsRoutine }),
       planner.image.grants[function.id]?.contains(where: { $0.grantee == nil }) == true,
       let parsed = try? planner.parse(body), parsed.count == 1, let expression = parsed[0].statement.onlyExpression
     else { return nil }
-    let outer = (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth)
-    defer { (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth) = outer }
-    let names = function.inputs.enumerated().flatMap { place, input in
-      ["$\(place + 1)", input.name].map { Program.Name($0, label: function.name, slot: place) }
-    }
-    (analyzer.variables, analyzer.inlinedArguments, analyzer.variableDepth) = (
-      RoutineVariables(names, arguments.map(\.type)), arguments, analyzer.viewDepth + 1
-    )
     let before = analyzer.dependencies.access
     guard
-      let value = try? inStoredText({ () throws(SQLError) in
-        try typing.coerce(analyze(expression, Scope(parent: nil)), to: call.result, .assignment)
-      }),
+      let value = try? with(
+        arguments, named: function.inputs.map(\.name), label: function.name,
+        { () throws(SQLError) in
+          try inStoredText { () throws(SQLError) in
+            try typing.coerce(analyze(expression, Scope(parent: nil)), to: call.result, .assignment)
+          }
+        }),
       !value.hasSubquery, !value.callsRoutine, function.volatility == .volatile || !value.isVolatile
     else {
       analyzer.dependencies.access = before
@@ -332,6 +331,22 @@ extension ExpressionAnalyzer {
         })
     }
     return analyzer.setFunction(.elements(call.expression(asSet: true)), of: call.result.withoutDomain)
+  }
+}
+
+extension FunctionDefinition {
+  /// The body as statements of SQL, also for an immutable `BEGIN RETURN …; END`; nil for other bodies in PL/pgSQL.
+  fileprivate var bodyAsSQL: String? {
+    guard isProcedural else { return body.lowercased().hasPrefix("return") ? "SELECT " + body.dropFirst(6) : body }
+    guard volatility == .immutable, !isMySQL, outputs.isEmpty else { return nil }
+    var rest = body[...]
+    for word in ["begin", "return"] {
+      rest = rest.drop(while: \.isWhitespace)
+      guard rest.prefix(while: { $0.isLetter || $0 == "_" }).lowercased() == word else { return nil }
+      rest = rest.dropFirst(word.count)
+    }
+    while rest.last?.isWhitespace == true || rest.last == ";" { rest.removeLast() }
+    return rest.suffix(3).lowercased() == "end" ? "SELECT " + rest.dropLast(3) : nil
   }
 }
 

@@ -126,7 +126,11 @@ extension Planner {
       throw SQLError(
         .ambiguousFunction, "\(reference.kind) name \"\(name)\" is not unique", hint: "Add the types of its arguments.")
     }
-    guard reference.kind != (function.isProcedure ? "function" : "procedure") else {
+    guard
+      ["routine", function.traits["kind"] ?? "function"].contains(reference.kind)
+        || function.isMySQL && reference.kind == (function.isProcedure ? "procedure" : "function")
+        || function.isAggregate && reference.kind == "function"
+    else {
       throw SQLError(.wrongObjectType, "\(name) is not a \(reference.kind)")
     }
     return function

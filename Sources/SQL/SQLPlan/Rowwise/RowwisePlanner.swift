@@ -169,13 +169,15 @@ final class RowwisePlanner {
     action.condition = try test(condition, seen)
     let matches = try analyzer.expressions.inStoredText { () throws(SQLError) in
       try indexes.map { (index) throws(SQLError) in
-        var tests = try index.parts.map { (part) throws(SQLError) in
+        var tests = try index.parts.map { (part) throws(SQLError) -> TypedExpression in
           let key =
             if let text = part.expression?.expression {
               try analyzer.expressions.analyze(analyzer.parseExpression(text), own)
             } else { row[part.column - 1] }
-          return try analyzer.typing.operatorCall(
-            ["="], key, key.replacingColumns(of: target.relation, proposed), at: -1)
+          let other = key.replacingColumns(of: target.relation, proposed)
+          let isEqual = try analyzer.typing.operatorCall(["="], key, other, at: -1)
+          return index.options.nullsAreEqual
+            ? .or([isEqual, .and([key, other].map { .isNull($0, isNegated: false) })]) : isEqual
         }
         if let text = index.options.condition?.expression {
           tests.append(try test(analyzer.parseExpression(text), own))

@@ -7,9 +7,14 @@ extension DefinitionText {
   /// `pg_get_constraintdef`: `PRIMARY KEY (id)`, `CHECK ((n > 0))`, or pretty-printed `CHECK (n > 0)`.
   func constraintDefinition(_ oid: UInt32, isPretty: Bool = false) -> String? {
     if let index = keyIndex(ofConstraint: oid), let table = image.tables[index.tableID] {
-      let word = index.constraint == .primaryKey ? "PRIMARY KEY " : "UNIQUE "
+      let word =
+        index.constraint == .primaryKey
+        ? "PRIMARY KEY " : index.options.nullsAreEqual ? "UNIQUE NULLS NOT DISTINCT " : "UNIQUE "
       let deferral = index.options.deferral.map {
         $0 == .initiallyDeferred ? " DEFERRABLE INITIALLY DEFERRED" : " DEFERRABLE"
+      }
+      guard !index.options.isExclusion else {
+        return "EXCLUDE " + clauses(of: index, table, isPretty: isPretty, asConstraint: true) + (deferral ?? "")
       }
       let included = index.options.includedColumns
       return word + Quoting.columnList(index.parts.map(\.column), of: table)
@@ -22,11 +27,11 @@ extension DefinitionText {
     return objects.isValidated(check, of: table) ? text : text + " NOT VALID"
   }
 
-  /// The index of a primary key or unique constraint.
+  /// The index of a constraint.
   private func keyIndex(ofConstraint oid: UInt32) -> IndexDefinition? {
     guard oid >= CatalogOID.constraintOffset else { return nil }
     return image.indexes[ObjectID(rawValue: oid - CatalogOID.constraintOffset)].flatMap {
-      $0.constraint == nil ? nil : $0
+      $0.isConstraint ? $0 : nil
     }
   }
 

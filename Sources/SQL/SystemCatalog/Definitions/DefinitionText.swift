@@ -61,23 +61,38 @@ struct DefinitionText: CatalogPart {
       let names = index.parts.map { keyText($0, table, isPretty: isPretty) } + included
       return column <= names.count ? names[column - 1] : nil
     }
-    let parts = index.parts.map { part in
+    let name = Quoting.name(names.schemaName(table.schemaID)) + "." + Quoting.name(table.name)
+    let only = table.partitioning != nil ? "ONLY " : ""
+    return "CREATE \(index.isUnique ? "UNIQUE " : "")INDEX \(Quoting.name(index.name)) ON \(only)\(name) "
+      + clauses(of: index, table, isPretty: isPretty)
+  }
+
+  /// The definition from USING on.
+  ///
+  /// - Parameter asConstraint: with the operators of an exclusion constraint.
+  func clauses(of index: IndexDefinition, _ table: TableDefinition, isPretty: Bool, asConstraint: Bool = false)
+    -> String
+  {
+    let options = index.options
+    let parts = index.parts.enumerated().map { place, part in
       var text = keyText(part, table, isPretty: isPretty)
       if let name = part.operatorClass { text += " " + Quoting.name(name) }
       if part.isDescending { text += " DESC" }
       if part.nullsFirst != part.isDescending { text += part.nullsFirst ? " NULLS FIRST" : " NULLS LAST" }
+      return asConstraint ? "\(text) WITH \(options.exclusion[place])" : text
+    }
+    var text = "USING \(options.method) (\(parts.joined(separator: ", ")))"
+    if !options.includedColumns.isEmpty { text += " INCLUDE " + Quoting.columnList(options.includedColumns, of: table) }
+    if options.nullsAreEqual { text += " NULLS NOT DISTINCT" }
+    let parameters = options.parameters.map { parameter in
+      let name = parameter.prefix { $0 != "=" }
+      return Quoting.name(String(name)) + "=" + Quoting.literal(String(parameter.dropFirst(name.count + 1)))
+    }
+    if !parameters.isEmpty { text += " WITH (\(parameters.joined(separator: ", ")))" }
+    guard let condition = options.condition.map({ self.condition($0.expression, of: table, isPretty: isPretty) }) else {
       return text
     }
-    let name = Quoting.name(names.schemaName(table.schemaID)) + "." + Quoting.name(table.name)
-    let only = table.partitioning != nil ? "ONLY " : ""
-    var text =
-      "CREATE \(index.isUnique ? "UNIQUE " : "")INDEX \(Quoting.name(index.name)) ON \(only)\(name) "
-      + "USING \(index.options.method) (\(parts.joined(separator: ", ")))"
-    if !included.isEmpty { text += " INCLUDE (\(included.joined(separator: ", ")))" }
-    if let condition = index.options.condition {
-      text += " WHERE " + self.condition(condition.expression, of: table, isPretty: isPretty)
-    }
-    return text
+    return text + " WHERE " + (asConstraint ? "(\(condition))" : condition)
   }
 
   private func keyText(_ part: IndexDefinition.Part, _ table: TableDefinition, isPretty: Bool) -> String {

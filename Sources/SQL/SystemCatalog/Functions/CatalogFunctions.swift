@@ -110,6 +110,14 @@ package enum CatalogFunctions {
     "pg_catalog_get_triggerdef": { view, arguments in
       text(oid(arguments).flatMap { DefinitionText(view).triggerDefinition($0, isPretty: oid(arguments, 1) == 1) })
     },
+    // Such privileges cannot be granted, so only superusers have them.
+    "pg_catalog_has_parameter_privilege": { view, arguments in
+      let named =
+        arguments.count > 2
+        ? oid(arguments).map(ObjectID.init(rawValue:))
+          ?? arguments[0].textValue.flatMap { view.image.role(named: $0)?.id } : view.sessionRole
+      return .boolean(named.flatMap { view.image.roles[$0] }?.isSuperuser == true)
+    },
     "pg_catalog_row_security_active": { view, arguments in
       .boolean(view.isRowSecurityActive(ObjectID(rawValue: oid(arguments) ?? 0)))
     },
@@ -126,6 +134,19 @@ package enum CatalogFunctions {
     },
     "pg_catalog_encoding_to_char": { _, arguments in
       text([0: "SQL_ASCII", 6: "UTF8"][arguments.first?.integerValue ?? -1] ?? "")
+    },
+    "pg_catalog_parse_ident": { _, arguments throws(SQLError) in
+      guard var name = arguments[0].textValue, !arguments.contains(.null) else { return .null }
+      var isQuoted = false
+      let known = name.prefix {
+        if $0 == "\"" { isQuoted.toggle() }
+        return isQuoted || $0.isLetter || $0.isNumber || $0.isWhitespace || "\"._$".contains($0)
+      }
+      if arguments.last == .boolean(false) { name = String(known) }
+      guard known.count == name.count, let parts = try? RelationNames.parts(name), !parts.contains("") else {
+        throw SQLError(.invalidParameterValue, "string is not a valid identifier: \"\(name)\"")
+      }
+      return .text(ArrayText.text(parts))
     },
     "pg_catalog_to_regclass": { view, arguments in
       arguments.first?.textValue.flatMap { try? RelationNames.oid($0, view.names) }.map { .oid($0) } ?? .null

@@ -36,7 +36,7 @@ struct CatalogComments: CatalogPart {
   }
 
   private func constraintOID(_ name: String, of id: ObjectID) -> UInt32? {
-    if let index = image.indexes(of: id).first(where: { $0.constraint != nil && $0.name == name }) {
+    if let index = image.indexes(of: id).first(where: { $0.isConstraint && $0.name == name }) {
       return CatalogOID.constraint(of: index)
     }
     guard let table = image.tables[id] else { return nil }

@@ -11,7 +11,7 @@ extension PostgresCatalog {
         "encoding": .integer(6),
         "datlocprovider": .text("c"), "datallowconn": .boolean(true), "datconnlimit": .integer(-1),
         "dattablespace": .oid(1663), "datacl": CatalogGrants(objects).accessList($0.id),
-        "datcollate": .text("C"), "datctype": .text("C.UTF-8"),
+        "datcollate": .text("C"), "datctype": .text(image.option(OptionName.characterClasses, of: $0.id) ?? "C.UTF-8"),
       ]
     }
   }
@@ -75,6 +75,29 @@ extension PostgresCatalog {
         "collisdeterministic": .boolean(true),
         "collencoding": .integer(-1), "collcollate": locale, "collctype": locale,
         "colliculocale": collation.locale.map { .text($0) } ?? .null,
+      ]
+    }
+  }
+
+  private var offered: [(name: String, version: String, summary: String, isInstalled: Bool)] {
+    [("plpgsql", "1.0", "PL/pgSQL procedural language", true)]
+      + BuiltInExtension.all.map { ($0.name, $0.version, $0.summary, image.hasExtension($0.name)) }
+  }
+
+  func availableExtensions() -> [CatalogRow] {
+    offered.map {
+      [
+        "name": .name($0.name), "default_version": .text($0.version),
+        "installed_version": $0.isInstalled ? .text($0.version) : .null, "comment": .text($0.summary),
+      ]
+    }
+  }
+
+  func extensionVersions() -> [CatalogRow] {
+    offered.map {
+      [
+        "name": .name($0.name), "version": .text($0.version), "installed": .boolean($0.isInstalled),
+        "trusted": .boolean(true), "relocatable": .boolean($0.name != "plpgsql"), "comment": .text($0.summary),
       ]
     }
   }

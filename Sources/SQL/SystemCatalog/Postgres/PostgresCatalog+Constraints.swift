@@ -6,11 +6,14 @@ import SQLTypes
 extension PostgresCatalog {
   func constraints() -> [CatalogRow] {
     var rows: [CatalogRow] = objects.indexes.compactMap { index in
-      guard let constraint = index.constraint else { return nil }
+      guard index.isConstraint else { return nil }
       var row = constraintRow(
         oid: CatalogOID.constraint(of: index), name: index.name, schema: index.schemaID.rawValue,
-        kind: constraint == .primaryKey ? "p" : "u", table: index.tableID.rawValue,
-        columns: index.parts.map { image.tables[index.tableID]?.attributeNumber(ofColumn: $0.column) ?? $0.column })
+        kind: index.options.isExclusion ? "x" : index.constraint == .primaryKey ? "p" : "u",
+        table: index.tableID.rawValue,
+        columns: index.parts.map {
+          $0.expression == nil ? image.tables[index.tableID]?.attributeNumber(ofColumn: $0.column) ?? 0 : 0
+        })
       row["conindid"] = .oid(index.id.rawValue)
       row["connoinherit"] = .boolean(true)
       row["condeferrable"] = .boolean(index.options.deferral != nil)

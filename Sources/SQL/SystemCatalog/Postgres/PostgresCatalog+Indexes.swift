@@ -19,6 +19,8 @@ extension PostgresCatalog {
         "indnkeyatts": .number(index.parts.count), "indisunique": .boolean(index.isUnique),
         "indisprimary": .boolean(index.constraint == .primaryKey),
         "indimmediate": .boolean(index.options.deferral == nil),
+        "indisexclusion": .boolean(index.options.isExclusion),
+        "indnullsnotdistinct": .boolean(index.options.nullsAreEqual),
         "indisvalid": .boolean(true), "indisready": .boolean(true), "indislive": .boolean(true),
         "indkey": .text(numbers.map(String.init).joined(separator: " ")),
         "indcollation": .text(types.map { String(Self.collation(of: $0)) }.joined(separator: " ")),
@@ -50,6 +52,7 @@ extension PostgresCatalog {
 
   private static let indexMethods: [(oid: UInt32, name: String)] = [
     (CatalogOID.btree, "btree"), (405, "hash"), (783, "gist"), (2742, "gin"), (4000, "spgist"), (3580, "brin"),
+    (14_300, "bloom"), (14_301, "hnsw"), (14_302, "ivfflat"),
   ]
 
   /// The oid of an index's kind in `pg_am`.

@@ -90,7 +90,9 @@ extension PostgresCatalog {
     row["relispartition"] = .boolean(table.partition != nil)
     row["relpartbound"] = PartitioningText(names).partitionBoundText(table).map { .text($0) } ?? .null
     row["relshardid"] = shardNumber(of: table.id)
-    let options = table.options.filter { !$0.key.hasPrefix(TableDefinition.mysqlOptionPrefix) }
+    let options = table.options.filter {
+      !$0.key.hasPrefix(TableDefinition.mysqlOptionPrefix) && !$0.key.hasPrefix("toast.")
+    }
     if !options.isEmpty {
       row["reloptions"] = CatalogRow.array(options.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" })
     }
@@ -106,6 +108,7 @@ extension PostgresCatalog {
     row["reltype"] = .oid(0)
     row["relam"] = .oid(Self.accessMethod(of: index))
     row["relispartition"] = .boolean(index.parentID != nil)
+    if !index.options.parameters.isEmpty { row["reloptions"] = CatalogRow.array(index.options.parameters) }
     row["relshardid"] = shardNumber(of: index.tableID)
     return row
   }

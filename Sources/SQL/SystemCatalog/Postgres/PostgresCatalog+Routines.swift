@@ -2,7 +2,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 
-// pg_proc.
+// pg_proc, pg_aggregate and pg_cast.
 extension PostgresCatalog {
   func routineRows() -> [CatalogRow] {
     func oids(_ arguments: [FunctionDefinition.Argument]) -> [String] { arguments.map { "\($0.type.catalogOID)" } }
@@ -17,8 +17,9 @@ extension PostgresCatalog {
         "proacl": CatalogGrants(objects).accessList(function.id),
       ]
       row["prolang"] = .oid(
-        function.isMySQL ? Self.mysqlLanguage : function.isProcedural ? CatalogOID.proceduralLanguage : 14)
-      row["prokind"] = .text(function.isProcedure ? "p" : "f")
+        function.isAggregate
+          ? 12 : function.isMySQL ? Self.mysqlLanguage : function.isProcedural ? CatalogOID.proceduralLanguage : 14)
+      row["prokind"] = .text(function.isAggregate ? "a" : function.isProcedure ? "p" : "f")
       row["procost"] = .real(traits["cost"].flatMap(Double.init) ?? 100)
       row["prorows"] = .real(traits["rows"].flatMap(Double.init) ?? (function.returnsSet ? 1000 : 0))
       row["proleakproof"] = .boolean(traits["leakproof"] == "true")
@@ -26,7 +27,7 @@ extension PostgresCatalog {
       row["proparallel"] = .text(String(traits["parallel"]?.prefix(1) ?? "u"))
       row["pronargdefaults"] = .number(all.count { $0.defaultExpression != nil })
       row["prorettype"] = .oid((function.result ?? .void).catalogOID)
-      row["prosrc"] = .text(traits["body"] == nil ? function.body : "")
+      row["prosrc"] = .text(function.isAggregate ? "aggregate_dummy" : traits["body"] == nil ? function.body : "")
       if all.contains(where: { $0.mode != .in }) {
         row.add([
           "proallargtypes": CatalogRow.array(oids(all)), "proargmodes": CatalogRow.array(all.map(\.mode.rawValue)),
@@ -35,6 +36,32 @@ extension PostgresCatalog {
       if all.contains(where: { !$0.name.isEmpty }) { row["proargnames"] = .text(ArrayText.text(all.map(\.name))) }
       row["proconfig"] = CatalogRow.list(function.settings)
       return row
+    }
+  }
+
+  func aggregates() -> [CatalogRow] {
+    let own = objects.routines.filter(\.isAggregate).map { ($0.id.rawValue, $0.traits) }
+    return (SystemFunctions.all.filter { $0.kind == .aggregate }.map { ($0.oid, [:]) } + own).map { oid, traits in
+      func object(_ name: String) -> StoredValue {
+        .oid(traits[name].flatMap { UInt32($0) ?? SystemFunctions.functions(named: $0).first?.oid } ?? 0)
+      }
+      return [
+        "aggfnoid": .oid(oid), "aggkind": .text("n"), "aggtransfn": object("sfunc"), "aggfinalfn": object("finalfunc"),
+        "aggtranstype": object("stype"),
+        "aggfinalmodify": .text("r"), "aggmfinalmodify": .text("r"),
+        "agginitval": traits["initcond"].map(StoredValue.text) ?? .null,
+      ]
+    }
+  }
+
+  func casts() -> [CatalogRow] {
+    FunctionCatalog.standard.casts.enumerated().filter { lists(types: [$1.source.oid, $1.target.oid]) }.map {
+      number, cast in
+      [
+        "oid": .number(10_000 + number), "castsource": .oid(cast.source.oid), "casttarget": .oid(cast.target.oid),
+        "castcontext": .text(String("\(cast.context)".prefix(1))),
+        "castmethod": .text(cast.isBinaryCoercible ? "b" : "f"),
+      ]
     }
   }
 

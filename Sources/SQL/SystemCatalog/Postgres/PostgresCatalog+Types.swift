@@ -12,9 +12,7 @@ extension PostgresCatalog {
   func lists(types: [UInt32]) -> Bool {
     types.allSatisfy { oid in
       guard let entry = TypeTable.entry(oid: oid) else { return false }
-      guard SQLType(oid: oid).isOfExtension else { return true }
-      let name = TypeTable.entry(oid: entry.elementOID)?.name ?? entry.name
-      return image.extensions.values.contains { $0.name == name }
+      return SQLType(oid: entry.oid).extensionName.map(image.hasExtension) ?? true
     }
   }
 
@@ -74,7 +72,12 @@ extension PostgresCatalog {
 
   func ranges() -> [CatalogRow] {
     TypeTable.entries.compactMap { entry in
-      (entry.form as? RangeForm).map { ["rngtypid": .oid(entry.oid), "rngsubtype": .oid($0.subtype.oid)] }
+      (entry.form as? MultirangeForm).map {
+        [
+          "rngtypid": .oid(SQLType.named($0.range.name)?.oid ?? 0), "rngsubtype": .oid($0.range.subtype.oid),
+          "rngmultitypid": .oid(entry.oid),
+        ]
+      }
     }
   }
 
@@ -90,9 +93,9 @@ extension PostgresCatalog {
       if let array = described.arrayType { rows.append(typeRow(array, type.schemaID, type.ownerID)) }
     }
     for installed in image.extensions.values.sorted(by: { $0.id < $1.id }) {
-      guard let type = SQLType.named(installed.name), type.isOfExtension else { continue }
-      rows.append(typeRow(type, installed.schemaID, installed.ownerID))
-      if let array = type.arrayType { rows.append(typeRow(array, installed.schemaID, installed.ownerID)) }
+      rows += TypeTable.entries.map { SQLType(oid: $0.oid) }.filter { $0.extensionName == installed.name }.map {
+        typeRow($0, installed.schemaID, installed.ownerID)
+      }
     }
     return rows
   }

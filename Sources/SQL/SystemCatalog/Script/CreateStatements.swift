@@ -9,6 +9,18 @@ struct CreateStatements: CatalogPart {
 
   private var text: DefinitionText { DefinitionText(objects) }
 
+  private func creation(ofAggregate function: FunctionDefinition) -> String {
+    let options = ["sfunc", "stype", "finalfunc", "initcond"].compactMap { option in
+      function.traits[option].map { value in
+        guard option != "initcond" else { return "\(option) = \(Quoting.literal(value))" }
+        guard let oid = UInt32(value) else { return "\(option) = \(Quoting.name(value))" }
+        let helper = image.functions[ObjectID(rawValue: oid)].map { name($0.name, in: $0.schemaID) }
+        return "\(option) = \(helper ?? names.name(ofType: SQLType(oid: oid)))"
+      }
+    }
+    return "CREATE AGGREGATE \(title(function.id)?.name ?? "") (\(options.joined(separator: ", ")))"
+  }
+
   /// As ALTER and COMMENT ON name an object: `TABLE public.t`.
   func title(_ id: ObjectID) -> (kind: String, name: String)? {
     if let schema = image.schemas[id] { return ("SCHEMA", Quoting.name(schema.name)) }
@@ -16,7 +28,8 @@ struct CreateStatements: CatalogPart {
     if let function = image.functions[id] {
       let types = function.inputs.map { names.name(ofType: $0.type) }.joined(separator: ", ")
       return (
-        function.isProcedure ? "PROCEDURE" : "FUNCTION", "\(name(function.name, in: function.schemaID))(\(types))"
+        function.isAggregate ? "AGGREGATE" : function.isProcedure ? "PROCEDURE" : "FUNCTION",
+        "\(name(function.name, in: function.schemaID))(\(function.isAggregate && types.isEmpty ? "*" : types))"
       )
     }
     switch image.relation(id) {
@@ -59,6 +72,7 @@ struct CreateStatements: CatalogPart {
       ]
     }
     if let type = image.types[id] { return [creation(of: type)] }
+    if let function = image.functions[id], function.isAggregate { return [creation(ofAggregate: function)] }
     if let function = image.functions[id] { return [String(text.definition(of: function).dropLast())] }
     if let sequence = image.sequences[id] {
       return ["CREATE SEQUENCE \(name(id)) AS \(sequence.type.displayName) \(options(sequence))"]
@@ -170,7 +184,7 @@ struct CreateStatements: CatalogPart {
   func indexes(_ table: TableDefinition) -> [String] { image.indexes(of: table.id).compactMap(creation(of:)) }
 
   func creation(of index: IndexDefinition) -> String? {
-    guard index.constraint != nil else { return text.indexDefinition(index.id.rawValue).map(sql) }
+    guard index.isConstraint else { return text.indexDefinition(index.id.rawValue).map(sql) }
     return text.constraintDefinition(CatalogOID.constraint(of: index)).map {
       "ALTER TABLE ONLY \(name(index.tableID)) ADD CONSTRAINT \(Quoting.name(index.name)) \($0)"
     }

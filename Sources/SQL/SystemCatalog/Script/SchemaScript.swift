@@ -87,7 +87,7 @@ package struct SchemaScript {
     if let function = image.functions[id] {
       let body = function.traits["body"] == nil ? [] : [function.body]
       return (
-        owners(function.arguments.map(\.type) + [function.result].compactMap { $0 }),
+        owners(function.arguments.map(\.type) + [function.result].compactMap { $0 }) + function.typeObjects,
         body + function.arguments.compactMap(\.defaultExpression)
       )
     }

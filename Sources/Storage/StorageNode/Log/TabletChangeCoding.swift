@@ -11,23 +11,23 @@ enum TabletChangeCoding {
       switch change {
       case .create(_, let table, let indexes, let generation):
         $0.create.table = message(table)
-        $0.create.indexes = indexes.map(message)
+        $0.create.indexes = indexes.map { message($0, of: table) }
         $0.create.generation = generation
       case .drop:
         $0.drop = true
       case .createIndex(_, let table, let index):
         $0.createIndex.table = message(table)
-        $0.createIndex.index = message(index)
+        $0.createIndex.index = message(index, of: table)
       case .dropIndex(_, let index):
         $0.dropIndex = index.rawValue
       case .clear(_, let generation):
         $0.clear = generation
       case .alter(_, let table, let indexes):
         $0.alter.table = message(table)
-        $0.alter.indexes = indexes.map(message)
+        $0.alter.indexes = indexes.map { message($0, of: table) }
       case .beginShadow(_, let table, let indexes):
         $0.beginShadow.table = message(table)
-        $0.beginShadow.indexes = indexes.map(message)
+        $0.beginShadow.indexes = indexes.map { message($0, of: table) }
       case .endShadow: $0.endShadow = true
       case .compact: $0.compact = true
       case .dropConflicts(_, let count): $0.dropConflicts = UInt64(count)
@@ -134,7 +134,7 @@ enum TabletChangeCoding {
     return table
   }
 
-  private static func message(_ index: IndexDefinition) -> Kunlog_Storage_V1_LoggedIndex {
+  private static func message(_ index: IndexDefinition, of table: TableDefinition) -> Kunlog_Storage_V1_LoggedIndex {
     .with {
       $0.indexID = index.id.rawValue
       $0.name = index.name
@@ -146,11 +146,14 @@ enum TabletChangeCoding {
           $0.expression = part.expression?.storageExpression ?? ""
           guard index.options.hasTypedKeys else { return }
           $0.typeOid = part.expression?.type.stored.oid ?? 0
-          $0.operatorClass = part.operatorClass ?? ""
+          // Tablets know a `tsvector` only as text.
+          let type = part.expression?.type ?? table.columns[part.column - 1].type
+          $0.operatorClass =
+            type.withoutDomain == .tsvector ? IndexDefinition.Part.lexemeClass : part.operatorClass ?? ""
         }
       }
       $0.isUnique = index.isUnique
-      $0.isDeferrable = index.options.deferral != nil
+      $0.isDeferrable = index.options.deferral != nil && index.isUnique
       $0.typedKeys = index.options.hasTypedKeys
       $0.constraint =
         switch index.constraint {
@@ -159,7 +162,7 @@ enum TabletChangeCoding {
         case .unique: 2
         }
       $0.condition = index.options.condition?.storageExpression ?? ""
-      $0.method = index.options == IndexOptions() ? "" : index.options.method
+      $0.method = index.options == IndexOptions() || index.options.isExclusion ? "" : index.options.method
     }
   }
 

@@ -22,6 +22,8 @@ enum AggregateTable {
     min int4 => int4 min ~ min($1) ~ min
     min int8 => int8 min ~ min($1) ~ min
     min oid => oid min ~ min($1) ~ min
+    min tid => tid min ~ min($1) ~ min
+    max tid => tid max ~ max($1) ~ max
     min float4 => float4 min ~ min($1) ~ min
     min float8 => float8 min ~ min($1) ~ min
     min text => text min ~ min($1) ~ min

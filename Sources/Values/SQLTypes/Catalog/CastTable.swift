@@ -131,6 +131,8 @@ enum CastTable {
     pg_node_tree text implicit =
     int2vector int2[] implicit pg_vector_to_array
     oidvector oid[] implicit pg_vector_to_array
+    oidvector regtype[] implicit pg_vector_to_array
+    int2vector int4[] implicit pg_vector_to_array
     citext text implicit ($1 || '')
     citext varchar implicit ($1 || '')
     citext bpchar assignment pg_rtrim_blanks

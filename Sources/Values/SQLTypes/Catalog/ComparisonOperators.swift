@@ -11,7 +11,7 @@ enum ComparisonOperators {
       (.float8, .float8), (.oid, .oid), (.text, .text), (.bpchar, .bpchar), (.name, .name), (.name, .text),
       (.text, .name), (.char, .char), (.bytea, .bytea), (.date, .date), (.time, .time), (.timestamp, .timestamp),
       (.timestamptz, .timestamptz), (.uuid, .uuid), (.anyenum, .anyenum), (.inet, .inet), (.macaddr, .macaddr),
-      (.macaddr8, .macaddr8),
+      (.macaddr8, .macaddr8), (.tid, .tid), (.bit, .bit), (.varbit, .varbit), (.money, .money), (.ltree, .ltree),
     ] + SQLType.plainRanges.map { ($0, $0) }
 
   /// Types that only have `=` and `<>`.

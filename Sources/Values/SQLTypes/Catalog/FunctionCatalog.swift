@@ -66,7 +66,7 @@ package struct FunctionCatalog: Sendable {
     case SQLType.timetz.oid: return "pg_modify_timetz"
     case SQLType.timestamp.oid, SQLType.timestamptz.oid: return "pg_modify_timestamp"
     case SQLType.interval.oid: return "pg_modify_interval"
-    default: return nil
+    default: return type.entry.flatMap { $0.form?.maximumModifier == nil ? nil : "pg_modify_" + $0.name }
     }
   }
 

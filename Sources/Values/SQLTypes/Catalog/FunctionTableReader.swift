@@ -25,7 +25,7 @@ package enum FunctionTableReader {
     let taken = Set(known.filter { $0.argumentTypes.count == 1 }.map { [$0.name, String($0.argumentTypes[0].oid)] })
     return standardCasts().compactMap { cast in
       guard !cast.isBinaryCoercible, !cast.target.isRegistered, cast.target != .regconfig,
-        cast.target != .regdictionary, !cast.target.isArray, cast.target != .oid,
+        cast.target != .regdictionary, !cast.target.isArray, cast.target != .oid, cast.target.entry?.typtype != "m",
         let name = cast.target.entry?.name,
         !taken.contains([name, String(cast.source.oid)])
       else { return nil }
@@ -37,7 +37,7 @@ package enum FunctionTableReader {
 
   /// The entries of the cast table: `source target context implementation`, `=` for binary-coercible.
   static func standardCasts() -> [CastSignature] {
-    CastTable.casts.split(separator: "\n").filter { !$0.hasPrefix("--") }.map { line in
+    (CastTable.casts + "\n" + MoreTypesTable.casts).split(separator: "\n").filter { !$0.hasPrefix("--") }.map { line in
       let words = line.split(separator: " ", maxSplits: 3).map(String.init)
       precondition(words.count == 4, "cast table: \(line)")
       let contexts: [String: CastContext] = ["implicit": .implicit, "assignment": .assignment, "explicit": .explicit]
@@ -67,7 +67,9 @@ package enum FunctionTableReader {
   private static var laterTables: [(FunctionKind, String)] {
     [
       (.function, TextSearchFunctionTable.functions), (.infixOperator, TextSearchFunctionTable.operators),
-      (.prefixOperator, TextSearchFunctionTable.prefixOperators),
+      (.prefixOperator, TextSearchFunctionTable.prefixOperators), (.function, MoreTypesTable.functions),
+      (.aggregate, MoreTypesTable.aggregates),
+      (.infixOperator, MoreTypesTable.operators), (.prefixOperator, MoreTypesTable.prefixOperators),
     ]
   }
 

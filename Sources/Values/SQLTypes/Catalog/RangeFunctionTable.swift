@@ -1,6 +1,6 @@
 /// Functions and operators of ranges, for each range type. See ``FunctionTableReader`` for the format.
 enum RangeFunctionTable {
-  private static let types = [
+  static let types = [
     ("int4range", "int4"), ("int8range", "int8"), ("numrange", "numeric"), ("tsrange", "timestamp"),
     ("tstzrange", "timestamptz"), ("daterange", "date"),
   ]

@@ -88,7 +88,7 @@ package enum BinaryFormat {
     }
     if type.isRegistered { return .integer(integer(try fixed(bytes, 4))) }
     let type = context.current(type)
-    if let form = type.entry?.form { return try form.decode(bytes, context) }
+    if let form = type.entry?.form { return try type.fitted(form.decode(bytes, context)) }
     if let element = type.elementType { return .text(try decodeArray(bytes, element, context)) }
     return try TypeInput.parse(text(bytes), as: type, context: context)
   }

@@ -52,7 +52,7 @@ package enum TypeInput {
     let type = context.current(type)
     if let form = type.entry?.form {
       return context.isStored
-        ? try parse(text, as: form.storedType, context: context) : try form.parse(text, context)
+        ? try parse(text, as: form.storedType, context: context) : try type.fitted(form.parse(text, context))
     }
     if let element = type.elementType {
       let storing = context.forElements

@@ -8,6 +8,9 @@ package enum ZoneAbbreviation: Sendable {
   /// The meaning of an abbreviation in lower case, nil for an unknown one.
   package static func named(_ name: String) -> ZoneAbbreviation? { known[name] }
 
+  /// All abbreviations in lower case, sorted.
+  package static var names: [String] { known.keys.sorted() }
+
   /// Full names of zones that are single words: valid in a date, although not every context can look them up.
   static let plainZones: Set<String> = [
     "cuba", "egypt", "eire", "gb", "greenwich", "hongkong", "iceland", "iran", "israel", "jamaica", "japan",

@@ -15,10 +15,19 @@ package protocol TypeForm: Sendable {
   func decode(_ bytes: [UInt8], _ context: ConversionContext) throws(SQLError) -> StoredValue
   /// Writes the binary form; by default the text.
   func encode(_ value: StoredValue, _ context: ConversionContext) throws(SQLError) -> [UInt8]
+  /// The largest number in parentheses behind the type's name, which is its modifier; nil if it takes none.
+  var maximumModifier: Int? { get }
+  /// Applies that modifier.
+  func fitted(_ value: StoredValue, to modifier: Int, isExplicit: Bool) throws(SQLError) -> StoredValue
 }
 
 extension TypeForm {
   package var typtype: String { "b" }
+  package var maximumModifier: Int? { nil }
+
+  package func fitted(_ value: StoredValue, to modifier: Int, isExplicit: Bool) throws(SQLError) -> StoredValue {
+    value
+  }
 
   package func decode(_ bytes: [UInt8], _ context: ConversionContext) throws(SQLError) -> StoredValue {
     try parse(try BinaryFormat.text(bytes), context)
@@ -34,4 +43,12 @@ struct NameForm: TypeForm {
   var storedType: SQLType { .text }
   func parse(_ text: String, _ context: ConversionContext) -> StoredValue { .text(text) }
   func text(_ value: StoredValue, _ context: ConversionContext) -> String { value.textValue ?? "" }
+}
+
+extension SQLType {
+  /// Applies the modifier of a type with a form.
+  package func fitted(_ value: StoredValue, isExplicit: Bool = false) throws(SQLError) -> StoredValue {
+    guard modifier >= 0, let form = entry?.form else { return value }
+    return try form.fitted(value, to: Int(modifier), isExplicit: isExplicit)
+  }
 }

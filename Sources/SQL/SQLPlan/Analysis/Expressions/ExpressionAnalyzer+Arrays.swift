@@ -123,6 +123,9 @@ extension ExpressionAnalyzer {
       }
     }
     if typed.type.oid == SQLType.jsonb.oid { return try jsonPath(typed, steps, scope, at: location) }
+    if typed.type == .point, subscripts.count == 1 {
+      return typing.call("name_subscript", [typed] + subscripts, .float8, .sqlite("pg_point_part"))
+    }
     if typed.type.oid == SQLType.name.oid, subscripts.count == 1 {
       let signature = FunctionSignature(
         kind: .function, name: "name_subscript", argumentTypes: [.name, .int4], resultType: .char,

@@ -13,6 +13,8 @@ extension ExpressionAnalyzer {
       return known
     }
     if analyzer.clause == .select, mayReturnSet, let relation = try setReturning(call, scope) { return relation }
+    if let value = try userAggregate(call, scope) { return value }
+    if let value = try catalogMacro(call, scope) { return value }
     if let routine = try routine(call, scope) { return try value(of: routine, at: call.location) }
     guard let name = call.name.last, isBuiltIn(call.name) else {
       let arguments = try all(call.arguments, scope).map(\.type)
@@ -75,6 +77,9 @@ extension ExpressionAnalyzer {
       if name == "pg_typeof", arguments[0].type.oid == SQLType.unknown.oid, case .constant = arguments[0] {
         return .constant(.integer(Int64(SQLType.unknown.oid)), .regtype)
       }
+      if ["upper", "lower"].contains(name), candidate.types == [.text], hasASCIILetters {
+        return typing.call(name, [try typing.coerce(arguments[0], to: .text, .implicit)], .text, .sqlite(name))
+      }
       for index in arguments.indices where typing.isAnyType(candidate.types[index]) {
         arguments[index] = try typing.resolveUnknown(arguments[index])
       }
@@ -88,6 +93,13 @@ extension ExpressionAnalyzer {
         at: call.location,
         hint: "Could not choose a best candidate function. You might need to add explicit type casts.")
     }
+  }
+
+  /// Whether only ASCII's letters have a case in this database.
+  private var hasASCIILetters: Bool {
+    planner.image.database(named: planner.session.database).flatMap {
+      planner.image.option(OptionName.characterClasses, of: $0.id)
+    } != nil
   }
 
   /// `set_limit` of `pg_trgm` is another way to set its threshold.
@@ -195,6 +207,12 @@ extension ExpressionAnalyzer {
     analyzer.clause = call.over == nil ? .aggregateArgument : .windowArgument
     defer { analyzer.clause = outerClause }
     let arguments = try all(call.arguments, scope)
+    if call.isDistinct, ["json_agg", "jsonb_agg"].contains(name), arguments.count == 1, !arguments[0].type.isArray {
+      analyzer.clause = outerClause
+      let all = try aggregate("array_agg", catalog.functions(named: "array_agg"), call, scope)
+      guard name == "jsonb_agg" || arguments[0].type.composite == nil else { return try typing.builtIn("to_json", all) }
+      return try typing.cast(typing.builtIn("to_jsonb", all), to: name == "json_agg" ? .json : .jsonb, at: -1)
+    }
     guard !arguments.isEmpty || call.isStar else {
       throw failure(
         .wrongObjectType, "\(name)(*) must be used to call a parameterless aggregate function", at: call.location)
@@ -357,7 +375,10 @@ extension ExpressionAnalyzer {
 
   /// 42883 for types without an order.
   func checkOrdering(_ type: SQLType, at location: SourceLocation) throws(SQLError) {
-    if mysql == nil, type.oid == SQLType.json.oid || type.oid == SQLType.xid.oid {
+    if type.oid == SQLType.vector.oid || type.entry?.typtype == "m" {
+      throw unsupported("the order of type \(type.base.displayName)", at: location)
+    }
+    if mysql == nil, [.json, .xid, .xml, .point].contains(type) {
       throw failure(
         .undefinedFunction, "could not identify an ordering operator for type \(type.displayName)", at: location,
         hint: "Use an explicit ordering operator or modify the query.")

@@ -21,36 +21,6 @@ extension ExpressionAnalyzer {
     }
   }
 
-  static let tableOIDColumn = "tableoid"
-  private static let systemColumns: Set<String> = ["ctid", "xmin", "xmax", "cmin", "cmax", tableOIDColumn]
-
-  /// A system column of a table: only `tableoid`; the others concern PostgreSQL's heap.
-  private func systemColumn(
-    _ name: String, _ item: Scope.Item, at location: SourceLocation
-  ) throws(SQLError) -> Scope.Column {
-    if name == "xmin" || name == "xmax", case .column(let id, _, _)? = item.columns.first?.expression,
-      case .virtual = analyzer.rangeTable[id].source
-    {
-      // Tools only compare it with what they have read before.
-      return Scope.Column(name: name, expression: .constant(.integer(name == "xmin" ? 1 : 0), .xid))
-    }
-    guard name == Self.tableOIDColumn, case .column(let id, _, _)? = item.columns.first?.expression else {
-      throw unsupported("system column \"\(name)\"", at: location)
-    }
-    switch analyzer.rangeTable[id].source {
-    case .virtual(let relation):
-      return Scope.Column(name: name, expression: .constant(.integer(Int64(relation.oid)), .oid))
-    case .table(let table):
-      let own = analyzer.rangeTable[id].columns[table.columns.count...].firstIndex { $0.name == name }
-      if own == nil {
-        analyzer.rangeTable.extend(id, with: [RangeTable.Column(name: name, type: .oid, isNotNull: true)])
-      }
-      let index = own ?? analyzer.rangeTable[id].columns.count - 1
-      return Scope.Column(name: name, expression: .column(relation: id, index: index, .oid))
-    default: throw failure(.undefinedColumn, "column \"\(name)\" does not exist", at: location)
-    }
-  }
-
   private func unqualified(
     _ name: String, _ scope: Scope, at location: SourceLocation
   ) throws(SQLError) -> Scope.Column {
@@ -99,6 +69,11 @@ extension ExpressionAnalyzer {
     guard let item = item(relation, schema: schema, scope) else {
       let written = (schema.map { $0 + "." } ?? "") + relation
       throw missingRelation(written, relation, scope, at: location)
+    }
+    if schema == nil, item.schema != nil,
+      scope.items.contains(where: { $0.name == relation && ![nil, item.schema].contains($0.schema) })
+    {
+      throw failure(SQLState(rawValue: "42P09"), "table reference \"\(relation)\" is ambiguous", at: location)
     }
     let found = item.columns.filter { isSameName($0.name, name) }
     if found.count > 1 {

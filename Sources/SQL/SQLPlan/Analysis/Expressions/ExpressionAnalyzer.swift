@@ -1,3 +1,4 @@
+import Metadata
 import SQLTree
 import SQLTypes
 
@@ -94,7 +95,9 @@ struct ExpressionAnalyzer: AnalyzerPart {
     case .string(let text):
       analyzer.literalLocations[text] = location
       return .constant(.text(text), .unknown)
-    case .bitString: throw unsupported("a bit string", at: location)
+    case .bitString(let digits):
+      try typing.requireLevel(FeatureLevel.textSearch, for: "a bit string", at: location)
+      return try typing.foldLiteral(digits, to: .bit, at: location)
     }
   }
 

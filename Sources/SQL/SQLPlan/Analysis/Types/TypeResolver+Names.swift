@@ -17,8 +17,8 @@ extension TypeResolver {
     guard var type = last == "char" ? .char : SQLType.named(last), !type.isOfExtension else {
       throw failure(.undefinedObject, "type \"\(last)\" does not exist", at: name.location)
     }
-    if last == "bit" || last == "varbit" { throw unsupported("type \(last)", at: name.location) }
-    if [.tsvector, .tsquery, .regconfig, .regdictionary].contains(type) {
+
+    if type.isOfLevel15 {
       try requireLevel(FeatureLevel.textSearch, for: "type \(last)", at: name.location)
     }
     type.modifier = try modifier(type, name)
@@ -55,8 +55,9 @@ extension TypeResolver {
     let path = analyzer.effectiveSearchPath + (analyzer.text == nil || analyzer.viewDepth > 0 ? ["public"] : [])
     for schema in name.name.count > 1 ? [name.name[name.name.count - 2]] : path {
       if schema == "pg_catalog", isBuiltIn { return nil }
-      guard let found = userType(last, in: schema) else { continue }
-      guard name.modifiers.isEmpty else {
+      guard var found = userType(last, in: schema) else { continue }
+      if found.isOfExtension { found.modifier = try modifier(found, name) }
+      guard name.modifiers.isEmpty || found.isOfExtension else {
         throw failure(.syntaxError, "type modifier is not allowed for type \"\(last)\"", at: name.location)
       }
       if name.name.count == 1, analyzer.viewDepth == 0 { analyzer.readTypes?[name.location] = (schema, last) }
@@ -68,8 +69,9 @@ extension TypeResolver {
   private func userType(_ name: String, in schema: String) -> SQLType? {
     guard let schemaID = planner.image.schema(named: schema)?.id else { return nil }
     if let type = SQLType.named(name), type.isOfExtension {
-      let name = (type.elementType ?? type).entry?.name
-      let isInstalled = planner.image.extensions.values.contains { $0.name == name && $0.schemaID == schemaID }
+      let isInstalled = planner.image.extensions.values.contains {
+        $0.name == type.extensionName && $0.schemaID == schemaID
+      }
       return isInstalled ? type : nil
     }
     let isArray = name.hasPrefix("_") && planner.image.type(named: name, in: schemaID) == nil
@@ -121,8 +123,16 @@ extension TypeResolver {
       let digits = numbers.count > 1 ? min(max(numbers[1], 0), 6) : 0xffff
       return Int32(truncatingIfNeeded: (numbers[0] & 0x7fff) << 16 | digits)
     default:
-      throw failure(
-        .syntaxError, "type modifier is not allowed for type \"\(type.entry?.name ?? "")\"", at: name.location)
+      guard let limit = type.entry?.form?.maximumModifier else {
+        throw failure(
+          .syntaxError, "type modifier is not allowed for type \"\(type.entry?.name ?? "")\"", at: name.location)
+      }
+      guard numbers.count == 1, (1...limit).contains(numbers[0]) else {
+        throw failure(
+          .invalidParameterValue, "length for type \(type.displayName) must be between 1 and \(limit)",
+          at: name.location)
+      }
+      return Int32(numbers[0])
     }
   }
 

@@ -334,7 +334,13 @@ extension TypeResolver {
     "No function matches the given name and argument types. You might need to add explicit type casts."
 
   func noFunction(_ call: FunctionCall, _ types: [SQLType]) -> SQLError {
-    failure(
+    if ["lo_creat", "lo_create", "lo_from_bytea", "lo_import", "lo_open", "lo_get", "lo_put", "lo_unlink"].contains(
+      call.name.last)
+    {
+      return failure(
+        .featureNotSupported, "large objects are not supported", at: call.location, hint: "Use a column of type bytea.")
+    }
+    return failure(
       .undefinedFunction, "function \(signatureText(call, types)) does not exist", at: call.location,
       hint: Self.functionHint)
   }

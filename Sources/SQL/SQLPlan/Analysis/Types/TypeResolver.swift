@@ -50,6 +50,13 @@ struct TypeResolver: AnalyzerPart {
       }
       if let form = target.composite { return try compositeValue(expression, target, form, context, at: location) }
     }
+    // The lowest bits of an integer, where a longer bit string would keep its first ones.
+    if target.oid == SQLType.bit.oid, target.modifier > 0, context == .explicit, source == .int4 || source == .int8 {
+      let signature = FunctionSignature(
+        kind: .function, name: "bit", argumentTypes: [source], resultType: target,
+        implementation: .inline("pg_bits_of($1, \(target.modifier))"))
+      return .call(TypedExpression.Call(signature: signature, arguments: [expression], type: target))
+    }
     if source.oid == SQLType.recordArray.oid, target.oid == source.oid, !target.hasFields(of: source) {
       throw failure(.datatypeMismatch, "arrays of records with different fields cannot be matched", at: location)
     }

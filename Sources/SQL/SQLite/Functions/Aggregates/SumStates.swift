@@ -44,6 +44,22 @@ struct NumericTotal {
   private var small: (units: Int128, scale: Int)?
   /// Whether anything else has been added.
   private var hasLarge = false
+  /// How many values have each scale, besides the latest run of values with one scale.
+  private var scales: [Int: Int] = [:]
+  private var run = (scale: 0, count: 0)
+
+  private mutating func note(scale: Int, sign: Int) {
+    if scale != run.scale {
+      if run.count != 0 { scales[run.scale, default: 0] += run.count }
+      run = (scale, 0)
+    }
+    run.count += sign
+  }
+
+  /// The largest scale of the values that are left, if values of several scales have come.
+  var scale: Int? {
+    scales.isEmpty ? nil : scales.merging([run.scale: run.count], uniquingKeysWith: +).filter { $1 > 0 }.keys.max()
+  }
 
   /// Adds a numeric or the value of a formula, unless it is NULL.
   mutating func add(_ arguments: SQLiteArguments, sign: Int) throws(SQLError) {
@@ -52,6 +68,7 @@ struct NumericTotal {
   }
 
   mutating func add(_ value: SmallDecimal, sign: Int) throws(SQLError) {
+    note(scale: value.scale, sign: sign)
     let scale = max(value.scale, small?.scale ?? 0)
     try add(units: value.units(atScale: scale), scale: scale, sign: sign)
   }
@@ -83,7 +100,9 @@ struct NumericTotal {
     case .notANumber: nans += sign
     case .positiveInfinity: infinities += sign
     case .negativeInfinity: negativeInfinities += sign
-    case .finite: sum = sign > 0 ? try sum.adding(value) : try sum.subtracting(value)
+    case .finite:
+      note(scale: value.scale, sign: sign)
+      sum = sign > 0 ? try sum.adding(value) : try sum.subtracting(value)
     }
   }
 
@@ -117,7 +136,13 @@ final class NumericSum: AggregateState {
     try state.add(arguments, sign: -1)
   }
 
-  func value() throws(SQLError) -> StoredValue { state.count == 0 ? .null : .text(try state.text) }
+  func value() throws(SQLError) -> StoredValue {
+    guard state.count > 0 else { return .null }
+    let text = try state.text
+    guard let scale = state.scale, let point = text.utf8.firstIndex(of: UInt8(ascii: ".")) else { return .text(text) }
+    // Values that have left the window's frame leave zeros behind.
+    return .text(String(text[..<point] + text[point...].prefix(scale == 0 ? 0 : scale + 1)))
+  }
 }
 
 /// `sum` of floats, added in order like PostgreSQL. Once a row leaves a window frame, an exact expansion is used

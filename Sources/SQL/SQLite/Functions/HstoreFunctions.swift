@@ -1,31 +1,13 @@
 import SQLTypes
 
-/// Functions that PostgreSQL has in extensions.
-enum ExtensionFunctions {
-  static let all: [ScalarFunction] =
-    hstore + [
-      ScalarFunction("pg_digest", 2) { a, _ throws(SQLError) in
-        let bytes = a.blob(0)
-        switch a.text(1).lowercased() {
-        case "md5": return .blob(Digest.md5(bytes))
-        case "sha1": return .blob(Digest.sha1(bytes))
-        case "sha224": return .blob(Digest.sha256(bytes, is224: true))
-        case "sha256": return .blob(Digest.sha256(bytes))
-        case "sha384": return .blob(Digest.sha512(bytes, is384: true))
-        case "sha512": return .blob(Digest.sha512(bytes))
-        case let name:
-          throw SQLError(.invalidParameterValue, "Cannot use \"\(name)\": No such hash algorithm")
-        }
-      }
-    ]
-
-  // MARK: hstore
+/// Functions of `hstore`.
+enum HstoreFunctions {
 
   private static func pairs(_ a: SQLiteArguments, _ index: Int = 0) throws(SQLError) -> HstoreValue {
     try HstoreValue(parsing: a.text(index))
   }
 
-  private static let hstore: [ScalarFunction] = [
+  static let all: [ScalarFunction] = [
     ScalarFunction("pg_hstore_get", 2) { a, _ throws(SQLError) in .optional(try pairs(a)[a.text(1)]?.value) },
     ScalarFunction("pg_hstore_exists", 2) { a, _ throws(SQLError) in .boolean(try pairs(a)[a.text(1)] != nil) },
     ScalarFunction("pg_hstore_exists_all", 2) { a, _ throws(SQLError) in

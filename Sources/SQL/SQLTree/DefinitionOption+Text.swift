@@ -1,5 +1,3 @@
-import SQLTree
-
 extension DefinitionOption.Value {
   /// The value as text.
   package var text: String {

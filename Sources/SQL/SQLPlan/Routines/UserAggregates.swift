@@ -1,0 +1,141 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+// Aggregates that users define. `array_agg` collects the arguments, with DISTINCT, ORDER BY, FILTER and OVER as the call has
+// them. A body in PL/pgSQL, made by CREATE AGGREGATE, then folds that array.
+
+extension FunctionDefinition {
+  /// Whether the elements of the array are records of the arguments, not the only argument itself.
+  fileprivate var collectsRecords: Bool { traits["elements"] == "records" }
+
+  /// The function that the interpreter runs.
+  package var runnable: FunctionDefinition {
+    guard isAggregate else { return self }
+    var fold = self
+    fold.arguments = [.init(name: "state", type: .anyelement), .init(name: "items", type: .anyarray)]
+    if !collectsRecords { fold.arguments.append(.init(name: "item", type: .anyelement)) }
+    return fold
+  }
+}
+
+extension Planner {
+  /// Options that only make PostgreSQL faster.
+  private static let hints: Set<String> = [
+    "sspace", "combinefunc", "serialfunc", "deserialfunc", "msfunc", "minvfunc", "mstype", "msspace", "mfinalfunc",
+    "mfinalfunc_extra", "mfinalfunc_modify", "minitcond", "finalfunc_modify", "sortop", "parallel", "basetype",
+  ]
+
+  /// Gives an aggregate its parameters, result and body.
+  package func define(aggregate: inout FunctionDefinition, _ definition: RoutineStatement.Definition, text: String)
+    throws(SQLError)
+  {
+    let options = Dictionary(definition.options.map { ($0.name.lowercased(), $0.value) }) { $1 }
+    if let name = options.keys.filter({ !Self.hints.contains($0) && !["sfunc", "finalfunc", "initcond"].contains($0) })
+      .min()
+    {
+      throw SQLError(.featureNotSupported, "the option \(name.uppercased()) of aggregates is not supported")
+    }
+    guard definition.result != nil, let sfunc = options["sfunc"] else {
+      throw SQLError(
+        .invalidFunctionDefinition, "aggregate \(definition.result == nil ? "stype" : "sfunc") must be specified")
+    }
+    aggregate.traits["language"] = "plpgsql"
+    try sign(&aggregate, definition, text: text)
+    guard let state = aggregate.result, state.rowRelation == nil, state.isPolymorphic || state.category != .pseudo,
+      aggregate.arguments.allSatisfy({ $0.mode == .in })
+    else {
+      throw SQLError(.featureNotSupported, "aggregates with VARIADIC, or with a state of this type, are not supported")
+    }
+    let step = try helper(sfunc, [state] + aggregate.arguments.map(\.type))
+    let final = try options["finalfunc"].map { (name) throws(SQLError) in try helper(name, [state]) }
+    let only = aggregate.arguments.count == 1 ? image.resolved(aggregate.arguments[0].type).withoutDomain : .record
+    let isPlain = only.category != .pseudo && !only.isArray && only.composite == nil
+    aggregate.traits["elements"] = isPlain ? nil : "records"
+    (aggregate.traits["sfunc"], aggregate.traits["finalfunc"]) = (step.reference, final?.reference)
+    (aggregate.traits["stype"], aggregate.traits["initcond"]) = ("\(state.oid)", options["initcond"]?.text)
+    (aggregate.result, aggregate.volatility) = (final?.result ?? state, .immutable)
+    let values = isPlain ? ["item"] : aggregate.arguments.indices.map { "item.f\($0 + 1)" }
+    var loop = "state := \(step.name)(\((["state"] + values).joined(separator: ", ")));"
+    if step.isStrict, let first = values.first {
+      if options["initcond"] == nil {
+        loop = "IF has_begun THEN \(loop) ELSE state := \(first); has_begun := true; END IF;"
+      }
+      loop = "CONTINUE WHEN pg_catalog.num_nulls(\(values.joined(separator: ", "))) > 0; " + loop
+    }
+    aggregate.body = """
+      DECLARE \(isPlain ? "" : "item record; ")has_begun boolean := false;
+      BEGIN IF items IS NOT NULL THEN FOREACH item IN ARRAY items LOOP \(loop) END LOOP; END IF;
+      RETURN \(final.map { "\($0.name)(state)" } ?? "state"); END
+      """
+  }
+
+  /// The state or final function for arguments of these types.
+  private func helper(_ option: DefinitionOption.Value, _ types: [SQLType]) throws(SQLError) -> (
+    name: String, reference: String, result: SQLType, isStrict: Bool
+  ) {
+    let name: QualifiedName = if case .name(let words) = option { words } else { [option.text] }
+    let analyzer = Analyzer(planner: self, text: nil)
+    let own = analyzer.expressions.routines(named: name).filter {
+      $0.traits["kind"] ?? "function" == "function" && !$0.returnsSet
+    }.map { function in
+      SystemFunction(
+        oid: function.id.rawValue,
+        name: qualifiedName(.init(id: function.id, location: -1, hasAlias: true)) ?? function.name,
+        arguments: function.inputs.map(\.type.oid), result: (function.result ?? .void).oid, isStrict: function.isStrict)
+    }
+    let builtIn = SystemFunctions.functions(named: name.last ?? "").filter {
+      $0.kind == .function && analyzer.typing.isBuiltIn(name)
+    }
+    let fitting = (own + builtIn).filter { function in
+      function.arguments.elementsEqual(types) {
+        $0 == $1.oid || SQLType(oid: $0).isPolymorphic || analyzer.typing.canCoerce($1, SQLType(oid: $0), .implicit)
+      }
+    }
+    guard let found = fitting.first(where: { $0.arguments == types.map(\.oid) }) ?? fitting.first else {
+      throw SQLError(
+        .undefinedFunction,
+        "function \(name.joined(separator: "."))(\(types.map { image.described($0).displayName }.joined(separator: ", "))) does not exist"
+      )
+    }
+    var result = SQLType(oid: found.result)
+    // With a state of a known type, a polymorphic result is that or its element.
+    if result.isPolymorphic, !types[0].isPolymorphic {
+      let state = image.described(types[0])
+      let element =
+        analyzer.typing.isArrayPolymorphic(SQLType(oid: found.arguments[0])) ? state.elementType ?? state : state
+      result = SQLType(oid: (analyzer.typing.isArrayPolymorphic(result) ? element.arrayType ?? element : element).oid)
+    }
+    // The oids of built-in functions change with the program's version.
+    guard found.oid < SQLType.firstUserOID else { return (found.name, "\(found.oid)", result, found.isStrict) }
+    return ("pg_catalog." + Quoting.name(found.name), found.name, result, found.isStrict)
+  }
+}
+
+extension ExpressionAnalyzer {
+  /// nil if the call means no aggregate of users.
+  func userAggregate(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> TypedExpression? {
+    guard routines(named: call.name).contains(where: \.isAggregate) else { return nil }
+    let plain = FunctionCall(name: call.name, arguments: call.arguments, location: call.location)
+    let outer = exchange(&analyzer.clause, with: call.over == nil ? .aggregateArgument : .windowArgument)
+    let found = Result { () throws(SQLError) in try routine(plain, scope) }
+    analyzer.clause = outer
+    guard var fold = try found.get(), fold.function.isAggregate else { return nil }
+    var collected = call
+    (collected.name, collected.isStar) = (["pg_catalog", "array_agg"], false)
+    if fold.function.collectsRecords {
+      let row = Expression.row(
+        call.arguments.isEmpty ? [.constant(.integer(1), location: -1)] : call.arguments, location: -1)
+      collected.arguments = [row]
+      if call.isDistinct, call.arguments.count == 1, call.orderBy.count == 1 {
+        collected.orderBy[0].expression = .row([call.orderBy[0].expression], location: -1)
+      }
+    }
+    let initial = fold.function.traits["initcond"].map(StoredValue.text) ?? .null
+    let element = fold.function.collectsRecords ? [] : [TypedExpression.constant(.null, fold.arguments[0].type)]
+    fold.arguments =
+      [try typing.coerce(.constant(initial, .unknown), to: fold.state, .explicit), try function(collected, scope)]
+      + element
+    return try value(of: fold, at: call.location)
+  }
+}

@@ -1,0 +1,20 @@
+import Synchronization
+
+/// What a statement has made to fit, for MySQL's SHOW WARNINGS. Threads of the local engine add to it too.
+package final class ValueWarnings: Sendable {
+  /// As `max_error_count`.
+  package static let maximumKept = 64
+  private let state = Mutex((kept: [SQLError](), count: 0))
+
+  package init() {}
+
+  package func add(_ warning: SQLError) {
+    state.withLock {
+      if $0.kept.count < Self.maximumKept { $0.kept.append(warning) }
+      $0.count += 1
+    }
+  }
+
+  /// The first ones and the number of all, which are forgotten then.
+  package func take() -> (kept: [SQLError], count: Int) { state.withLock { exchange(&$0, with: ([], 0)) } }
+}
