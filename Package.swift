@@ -298,7 +298,7 @@ let package = Package(
             "COpenSSL", "CZlib", "ClientConnections", "EventLoop", "Execution", "Metadata", "MySQLParser",
             "MySQLValues", "MySQLWire", "Passwords", "PostgresWire", "SQLPlan", "SQLRoutines", "SQLTree", "SQLTypes",
             "SessionModel",
-            "TableLocking",
+            "TableLocking", logging,
           ]),
         target(
           "MySQLDefinitions",

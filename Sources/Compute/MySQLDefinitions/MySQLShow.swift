@@ -53,6 +53,10 @@ struct MySQLShow {
     case "variables": try await list(backend.variables.shown(isGlobal: show.isGlobal))
     case "status":
       try await list([
+        // Compute nodes open no tables.
+        ["Open_tables", "0"], ["Opened_tables", "0"], ["Queries", "\(backend.listener.statistics.count)"],
+        ["Questions", "\(backend.listener.statistics.count)"],
+        ["Slow_queries", "\(backend.listener.statistics.slowCount)"],
         ["Threads_connected", "\(backend.listener.sessionCount)"],
         ["Uptime", "\(backend.uptimeSeconds)"],
       ])

@@ -68,7 +68,7 @@ package struct ColumnFit: Sendable {
   private func refuse(_ context: ConversionContext, _ state: SQLState, _ message: String) throws(SQLError) {
     if isStrict { throw SQLError(state, "\(message) for column '\(column)'") }
     let isCut = [.stringDataRightTruncation, .invalidDatetimeFormat].contains(state)
-    context.warnings?.add(
+    context.warn?(
       SQLError(isCut ? .dataException : state, "\(isCut ? "Data truncated" : message) for column '\(column)'"))
   }
 

@@ -17,7 +17,7 @@ private let statements = """
   type | CREATE TABLE t (a colour) | Unknown data type: 'colour'
   checked | CREATE TABLE t (a char(300)) | The length or precision 300 is too big for char; the maximum is 255
   checked | CREATE TABLE t (a decimal(3, 4)) | The scale of a number is at most 38, and at most its precision
-  definition | CREATE TRIGGER g | CREATE TRIGGER is not supported
+  definition | CREATE ROLE r | CREATE ROLE is not supported
   definition | CREATE colour | near 'colour
   definition | ALTER INDEX i | ALTER INDEX is not supported
   view | CREATE VIEW v AS SELECT 1 WITH CHECK OPTION | WITH CHECK OPTION
@@ -48,7 +48,7 @@ private let statements = """
   settings | SET GLOBAL a = 1 | SET GLOBAL
   load | LOAD DATA INFILE 'f' INTO TABLE t | reading a file on the server, without LOCAL,
   load | LOAD DATA LOCAL INFILE 'f' INTO TABLE t FIELDS TERMINATED BY '' | a file with fields of fixed width
-  parse | SELECT 1 a b | near 'b
+  parse | SELECT 1 | FUNCTION, PROCEDURE, TRIGGER or EVENT
   expect | SELECT a BETWEEN 1 | AND is expected
   take | LOAD DATA LOCAL INFILE 1 | a string is expected
   descend | SELECT \(String(repeating: "- ", count: 401))a | the statement is nested deeper than 400 levels
@@ -56,6 +56,42 @@ private let statements = """
   name | DROP TABLE 1 | a name
   string | CREATE USER u IDENTIFIED BY x'ff' | Invalid utf8mb4 character string: 'FF'
   integer | CREATE TABLE t (a char(b)) | a whole number
+  sqlStatement | CREATE FUNCTION f() RETURNS int COMMIT | Statements about transactions, and definitions, are not allowed in stored function or trigger
+  sqlStatement | CREATE PROCEDURE p() USE d | USE, LOCK TABLES and LOAD DATA are not allowed in stored programs
+  sqlStatement | CREATE FUNCTION f() RETURNS int EXECUTE s | Dynamic SQL is not allowed in stored function or trigger
+  sqlStatement | CREATE FUNCTION f() RETURNS int SELECT 1 | Not allowed to return a result set from a function
+  sqlStatement | CREATE PROCEDURE p() | a statement
+  block | CREATE PROCEDURE p() BEGIN DECLARE c CURSOR FOR SELECT 1; DECLARE a int; END | Variable or condition declaration after cursor or handler declaration
+  block | CREATE PROCEDURE p() BEGIN DECLARE EXIT HANDLER FOR 1 BEGIN END; DECLARE c CURSOR FOR SELECT 1; END | Cursor declaration after handler declaration
+  signal | CREATE PROCEDURE p() BEGIN DECLARE c CONDITION FOR 1062; SIGNAL c; END | SIGNAL/RESIGNAL can only use a CONDITION defined with SQLSTATE
+  signal | CREATE PROCEDURE p() SIGNAL SQLSTATE '45000' SET colour = 1 | MESSAGE_TEXT or another item of a condition
+  body | CREATE PROCEDURE p() CREATE PROCEDURE p() SELECT 1 | Can't create a stored program from within another one
+  body | CREATE FUNCTION f() RETURNS int BEGIN END | No RETURN found in FUNCTION f
+  body | CREATE PROCEDURE p(a int, A int) SELECT 1 | Duplicate parameter
+  program | CREATE TRIGGER g DURING | BEFORE or AFTER, and INSERT, UPDATE or DELETE
+  program | CREATE EVENT e DO SELECT 1 | ON SCHEDULE
+  handler | CREATE PROCEDURE p() BEGIN DECLARE EXIT HANDLER FOR 1 BEGIN END; DECLARE EXIT HANDLER FOR 1 BEGIN END; END | Duplicate handler declared in the same block
+  handler | CREATE PROCEDURE p() BEGIN DECLARE UNDO HANDLER FOR 1 BEGIN END; END | CONTINUE or EXIT
+  result | CREATE PROCEDURE p() RETURN 1 | RETURN is only allowed in a FUNCTION
+  variableType | CREATE PROCEDURE p() BEGIN DECLARE r ROW (a int); END | a variable of type ROW or TYPE OF
+  cursor | CREATE PROCEDURE p() BEGIN DECLARE a int; DECLARE c CURSOR FOR SELECT 1 INTO a; END | Cursor SELECT must not have INTO
+  cursor | CREATE PROCEDURE p() BEGIN DECLARE c CURSOR FOR SELECT 1; DECLARE c CURSOR FOR SELECT 1; END | Duplicate cursor: c
+  step | CREATE PROCEDURE p() a: BEGIN END b | End-label without match
+  step | CREATE PROCEDURE p() a: BEGIN a: BEGIN END; END | Redefining label a
+  step | CREATE PROCEDURE p() a: SELECT 1 | BEGIN or a loop
+  jump | CREATE PROCEDURE p() LEAVE a | LEAVE with no matching label: a
+  conditionValue | CREATE PROCEDURE p() SIGNAL c | Undefined CONDITION: c
+  conditionValue | CREATE PROCEDURE p() SIGNAL SQLSTATE '00000' | Bad SQLSTATE: '00000'
+  eventOptions | CREATE EVENT e ON SCHEDULE EVERY '1:2' HOUR_MINUTE DO SELECT 1 | EVERY with this unit
+  target | CREATE PROCEDURE p() SELECT 1 INTO a | Undeclared variable: a
+  operand | CREATE TRIGGER g AFTER DELETE ON t FOR EACH ROW SET @a = NEW.a | There is no NEW row in this trigger
+  variables | CREATE PROCEDURE p() BEGIN DECLARE a, a int; END | Duplicate variable: a
+  declaredCursor | CREATE PROCEDURE p() OPEN c | Undefined CURSOR: c
+  diagnostics | CREATE PROCEDURE p() GET DIAGNOSTICS @a = colour | or another item
+  variableTarget | CREATE TRIGGER g AFTER DELETE ON t FOR EACH ROW SET NEW.a = 1 | There is no NEW row in this trigger
+  variableTarget | CREATE TRIGGER g AFTER DELETE ON t FOR EACH ROW SET OLD.a = 1 | Updating of OLD row
+  expectEnd | SELECT 1 a b | near 'b
+  programDefinition | ALTER TRIGGER g | near 'g
   """
 
 @Test("Every refusal of MySQL's parser reaches the caller")
@@ -63,6 +99,7 @@ func refusedMySQLStatements() {
   for line in statements.split(separator: "\n") {
     let parts = line.split(separator: " | ")
     let error = #expect(throws: SQLError.self, "\(line.prefix(100))") {
+      if parts[0] == "parse" { _ = try MySQLParser.parse(stored: String(parts[1])) }
       var script = MySQLScript(parts[1].utf8.map { $0 == UInt8(ascii: "~") ? 0xff : $0 })
       _ = try MySQLParser.parse(script.next([]).text, mode: [], arguments: [.init(.integer(1), .int8)]) { _ in nil }
     }

@@ -14,7 +14,7 @@ private let statements = """
   partitionClause | CREATE TABLE t (a int) PARTITION BY chance (a) | unrecognized partitioning strategy "chance"
   partitionClause | CREATE TABLE t (a int) PARTITION BY RANGE (a int4_ops) | an operator class
   partitionClause | CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE "C") | COLLATE of a partition key
-  createIndex | CREATE UNIQUE INDEX ON t (a) NULLS NOT DISTINCT | NULLS NOT DISTINCT
+  aggregate | CREATE AGGREGATE a (int ORDER BY int) (sfunc = f, stype = int) | an ordered-set aggregate of users
   rareExpression | DELETE FROM t WHERE CURRENT OF c | WHERE CURRENT OF
   rareExpression | SELECT xmlelement(name item) | XML is not supported
   typeName | SELECT 1::SETOF int | SETOF

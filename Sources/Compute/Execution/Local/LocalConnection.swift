@@ -64,7 +64,7 @@ final class LocalConnection {
     (current.context, isInterpreterCurrent) = (context, false)
     session.conversion = CatalogNames(image: context.image, session: context.session)
       .conversion(transactionTimeMicroseconds: context.transactionTimeMicroseconds)
-    session.conversion.warnings = context.warnings
+    session.conversion.warn = context.warnings?.add
     session.statementTimestamp = context.statementTimeMicroseconds
     session.transactionID = context.transactionNumber
     session.user = context.session.user
@@ -221,7 +221,8 @@ final class LocalConnection {
         (arguments, _) throws(SQLError) in
         let id = ObjectID(rawValue: oid(arguments[0]))
         guard current.context?.image.relation(id) != nil else { return .null }
-        return try current.size(of: arguments.count > 1 && arguments[1] != .text("main") ? [] : [id])
+        let fork = arguments.count > 1 ? arguments[1].textValue : "main"
+        return try current.size(of: fork == "main" ? [id] : [])
       },
       ScalarFunction("pg_database_bytes", 1, isStrict: true, isDeterministic: false) {
         (arguments, _) throws(SQLError) in

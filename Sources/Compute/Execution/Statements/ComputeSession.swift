@@ -427,7 +427,7 @@ extension ComputeSession {
     }
     var context = CatalogNames(image: image, session: info)
       .conversion(transactionTimeMicroseconds: transactionMicroseconds, formats: formats)
-    context.warnings = valueWarnings
+    context.warn = valueWarnings?.add
     cachedConversion = hasOwnCatalog ? nil : (index, context)
     return context
   }

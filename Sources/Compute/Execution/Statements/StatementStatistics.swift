@@ -20,6 +20,12 @@ package final class StatementStatistics {
 
   package nonisolated init() {}
 
+  /// Of all kinds, since the node has started.
+  package var count: UInt64 { succeeded.reduce(0, &+) &+ failed.values.reduce(0, &+) }
+  /// Those that took longer than MySQL's `long_query_time`.
+  package private(set) var slowCount: UInt64 = 0
+  private static let slowNanoseconds: UInt64 = 10_000_000_000
+
   /// Counts a statement once all of its rows have been passed to the connection.
   package func ended(_ kind: StatementKind, _ error: SQLError?, startedAt: UInt64) {
     let place = Self.places[kind] ?? 0
@@ -28,7 +34,9 @@ package final class StatementStatistics {
     } else {
       succeeded[place] &+= 1
     }
-    latency[place].record(Loop.now - min(startedAt, Loop.now))
+    let nanoseconds = Loop.now - min(startedAt, Loop.now)
+    latency[place].record(nanoseconds)
+    if nanoseconds > Self.slowNanoseconds { slowCount += 1 }
   }
 
   package func add(to set: inout MetricSet) {

@@ -588,7 +588,7 @@ struct InsertPlanner {
   }
 
   private func checkIsImmediate(_ index: IndexDefinition) throws(SQLError) {
-    guard !index.isAlwaysUnique else { return }
+    guard index.options.deferral != nil else { return }
     throw analyzer.failure(
       .objectNotInPrerequisiteState,
       "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")

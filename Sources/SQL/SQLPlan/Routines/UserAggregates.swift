@@ -130,6 +130,9 @@ extension ExpressionAnalyzer {
       if call.isDistinct, call.arguments.count == 1, call.orderBy.count == 1 {
         collected.orderBy[0].expression = .row([call.orderBy[0].expression], location: -1)
       }
+    } else if case .constant = call.arguments[0] {
+      // `array_agg` would not know the type of a literal.
+      collected.arguments = [.coalesce(call.arguments, location: -1)]
     }
     let initial = fold.function.traits["initcond"].map(StoredValue.text) ?? .null
     let element = fold.function.collectsRecords ? [] : [TypedExpression.constant(.null, fold.arguments[0].type)]

@@ -14,24 +14,19 @@ enum VectorFunctions {
     guard one == other else { throw SQLError(.dataException, "different vector dimensions \(one) and \(other)") }
   }
 
-  /// The sum of a term over all dimensions, in eight lanes.
+  /// The sum of a term over all dimensions. Four sums let the processor work on several at once.
   @inline(__always)
-  private static func sum(_ left: [Float], _ right: [Float], _ term: (SIMD8<Float>, SIMD8<Float>) -> SIMD8<Float>)
-    -> Double
-  {
-    var (total, rest) = (SIMD8<Float>.zero, (SIMD8<Float>.zero, SIMD8<Float>.zero))
-    let whole = left.count & ~7
-    left.withUnsafeBytes { one in
-      right.withUnsafeBytes { two in
-        for offset in stride(from: 0, to: whole * 4, by: 32) {
-          total += term(
-            one.loadUnaligned(fromByteOffset: offset, as: SIMD8<Float>.self),
-            two.loadUnaligned(fromByteOffset: offset, as: SIMD8<Float>.self))
-        }
-      }
+  private static func sum(_ left: [Float], _ right: [Float], _ term: (Float, Float) -> Float) -> Double {
+    var sums: (Float, Float, Float, Float) = (0, 0, 0, 0)
+    let whole = left.count & ~3
+    for place in stride(from: 0, to: whole, by: 4) {
+      sums.0 += term(left[place], right[place])
+      sums.1 += term(left[place + 1], right[place + 1])
+      sums.2 += term(left[place + 2], right[place + 2])
+      sums.3 += term(left[place + 3], right[place + 3])
     }
-    for place in whole..<left.count { (rest.0[place - whole], rest.1[place - whole]) = (left[place], right[place]) }
-    return Double((total + term(rest.0, rest.1)).sum())
+    for place in whole..<left.count { sums.0 += term(left[place], right[place]) }
+    return Double(sums.0 + sums.1 + sums.2 + sums.3)
   }
 
   private static func pair(
@@ -46,7 +41,7 @@ enum VectorFunctions {
 
   private static let distances = [
     pair("l2") { .float(sum($0, $1) { ($0 - $1) * ($0 - $1) }.squareRoot()) },
-    pair("l1") { .float(sum($0, $1) { pointwiseMax($0 - $1, $1 - $0) }) },
+    pair("l1") { .float(sum($0, $1) { abs($0 - $1) }) },
     pair("product") { .float(sum($0, $1, *)) },
     pair("cosine") { left, right in
       let similarity = sum(left, right, *) / (sum(left, left, *) * sum(right, right, *)).squareRoot()
@@ -97,8 +92,9 @@ enum VectorFunctions {
       return a.integer(1) == 0 ? .float(point.x) : a.integer(1) == 1 ? .float(point.y) : .null
     },
     points("distance") { (a: Point, b: Point) in
-      let (x, y) = (a.x - b.x, a.y - b.y)
-      return .float((x * x + y * y).squareRoot())
+      // The squares of the sides could overflow.
+      let (long, short) = (max(abs(a.x - b.x), abs(a.y - b.y)), min(abs(a.x - b.x), abs(a.y - b.y)))
+      return .float(short == 0 ? long : long * (1 + short / long * (short / long)).squareRoot())
     },
     // As in PostgreSQL, within a millionth.
     points("same") { (a: Point, b: Point) in .boolean(a == b || abs(a.x - b.x) <= 1e-6 && abs(a.y - b.y) <= 1e-6) },

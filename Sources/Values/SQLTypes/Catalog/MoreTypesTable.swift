@@ -153,6 +153,8 @@ enum MoreTypesTable {
     numeric money assignment pg_in(790, $1, -1)
     money numeric assignment replace(replace(pg_out(790, $1, -1), ',', ''), char(36), '')
     xml text assignment =
+    hstore json explicit pg_hstore_to_json
+    hstore jsonb explicit pg_hstore_to_json
     int4[] vector assignment pg_vector_of_array
     float4[] vector assignment pg_vector_of_array
     float8[] vector assignment pg_vector_of_array

@@ -30,8 +30,8 @@ package struct ConversionContext: Sendable {
   package var nameObject: @Sendable (SQLType, UInt32) -> String?
   /// A user's type as the catalog defines it now; nil if there is none.
   package var findType: @Sendable (UInt32) -> SQLType?
-  /// nil if nobody asks for them.
-  package var warnings: ValueWarnings?
+  /// Takes note of a value that was made to fit; nil if nobody asks.
+  package var warn: (@Sendable (SQLError) -> Void)?
   /// A type as the catalog defines it now: a prepared statement may know an older definition.
   func current(_ type: SQLType) -> SQLType {
     type.oid < SQLType.firstUserOID ? type : findType(type.oid)?.with(modifier: type.modifier) ?? type

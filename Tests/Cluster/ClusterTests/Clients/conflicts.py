@@ -146,10 +146,28 @@ def a_mysql_statement_that_has_waited_takes_effect_as_a_whole_and_once():
     assert found[0] == [(1, 1), (2, 2), (3, 3)], found
 
 
+def rows_that_exclude_each_other_wait():
+    first.execute("""
+        create extension if not exists btree_gist;
+        create table booking (room int, during int4range, exclude using gist (room with =, during with &&));
+        create table price (item text, shop int, unique nulls not distinct (item, shop))""")
+    for one, other, unrelated, state in (
+            ("booking values (1, '[1,5)')", "booking values (1, '[4,9)')", "booking values (2, '[1,5)')", "23P01"),
+            ("price values ('tea', null)", "price values ('tea', null)", "price values ('rye', null)", "23505")):
+        first.execute(f"begin; insert into {one}")
+        second.execute(f"insert into {unrelated}")
+        late = waiting(second, f"insert into {other}")
+        first.execute("commit")
+        assert late.result() == state, late.result()
+    first.execute("drop table booking; drop extension btree_gist")
+
+
+
 a_snapshot_reads_a_table_that_is_changed_and_altered()
 a_snapshot_writes_other_rows_of_an_altered_table()
 a_snapshot_reads_a_rewritten_table_only_if_it_is_unchanged()
 writers_of_a_mirror_table_wait_only_for_their_rows()
 copies_of_a_mirror_table_stay_alike()
+rows_that_exclude_each_other_wait()
 a_mysql_statement_that_has_waited_takes_effect_as_a_whole_and_once()
 first.execute("drop schema conflicts cascade")

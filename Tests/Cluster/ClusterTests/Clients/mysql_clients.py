@@ -8,6 +8,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
@@ -310,6 +311,32 @@ def bad_input() -> None:
     same(ask(session, "SELECT GET_LOCK('deaf', 90)"), [(1,)])
 
 
+def stored_programs() -> None:
+    """They go through mysqldump, an event runs once for the whole cluster, and triggers fire for PostgreSQL's clients."""
+    session = connect()
+    for sql in (
+            "CREATE DATABASE programs", "USE programs", "CREATE TABLE note (id int PRIMARY KEY, size int, body text, FULLTEXT (body))",
+            "CREATE FUNCTION size_of(body text) RETURNS int DETERMINISTIC RETURN length(body)",
+            "CREATE TRIGGER measure BEFORE INSERT ON note FOR EACH ROW SET NEW.size = size_of(NEW.body)",
+            "CREATE PROCEDURE add_note(body text) BEGIN INSERT INTO note SELECT count(*), 0, body FROM note; END",
+            "CREATE EVENT once ON SCHEDULE AT now() + INTERVAL 1 HOUR ON COMPLETION PRESERVE DO CALL add_note('timely')"):
+        ask(session, sql)
+    login = ["--no-defaults", "-h127.0.0.1", f"-P{PORT + 3}", "-uabc", "-pabc"]
+    dump = subprocess.run(["mariadb-dump", *login, "--routines", "--events", "-B", "programs"], capture_output=True, check=True).stdout
+    ask(session, "DROP DATABASE programs")
+    subprocess.run(["mariadb", *login], input=dump, check=True)
+    ask(session, "USE programs")
+    ask(session, "ALTER EVENT once ON SCHEDULE AT now() + INTERVAL 1 SECOND")
+    deadline = time.monotonic() + 120
+    while not ask(session, "SELECT 1 FROM note"):
+        assert time.monotonic() < deadline, "the event does not run"
+        time.sleep(0.2)
+    with psycopg.connect(host="127.0.0.1", port=PORT, user="abc", password="abc", dbname="postgres") as other:
+        other.execute("INSERT INTO programs.note VALUES (9, 0, 'from afar')")
+    same(ask(session, "SELECT id, size FROM note WHERE MATCH (body) AGAINST ('timely afar') ORDER BY id"), [(0, 6), (9, 9)])
+    ask(session, "DROP DATABASE programs")
+
+
 def reflection() -> None:
     engine = sqlalchemy.create_engine(f"mysql+pymysql://abc:abc@127.0.0.1:{PORT + 3}/public")
     table = sqlalchemy.Table("hit", sqlalchemy.MetaData(), autoload_with=engine)
@@ -318,6 +345,6 @@ def reflection() -> None:
 
 
 for check in (both_protocols, logins, grants, texts, counters, taken_ids, binary_parameters, definitions, referring_column,
-              references_between_collations, packets, bad_input, reflection):
+              references_between_collations, packets, bad_input, stored_programs, reflection):
     check()
     print(check.__name__, flush=True)

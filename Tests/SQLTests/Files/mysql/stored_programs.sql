@@ -83,6 +83,7 @@ CREATE PROCEDURE walk(OUT seen text) BEGIN
     SET done = FALSE; SELECT id INTO name FROM item WHERE id < 0; SET seen = concat(seen, done);
   END;
 CALL walk(@seen);
+-- differs: SELECT … INTO counts as one affected row even if it finds none
 SELECT @seen;
 CREATE TABLE account (id int PRIMARY KEY, balance int NOT NULL CHECK (balance >= 0));
 INSERT INTO account VALUES (1, 10), (2, 10);

@@ -1,3 +1,4 @@
+import SQLTypes
 import Synchronization
 
 /// What a statement has made to fit, for MySQL's SHOW WARNINGS. Threads of the local engine add to it too.
@@ -8,7 +9,7 @@ package final class ValueWarnings: Sendable {
 
   package init() {}
 
-  package func add(_ warning: SQLError) {
+  @Sendable func add(_ warning: SQLError) {
     state.withLock {
       if $0.kept.count < Self.maximumKept { $0.kept.append(warning) }
       $0.count += 1
