@@ -185,7 +185,7 @@ def loses_digits_as_default(type_name: str) -> bool:
 
 
 def stores_now_for_null(family: str, is_required: bool) -> bool:
-    """mysql.md: NULL for a NOT NULL timestamp. Lives write none."""
+    """Two servers would store different times, so lives write no such NULL."""
     return family == "timestamp" and is_required
 
 

@@ -260,7 +260,9 @@ class PostgreSQLLife(Life):
         choices = [f"CHECK ({self.check(table, column)})"] * 2
         if table.ordered:
             names = ", ".join(one.name for one in self.some(table.ordered, 2))
-            choices += [f"UNIQUE ({names})", f"PRIMARY KEY ({names})"]
+            choices += [f"UNIQUE ({names})", f"PRIMARY KEY ({names})", f"UNIQUE NULLS NOT DISTINCT ({names})"]
+        if column.type.family == "range" and not table.is_partitioned:
+            choices += [f"EXCLUDE USING gist ({column.name} WITH &&)"] * 3
         for parent in self.tables.values():
             for referred in parent.columns:
                 if [referred.name] in parent.keys and referred.type is column.type and referred is not column:
@@ -278,7 +280,8 @@ class PostgreSQLLife(Life):
 
     def create_index(self, table: Table) -> Iterator[str]:
         name, keys = self.new_name("i"), []
-        if (searched := [column for column in table.columns if column.type.name in ("jsonb", "text[]")]) and self.happens(0.3):
+        searched = [column for column in table.columns if column.type.name in ("jsonb", "text[]", "tsvector")]
+        if searched and self.happens(0.3):
             yield f"CREATE INDEX {name} ON {table.name} USING gin ({self.chance.choice(searched).name})"
             return
         for column in self.some(table.ordered, 2):
@@ -289,7 +292,8 @@ class PostgreSQLLife(Life):
             if is_unique:
                 self.arbiters[name] = f"({', '.join(keys)}){where}"
             ordered = ", ".join(key + self.chance.choice(["", "", "", " DESC", " NULLS FIRST"]) for key in keys)
-            yield f"CREATE {'UNIQUE ' if is_unique else ''}INDEX {name} ON {table.name} ({ordered}){where}"
+            nulls = " NULLS NOT DISTINCT" if is_unique and self.happens(0.2) else ""
+            yield f"CREATE {'UNIQUE ' if is_unique else ''}INDEX {name} ON {table.name} ({ordered}){nulls}{where}"
             if where and not self.has_failed_block():
                 yield f"SELECT * FROM {table.name}{where}"
 

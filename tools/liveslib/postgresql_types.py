@@ -107,6 +107,10 @@ SCALARS = [
     Type("mood", "enum", one_of(*LABELS), ["high"], 2),
     Type("visit", "composite", visits, ["(,)"], 1.5),
     Type("hstore", "hstore", pairs, ["a=>"], is_ordered=False),
+    Type("tsvector", "tsvector", one_of("", "cat:1 dog:2", "cat", "dog:1A \u00e9:3", "'it''s':2 cat:3"), ["a:0"], is_ordered=False),
+    Type("bit varying(4)", "bits", one_of("", "0", "1", "10", "0101", "1111"), ["10101", "2"], 0.5),
+    Type("money", "money", one_of("0", "1.005", "-$1,000", "7"), ["x"], 0.5),
+    Type("int4multirange", "multirange", one_of("{}", "{[1,3)}", "{[1,2),[2,3)}", "{(,0],[7,)}"), ["{"], 0.5, is_ordered=False),
     Type("oid", "oid", integers(0, 2**32 - 1), ["4294967296"], 0.5),
 ]
 TYPES = SCALARS + [array_of(element) for element in SCALARS if element.name not in WITHOUT_ARRAYS]
@@ -135,6 +139,10 @@ EXPRESSIONS: dict[str, list[tuple[str, str | None]]] = {
     "jsonb": [("{c} ->> 'a'", "text"), ("{c} -> '\u00e9'", None), ("{c} || {v}", None), ("jsonb_typeof({c})", "text")],
     "network": [("masklen({c})", "integer"), ("host({c})", "text")],
     "range": [("isempty({c})", "boolean"), ("{c} * {v}", None), ("upper_inf({c})", "boolean")],
+    "tsvector": [("strip({c})", None), ("length({c})", "integer")],
+    "bits": [("length({c})", "integer")],
+    "money": [("{c} * 2", None)],
+    "multirange": [("{c} + {v}", None), ("isempty({c})", "boolean")],
     "array": [("cardinality({c})", "integer"), ("{c}[1:1]", None)],
     "composite": [("({c}).note", "text"), ("({c}).at", "timestamp with time zone")],
     "hstore": [("{c} -> '\u00e9'", "text"), ("{c} || {v}::hstore", None)],
@@ -146,6 +154,8 @@ CONDITIONS = {
     "jsonb": ["{c} @> {v}", "{c} ? '\u00e9'"],
     "range": ["{c} && {v}", "{c} @> {v}"],
     "network": ["{c} <<= {v}"],
+    "tsvector": ["{c} @@ 'cat'", "{c} @@ 'cat <-> dog | d:*'", "{c} @@ '!dog'"],
+    "multirange": ["{c} @> 2"],
     "hstore": ["{c} @> {v}"],
 }
 # The families to which ALTER TYPE converts a family, beside its own and text.

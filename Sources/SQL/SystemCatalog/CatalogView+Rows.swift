@@ -2,22 +2,33 @@ import Metadata
 import SQLPlan
 import SQLTypes
 
+/// The whole relations that a query has read, for its next use of them.
+///
+/// Unchecked: a query loads one input after another.
+package final class CatalogMemo: @unchecked Sendable {
+  fileprivate var rows: [UInt32: [CatalogRow]] = [:]
+
+  package init() {}
+}
+
 extension CatalogView {
   /// The rows of a relation, with the values of the columns that have these indexes.
-  package func rows(of relation: VirtualRelation, columns: [Int]) -> [[StoredValue]] {
+  package func rows(of relation: VirtualRelation, columns: [Int], memo: CatalogMemo? = nil) -> [[StoredValue]] {
     switch relation.content {
-    case .catalog: systemRows(relation, columns)
+    case .catalog: systemRows(relation, columns, only == nil ? memo : nil)
     case .mysqlCatalog: mysqlRows(relation, columns)
     case .sequence: sequenceRows(ObjectID(rawValue: relation.oid), columns)
     case .given: []
     }
   }
 
-  private func systemRows(_ relation: VirtualRelation, _ indexes: [Int]) -> [[StoredValue]] {
+  private func systemRows(_ relation: VirtualRelation, _ indexes: [Int], _ memo: CatalogMemo?) -> [[StoredValue]] {
     guard let producer = Self.producers[relation.schema]?[relation.name] else { return [] }
     let columns = relation.columns
     let wanted = indexes.map { (name: columns[$0].name, neutralValue: columns[$0].neutralValue) }
-    return producer(relation.schema == "information_schema" ? limited : self).map { row in
+    let rows = memo?.rows[relation.oid] ?? producer(relation.schema == "information_schema" ? limited : self)
+    memo?.rows[relation.oid] = rows
+    return rows.map { row in
       assert(
         row.names.allSatisfy { name in columns.contains { $0.name == name } }, "unknown column in \(relation.name)")
       return wanted.map { row[$0.name] ?? $0.neutralValue }

@@ -24,9 +24,10 @@ struct LocalQuery {
       try await fetch(&schedule, at: snapshot, into: run)
       let values = try await failingAsync { () throws(SQLError) in
         var loaded: [Int: [[StoredValue]]] = [:]
+        let memo = CatalogMemo()
         for (index, input) in inputs.enumerated() {
           guard case .virtual(let relation, let columns, let key) = input.source else { continue }
-          loaded[index] = try await load(relation, columns, key, loaded, into: input.table, run)
+          loaded[index] = try await load(relation, columns, key, loaded, memo, into: input.table, run)
         }
         return try await session.expressions.evaluate(parameters)
       }
@@ -106,6 +107,7 @@ struct LocalQuery {
   /// - Returns: its rows, if they are few.
   private func load(
     _ relation: VirtualRelation, _ columns: [Int], _ key: VirtualKey?, _ loaded: [Int: [[StoredValue]]],
+    _ memo: CatalogMemo,
     into table: String, _ run: any LocalRun
   ) async throws(SQLError) -> [[StoredValue]]? {
     if relation.schema == VirtualRelation.given, let source = session.routines.storedParts[relation.name]?.rows.source()
@@ -142,7 +144,7 @@ struct LocalQuery {
       let catalog = session.catalogView
       (pieces, few) = try await run.compute {
         let restricted = catalog.restricted(by: key) { input, column in loaded[input]?.map { $0[column] } }
-        let rows = restricted.rows(of: relation, columns: columns)
+        let rows = restricted.rows(of: relation, columns: columns, memo: memo)
         return (Self.pieces(rows), rows.count <= Self.fewRows ? rows : nil)
       }
     }

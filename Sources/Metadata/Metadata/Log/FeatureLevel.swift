@@ -63,7 +63,8 @@ package enum FeatureLevel {
   package static let pieces: UInt32 = 13
   /// Followers serve reads, and all parts of a transaction are logged with one time.
   package static let followerReads: UInt32 = 14
-  /// Text search and its indexes (`IndexOptions.hasTypedKeys`); stored programs of MySQL's dialect.
+  /// Text search and its indexes (`IndexOptions.hasTypedKeys`); stored programs of MySQL's dialect; exclusion constraints, NULLS NOT
+  /// DISTINCT, aggregates of users, foreign keys of partitions; the types of `MoreTypesTable`.
   package static let textSearch: UInt32 = 15
 
   /// Foreign keys, as parts of tables.
