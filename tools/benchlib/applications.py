@@ -13,7 +13,7 @@ from pathlib import Path
 from .clusters import find_kunlog
 from .common import Failure, progress, run
 from .postgresql import Database, newest_postgresql, scratch_postgresql
-from .sharded import mariadb, quick_start
+from .sharded import MariaDBServer, mariadb, quick_start
 from .watch import ROOT
 
 VOCABULARY = 50_000
@@ -91,8 +91,6 @@ def dumps(name: str, loaders: list[Callable[[str], object]], count: int) -> None
 
 
 def benchmark(arguments: argparse.Namespace) -> None:
-    from compatlib.mysql import scratch_mariadb  # It imports this package.
-
     program = find_kunlog(arguments.kunlog, ROOT)
     scratch = tempfile.TemporaryDirectory(prefix="kunlog-bench-", dir=arguments.scratch)
     peer = scratch_postgresql(newest_postgresql(None), arguments.scratch, ["-c", "shared_buffers=1GB"])
@@ -101,11 +99,15 @@ def benchmark(arguments: argparse.Namespace) -> None:
         if arguments.inserts:
             print("| Dump | Kunlog | The reference | Ratio |\n|---|--:|--:|--:|")
             dumps("psql", [partial(script, database) for database in both], arguments.inserts)
-            with scratch_mariadb(arguments.scratch) as other:
-                mariadb(other, "SET GLOBAL innodb_flush_log_at_trx_commit = 1", "abc")
-                ports = [port + 3, other]
+            Path(folder).chmod(0o755)
+            other = MariaDBServer(folder, "mariadb", "127.0.0.1", lambda _: [])
+            try:
+                other.query("CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc")
+                ports = [port + 3, other.port]
                 for number in ports:
                     mariadb(number, "CREATE DATABASE dump", "abc")
                 dumps("mysql", [partial(mariadb, number, user="abc", database="dump") for number in ports], arguments.inserts)
+            finally:
+                other.stop()
         if arguments.documents:
             searches(both, arguments.documents, folder)

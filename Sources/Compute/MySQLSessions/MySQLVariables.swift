@@ -1,3 +1,4 @@
+import Execution
 import MySQLValues
 import MySQLWire
 import SQLTree

@@ -24,6 +24,11 @@ package struct ColumnFit: Sendable {
     ]
   }
 
+  /// All arguments of `_fit`, as they would be in strict mode.
+  package static func strict(_ arguments: [StoredValue]) -> [StoredValue] {
+    arguments.dropLast(3) + [.boolean(true)] + arguments.suffix(2)
+  }
+
   init(_ a: MySQLArguments, from first: Int) {
     func optional(_ place: Int) -> Int? { UInt16(exactly: a.integer(place)).map(Int.init) }
     let labelled = a.text(first + 7).isEmpty ? nil : MySQLType(encoded: a.text(first + 7))

@@ -35,8 +35,17 @@ final class MySQLClient: SQLClient {
     let verb = sql.prefix(20).lowercased().words.first ?? ""
     let isOrdered = sql.contains("ORDER BY") || ["show", "desc", "describe", "explain"].contains(verb)
     if isPrepared, Self.preparable.contains(verb) { return try prepared(sql, isOrdered: isOrdered) }
-    let result = mysql_real_query(connection, sql, UInt(sql.utf8.count)) == 0 ? mysql_store_result(connection) : nil
-    guard let result else {
+    var answer = try next(
+      verb, isThere: mysql_real_query(connection, sql, UInt(sql.utf8.count)) == 0, isOrdered: isOrdered)
+    // CALL has one answer for each query of the procedure, and its own.
+    while mysql_errno(connection) == 0, mysql_more_results(connection) == 1 {
+      answer.lines += try next(verb, isThere: mysql_next_result(connection) == 0, isOrdered: true).lines
+    }
+    return answer
+  }
+
+  private func next(_ verb: String, isThere: Bool, isOrdered: Bool) throws(ClientFailure) -> Answer {
+    guard isThere, let result = mysql_store_result(connection) else {
       guard mysql_errno(connection) == 0 else {
         return try error(mysql_errno(connection), mysql_sqlstate(connection), mysql_error(connection))
       }

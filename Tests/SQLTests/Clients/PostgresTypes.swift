@@ -1,6 +1,7 @@
 /// Names for the types of columns, by PostgreSQL's fixed numbers.
 enum PostgresTypes {
-  private static let firstUserType: UInt32 = 16384
+  /// Those of extensions have lower numbers in Kunlog than in PostgreSQL.
+  private static let firstUserType: UInt32 = 14005
 
   /// Each with the number of its array type.
   private static let types: [(name: String, oid: UInt32, array: UInt32)] = [

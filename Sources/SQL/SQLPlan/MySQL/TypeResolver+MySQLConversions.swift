@@ -33,9 +33,11 @@ extension TypeResolver {
       ["from_unixtime", "convert_tz"].contains(name) || type.base == .timestamptz
       || arguments.first.map { $0.type.base == .timestamptz || $0.kind == .time } == true
     if values.count == arguments.count, !readsSession {
-      do { return .constant(try MySQLFunction.call(name, values, .standard), type) } catch {
+      // A value that is made to fit must warn each time.
+      let strict = name == "_fit" ? ColumnFit.strict(values) : values
+      do { return .constant(try MySQLFunction.call(name, strict, .standard), type) } catch {
         // A value of SET is an error only if a row gets it.
-        guard analyzer.clause == .updateSource else { throw error }
+        guard analyzer.clause == .updateSource || strict != values else { throw error }
       }
     }
     return call(name, [.text(name)] + arguments, type, name == "_fit" ? .mysqlBrief : .mysqlCall)

@@ -1,23 +1,64 @@
 -- Searches by GIN indexes, and for near vectors on several shards.
 CREATE EXTENSION pg_trgm;
+--> CREATE EXTENSION
 CREATE TABLE page (id int PRIMARY KEY, body text, words tsvector GENERATED ALWAYS AS (to_tsvector('english', body)) STORED, facts jsonb) WITH (shard = 1);
+--> CREATE TABLE
 CREATE INDEX by_words ON page USING gin (words);
+--> CREATE INDEX
 CREATE INDEX by_trigrams ON page USING gin (body gin_trgm_ops);
+--> CREATE INDEX
 CREATE INDEX by_tags ON page USING gin ((facts -> 'tags'));
+--> CREATE INDEX
 INSERT INTO page (id, body, facts) VALUES (1, 'Cats sleep', '{"tags": [1]}'), (2, 'Dogs bark', '{"tags": [2]}');
+--> INSERT 0 2
 EXPLAIN (COSTS OFF) SELECT id FROM page WHERE words @@ 'cat';
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16387_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_lexemes(?1)) AS c, json_each(c.value) AS e GROUP BY c.key) AS o CROSS JOIN \"k16387_1\" AS a WHERE a.k BETWEEN rtrim(o.j ->> 0, char(1114111)) AND o.j ->> 0 AND (o.j ->> 1 IS NULL OR EXISTS (SELECT 1 FROM \"k16387_1\" AS b WHERE b.k = o.j ->> 1 AND b.p1 = a.p1)) AND (o.j ->> 2 IS NULL OR EXISTS (SELECT 1 FROM \"k16387_1\" AS b WHERE b.k = o.j ->> 2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_search_lexemes(?1) = '[[]]')) AND /*-*/(/*+*/pg_search_is_exact(?1) OR /*-*/pg_ts_match(r0.\"words\", ?1))"
+--> "  ->  Bitmap Heap Scan on page"
+--> "        ->  Bitmap Index Scan on by_words"
+--> EXPLAIN
 EXPLAIN (COSTS OFF) SELECT id FROM page WHERE body LIKE '%bark%';
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16388_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_pattern(?1)) AS c, json_each(c.value) AS e GROUP BY c.key) AS o CROSS JOIN \"k16388_1\" AS a WHERE a.k BETWEEN rtrim(o.j ->> 0, char(1114111)) AND o.j ->> 0 AND (o.j ->> 1 IS NULL OR EXISTS (SELECT 1 FROM \"k16388_1\" AS b WHERE b.k = o.j ->> 1 AND b.p1 = a.p1)) AND (o.j ->> 2 IS NULL OR EXISTS (SELECT 1 FROM \"k16388_1\" AS b WHERE b.k = o.j ->> 2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_search_pattern(?1) = '[[]]')) AND /*-*/pg_like(r0.\"body\", ?1)"
+--> "  ->  Bitmap Heap Scan on page"
+--> "        ->  Bitmap Index Scan on by_trigrams"
+--> EXPLAIN
 EXPLAIN (COSTS OFF) SELECT id FROM page WHERE facts -> 'tags' @> '[1]';
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT p1 FROM \"k16389_1\" WHERE k = (SELECT e.value FROM json_each(pg_index_jsonb(?1)) AS e ORDER BY (SELECT count(*) FROM (SELECT 1 FROM \"k16389_1\" AS n WHERE n.k = e.value LIMIT 1000)) LIMIT 1) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_index_jsonb(?1) = '[]')) AND /*-*/pg_jsonb_contains(pg_jsonb_field(r0.\"facts\", ?2), ?1)"
+--> "  ->  Bitmap Heap Scan on page"
+--> "        ->  Bitmap Index Scan on by_tags"
+--> EXPLAIN
 CREATE EXTENSION vector;
+--> CREATE EXTENSION
 CREATE TABLE item (id int PRIMARY KEY, embedding vector(5)) PARTITION BY HASH (id);
+--> CREATE TABLE
 CREATE TABLE item_0 PARTITION OF item FOR VALUES WITH (MODULUS 2, REMAINDER 0) WITH (shard = 1);
+--> CREATE TABLE
 CREATE TABLE item_1 PARTITION OF item FOR VALUES WITH (MODULUS 2, REMAINDER 1) WITH (shard = 2);
+--> CREATE TABLE
 CREATE INDEX ON item USING hnsw (embedding vector_cosine_ops) WITH (m = 16);
+--> CREATE INDEX
 INSERT INTO item SELECT i, ARRAY[i, 0, 0, 0, 3] FROM generate_series(1, 9) i;
+--> INSERT 0 9
 INSERT INTO item VALUES (10, '[1,2]');
+--> ERROR 22000: expected 5 dimensions, not 2
 INSERT INTO item VALUES (10, '[1,2,3,4,NaN]');
+--> ERROR 22000: NaN not allowed in vector
 SELECT id, embedding, embedding <-> '[4.25,0,0,0,3]' FROM item ORDER BY 3 LIMIT 3;
+--> [id int4 | embedding user-defined | ?column? float8]
+--> 4 | [4,0,0,0,3] | 0.25
+--> 5 | [5,0,0,0,3] | 0.75
+--> 3 | [3,0,0,0,3] | 1.25
 SELECT embedding <=> '[0,1,0,0,0]', embedding <#> embedding, embedding <+> '[0,0,0,0,0]', vector_norm(embedding), l2_normalize(embedding),
   subvector(embedding, 4, 2), embedding + embedding, embedding::real[] FROM item WHERE id = 4;
+--> [?column? float8 | ?column? float8 | ?column? float8 | vector_norm float8 | l2_normalize user-defined | subvector user-defined | ?column? user-defined | embedding float4[]]
+--> 1 | -25 | 7 | 5 | [0.8,0,0,0,0.6] | [0,3] | [8,0,0,0,6] | {4,0,0,0,3}
 SELECT avg(embedding), sum(embedding) FROM item;
+--> [avg user-defined | sum user-defined]
+--> [5,0,0,0,3] | [45,0,0,0,27]
 SELECT embedding <-> '[1]' FROM item;
+--> ERROR 22000: different vector dimensions 5 and 1

@@ -17,26 +17,10 @@ CREATE RULE x17 AS ON INSERT TO t DO INSTEAD NOTHING;
 --> CREATE RULE
 -- differs: triggers take the place of rules
 --< ERROR 0A000: CREATE RULE is not supported
-CREATE TABLE x21 (a money);
+CREATE TABLE x21 (a polygon);
 --> CREATE TABLE
 -- differs: columns of these types are not built yet
---< ERROR 42704: type "money" does not exist
-CREATE TABLE x23 (a bit(3));
---> CREATE TABLE
--- differs: columns of these types are not built yet
---< ERROR 42704: type "bit" does not exist
-CREATE TABLE x25 (a point);
---> CREATE TABLE
--- differs: columns of these types are not built yet
---< ERROR 42704: type "point" does not exist
-CREATE TABLE x26 (a tsvector);
---> CREATE TABLE
--- differs: columns of these types are not built yet
---< ERROR 42704: type "tsvector" does not exist
-CREATE TABLE x27 (a xml);
---> CREATE TABLE
--- differs: columns of these types are not built yet
---< ERROR 42704: type "xml" does not exist
+--< ERROR 42704: type "polygon" does not exist
 SELECT count(*) FROM t TABLESAMPLE bernoulli (100) REPEATABLE (1);
 --> [count int8]
 --> 2
@@ -58,16 +42,6 @@ SELECT interval '1 day' UNION SELECT interval '24:00';
 SELECT (ARRAY[1, 2, 3])[2:3];
 --> [array int4[]]
 --> {2,3}
-SELECT B'101';
---> [?column? type 1560]
---> 101
--- differs: functions and operators that are not built yet
---< ERROR 0A000: a bit string is not supported
-SELECT to_tsvector('simple', 'a b');
---> [to_tsvector type 3614]
---> 'a':1 'b':2
--- differs: functions and operators that are not built yet
---< ERROR 42883: function to_tsvector(unknown, unknown) does not exist
 SELECT xmlelement(name a);
 --> [xmlelement type 142]
 --> <a/>
