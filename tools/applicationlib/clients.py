@@ -65,7 +65,8 @@ def pgcli(site: Site) -> None:
 from pgcli.pgexecute import PGExecute
 from pgspecial.main import PGSpecial
 e = PGExecute(dsn="{site.url()}")
-for part in "search_path schemata tables views table_columns view_columns databases datatypes casing".split(): list(getattr(e, part)())
+for part in "search_path schemata tables views table_columns view_columns databases datatypes casing".split():
+    list(getattr(e, part)())
 for command in "d dt dv di df dn du dT dx ds l".split() + ["d+ tree", "sf twice"]: list(e.run("\\\\" + command, PGSpecial()))
 print([f.arg_types for f in e.functions() if f.func_name == "twice"], [key.childcolumn for key in e.foreignkeys()])""")
     expect(found.strip(), "[('integer',)] ['parent']", "functions and keys")

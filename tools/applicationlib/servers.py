@@ -31,7 +31,8 @@ def synapse(site: Site) -> None:
         def chat(user: int) -> None:
             request(f"{api}/join/{room}", {}, tokens[user])
             for number, body in enumerate(["The foxes were jumping", "Nothing to see", "A fox jumps"]):
-                request(f"{api}/rooms/{room}/send/m.room.message/{number}", {"msgtype": "m.text", "body": body}, tokens[user], "PUT")
+                message = {"msgtype": "m.text", "body": body}
+                request(f"{api}/rooms/{room}/send/m.room.message/{number}", message, tokens[user], "PUT")
             request(f"{api}/sync", token=tokens[user])
 
         as_users(chat)
@@ -53,13 +54,14 @@ def wagtail(site: Site) -> None:
     database = {
         "ENGINE": "django.db.backends.postgresql", "NAME": site.name, "USER": "abc", "PASSWORD": "abc", "HOST": "127.0.0.1",
         "PORT": site.port}
-    (site.folder / "blog/settings/local.py").write_text(f"DATABASES = {dict(default=database)!r}\n")
+    (site.folder / "blog/settings/local.py").write_text(f"DATABASES = {{'default': {database!r}}}\n")
     manage = [programs / "python", "manage.py"]
     site.run(*manage, "migrate")
     # Wagtail's tree leaves it to the application to add one child at a time.
     site.run(*manage, "shell", "-c", f"""
 from home.models import HomePage
-for n in range({USERS}): HomePage.objects.get(slug="home").add_child(instance=HomePage(title="Draft", slug=f"s{{n}}", live=False))""")
+for n in range({USERS}):
+    HomePage.objects.get(slug="home").add_child(instance=HomePage(title="Draft", slug=f"s{{n}}", live=False))""")
     as_users(lambda user: site.run(*manage, "shell", "-c", f"""
 from home.models import HomePage
 page = HomePage.objects.get(slug="s{user}")

@@ -49,9 +49,8 @@ def documents(count: int) -> str:
     """Ten words each, as frequent as Zipf's law says."""
     chance, weights = random.Random(1), list(accumulate(1 / rank for rank in range(1, VOCABULARY + 1)))
     words = [f"w{rank}" for rank in range(1, VOCABULARY + 1)]
-    rows = (
-        f"{number}\t" + " ".join(f"{word}:{place + 1}" for place, word in enumerate(chance.choices(words, cum_weights=weights, k=10)))
-        for number in range(count))
+    texts = (enumerate(chance.choices(words, cum_weights=weights, k=10), 1) for _ in range(count))
+    rows = (f"{number}\t" + " ".join(f"{word}:{place}" for place, word in text) for number, text in enumerate(texts))
     return (
         "CREATE TABLE document (id int PRIMARY KEY, words tsvector); COPY document FROM STDIN;\n" + "\n".join(rows)
         + "\n\\.\nCREATE INDEX ON document USING gin (words); VACUUM ANALYZE document;")
@@ -87,7 +86,8 @@ def dumps(name: str, loaders: list[Callable[[str], object]], count: int) -> None
             began = time.monotonic()
             load(head + rows + tail)
             seconds.append(time.monotonic() - began)
-        print(f"| {name}, {table.replace('_', ' ')} | {seconds[0]:.1f} s | {seconds[1]:.1f} s | {seconds[0] / seconds[1]:.1f} |", flush=True)
+        own, peer = seconds
+        print(f"| {name}, {table.replace('_', ' ')} | {own:.1f} s | {peer:.1f} s | {own / peer:.1f} |", flush=True)
 
 
 def benchmark(arguments: argparse.Namespace) -> None:

@@ -48,6 +48,11 @@ package struct MySQLScript: Sendable {
       if token.kind == .string, String(validating: token.content, as: UTF8.self) == nil {
         let introducer = context.followsIntroducer ? "" : " _binary"
         binary.append((token.start..<token.end, "\(introducer) x'\(ByteaText.hexadecimal(token.content))'"))
+      } else if values.count <= Self.maximumValues, let first = context.startOfField(token, before: following),
+        let value = number(lexer.text(first..<token.end))
+      {
+        literals.append((first..<token.end, "?"))
+        values.append(value)
       } else if values.count <= Self.maximumValues, context.takesValue(token, before: following),
         let value = value(token)
       {
@@ -68,6 +73,16 @@ package struct MySQLScript: Sendable {
   private func value(_ token: Token) -> MySQLValue? {
     guard token.kind == .string else { return Int64(lexer.text(token.start..<token.end)).map { .integer($0) } }
     return lexer.mode.contains(.latin1Client) ? .latin1(token.text) : .text(token.text)
+  }
+
+  /// An integer or a decimal. Others, such as `1e3`, stay literals.
+  private func number(_ text: String) -> MySQLValue? {
+    if let integer = Int64(text) { return .integer(integer) }
+    let parts = text.utf8.dropFirst(text.hasPrefix("-") ? 1 : 0).split(separator: UInt8(ascii: "."))
+    guard parts.count == 2, parts.allSatisfy({ $0.count <= 30 && $0.allSatisfy((0x30...0x39).contains) }) else {
+      return nil
+    }
+    return (try? MySQLValue.text(text).converted(to: .numeric, .standard)).map { MySQLValue($0, .numeric) }
   }
 
   private func text(_ range: Range<Int>, replacing parts: [(range: Range<Int>, text: String)]) throws(SQLError)
@@ -156,6 +171,8 @@ private struct LiteralContext {
   private var previous = ""
   private var isActive = false
   private var isInRows = false
+  /// Where the minus is with which a value in a row of VALUES has just begun.
+  private var sign: Int?
   /// For each open parenthesis, whether it is such a list.
   private var lists: [Bool] = []
 
@@ -171,8 +188,17 @@ private struct LiteralContext {
     }
   }
 
+  private var beginsField: Bool { isActive && isInRows && lists == [true] && (previous == "(" || previous == ",") }
+
+  /// Where a number begins, with its sign, that is a whole value in a row of VALUES.
+  func startOfField(_ token: Token, before next: Token) -> Int? {
+    guard token.kind == .number, next.key == "," || next.key == ")" else { return nil }
+    return beginsField ? token.start : sign
+  }
+
   mutating func pass(_ token: Token) {
     defer { previous = token.key }
+    sign = token.key == "-" && beginsField ? token.start : nil
     guard let command else {
       command = token.key
       isActive = ["insert", "replace", "update", "delete"].contains(token.key)

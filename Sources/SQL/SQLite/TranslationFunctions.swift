@@ -1,8 +1,9 @@
 import SQLTypes
 
 /// Functions that translated SQL calls and PostgreSQL does not have, see `PlannerFunctions.translation` in SQLPlan.
-enum TranslationFunctions {
-  static let scalars = [raise, recursionRow, arrayBuild, arrayElement, arrayRows, sizePretty] + IndexKeyFunctions.all
+package enum TranslationFunctions {
+  package static let scalars =
+    [raise, recursionRow, arrayBuild, arrayElement, arrayRows, sizePretty] + IndexKeyFunctions.all
 
   /// `pg_recursion_row()`: true. SQLite passes the rows of a recursive query on without keeping them, so an endless one
   /// would never end. Each row counts as if it were kept, as in PostgreSQL.

@@ -18,6 +18,13 @@ import Testing
     #expect(text.values == [.text("x;"), .integer(2), .integer(3)])
   }
 
+  @Test("The rows of a dump share a template, whatever their numbers' signs and scales")
+  func dumpedRows() throws {
+    let text = try next("INSERT INTO t VALUES (-1, 01.50, -2.5, 1e3, 3 - 4.5, -5.5 * 2, f(6.5))")
+    #expect(text.template == "INSERT INTO t VALUES (?, ?, ?, 1e3, ? - 4.5, -5.5 * 2, f(6.5))")
+    #expect(text.values.map(\.value) == [.integer(-1), .text("1.50"), .text("-2.5"), .integer(3)])
+  }
+
   @Test("Any quoted text is read as that text, with and without backslash escapes")
   func quoting() throws {
     var chance = Chance()

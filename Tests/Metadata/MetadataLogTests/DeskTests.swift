@@ -198,7 +198,7 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(14), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(15), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 

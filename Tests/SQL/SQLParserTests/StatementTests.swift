@@ -224,8 +224,8 @@ import Testing
       try one("drop table if exists a.b, c cascade")
         == .drop(DropStatement(kind: .table, names: [["a", "b"], ["c"]], ifExists: true, isCascade: true)))
     #expect(
-      try one("drop aggregate f(int)")
-        == .drop(DropStatement(kind: .other("AGGREGATE"), names: [["f"]], ifExists: false, isCascade: false)))
+      try one("drop collation f")
+        == .drop(DropStatement(kind: .other("COLLATION"), names: [["f"]], ifExists: false, isCascade: false)))
     #expect(
       try one("drop database d")
         == .drop(DropStatement(kind: .database, names: [["d"]], ifExists: false, isCascade: false)))

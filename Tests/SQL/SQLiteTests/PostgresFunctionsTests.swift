@@ -21,7 +21,8 @@ struct PostgresFunctionsTests {
       "count", "min", "max", "length", "row_number", "rank", "dense_rank", "percent_rank", "cume_dist", "ntile", "lag",
       "lead", "first_value", "last_value", "nth_value",
     ]
-    let registered = Set(PostgresFunctions.scalars.map(\.name) + PostgresFunctions.aggregates.map(\.name))
+    let registered = Set(
+      (PostgresFunctions.scalars + TranslationFunctions.scalars).map(\.name) + PostgresFunctions.aggregates.map(\.name))
     var missing: Set<String> = []
     for function in FunctionCatalog.standard.functions {
       var implementations = [function.implementation]

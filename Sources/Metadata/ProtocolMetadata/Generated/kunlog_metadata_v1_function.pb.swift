@@ -99,6 +99,7 @@ package nonisolated struct Kunlog_Metadata_V1_Function: Sendable {
   package var body: String = String()
 
   /// Since feature level 6: language, kind, security, parallel, leakproof, cost, rows, body, and "set NAME".
+  /// Since 15, of aggregates: sfunc, stype, finalfunc, initcond, elements.
   package var traits: [Kunlog_Metadata_V1_Function.Trait] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()

@@ -129,7 +129,7 @@ final class RowwisePlanner {
     returning = try analyzer.writes.returningTargets(insert.returning, scope)
     let rows = RowwisePlan.Source.rows(source, inserter.autoIncrement)
     conflictClause = conflict
-    let arbiter = if let conflict { try inserter.arbiter(conflict, scope) } else { IndexDefinition?.none }
+    let arbiter = if let conflict { try inserter.inference.arbiter(conflict, scope) } else { IndexDefinition?.none }
     if let arbiter, insert.mysql == nil { require(.select, try analyzer.conflictColumns(of: arbiter, table)) }
     guard let conflict, case .update(let assignments, let condition) = conflict.action else {
       return try complete(rows)

@@ -17,6 +17,12 @@ struct TransactionReads {
 
     mutating func add(_ bytes: [UInt8]) { bytes.withUnsafeBytes { digest.combine(bytes: $0) } }
 
+    mutating func add(_ written: ForkWrite) {
+      for batch in written.rows { add(batch.bytes) }
+      add(written.changes)
+      digest.combine(written.affected)
+    }
+
     /// Changes on disk count only by their size.
     mutating func add(_ changes: LargeBytes) {
       if let bytes = changes.inMemory { add(bytes) } else { digest.combine(changes.count) }
@@ -46,11 +52,7 @@ extension SQLiteEngine {
   /// and seal that one before the next.
   func checkSerializable(_ transaction: EngineTransaction, written: Set<TabletID>) async throws(SQLError) {
     let read = transaction.reads.tablets
-    let rivals = transactions.values.filter { other in
-      other.isAdopted
-        || other.isSealed && other.options.isSerializable
-          && !(other.sealed.isDisjoint(with: read) && other.reads.tablets.isDisjoint(with: written))
-    }
+    let rivals = transactions.values.filter { $0.isRival(ofOneThatRead: read, wrote: written) }
     // A prepared one may wait for this transaction on another shard.
     guard rivals.allSatisfy(\.commitsAlone) else { throw .unserializable }
     for rival in rivals { await rival.ended() }
@@ -83,9 +85,7 @@ extension SQLiteEngine {
     var found = TransactionReads.Statement(fragment: statement.fragment, session: statement.session, marks: [:])
     if statement.fragment.isWrite {
       let written = try await run(statement.fragment, transaction, statement.session).0.mapError(\.cause).get()
-      for batch in written.rows { found.add(batch.bytes) }
-      found.add(written.changes)
-      found.digest.combine(written.affected)
+      found.add(written)
     } else {
       try await read(statement.fragment, transaction, statement.session) {
         found.add($0.bytes)
@@ -127,8 +127,17 @@ extension SQLiteEngine {
     return affected
   }
 
-  package func protectsReads(_ id: TransactionName) -> Bool {
-    transactions[id].map { $0.keepsLocks || !$0.reads.tablets.isEmpty } ?? false
+  package func protectsReads(_ id: TransactionName) -> Bool { transactions[id]?.protectsReads ?? false }
+}
+
+extension EngineTransaction {
+  var protectsReads: Bool { keepsLocks || !reads.tablets.isEmpty }
+
+  /// Whether its commit, which is under way, may change what the other has read, or the other way round.
+  fileprivate func isRival(ofOneThatRead read: Set<TabletID>, wrote written: Set<TabletID>) -> Bool {
+    isAdopted
+      || isSealed && options.isSerializable
+        && !(sealed.isDisjoint(with: read) && reads.tablets.isDisjoint(with: written))
   }
 }
 

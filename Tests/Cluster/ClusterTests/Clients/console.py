@@ -155,7 +155,8 @@ def it_listens_with_tls():
     request = "req -x509 -newkey ed25519 -nodes -subj /CN=console -addext subjectAltName=IP:127.0.0.1"
     run("openssl", *request.split(), "-out", certificate, "-keyout", key)
     listen = free_address()
-    with started(kunlog, "console", "--data", data, "--listen", listen, "--tls-certificate", certificate, "--tls-key", key) as console:
+    secure = ["--tls-certificate", certificate, "--tls-key", key]
+    with started(kunlog, "console", "--data", data, "--listen", listen, *secure) as console:
         assert f"https://{listen}/" in console.stdout.readline()
         assert status("api/head", base=f"https://{listen}/", context=ssl.create_default_context(cafile=certificate)) == 200
 

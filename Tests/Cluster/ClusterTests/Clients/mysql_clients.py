@@ -315,14 +315,16 @@ def stored_programs() -> None:
     """They go through mysqldump, an event runs once for the whole cluster, and triggers fire for PostgreSQL's clients."""
     session = connect()
     for sql in (
-            "CREATE DATABASE programs", "USE programs", "CREATE TABLE note (id int PRIMARY KEY, size int, body text, FULLTEXT (body))",
+            "CREATE DATABASE programs", "USE programs",
+            "CREATE TABLE note (id int PRIMARY KEY, size int, body text, FULLTEXT (body))",
             "CREATE FUNCTION size_of(body text) RETURNS int DETERMINISTIC RETURN length(body)",
             "CREATE TRIGGER measure BEFORE INSERT ON note FOR EACH ROW SET NEW.size = size_of(NEW.body)",
             "CREATE PROCEDURE add_note(body text) BEGIN INSERT INTO note SELECT count(*), 0, body FROM note; END",
             "CREATE EVENT once ON SCHEDULE AT now() + INTERVAL 1 HOUR ON COMPLETION PRESERVE DO CALL add_note('timely')"):
         ask(session, sql)
     login = ["--no-defaults", "-h127.0.0.1", f"-P{PORT + 3}", "-uabc", "-pabc"]
-    dump = subprocess.run(["mariadb-dump", *login, "--routines", "--events", "-B", "programs"], capture_output=True, check=True).stdout
+    dump = subprocess.run(
+        ["mariadb-dump", *login, "--routines", "--events", "-B", "programs"], capture_output=True, check=True).stdout
     ask(session, "DROP DATABASE programs")
     subprocess.run(["mariadb", *login], input=dump, check=True)
     ask(session, "USE programs")

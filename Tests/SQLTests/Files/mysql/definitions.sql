@@ -294,12 +294,8 @@ SHOW DATABASES LIKE 'compa_';
 --> compat
 CREATE TRIGGER counts BEFORE INSERT ON gen FOR EACH ROW SET @n = 1;
 --> OK
--- differs: not supported
---< ERROR 1235 42000: CREATE TRIGGER is not supported
 CREATE PROCEDURE one() SELECT 1;
 --> OK
--- differs: not supported
---< ERROR 1235 42000: CREATE PROCEDURE is not supported
 CREATE SEQUENCE numbers;
 --> OK
 HANDLER post OPEN;

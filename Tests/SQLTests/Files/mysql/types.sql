@@ -47,7 +47,7 @@ SELECT c - 70000 FROM n;
 INSERT INTO n (f) VALUES (18446744073709551615);
 --> OK, 1 affected
 -- differs: unsigned
---< ERROR 1264 22003: Out of range value for column 'f'
+--< ERROR 1235 42000: A bigint unsigned above 9223372036854775807 is not supported, for column 'f'. Use decimal(20)
 CREATE TABLE s (a char(3), b varchar(3), c tinytext, d binary(3), e varbinary(3), f blob, g enum('x','Y'), h set('a','b','c'), i varchar(5) COLLATE utf8mb4_bin, j varchar(5) CHARACTER SET latin1, k uuid);
 --> OK
 SHOW CREATE TABLE s;
@@ -165,7 +165,7 @@ SHOW COUNT(*) WARNINGS;
 --> 4
 -- differs: warnings
 --< [@@session.warning_count int]
---< 0
+--< 2
 SET sql_mode = '';
 --> OK
 INSERT INTO lax VALUES ('7x', 'abc', 'never', 'z', 'x');

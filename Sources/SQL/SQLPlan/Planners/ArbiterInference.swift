@@ -1,0 +1,80 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+/// Finds the index that an ON CONFLICT clause means.
+struct ArbiterInference {
+  let analyzer: Analyzer
+  let table: TableDefinition
+
+  /// The unique index that the clause refers to; nil if it names none.
+  func arbiter(_ conflict: OnConflict, _ scope: Scope) throws(SQLError) -> IndexDefinition? {
+    let indexes = analyzer.planner.image.indexes(of: table.id).filter { $0.isUnique || $0.options.isExclusion }
+    let found: IndexDefinition?
+    switch conflict.target {
+    case .none:
+      for index in indexes { try checkIsImmediate(index) }
+      return nil
+    case .constraint(let name):
+      found = indexes.first { $0.name == name && $0.isConstraint }
+      if found?.options.isExclusion == true {
+        throw analyzer.unsupported(
+          "ON CONFLICT with the name of an exclusion constraint", hint: "Write ON CONFLICT DO NOTHING.")
+      }
+      guard found != nil else {
+        throw analyzer.failure(
+          .undefinedObject, "constraint \"\(name)\" for table \"\(table.name)\" does not exist")
+      }
+    case .columns(let expressions, let condition):
+      var columns: Set<Int> = []
+      var keys: Set<ExactText> = []
+      for expression in expressions {
+        guard case .column(let name, false, let location) = expression, name.count == 1 else {
+          keys.insert(try translated(expression, .key))
+          continue
+        }
+        guard let number = table.columnNumber(name[0]) else {
+          _ = try analyzer.expressions.column(name, scope, at: location)
+          continue
+        }
+        columns.insert(number)
+      }
+      let predicate = try condition.map { (condition) throws(SQLError) in try translated(condition, .condition) }
+      found = indexes.first { index in
+        index.isUnique && Set(index.parts.filter { $0.expression == nil }.map(\.column)) == columns
+          && Set(texts: index.parts.compactMap { $0.expression.map { translated($0, .key, among: keys) } }) == keys
+          && index.options.condition.map {
+            translated($0, .condition, among: Set(texts: [predicate ?? ""])) == predicate
+          } != false
+      }
+      guard found != nil else {
+        throw analyzer.failure(
+          .invalidColumnReference,
+          "there is no unique or exclusion constraint matching the ON CONFLICT specification")
+      }
+    }
+    guard let found else { return nil }
+    try checkIsImmediate(found)
+    analyzer.dependencies.indexes[found.id] = found
+    return found
+  }
+
+  private func checkIsImmediate(_ index: IndexDefinition) throws(SQLError) {
+    guard index.options.deferral != nil else { return }
+    throw analyzer.failure(
+      .objectNotInPrerequisiteState,
+      "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters")
+  }
+
+  /// An earlier version may have stored another translation than this one makes.
+  private func translated(_ stored: IndexExpression, _ place: Planner.IndexPlace, among wanted: Set<ExactText>)
+    -> String
+  {
+    guard !wanted.contains(stored.storageExpression) else { return stored.storageExpression }
+    return (try? translated(analyzer.parseExpression(stored.expression), place)) ?? stored.storageExpression
+  }
+
+  private func translated(_ expression: Expression, _ place: Planner.IndexPlace) throws(SQLError) -> String {
+    try analyzer.planner.indexExpression(expression, place, of: table, text: analyzer.text).storageExpression
+  }
+}
