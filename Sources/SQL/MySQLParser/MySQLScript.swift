@@ -79,7 +79,9 @@ package struct MySQLScript: Sendable {
   private func number(_ text: String) -> MySQLValue? {
     if let integer = Int64(text) { return .integer(integer) }
     let parts = text.utf8.dropFirst(text.hasPrefix("-") ? 1 : 0).split(separator: UInt8(ascii: "."))
-    guard parts.count == 2, parts.allSatisfy({ $0.count <= 30 && $0.allSatisfy((0x30...0x39).contains) }) else {
+    guard parts.count == 2,
+      parts.allSatisfy({ $0.count <= 30 && $0.allSatisfy { digit in digit >= 0x30 && digit <= 0x39 } })
+    else {
       return nil
     }
     return (try? MySQLValue.text(text).converted(to: .numeric, .standard)).map { MySQLValue($0, .numeric) }

@@ -120,19 +120,19 @@ def tables_appear_and_move(page):
 
 def changes_are_steered(page):
     def state(number):
-        return db.execute("select state from kunlog.migrations where id = %s", [number]).fetchone()[0]
+        return db.execute("select state from kunlog.migrations where migration = %s", [number]).fetchone()[0]
 
     def newest():
-        return db.execute("select max(id) from kunlog.migrations").fetchone()[0]
+        return db.execute("select max(migration) from kunlog.migrations").fetchone()[0]
 
     def pieces():
-        return db.execute("select count(*) from kunlog.pieces where table_name = 'invoices'").fetchone()[0]
+        return db.execute("select count(*) from kunlog.pieces where table_name = 'public.invoices'").fetchone()[0]
 
     run(kunlog, "table", "move", "invoices", "--to", "1", "--throttle", "1KB", "--no-wait", "--data", data)
     go(page, "Moves")
     for label in "Pause", "Resume", "Abort":
         confirm(page, label, f"kunlog migration {label.lower()} {newest()}")
-    eventually("the move is aborted", lambda: state(newest()) == "aborted")
+    eventually("the move is aborted", lambda: state(newest()) == "rolled back")
     run(kunlog, "table", "move", "invoices", "--to", "1", "--keep-source", "--data", data)
     confirm(page, "Reverse", f"kunlog migration reverse {newest()}")
     expect(page.locator("main")).to_contain_text("Nothing is under way")
@@ -198,7 +198,7 @@ def the_past_is_shown(page):
             break
     page.get_by_role("link", name="public.invoices").click()
     expect(page.locator("main")).to_contain_text("CREATE TABLE public.invoices")
-    expect(page.locator(".notice")).to_contain_text(re.compile(r"Dropped later, in record \d+ by erika@compute-1"))
+    expect(page.locator("main .notice")).to_contain_text(re.compile(r"Dropped later, in record \d+ by erika@compute-1"))
     assert page.get_by_role("button", name="Move…").count() == 0
     inspect(page, "past")
     before = re.findall(r"at=(\d+)", page.url)[0]
