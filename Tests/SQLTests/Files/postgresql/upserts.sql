@@ -77,9 +77,25 @@ DROP FUNCTION unchanged CASCADE;
 --> DROP FUNCTION
 -- Queries beside a write in WITH see the rows from before it.
 CREATE TABLE label (id int PRIMARY KEY, uses int);
+--> CREATE TABLE
 WITH i AS (INSERT INTO label VALUES (1, 10) ON CONFLICT DO NOTHING RETURNING id) SELECT id, 'new'::text AS age FROM i UNION ALL SELECT id, 'old' FROM label WHERE id = 1;
+--> [id int4 | age text]
+--> 1 | new
 WITH i AS (INSERT INTO label VALUES (1, 10), (2, 20) ON CONFLICT DO NOTHING RETURNING id) SELECT id, 'new'::text AS age FROM i UNION ALL SELECT id, 'old' FROM label ORDER BY id;
+--> [id int4 | age text]
+--> 1 | old
+--> 2 | new
 WITH k AS (SELECT unnest(ARRAY[1, 2]) AS id), u AS (UPDATE label l SET uses = uses + 1 FROM k WHERE l.id = k.id) SELECT l.id, k.id, uses FROM label l JOIN k USING (id) ORDER BY uses DESC;
+--> [id int4 | id int4 | uses int4]
+--> 2 | 2 | 20
+--> 1 | 1 | 10
 WITH u AS (UPDATE label SET uses = uses * 2 RETURNING *), o AS (SELECT * FROM label) SELECT id, o.uses, u.uses FROM o JOIN u USING (id) ORDER BY id;
+--> [id int4 | uses int4 | uses int4]
+--> 1 | 11 | 22
+--> 2 | 21 | 42
 WITH d AS (DELETE FROM label WHERE id = 1 RETURNING uses) SELECT uses, total FROM d, (SELECT sum(uses) AS total FROM label) s;
+--> [uses int4 | total int8]
+--> 22 | 64
 SELECT * FROM label;
+--> [id int4 | uses int4]
+--> 2 | 42
