@@ -156,7 +156,7 @@ struct WritesInWith {
   }
 
   /// Plans a part. The types of parameters that only other parts use stay open.
-  fileprivate func plan(
+  func plan(
     _ tree: Statement, text: String, _ types: inout [UInt32]
   ) async throws(SQLError) -> AnalyzedStatement {
     var tried = types
@@ -220,87 +220,6 @@ struct WritesInWith {
       values.append(row)
     }
     return SelectStatement(body: .values(values))
-  }
-}
-
-/// Moves queries that read a table which WITH changes into parts that run before the writes. It finds other parts, the main
-/// query, the sides of UNION and the like, and subqueries in FROM, unless they need the rows of a write.
-@LoopActor
-private final class EarlierReads {
-  private let parts: WritesInWith
-  private let text: String
-  private let types: [UInt32]
-  private let changed: Set<ObjectID>
-  private var first: [CommonTable] = []
-
-  init(parts: WritesInWith, text: String, types: [UInt32], changed: Set<ObjectID>) {
-    (self.parts, self.text, self.types, self.changed) = (parts, text, types, changed)
-  }
-
-  func moved(in statement: Statement) async -> Statement {
-    guard !changed.isEmpty, var with = statement.with, !with.isRecursive else { return statement }
-    // In another order, a part's name could come to mean a table, or the other way round.
-    for table in with.tables where await readsChanged(all(of: table.name)) != nil { return statement }
-    var later: [CommonTable] = []
-    for var table in with.tables {
-      guard case .select(let query) = table.statement, let reads = await readsChanged(query) else {
-        later.append(table)
-        continue
-      }
-      if reads { table.materialization = .always }
-      first.append(table)
-    }
-    var statement = statement
-    statement.with = nil
-    if case .select(let query) = statement { statement = .select(await moved(query)) }
-    with.tables = first + later
-    statement.with = with
-    return statement
-  }
-
-  private func all(of name: String) -> SelectStatement {
-    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
-    core.from = [.table(RelationName(schema: nil, name: name, location: -1), alias: nil)]
-    return SelectStatement(body: .select(core))
-  }
-
-  /// nil if the query cannot run before the writes.
-  private func readsChanged(_ query: SelectStatement) async -> Bool? {
-    guard query.locking.isEmpty, query.with?.isRecursive != true else { return nil }
-    var (query, types) = (query, types)
-    let tables = first + (query.with?.tables ?? [])
-    query.with = tables.isEmpty ? nil : WithClause(isRecursive: false, tables: tables, location: -1)
-    return (try? await parts.plan(.select(query), text: text, &types)).map { !changed.isDisjoint(with: $0.readTables) }
-  }
-
-  private func moved(_ query: SelectStatement) async -> SelectStatement {
-    if await readsChanged(query) == true {
-      let name = "earlier rows \(first.count + 1)"
-      first.append(CommonTable(name: name, materialization: .always, statement: .select(query)))
-      return all(of: name)
-    }
-    guard query.with == nil else { return query }
-    var query = query
-    switch query.body {
-    case .setOperation(let operation, let isAll, let left, let right):
-      query.body = await .setOperation(operation, isAll: isAll, left: moved(left), right: moved(right))
-    case .select(var core):
-      for place in core.from.indices { core.from[place] = await moved(core.from[place]) }
-      query.body = .select(core)
-    case .values: break
-    }
-    return query
-  }
-
-  private func moved(_ item: FromItem) async -> FromItem {
-    switch item {
-    case .subquery(let query, false, let alias, let location):
-      return .subquery(await moved(query), isLateral: false, alias: alias, location: location)
-    case .join(var join):
-      (join.left, join.right) = await (moved(join.left), moved(join.right))
-      return .join(join)
-    default: return item
-    }
   }
 }
 

@@ -25,6 +25,9 @@ struct SystemOperatorClass: Sendable {
   static func oid(_ name: String?, _ method: String, of type: SQLType) -> UInt32 {
     let classes = byMethod[method] ?? []
     if let name { return classes.first { $0.name == name }?.oid ?? 0 }
+    if let family = ["r": "range_", "m": "multirange_"][type.entry?.typtype ?? ""] {
+      return classes.first { $0.isDefault && $0.name.hasPrefix(family) }?.oid ?? 0
+    }
     return candidates(type).lazy.compactMap { candidate in
       classes.first { $0.isDefault && $0.type == candidate }?.oid
     }.first ?? 0
@@ -35,6 +38,6 @@ struct SystemOperatorClass: Sendable {
     if type.oid == SQLType.varchar.oid { return [SQLType.text.oid] }
     if type.isArray { return [type.oid, SQLType.anyarray.oid] }
     if type.isRegistered { return [type.oid, SQLType.oid.oid] }
-    return [type.oid, TypeTable.entry(name: type.entry?.typtype == "e" ? "anyenum" : "")?.oid ?? 0]
+    return [type.oid] + [type.entry?.typtype == "e" ? TypeTable.entry(name: "anyenum")?.oid : nil].compactMap(\.self)
   }
 }

@@ -136,3 +136,13 @@ SELECT relname FROM pg_class WHERE relname LIKE 'pg\_clas_';
 --> pg_class
 DROP TABLE like_a, likexa;
 --> DROP TABLE
+CREATE TABLE stay (nights int4range);
+--> CREATE TABLE
+CREATE INDEX ON stay USING gist (nights);
+--> CREATE INDEX
+CREATE INDEX ON stay (nights);
+--> CREATE INDEX
+SELECT a.amname, o.opcname FROM pg_index JOIN pg_opclass o ON o.oid = ANY (indclass) JOIN pg_am a ON a.oid = opcmethod WHERE indrelid = 'stay'::regclass ORDER BY 1;
+--> [amname name | opcname name]
+--> btree | range_ops
+--> gist | range_ops
