@@ -42,15 +42,13 @@ struct SessionTables {
     }
   }
 
-  private var now: Int64 { session.services.clock() - ExecutionServices.epochMicroseconds }
-
   private func offset(_ seconds: Int, _ isDaylightSaving: Bool) -> [StoredValue] {
     [.blob(IntervalValue(microseconds: Int64(seconds) * 1_000_000).stored), .boolean(isDaylightSaving)]
   }
 
   private func zoneRows() -> [[StoredValue]] {
     TimeZoneDatabase.names.compactMap { name in
-      TimeZoneDatabase.zone(named: name).map { $0.localTime(at: now) }.map {
+      TimeZoneDatabase.zone(named: name).map { $0.localTime(at: session.services.now) }.map {
         [.text(name), .text($0.abbreviation)] + offset($0.offsetSeconds, $0.isDaylightSaving)
       }
     }
@@ -62,7 +60,8 @@ struct SessionTables {
       case .fixed(let seconds, let isDaylightSaving)?: [.text(name.uppercased())] + offset(seconds, isDaylightSaving)
       case .varying(let zone)?:
         TimeZoneDatabase.zone(named: zone).map {
-          [.text(name.uppercased())] + offset($0.offsetSeconds(abbreviation: name, wallClock: now), false)
+          [.text(name.uppercased())]
+            + offset($0.offsetSeconds(abbreviation: name, wallClock: session.services.now), false)
         }
       case nil: nil
       }

@@ -20,7 +20,7 @@ final class EarlierReads {
   func moved(in statement: Statement) async -> Statement {
     guard !changed.isEmpty, var with = statement.with, !with.isRecursive else { return statement }
     // In another order, a part's name could come to mean a table, or the other way round.
-    for table in with.tables where await readsChanged(all(of: table.name)) != nil { return statement }
+    for table in with.tables where await readsChanged(.all(from: table.name)) != nil { return statement }
     var later: [CommonTable] = []
     for var table in with.tables {
       guard case .select(let query) = table.statement, let reads = await readsChanged(query) else {
@@ -38,12 +38,6 @@ final class EarlierReads {
     return statement
   }
 
-  private func all(of name: String) -> SelectStatement {
-    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
-    core.from = [.table(RelationName(schema: nil, name: name, location: -1), alias: nil)]
-    return SelectStatement(body: .select(core))
-  }
-
   /// nil if the query cannot run before the writes.
   private func readsChanged(_ query: SelectStatement) async -> Bool? {
     guard query.locking.isEmpty, query.with?.isRecursive != true else { return nil }
@@ -57,7 +51,7 @@ final class EarlierReads {
     if await readsChanged(query) == true {
       let name = "earlier rows \(first.count + 1)"
       first.append(CommonTable(name: name, materialization: .always, statement: .select(query)))
-      return all(of: name)
+      return .all(from: name)
     }
     guard query.with == nil else { return query }
     var query = query

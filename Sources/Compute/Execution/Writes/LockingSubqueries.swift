@@ -117,8 +117,6 @@ struct LockingSubqueries {
     let name = "locked rows \(tables.count + 1)"
     tables.append(
       CommonTable(name: name, columnNames: [], materialization: .always, statement: .select(query), location: -1))
-    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
-    core.from = [.table(RelationName(schema: nil, name: name, location: -1), alias: nil)]
-    return SelectStatement(body: .select(core))
+    return .all(from: name)
   }
 }

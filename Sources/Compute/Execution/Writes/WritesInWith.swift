@@ -186,9 +186,7 @@ struct WritesInWith {
     }
     let name = "part \(session.routines.storedParts.count + 1)"
     session.routines.storedParts[name] = (columns, store)
-    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
-    core.from = [.table(RelationName(schema: VirtualRelation.given, name: name, location: -1), alias: nil)]
-    return SelectStatement(body: .select(core))
+    return .all(from: name, in: VirtualRelation.given)
   }
 
   /// Rows as a query of constants.
@@ -258,6 +256,15 @@ extension Statement {
       default: break
       }
     }
+  }
+}
+
+extension SelectStatement {
+  /// `SELECT * FROM name`.
+  static func all(from name: String, in schema: String? = nil) -> SelectStatement {
+    var core = SelectCore(targets: [SelectTarget(expression: .column([], isStar: true, location: -1))])
+    core.from = [.table(RelationName(schema: schema, name: name, location: -1), alias: nil)]
+    return SelectStatement(body: .select(core))
   }
 }
 
