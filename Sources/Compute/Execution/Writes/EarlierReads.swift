@@ -44,7 +44,8 @@ final class EarlierReads {
     var (query, types) = (query, types)
     let tables = first + (query.with?.tables ?? [])
     query.with = tables.isEmpty ? nil : WithClause(isRecursive: false, tables: tables, location: -1)
-    return (try? await parts.plan(.select(query), text: text, &types)).map { !changed.isDisjoint(with: $0.readTables) }
+    guard let analyzed = try? await parts.plan(.select(query), text: text, &types) else { return nil }
+    return analyzed.readTables.contains { read in changed.contains { parts.shareRows(read, $0) } }
   }
 
   private func moved(_ query: SelectStatement) async -> SelectStatement {

@@ -83,13 +83,23 @@ struct WritesInWith {
     }
   }
 
+  /// Whether they are the same table, or one is a partition of the other.
+  func shareRows(_ one: ObjectID?, _ other: ObjectID?) -> Bool {
+    guard let one, let other else { return false }
+    let image = session.image
+    func isWithin(_ inner: ObjectID, _ outer: ObjectID) -> Bool {
+      sequence(first: inner) { image.tables[$0]?.partition?.parentID }.contains(outer)
+    }
+    return isWithin(one, other) || isWithin(other, one)
+  }
+
   /// A table that the part reads and an earlier one has changed.
   private func clash(_ analyzed: AnalyzedStatement, _ changed: [AnalyzedStatement]) -> ObjectID? {
     // UPDATE and DELETE skip rows that an earlier part has deleted, in PostgreSQL too.
     let target = [.update, .delete].contains(analyzed.command) ? analyzed.writtenTable : nil
     let writer = changed.first { earlier in
-      analyzed.readTables.count { $0 == earlier.writtenTable }
-        > (earlier.command == .delete && earlier.writtenTable == target ? 1 : 0)
+      analyzed.readTables.count { shareRows($0, earlier.writtenTable) }
+        > (earlier.command == .delete && shareRows(earlier.writtenTable, target) ? 1 : 0)
     }
     return writer?.writtenTable
   }

@@ -99,3 +99,23 @@ WITH d AS (DELETE FROM label WHERE id = 1 RETURNING uses) SELECT uses, total FRO
 SELECT * FROM label;
 --> [id int4 | uses int4]
 --> 2 | 42
+CREATE TABLE shelf (id int, uses int) PARTITION BY RANGE (id);
+--> CREATE TABLE
+CREATE TABLE shelf_low PARTITION OF shelf FOR VALUES FROM (0) TO (10);
+--> CREATE TABLE
+CREATE TABLE shelf_rest PARTITION OF shelf DEFAULT;
+--> CREATE TABLE
+INSERT INTO shelf VALUES (1, 1), (11, 1);
+--> INSERT 0 2
+WITH u AS (UPDATE shelf SET uses = uses + 1) SELECT uses FROM shelf_low;
+--> [uses int4]
+--> 1
+WITH u AS (UPDATE shelf_low SET uses = uses + 1) SELECT sum(uses) FROM shelf;
+--> [sum int8]
+--> 4
+WITH d AS (DELETE FROM shelf_rest RETURNING *) INSERT INTO shelf SELECT 2, uses FROM d;
+--> INSERT 0 1
+SELECT * FROM shelf_low ORDER BY id;
+--> [id int4 | uses int4]
+--> 1 | 3
+--> 2 | 2
