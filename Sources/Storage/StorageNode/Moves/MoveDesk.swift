@@ -177,7 +177,15 @@ final class MoveDesk {
     }
     let (result, progress) = await jobs.run(
       MoveJobs.Key(migrationID: id, attempt: request.attempt, step: name),
-      waitMilliseconds: MoveLimits.stepMilliseconds, body)
+      waitMilliseconds: MoveLimits.stepMilliseconds
+    ) { [unowned self] progress in
+      // A step can outlive its migration. No later record may come that would remove what it has logged since.
+      defer {
+        reconciler.compareAgain()
+        tidy()
+      }
+      return try await body(progress)
+    }
     switch result {
     case nil:
       return .with {

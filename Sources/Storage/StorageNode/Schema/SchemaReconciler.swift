@@ -118,6 +118,12 @@ package final class SchemaReconciler {
     waiter.continuation.resume(returning: result)
   }
 
+  /// Call it when tablets may have come although the metadata has not changed.
+  func compareAgain() {
+    hasChanged = true
+    wake()
+  }
+
   private func changed(_ tablets: Set<TabletID>?) {
     if let tablets { touched?.formUnion(tablets) } else { touched = nil }
     wake()
@@ -171,8 +177,7 @@ package final class SchemaReconciler {
     LoopActor.start {
       try? await loopSleep(milliseconds: Self.departureMilliseconds)
       self.departed[tablet]? = true
-      self.hasChanged = true
-      self.wake()
+      self.compareAgain()
     }
     return true
   }
