@@ -35,6 +35,8 @@ FIELD_NUMBERS = ("0.5", "2.5", "-1.5", "1e-20", "1e30", "9007199254740993", "NaN
 RANGE_NUMBERS = ("-Infinity", "-0.5", "1.5", "2.50", "1e30")
 # sql.md: another hash function moves other rows between partitions, which fires other triggers. Such tables get none.
 HASHED = "SELECT 1 FROM pg_partitioned_table WHERE partrelid = '{table}'::regclass AND partstrat = 'h'"
+# sql.md, Inheritance: MERGE into a parent is refused.
+CHILDREN = "SELECT 1 FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE c.oid = '{table}'::regclass AND relkind = 'r'"
 # Ends a statement that assigns a column of a unique key. MariaDB's REPLACE counts otherwise if a key has a `text` or `blob`.
 ASSIGNS_KEY = " /* assigns a key */"
 # Ends an upsert that assigns a column which holds NULL, or may get it.

@@ -59,6 +59,8 @@ class MySQLLife(Life):
             table = tables.setdefault(name, Table(str(name)))
             is_binary = str(collation).endswith("_bin")
             type_ = "json" if declared == "longtext" else f"{declared}{mysql_types.BINARY if is_binary else ''}"
+            if collation in mysql_types.WEIGHTED:
+                type_ += f" COLLATE {collation}"
             if column == COUNTER:
                 table.has_counter = True
             else:
@@ -113,7 +115,7 @@ class MySQLLife(Life):
     def definitions(self) -> dict[Action, float]:
         return {
             self.add_column: 6, self.modify: 8, self.drop_column: 1.5, self.rename: 1.5, self.change_default: 2,
-            self.add_constraint: 3, self.drop_constraint: 1.5, self.create_index: 3, self.truncate: 0.3}
+            self.add_constraint: 3, self.drop_constraint: 1.5, self.create_index: 3, self.truncate: 0.3, self.repartition: 1}
 
     def actions_in_block(self) -> dict[Action, float]:
         return {**self.writes(), self.query: 5}
@@ -230,6 +232,16 @@ class MySQLLife(Life):
                 f"CONSTRAINT {self.new_name('k')} FOREIGN KEY ({column.name}) REFERENCES {parent.name} ({referred.name})"
                 f" ON DELETE {on_delete} ON UPDATE {on_update}")
         yield f"CREATE TABLE {table.name} ({', '.join(parts)}) /*kunlog SHARD = {self.chance.choice([1, 2])} */"
+
+    def repartition(self, table: Table) -> Iterator[str]:
+        """MariaDB partitions no table that a foreign key touches, and only by what is in all its keys."""
+        is_linked = any(table.name in (row[0], row[3]) for row in self.ask(KEYS) if row[3])
+        shared = [one for one in self.indexable(table) if not one.is_generated and all(one.name in key for key in table.keys)]
+        if table.is_partitioned:
+            change = self.chance.choice(["REMOVE PARTITIONING", "ADD PARTITION PARTITIONS 1", "COALESCE PARTITION 1"])
+            yield f"ALTER TABLE {table.name} {change}"
+        elif shared and table.keys and not is_linked and not table.has_counter:
+            yield f"ALTER TABLE {table.name} PARTITION BY KEY ({self.chance.choice(shared).name}) PARTITIONS 3"
 
     def position(self, table: Table, column: Column) -> str:
         others = [f" AFTER {other.name}" for other in table.columns if other.name != column.name]

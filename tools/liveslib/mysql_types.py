@@ -18,6 +18,7 @@ FLOATS = mixed(SMALL, one_of("0.1", "1.5", "2.5", "-2.5", "1e-30", "1e30", "1677
 TEXTS = mixed(texts(), texts(), texts(), one_of("\0", "a\0b", "\x1a", "12", "12abc", "2020-06-01"))
 MOMENTS = mixed(moments, moments, days, one_of("2024-03-31 02:30:00", "1999-12-31 23:59:59.999999", "2020-6-1 2:0:0"))
 BINARY = " COLLATE utf8mb4_bin"
+WEIGHTED = ["utf8mb4_unicode_ci", "utf8mb4_unicode_520_ci", "utf8mb4_swedish_ci"]
 TYPES = [
     integer("tinyint(4)", -128, 127),
     integer("tinyint(3) unsigned", 0, 255),
@@ -27,7 +28,7 @@ TYPES = [
     integer("int(11)", -(2**31), 2**31 - 1, 5),
     integer("int(10) unsigned", 0, 2**32 - 1, 2),
     integer("bigint(20)", -(2**63), 2**63 - 1, 6),
-    integer("bigint(20) unsigned", 0, 2**62),
+    integer("bigint(20) unsigned", 0, 2**64 - 1, 2),
     Type("bit(8)", "bit", integers(0, 255), ["256"]),
     Type("year(4)", "year", one_of("1901", "1999", "2000", "2024", "2155"), ["1900", "69", "70"]),
     Type("decimal(8,2)", "decimal", mixed(SMALL, one_of("1.0", "1.00", "1.005", "-0.004", "999999.99")), ["999999.995", "x"], 2),
@@ -38,6 +39,7 @@ TYPES = [
     Type("varchar(5)", "text", texts(5), ["abcdef", "abcde  ", "e\u0301" * 3], 2),
     Type("varchar(80)", "text", TEXTS, weight=7),
     Type("varchar(80)" + BINARY, "text", TEXTS, weight=4),
+    *(Type(f"varchar(80) COLLATE {collation}", "text", TEXTS) for collation in WEIGHTED),
     Type("text", "text", TEXTS, weight=2),
     Type("enum('low','\u00e9','it''s','High')", "enum", one_of("low", "\u00e9", "it's", "High", "HIGH"), ["none", ""], 2),
     Type("set('a','b','\u00e9','it''s')", "set", members, ["a,z"]),

@@ -92,7 +92,8 @@ class PostgreSQLLife(Life):
     def definitions(self) -> dict[Action, float]:
         return {
             self.add_column: 6, self.change_type: 7, self.drop_column: 1.5, self.rename: 1.5, self.change_column: 3,
-            self.add_constraint: 3, self.drop_constraint: 1, self.create_index: 5, self.drop_index: 0.5, self.create_trigger: 2}
+            self.add_constraint: 3, self.drop_constraint: 1, self.create_index: 5, self.drop_index: 0.5, self.create_trigger: 2,
+            self.inherit: 0.7}
 
     def actions_in_block(self) -> dict[Action, float]:
         return {**self.writes(), **self.definitions(), self.query: 5}
@@ -124,7 +125,7 @@ class PostgreSQLLife(Life):
         yield f"INSERT INTO {table.name} {self.new_rows(table, stored=0.5)[1]} ON CONFLICT {action}{self.returning()}"
 
     def merge(self, table: Table) -> Iterator[str]:
-        if table.ordered:
+        if table.ordered and not self.ask(exclusions.CHILDREN.format(table=table.name)):
             key = self.chance.choice(table.ordered)
             matched = "DELETE" if self.happens(0.2) else f"UPDATE SET {self.assignments(table)}"
             yield (
@@ -209,9 +210,18 @@ class PostgreSQLLife(Life):
             ("HASH", [f"FOR VALUES WITH (MODULUS 2, REMAINDER {remainder})" for remainder in range(2)]),
             ("RANGE", [f"FOR VALUES FROM (MINVALUE) TO ({value})", "DEFAULT"]),
             ("LIST", [f"FOR VALUES IN ({value}, {other})", "DEFAULT"])])
-        yield f"CREATE TABLE {table.name} ({', '.join(parts)}) PARTITION BY {method} ({key.name})"
+        is_computed = not any(part.startswith("PRIMARY KEY") for part in parts) and self.happens(0.5)
+        by = f"(coalesce({key.name}, {other}))" if is_computed and key.type.family == "integer" else key.name
+        yield f"CREATE TABLE {table.name} ({', '.join(parts)}) PARTITION BY {method} ({by})"
         for number, bound in enumerate(bounds if table.name in self.tables else [], 1):
             yield f"CREATE TABLE {table.name}_{number} PARTITION OF {table.name} {bound}{self.placement()}"
+
+    def inherit(self, table: Table) -> Iterator[str]:
+        """A child with the parent's rows, which later statements reach through the parent."""
+        if not table.is_partitioned and not table.has_counter and len(self.rows(table)) < 20:
+            child, names = self.new_name("child"), ", ".join(column.name for column in table.writable)
+            yield f"CREATE TABLE {child} () INHERITS ({table.name}){self.placement()}"
+            yield f"INSERT INTO {child} ({names}) SELECT {names} FROM ONLY {table.name}"
 
     def changeable(self, table: Table) -> list[Column]:
         return [column for column in table.columns if column.name not in self.pinned]

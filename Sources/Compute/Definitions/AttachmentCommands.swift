@@ -48,6 +48,7 @@ struct AttachmentCommands {
       throw SQLError(.wrongObjectType, "\"\(table.name)\" is not a \(isView ? "table" : "view")")
     case .createTrigger(let name, let given):
       return [.attachment(.set(try trigger(name, given, on: table, isView: isView)))]
+    case .createRule(let name, let given): return [.attachment(.set(try rule(name, given, on: table, isView: isView)))]
     case .policy(let name, let command, let isPermissive, let roles, let condition, let check):
       var attachment =
         if let command {
@@ -62,14 +63,12 @@ struct AttachmentCommands {
       return [.attachment(.set(attachment))]
     case .comment(let kind, let name, let text):
       return [.setComment(Comment(objectID: try known(kind, name).id, subject: .object, text: text))]
-    case .firing(let name, let firing):
-      let all = if let name { [try known("trigger", name)] } else { image.attachments[table.id] ?? [] }
-      return all.compactMap { given in
-        guard case var (attachment, trigger?) = (given, given.trigger) else { return nil }
-        trigger.firing = firing
-        attachment.content = .trigger(trigger)
-        return .attachment(.set(attachment))
-      }
+    case .firing(let name?, let firing): return Self.commands(setting: firing, of: [try known("trigger", name)])
+    case .firing(nil, let firing):
+      return Self.commands(setting: firing, of: image.attachments[table.id]?.filter { $0.rule == nil } ?? [])
+    case .ruleFiring(let name, let firing):
+      guard !isView else { throw SQLError(.wrongObjectType, "\"\(table.name)\" is not a table") }
+      return Self.commands(setting: firing, of: [try known("rule", name)])
     case .references(let areChecked):
       let hasKeys = !image.foreignKeys(of: table.id).isEmpty || !image.references(to: table.id).isEmpty
       guard session.isSuperuser || !hasKeys else {
@@ -97,6 +96,50 @@ struct AttachmentCommands {
       }
       return image.setting(OptionName.columnDefault + column, of: table.id, to: stored)
     }
+  }
+
+  private static func commands(setting firing: String, of all: [Attachment]) -> [Command] {
+    all.compactMap { given in
+      guard case var (attachment, trigger?) = (given, given.trigger) else { return nil }
+      trigger.firing = firing
+      attachment.content = .trigger(trigger)
+      return .attachment(.set(attachment))
+    }
+  }
+
+  private func rule(_ name: String, _ given: AttachmentStatement.Rule, on table: TableDefinition, isView: Bool)
+    throws(SQLError) -> Attachment
+  {
+    try session.requireLevel(FeatureLevel.applications, for: "CREATE RULE")
+    let event: Trigger.Kind = ["INSERT": .insert, "UPDATE": .update][given.event] ?? .delete
+    var rule = Trigger([.row, .rule, event, given.isInstead ? .instead : []], functionID: table.id)
+    let others = (session.image.attachments[table.id] ?? []).filter { $0.name != name }.compactMap(\.rule).filter {
+      $0.kind.contains(event)
+    }
+    let isReplaced = (others + [rule]).contains { $0.kind.contains(.instead) && $0.condition.isEmpty }
+    guard !isView || given.isInstead && given.condition.isEmpty || isReplaced && !others.isEmpty else {
+      throw SQLError(
+        .featureNotSupported, "this rule on a view is not supported",
+        hint: "The first rule for \(given.event) must be DO INSTEAD, without a condition.")
+    }
+    guard event != .insert || others.allSatisfy({ $0.kind.contains(.instead) == given.isInstead }) else {
+      throw SQLError(
+        .featureNotSupported, "rules with ALSO beside rules with INSTEAD are not supported for INSERT",
+        hint: "Use a trigger.")
+    }
+    let rows = [event == .insert ? nil : "old", event == .delete ? nil : "new"].compactMap { $0 }
+    let condition = try planner.condition(given.condition, on: table, rows: rows)
+    let statements = try given.statements.map { (text) throws(SQLError) in
+      try planner.ruleStatement(text, on: table, rows: rows)
+    }
+    (rule.condition, rule.arguments) = (condition.text, statements.map(\.text))
+    var attachment = Attachment(of: table.id, name: name, .trigger(rule))
+    attachment.columns = condition.columns + statements.flatMap(\.columns)
+    attachment.dependencies = condition.dependencies + statements.flatMap(\.dependencies)
+    if given.orReplace, let known = session.image.attachment("rule", named: name, of: table.id) {
+      attachment.id = known.id
+    }
+    return attachment
   }
 
   /// - Parameter id: nil for the view that the same request creates.

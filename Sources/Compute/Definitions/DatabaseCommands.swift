@@ -1,6 +1,7 @@
 import EventLoop
 import Execution
 import Metadata
+import SQLPlan
 import SQLTree
 import SQLTypes
 import SessionModel
@@ -40,12 +41,22 @@ struct DatabaseCommands {
     let classes = (locales["lc_ctype"] ?? locales["locale"]).flatMap {
       plain.contains($0) && session.image.featureLevel >= FeatureLevel.textSearch ? $0 : nil
     }
+    let order = (locales["icu_locale"] ?? locales["lc_collate"] ?? locales["locale"]).flatMap {
+      (plain + [""]).contains(String($0.prefix { $0 != "." })) ? nil : $0
+    }
+    let language = order.flatMap {
+      session.image.featureLevel >= FeatureLevel.applications ? Planner.collation($0, true) : nil
+    }
+    let options = [
+      (OptionName.characterClasses, classes), (OptionName.locale, language == nil ? nil : order),
+      (OptionName.language, language.map { "\($0.oid)" }),
+    ]
     try await session.append(
-      [.createDatabase(name: name, ownerID: owner)]
-        + session.image.setting(OptionName.characterClasses, of: nil, to: classes))
-    if let order = locales["icu_locale"] ?? locales["lc_collate"] ?? locales["locale"],
-      !(plain + [""]).contains(String(order.prefix { $0 != "." }))
-    {
+      [.createDatabase(name: name, ownerID: owner)] + options.flatMap { session.image.setting($0, of: nil, to: $1) })
+    if language != nil {
+      session.report(
+        .notice("no index speeds up the order of texts in database \"\(name)\", except with COLLATE \"C\""))
+    } else if let order {
       session.report(
         .warning(
           .warning, "text in database \"\(name)\" is ordered by code point, not as in \(order)",

@@ -29,12 +29,16 @@ extension DefinitionCommands {
     }
     try checkKind(relation, statement)
     switch statement.change {
-    case .columnName(let column, let newName): try await renameColumn(column, newName, of: relation, text, scope)
-    case .constraintName(let constraint, let newName):
-      let isValid = session.image.option(OptionName.notValid + constraint, of: relation.id) == nil
-      try await session.append(
-        [.alterTable(relation.id, [.renameConstraint(constraint, to: newName)])]
-          + session.image.marking(check: newName, of: relation.id, isValid: isValid))
+    case .columnName, .constraintName:
+      let family = try session.image.tables[relation.id].map { (table) throws(SQLError) in
+        try inheritance.renaming(statement.change, of: table, isOnly: !name.includesDescendants).map(Relation.table)
+      }
+      guard let family, family.count > 1 else {
+        return try await renamePart(statement.change, of: relation, text, scope)
+      }
+      try await session.atomically { () throws(SQLError) in
+        for member in family { try await renamePart(statement.change, of: member, text, scope) }
+      }
     case .name(let newName): try await change(relation, .name(newName))
     case .schema(let schema):
       try await change(
@@ -86,6 +90,11 @@ extension DefinitionCommands {
       guard let old = before.relation(id), let new = after.relation(id) else { return false }
       return old.name != new.name || before.schemas[old.schemaID]?.name != after.schemas[new.schemaID]?.name
     }
+    if let rule = before.allAttachments.first(where: { $0.rule != nil && $0.dependencies.contains(where: changed) }) {
+      throw SQLError(
+        .dependentObjectsStillExist, "cannot rename a relation that rule \(rule.name) names",
+        hint: "Drop the rule, and create it again afterwards.")
+    }
     for view in before.viewsOfBothKinds where view.dependencies.contains(where: changed) {
       let query = try planner.query(of: view, writtenFor: before, columns: [:])
       guard query != view.query else { continue }
@@ -93,6 +102,23 @@ extension DefinitionCommands {
       commands.insert(view.replacement(query), at: commands.count - 1)
     }
     try await session.append(commands)
+  }
+
+  private func renamePart(
+    _ change: AlterObjectStatement.Change, of relation: Relation, _ text: String, _ scope: StatementScope
+  )
+    async throws(SQLError)
+  {
+    if case .columnName(let column, let newName) = change {
+      return try await renameColumn(column, newName, of: relation, text, scope)
+    }
+    guard case .constraintName(let constraint, let newName) = change else { return }
+    let (image, id) = (session.image, relation.id)
+    try await session.append(
+      [.alterTable(id, [.renameConstraint(constraint, to: newName)])]
+        + image.marking(check: newName, of: id, isValid: image.option(OptionName.notValid + constraint, of: id) == nil)
+        + image.marking(
+          check: newName, of: id, isInherited: image.option(OptionName.ownCheck + constraint, of: id) == nil))
   }
 
   private func renameColumn(

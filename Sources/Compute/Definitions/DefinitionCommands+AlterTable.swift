@@ -29,6 +29,15 @@ extension DefinitionCommands {
     if !statement.name.includesDescendants, !session.image.partitions(of: table.id).isEmpty {
       for action in statement.actions where !action.isOfDumps { try refuse(onlyFor: table, action) }
     }
+    if inheritance.concerns(statement.actions, table) {
+      return try await session.atomically { () throws(SQLError) in
+        for action in statement.actions {
+          try await inheritance.alter(table.id, action, isOnly: !statement.name.includesDescendants, text: text) {
+            (id, action) throws(SQLError) in try await alter(id, [action], text: text, scope)
+          }
+        }
+      }
+    }
     if statement.actions.contains(where: \.concernsPartitions) {
       for case .detachPartition(let name) in statement.actions where !session.isInBlock {
         // As other changes outside of a block, it makes nobody wait behind it.

@@ -29,14 +29,16 @@ extension DefinitionCommands {
     }
     guard !ids.isEmpty else { return }
     let isCascade = statement.isCascade
-    try checkDefaults(without: ids, statement)
-    switch statement.kind {
-    case .table: try await session.append([.dropTables(ids, isCascade: isCascade)])
-    case .index: try await session.append([.dropIndexes(ids, isCascade: isCascade)])
-    case .sequence: try await session.append([.dropSequences(ids, isCascade: isCascade)])
-    case .materializedView: try await session.append([.materializedView(.drop(ids, isCascade: isCascade))])
-    default: try await session.append([.dropViews(ids, isCascade: isCascade)])
-    }
+    let defaults = try droppingDefaults(without: ids, statement)
+    let command: Command =
+      switch statement.kind {
+      case .table: .dropTables(ids, isCascade: isCascade)
+      case .index: .dropIndexes(ids, isCascade: isCascade)
+      case .sequence: .dropSequences(ids, isCascade: isCascade)
+      case .materializedView: .materializedView(.drop(ids, isCascade: isCascade))
+      default: .dropViews(ids, isCascade: isCascade)
+      }
+    try await session.append(defaults + [command])
   }
 
   /// The object to drop; nil if it does not exist and IF EXISTS was given.
@@ -70,12 +72,12 @@ extension DefinitionCommands {
     }
   }
 
-  /// Throws 2BP01 if a column's default calls a dropped sequence. (The metadata checks sequences that a column owns.)
-  private func checkDefaults(without ids: [ObjectID], _ statement: DropStatement) throws(SQLError) {
+  /// Removes the defaults that call a dropped sequence; 2BP01 without CASCADE. (The metadata checks sequences that a column owns.)
+  private func droppingDefaults(without ids: [ObjectID], _ statement: DropStatement) throws(SQLError) -> [Command] {
     let sequences = Set(
       ids.filter { session.image.sequences[$0] != nil }
         + session.image.sequences.values.filter { $0.ownerTableID.map(ids.contains) == true }.map(\.id))
-    guard !sequences.isEmpty else { return }
+    guard !sequences.isEmpty else { return [] }
     for (user, id) in CatalogDependencies(session.catalogView).relationsOfDomainsAndRoutines()
     where sequences.contains(id) && !statement.isCascade {
       let (image, name) = (session.image, session.image.sequences[id]?.name ?? "")
@@ -85,13 +87,8 @@ extension DefinitionCommands {
         detail: "\(subject) depends on sequence \(name)", hint: "Drop that object, or its default, first.")
     }
     let users = session.planner().defaults(calling: sequences).filter { !ids.contains($0.table.id) }
-    guard let first = users.first else { return }
-    let names = first.sequences.sorted().compactMap { session.image.sequences[$0]?.name }
-    if statement.isCascade {
-      throw SQLError(
-        .featureNotSupported,
-        "dropping the default of column \(first.column) of table \(first.table.name) by CASCADE is not "
-          + "supported", detail: "The default calls sequence \(names.joined(separator: ", ")).")
+    if statement.isCascade || users.isEmpty {
+      return users.map { .alterTable($0.table.id, [.setDefault($0.column, expression: nil)]) }
     }
     let target = statement.names.count == 1 ? "\(statement.kind.words) \(statement.names[0].last ?? "")" : nil
     throw SQLError(

@@ -66,7 +66,8 @@ extension DefinitionCommands {
     var next = 0
     while next < all.count {
       defer { next += 1 }
-      for (table, _) in session.image.references(to: all[next]) where !all.contains(table.id) {
+      for (table, _) in session.image.references(to: all[next]) + session.image.references(below: all[next])
+      where !all.contains(table.id) {
         try session.catalog.check(.truncate, on: table.id)
         session.report(
           SQLNotice(

@@ -197,6 +197,11 @@ extension DefinitionCommands {
 struct TableParts {
   var indexes: [(index: IndexDefinition, source: TableDefinition)] = []
   var comments: [(column: String, text: String)] = []
+  var parents: [TableDefinition] = []
+  /// The columns that only its parents declare.
+  var inherited: [String] = []
+  /// The texts of checks that are NO INHERIT.
+  var ownChecks: [String] = []
 }
 
 extension [Event] {

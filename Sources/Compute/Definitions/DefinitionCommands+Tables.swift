@@ -11,7 +11,10 @@ import SessionModel
 extension DefinitionCommands {
   func createTable(_ statement: CreateTableStatement, text: String) async throws(SQLError) {
     let hasExclusions = statement.constraints.contains { if case .exclusion = $0.kind { true } else { false } }
-    guard hasExclusions else { return try await create(statement, text: text) }
+    let hasOwnChecks = (statement.columns.flatMap(\.constraints) + statement.constraints).contains(where: \.isNoInherit)
+    guard hasExclusions || hasOwnChecks || !statement.parents.isEmpty else {
+      return try await create(statement, text: text)
+    }
     try await session.atomically { () throws(SQLError) in try await create(statement, text: text) }
   }
 
@@ -42,7 +45,10 @@ extension DefinitionCommands {
     for column in statement.columns {
       draft.columns.append(try self.column(column, &draft, parent: parent, text: text))
     }
-    let copied = try copy(statement.likes, to: &draft, text: text)
+    var copied = try copy(statement.likes, to: &draft, text: text)
+    let parents = try await inheritance.parents(
+      statement.parents, of: schema, isPartitioned: statement.partitionBy != nil, text: text)
+    let inherited = try inheritance.merge(columnsOf: parents, into: &draft)
     try addGenerated(statement.columns, to: &draft, text: text)
     guard !draft.columns.isEmpty || parent != nil else {
       throw SQLError(.featureNotSupported, "tables without columns are not supported")
@@ -52,8 +58,12 @@ extension DefinitionCommands {
     if session.dialect.mergesEqualKeys { draft.keys = Self.merged(draft.keys) }
     try refuseIntervalKey(draft, parent: parent)
     try refuseArrayKey(draft, parent: parent)
-    try addChecks(statement, parent: parent, to: &draft, text: text)
-    if let clause = statement.partitionBy { draft.partitioning = try partitioning(clause, draft, text: text) }
+    copied.ownChecks = try addChecks(statement, parent: parent, to: &draft, text: text)
+    try inheritance.merge(checksOf: parents, into: &draft)
+    (copied.parents, copied.inherited) = (parents, inherited)
+    if let clause = statement.partitionBy {
+      draft.partitioning = try partitioning(clause, draft, parent: parent, text: text)
+    }
     if let parent, let bound = statement.bound {
       draft.partition = PartitionMembership(
         parentID: parent.id, bound: try await partitionBound(bound, of: parent, text: text))
@@ -100,6 +110,11 @@ extension DefinitionCommands {
     }
     remember(id, statement.onCommit)
     try await create(copied, of: id)
+    if !copied.parents.isEmpty { try await inheritance.link(id, to: copied.parents, inherited: copied.inherited) }
+    let own = (session.image.tables[id]?.checks ?? []).filter { copied.ownChecks.contains($0.expression) }.flatMap {
+      session.image.marking(check: $0.name, of: id, isInherited: false)
+    }
+    if !own.isEmpty { try await session.append(own) }
     for constraint in statement.constraints {
       guard case .exclusion(let index) = constraint.kind, let table = session.image.tables[id] else { continue }
       let draft = try exclusion(index, constraint, on: table, session.alterationPlanner(session.image), text: text)
@@ -278,10 +293,10 @@ extension DefinitionCommands {
 
   /// The type of a column or domain with what its COLLATE says, if it has one.
   func collated(_ type: SQLType, by name: QualifiedName?) throws(SQLError) -> SQLType {
-    guard let name = name?.last else { return type }
-    let collated = try type.collated(by: name)
+    guard let name else { return type }
+    let collated = try type.collated(by: session.planner().collation(name))
     if collated.collation?.isByCodePoint == false {
-      try session.requireLevel(FeatureLevel.collations, for: "collation \"\(name)\"")
+      try session.requireLevel(FeatureLevel.collations, for: "collation \"\(name.last ?? "")\"")
     }
     return session.image.featureLevel < FeatureLevel.collations ? type : collated
   }
@@ -373,10 +388,11 @@ extension DefinitionCommands {
     }
   }
 
-  /// Adds the CHECK constraints of columns and table. Each may refer to all columns.
+  /// Adds the CHECK constraints of columns and table. Each may refer to all columns. Returns the texts of those that are NO INHERIT.
   private func addChecks(
     _ statement: CreateTableStatement, parent: TableDefinition?, to draft: inout TableDraft, text: String
-  ) throws(SQLError) {
+  ) throws(SQLError) -> [String] {
+    var own: [String] = []
     let columns =
       parent?.columns
       ?? draft.columns.map { ColumnDefinition(name: $0.name, type: $0.type, isNotNull: $0.isNotNull) }
@@ -392,100 +408,9 @@ extension DefinitionCommands {
         CheckDraft(
           name: constraint.name, column: check.column, expression: check.expression,
           storageExpression: check.storageExpression))
+      if constraint.isNoInherit { own.append(check.expression) }
     }
-  }
-
-  // MARK: Partitions
-
-  private func partitioning(
-    _ clause: PartitionClause, _ draft: TableDraft, text: String
-  ) throws(SQLError) -> PartitioningDraft {
-    var columns: [String] = []
-    for key in clause.keys {
-      guard case .column(let name) = key else {
-        throw SQLError(
-          .featureNotSupported, "expressions in partition keys are not supported",
-          position: text.characterPosition(of: clause.location))
-      }
-      if draft.columns.contains(where: { $0.name == name && $0.isGenerated }) {
-        throw SQLError(
-          .invalidObjectDefinition, "cannot use generated column in partition key",
-          detail: "Column \"\(name)\" is a generated column.", position: text.characterPosition(of: clause.location))
-      }
-      if clause.strategy == .range,
-        draft.columns.contains(where: { $0.name == name && $0.type.withoutDomain.collation?.isByCodePoint == false })
-      {
-        throw SQLError(
-          .featureNotSupported, "range partitions in the order of a language are not supported",
-          hint: "Give column \"\(name)\" the collation \"C\", or utf8mb4_bin in MySQL's dialect.",
-          position: text.characterPosition(of: clause.location))
-      }
-      if let column = draft.columns.first(where: { $0.name == name }), column.type.isArray {
-        throw SQLError(
-          .featureNotSupported, "partition keys of type \(column.type.displayName) are not supported",
-          position: text.characterPosition(of: clause.location))
-      }
-      columns.append(name)
-    }
-    let strategy: PartitionStrategy
-    switch clause.strategy {
-    case .hash: strategy = .hash
-    case .range: strategy = .range
-    case .list: strategy = .list
-    }
-    return PartitioningDraft(strategy: strategy, columns: columns)
-  }
-
-  func partitionBound(
-    _ declaration: PartitionBoundDeclaration, of parent: TableDefinition, text: String
-  ) async throws(SQLError) -> PartitionBound {
-    guard let partitioning = parent.partitioning else {
-      throw SQLError(.invalidObjectDefinition, "\"\(parent.name)\" is not partitioned")
-    }
-    let types = partitioning.columns.map { parent.columns[$0 - 1].type }
-    switch (declaration, partitioning.strategy) {
-    case (.standard, _): return .standard
-    case (.hash(let modulus, let remainder, _), .hash): return .hash(modulus: modulus, remainder: remainder)
-    case (.list(let expressions, _), .list):
-      return .list(
-        try await session.expressions.scalarValues(expressions, expressions.map { _ in types[0] }, text: text))
-    case (.range(let from, let to, let location), .range):
-      return .range(
-        from: try await datums(from, types, "FROM", at: location, text: text),
-        to: try await datums(to, types, "TO", at: location, text: text))
-    case (.hash(_, _, let location), let strategy), (.list(_, let location), let strategy),
-      (.range(_, _, let location), let strategy):
-      throw SQLError(
-        .invalidTableDefinition, "invalid bound specification for a \(strategy) partition",
-        position: text.characterPosition(of: location))
-    }
-  }
-
-  private func datums(
-    _ data: [PartitionBoundDeclaration.RangeDatum], _ types: [SQLType], _ clause: String, at location: SourceLocation,
-    text: String
-  ) async throws(SQLError) -> [PartitionBound.Datum] {
-    guard data.count == types.count else {
-      throw SQLError(
-        .invalidTableDefinition, "\(clause) must specify exactly one value per partitioning column",
-        position: text.characterPosition(of: location))
-    }
-    var result: [PartitionBound.Datum] = []
-    for (datum, type) in zip(data, types) {
-      switch datum {
-      case .minimum: result.append(.minimum)
-      case .maximum: result.append(.maximum)
-      case .value(let expression):
-        let value = try await session.expressions.scalarValues([expression], [type], text: text)[0]
-        guard !value.isNull else {
-          throw SQLError(
-            .invalidTableDefinition, "cannot specify NULL in range bound",
-            position: text.characterPosition(of: location))
-        }
-        result.append(.value(value))
-      }
-    }
-    return result
+    return own
   }
 }
 

@@ -132,7 +132,11 @@ struct DefinitionCommands {
       if !name.includesDescendants, table.partitioning != nil {
         throw SQLError(.wrongObjectType, "cannot truncate only a partitioned table")
       }
-      ids.append(table.id)
+      for id in [table.id]
+        + (name.includesDescendants ? session.image.inheritance.descendants(of: table.id).map(\.id) : [])
+      where !ids.contains(id) {
+        ids.append(id)
+      }
     }
     if isCascade { ids = try referencingTables(ids) }
     for table in ids.compactMap({ session.image.tables[$0] })

@@ -65,7 +65,9 @@ struct GrantCommands {
     case .all(let names):
       let schemas = try names.map(session.catalog.schema).map(\.id)
       if kind == .function {
-        return image.functions.values.filter { schemas.contains($0.schemaID) }.map(\.id).sorted().map { ($0, .object) }
+        return image.functions.values.filter { schemas.contains($0.schemaID) && $0.isRoutine }.map(\.id).sorted().map {
+          ($0, .object)
+        }
       }
       return image.relationNames.filter {
         schemas.contains($0.key.schemaID) && image.privilegeTarget($0.value)?.name == kind.rawValue

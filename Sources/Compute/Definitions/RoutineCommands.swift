@@ -6,7 +6,7 @@ import SQLRoutines
 import SQLTree
 import SQLTypes
 
-/// CREATE, ALTER, DROP and COMMENT for functions, procedures and aggregates.
+/// CREATE, ALTER, DROP and COMMENT for functions, procedures, aggregates, operators, casts and collations.
 @LoopActor
 struct RoutineCommands {
   let session: ComputeSession
@@ -14,6 +14,7 @@ struct RoutineCommands {
 
   func run(_ statement: RoutineStatement, text: String) async throws(SQLError) {
     switch statement {
+    case .create(let definition) where definition.reference.kind == "cast": try await createCast(definition)
     case .create(let definition): try await create(definition, text: text)
     case .alter(let definition):
       var function = try owned(definition.reference)
@@ -22,8 +23,8 @@ struct RoutineCommands {
         try planner.checkUnusedByTables([function.id])
         if let aggregate = session.image.functions.values.first(where: { $0.typeObjects.contains(function.id) }) {
           throw SQLError(
-            .dependentObjectsStillExist, "cannot rename a function that aggregate \(aggregate.name) calls",
-            hint: "Drop the aggregate first.")
+            .dependentObjectsStillExist, "cannot rename a function that \(aggregate.kind) \(aggregate.name) calls",
+            hint: "Drop the \(aggregate.kind) first.")
         }
       }
       try await session.append([.function(.alter(function))])
@@ -60,10 +61,23 @@ struct RoutineCommands {
       returnsSet: definition.returnsSet, body: definition.standardBody ?? "")
     function.traits = ["kind": definition.reference.kind]
     if definition.standardBody != nil { (function.traits["language"], function.traits["body"]) = ("sql", "standard") }
-    if function.isAggregate {
-      try session.requireLevel(FeatureLevel.textSearch, for: "CREATE AGGREGATE")
-      try planner.define(aggregate: &function, definition, text: text)
-    } else {
+    if function.isAggregate || !function.isRoutine {
+      try session.requireLevel(FeatureLevel.applications, for: "CREATE \(function.kind.uppercased())")
+    }
+    switch function.kind {
+    case "aggregate": try planner.define(aggregate: &function, definition, text: text)
+    case "operator": try planner.define(operator: &function, definition)
+    case "collation":
+      function.name = FunctionDefinition.collationPrefix + name.name
+      guard session.image.functionNames[function.key] == nil else {
+        let message = "collation \"\(name.name)\" already exists"
+        guard definition.options.contains(where: { $0.name == "if not exists" }) else {
+          throw SQLError(.duplicateObject, message)
+        }
+        return session.report(.skipped(.duplicateObject, message + ", skipping"))
+      }
+      try planner.define(collation: &function, definition.options)
+    default:
       try apply(definition, to: &function)
       try planner.sign(&function, definition, text: text)
     }
@@ -72,10 +86,30 @@ struct RoutineCommands {
     {
       try session.catalog.checkOwner(known.ownerID, definition.reference.kind, known.name)
     }
-    if session.settings.flag("check_function_bodies"), !function.isAggregate {
+    if session.settings.flag("check_function_bodies"), !function.isAggregate, function.isRoutine {
       try planner.check(function.program(), of: function)
     }
     try await session.append([.function(.create(function, orReplace: definition.orReplace))])
+  }
+
+  /// A cast has no schema in SQL. It is kept in that of the type whose owner makes it.
+  private func createCast(_ definition: RoutineStatement.Definition) async throws(SQLError) {
+    try session.requireLevel(FeatureLevel.applications, for: "CREATE CAST")
+    let image = session.image
+    var cast = FunctionDefinition(
+      id: ObjectID(rawValue: 0), schemaID: ObjectID(rawValue: 0), name: FunctionDefinition.castName,
+      ownerID: session.roleID,
+      arguments: [], result: nil, body: "")
+    cast.traits["kind"] = "cast"
+    try planner.define(cast: &cast, definition)
+    let own = cast.arguments.compactMap { image.types[ObjectID(rawValue: $0.type.oid)] }.first {
+      (try? session.catalog.checkOwner($0.ownerID, "type", $0.name)) != nil
+    }
+    guard own != nil || session.isSuperuser else {
+      throw SQLError(.insufficientPrivilege, "must be owner of the source type or the target type")
+    }
+    cast.schemaID = if let own { own.schemaID } else { try session.catalog.schema("public").id }
+    try await session.append([.function(.create(cast, orReplace: false))])
   }
 
   private func apply(_ definition: RoutineStatement.Definition, to function: inout FunctionDefinition) throws(SQLError)
@@ -103,7 +137,7 @@ struct RoutineCommands {
       case "volatility": function.volatility = .init(rawValue: value) ?? .volatile
       case "strict": function.isStrict = value == "true"
       case "security": function.traits[option.name] = value == "true" ? "definer" : nil
-      case "name": function.name = value
+      case "name": function.name = (function.collation == nil ? "" : FunctionDefinition.collationPrefix) + value
       case "schema":
         function.schemaID = try session.catalog.allowedSchema(RelationName(schema: value, name: function.name)).id
       case "owner": function.ownerID = try session.definitions.owner(value)

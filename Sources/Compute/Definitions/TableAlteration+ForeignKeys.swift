@@ -87,7 +87,8 @@ extension TableAlteration {
   }
 
   private func dropReferences(where isMeant: ([Int]) -> Bool) throws(SQLError) {
-    for (other, key) in after.references(to: id) where key.referencedTableID == id && isMeant(key.referencedColumns) {
+    for (other, key) in after.references(to: id).filter({ $1.referencedTableID == id }) + after.references(below: id)
+    where isMeant(key.referencedColumns) {
       notices.append(
         .skipped(.successfulCompletion, "drop cascades to constraint \(key.name) on table \(other.name)"))
       try add(.alterTable(other.id, [.dropConstraint(key.name)]))

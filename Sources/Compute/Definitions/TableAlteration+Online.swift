@@ -28,7 +28,10 @@ extension TableAlteration {
     guard parts.count == 1, let part = parts.first else {
       return try await update("UPDATE \(rows) SET \(name) = DEFAULT", [])
     }
-    let key = TabletSchema.quoted(table.columns[part.column - 1].name)
+    // In the order of the index.
+    let type = table.columns[part.column - 1].type
+    let isText = type.category == .string && !type.isFolded && type.stored.oid != SQLType.citext.oid
+    let key = TabletSchema.quoted(table.columns[part.column - 1].name) + (isText ? " COLLATE \"C\"" : "")
     var last: StoredValue?
     repeat {
       let after = last.map { _ in " WHERE \(key) > $1" } ?? ""

@@ -14,6 +14,11 @@ extension TableAlteration {
   func attachPartition(_ name: RelationName, _ bound: PartitionBoundDeclaration) async throws(SQLError) {
     let partition = try session.catalog.table(name, text: text)
     try session.catalog.checkOwner(of: .table(partition))
+    guard before.inheritance.parents(of: partition.id).isEmpty, before.inheritance.children(of: partition.id).isEmpty
+    else {
+      throw SQLError(
+        .wrongObjectType, "cannot attach a table that inherits, or from which others inherit, as a partition")
+    }
     guard table.partitioning != nil else {
       throw SQLError(.wrongObjectType, "table \"\(table.name)\" is not partitioned")
     }

@@ -28,6 +28,7 @@ extension TableAlteration {
             storageExpression: check.storageExpression)))
       guard let added = table.checks.first(where: { !known.contains($0.name) }) else { return }
       for command in after.marking(check: added.name, of: id, isValid: !constraint.isNotValid) { try add(command) }
+      for command in after.marking(check: added.name, of: id, isInherited: !constraint.isNoInherit) { try add(command) }
       if !constraint.isNotValid { require(.check(added.name)) }
     case .primaryKey(let columns), .unique(let columns): try await addKey(definitions.key(constraint, columns: columns))
     case .foreignKey(let key): try await addForeignKey(key, constraint)
@@ -224,6 +225,12 @@ extension Image {
   func marking(check name: String, of table: ObjectID, isValid: Bool) -> [Command] {
     guard featureLevel >= FeatureLevel.routines else { return [] }
     return setting(OptionName.notValid + name, of: table, to: isValid ? nil : "true")
+  }
+
+  /// The same for NO INHERIT.
+  func marking(check name: String, of table: ObjectID, isInherited: Bool) -> [Command] {
+    guard featureLevel >= FeatureLevel.routines else { return [] }
+    return setting(OptionName.ownCheck + name, of: table, to: isInherited ? nil : "true")
   }
 }
 

@@ -150,7 +150,9 @@ extension TableAlteration {
     let own = table.foreignKeys.filter { $0.columns.contains(where: positions.contains) }.map {
       (table: table, key: $0)
     }
-    let others = after.references(to: id).filter { $0.key.referencedColumns.contains(where: positions.contains) }
+    let others = (after.references(to: id) + after.references(below: id)).filter {
+      $0.key.referencedColumns.contains(where: positions.contains)
+    }
     return (own + others).filter(\.key.options.isValidated)
   }
 

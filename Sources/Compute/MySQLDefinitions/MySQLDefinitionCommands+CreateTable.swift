@@ -126,6 +126,19 @@ extension MySQLDefinitionCommands {
 
   // MARK: Columns
 
+  /// The type of a column's values. One that is there keeps its meaning, unless the declaration changes it.
+  func stored(_ column: MySQLDefinition.Column, was old: (declared: MySQLType, stored: SQLType)? = nil) -> SQLType {
+    let type = column.type.stored
+    if let order = type.collation {
+      return type.with(
+        collation: old.flatMap { $0.declared.collation == column.type.collation ? $0.stored.folding : nil }
+          ?? session.image.available(order))
+    }
+    let isLimited = old.map { $0.declared.stored == type && $0.stored != type } ?? false
+    return column.isAutoIncrement || isLimited || session.image.featureLevel < FeatureLevel.applications
+      ? type.withoutLargeValues : type
+  }
+
   func declaration(of column: MySQLDefinition.Column) async throws(SQLError) -> ColumnDeclaration {
     var kinds: [ConstraintDeclaration.Kind] = column.isNotNull ? [.notNull] : []
     if column.isAutoIncrement {
@@ -134,13 +147,13 @@ extension MySQLDefinitionCommands {
       }
       kinds.append(.identity(isAlways: false, options: [.init(name: "maxvalue", value: .integer(range.upperBound))]))
     } else if let generation = column.generation {
-      kinds.append(.generated(generation.stored(as: column.type.stored)))
+      kinds.append(.generated(generation.stored(as: stored(column))))
     } else if let value = try await defaultValue(of: column) {
       kinds.append(.defaultValue(value))
     }
     return ColumnDeclaration(
-      name: column.name, type: TypeName(column.type.stored), constraints: kinds.map { ConstraintDeclaration(kind: $0) },
-      collation: column.type.stored.collation.map { [$0.name] })
+      name: column.name, type: TypeName(stored(column)), constraints: kinds.map { ConstraintDeclaration(kind: $0) },
+      collation: stored(column).collation.map { [$0.name] })
   }
 
   /// A literal becomes one of PostgreSQL's dialect.
@@ -152,7 +165,7 @@ extension MySQLDefinitionCommands {
     case .constant(.bitString(let digits), _):
       value = MySQLValue(.blob(try ByteaText.parseHexadecimal(Array(digits.utf8).dropFirst())), .hexadecimalLiteral)
     case .constant: value = try await backend.evaluate([written.expression])[0]
-    default: return written.stored(as: column.type.stored)
+    default: return written.stored(as: stored(column))
     }
     let fit = ColumnFit(
       column.type, column: column.name, isStrict: true, refusesZeroDates: backend.variables.mode.contains(.noZeroDate))
@@ -161,9 +174,10 @@ extension MySQLDefinitionCommands {
     else {
       throw SQLError(mysql: 1067, "Invalid default value for '\(column.name)'")
     }
-    // PostgreSQL's dialect has no literals for durations in this type.
+    // PostgreSQL's dialect has no literals for durations and large numbers in these types.
     let isDuration = column.type.name == .time && !(0...MySQLMoment.dayLength).contains(fitted.integerValue ?? 0)
-    return isDuration ? written.stored(as: column.type.stored) : .string(text)
+    let isLarge = column.type.name == .bigint && fitted.integerValue == nil
+    return isDuration || isLarge ? written.stored(as: stored(column)) : .string(text)
   }
 }
 
@@ -185,7 +199,8 @@ extension TypeName {
   init(_ type: SQLType) {
     let modifiers =
       type.numericPrecision.map { [$0.precision, $0.scale] }
-      ?? [type.characterLength, type.fractionalSecondDigits].compactMap { $0 }
+      ?? [type.characterLength, type.fractionalSecondDigits, type == .unsignedBigint ? Int(type.modifier) : nil]
+      .compactMap { $0 }
     self.init(name: ["pg_catalog", type.entry?.name ?? ""], modifiers: modifiers.map(Expression.integer))
   }
 }

@@ -84,14 +84,19 @@ extension MySQLDefinitionCommands {
     guard session.image.relation(named: draft.name, in: draft.schemaID) == nil else { return true }
     try await session.append([.createView(draft, orReplace: false)])
     guard let id = session.image.relation(named: draft.name, in: draft.schemaID)?.id else { return true }
-    var commands: [Command] = []
-    for grant in saved.grants where grant.grantee.map({ session.image.roles[$0] != nil }) != false {
-      for (privileges, hasOption) in [(grant.privileges, false), (grant.grantOptions, true)] where !privileges.isEmpty {
-        commands.append(
-          .privilege(.grant(privileges, on: [id], to: [grant.grantee], withGrantOption: hasOption, scope: grant.scope)))
-      }
+    let commands = saved.grants.filter { $0.grantee.map { session.image.roles[$0] != nil } != false }.flatMap {
+      $0.commands(on: id)
     }
     if !commands.isEmpty { try await session.append(commands) }
     return true
+  }
+}
+
+extension PrivilegeGrant {
+  /// What grants the same on another object.
+  func commands(on id: ObjectID) -> [Command] {
+    [(privileges, false), (grantOptions, true)].filter { !$0.0.isEmpty }.map {
+      .privilege(.grant($0, on: [id], to: [grantee], withGrantOption: $1, scope: scope))
+    }
   }
 }

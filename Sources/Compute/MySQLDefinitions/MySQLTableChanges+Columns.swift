@@ -87,12 +87,13 @@ extension MySQLTableChanges {
       actions.append(.setDefault(old.name, nil))
     }
     let replacesNull = try await column.isNotNull && !column.isAutoIncrement ? replacesNull(in: index) : false
-    actions += retyping(index, to: column.type, replacingNull: replacesNull)
+    let stored = definitions.stored(column, was: (seen.type(index), old.type))
+    actions += retyping(index, to: column.type, stored: stored, replacingNull: replacesNull)
     actions.append(.setNotNull(old.name, column.isNotNull || column.isAutoIncrement || seen.keyKind(index) == "PRI"))
     for kind in declaration.constraints.map(\.kind) {
       if case .defaultValue(let value) = kind { actions.append(.setDefault(old.name, value)) }
       guard case .identity(_, let options) = kind else { continue }
-      let type = DefinitionOption(name: "as", value: .name(TypeName(column.type.stored).name))
+      let type = DefinitionOption(name: "as", value: .name(TypeName(stored).name))
       actions.append(
         old.identity == nil
           ? .addIdentity(old.name, isAlways: false, options: options)
@@ -123,8 +124,8 @@ extension MySQLTableChanges {
   }
 
   /// Values are looked at only if some might not fit.
-  func retyping(_ index: Int, to type: MySQLType, replacingNull: Bool) -> [AlterTableAction] {
-    let (old, stored) = (table.columns[index], type.stored)
+  func retyping(_ index: Int, to type: MySQLType, stored: SQLType, replacingNull: Bool) -> [AlterTableAction] {
+    let old = table.columns[index]
     let isWider =
       type.contains(seen.type(index)) && MySQLValue.Kind(old.type) == MySQLValue.Kind(stored) && old.type != .bool
     if isWider, !replacingNull, old.type == stored, old.type.collation == stored.collation { return [] }

@@ -85,6 +85,12 @@ struct MySQLTableChanges {
       try await definitions.renaming { () throws(SQLError) in try await definitions.rename(name, to: new) }
     case .addPartitions(let partitions):
       try await session.atomically { () throws(SQLError) in try await add(partitions) }
+    case .replacePartitions(let names, let partitions):
+      try await session.atomically { () throws(SQLError) in try await replacePartitions(names, by: partitions) }
+    case .addHashPartitions(let count):
+      try await session.atomically { () throws(SQLError) in try await addHashPartitions(count) }
+    case .repartition(let partitioning):
+      try await session.atomically { () throws(SQLError) in try await repartition(partitioning) }
     case .dropPartitions(let names, let onlyRows): try await dropPartitions(names, onlyRows: onlyRows)
     }
   }
@@ -163,7 +169,7 @@ struct MySQLTableChanges {
     if key.kind == .primary {
       var actions: [AlterTableAction] = []
       for index in columns.compactMap(seen.column(named:)) where try await replacesNull(in: index) {
-        actions += retyping(index, to: seen.type(index), replacingNull: true)
+        actions += retyping(index, to: seen.type(index), stored: table.columns[index].type, replacingNull: true)
       }
       return try await alter(actions + [.addConstraint(ConstraintDeclaration(kind: .primaryKey(columns)))])
     }
@@ -241,69 +247,6 @@ struct MySQLTableChanges {
     try await add(
       MySQLDefinition.Key(.plain, name: given.flatMap { (try? index($0)) == nil ? $0 : nil }, columns: key.columns))
   }
-
-  // MARK: Partitions
-
-  private func add(_ partitions: [MySQLDefinition.Partition]) async throws(SQLError) {
-    guard let key = table.partitioning else { throw SQLError(mysql: 1505, "Table '\(table.name)' is not partitioned") }
-    let types = key.columns.map { table.columns[$0 - 1].type }
-    var lower = types.map { _ in PartitionBoundDeclaration.RangeDatum.minimum }
-    if case .range(_, let ends)? = session.image.partitions(of: table.id).max(by: { $0.id < $1.id })?.partition?.bound {
-      lower = zip(ends, types).map {
-        if case .value(let value) = $0 {
-          .value(.string(TypeOutput.text(value, as: $1, context: session.conversionContext) ?? ""))
-        } else {
-          .maximum
-        }
-      }
-    }
-    for (place, partition) in partitions.enumerated() {
-      var statement = CreateTableStatement(name: self.partition(partition.name))
-      (statement.partitionOf, statement.options) = (name, partition.options)
-      switch key.strategy {
-      case .hash: statement.bound = .hash(modulus: partitions.count, remainder: place, location: -1)
-      case .list:
-        statement.bound =
-          partition.values.isEmpty
-          ? .standard(location: -1) : .list(partition.values.map { bound($0 ?? .null, types[0]) }, location: -1)
-      case .range:
-        let upper = zip(partition.values, types).map { value, type in
-          value.map { PartitionBoundDeclaration.RangeDatum.value(bound($0, type)) } ?? .maximum
-        }
-        statement.bound = .range(from: exchange(&lower, with: upper), to: upper, location: -1)
-      }
-      try await definitions.run(.createTable(statement))
-    }
-  }
-
-  /// A bound of `YEAR(column)` and the like becomes one of the column.
-  private func bound(_ value: Expression, _ type: SQLType) -> Expression {
-    let inverse: [String?: Expression] = [
-      "year": .call("makedate", value, .integer(1)), "to_days": .call("from_days", value),
-      "unix_timestamp": .call("from_unixtime", value),
-    ]
-    return MySQLDefinition.Written(
-      expression: inverse[table.options[MySQLTable.partitionFunctionOption]] ?? value, text: ""
-    ).stored(as: type)
-  }
-
-  private func partition(_ partition: String) -> RelationName {
-    RelationName(schema: name.schema, name: MySQLQuoting.table(ofPartition: partition, in: table.name))
-  }
-
-  private func dropPartitions(_ names: [String], onlyRows: Bool) async throws(SQLError) {
-    if onlyRows {
-      return try await definitions.run(.truncate(names.map(partition), restartIdentity: false, isCascade: false))
-    }
-    guard table.partitioning?.strategy != .hash else {
-      throw SQLError(mysql: 1512, "DROP PARTITION can only be used on RANGE/LIST partitions")
-    }
-    try await definitions.run(
-      .drop(
-        DropStatement(
-          kind: .table, names: names.map { [name.schema ?? "", partition($0).name] }, ifExists: false, isCascade: false)
-      ))
-  }
 }
 
 extension MySQLDefinition.Change {
@@ -316,6 +259,7 @@ extension MySQLDefinition.Change {
     case .dropColumn: 2
     case .addKey, .addCheck, .addColumnCheck: 4
     case .addForeignKey, .autoIncrement, .rename: 5
+    case .repartition: 6
     default: 3
     }
   }

@@ -47,9 +47,16 @@ extension MySQLBackend {
   /// - Parameter consume: reads the result before the statement ends.
   func execute(_ bound: Bound, consume: (StatementResult) async throws(SQLError) -> Void) async throws(SQLError) {
     let former = variables.values
+    var bound = bound
     for repeats in 0... {
       defer { generatedKeys.unsent = [] }
       do { return try await executeOnce(bound, consume: consume) } catch {
+        if error.sqlState == .valueNeedsWarning, case .update(var update)? = bound.command.tree,
+          update.mysql?.mode.insert(.warns).inserted == true
+        {
+          bound.command = try await command(.update(update), text: "\0", types: bound.command.parameterTypes.map(\.oid))
+          continue
+        }
         guard error.sqlState == .generatedValueTaken, repeats < Self.maximumRepeats,
           let sequence = generatedKeys.sequence
         else {

@@ -111,6 +111,7 @@ package final class MySQLBackend {
 
   /// Warns of the values that a statement has made to fit, and of the rows that INSERT IGNORE has skipped.
   func warnOfChanges(by command: PreparedCommand) {
+    for warning in command.analyzed?.warnings ?? [] { warn(warning, level: "Warning") }
     let (kept, count) = session.valueWarnings?.take() ?? ([], 0)
     var skipped = 0
     if case .insert(let insert)? = command.tree, insert.onConflict?.action == .nothing {

@@ -142,7 +142,7 @@ package struct Field: Sendable {
   func addBinary(_ value: StoredValue, _ format: RowFormat, to row: inout [UInt8]) {
     let typed = MySQLValue(value, stored)
     if let width = number.integerBytes {
-      return row.add(value.textValue.flatMap { UInt64($0) } ?? UInt64(bitPattern: typed.integer()), bytes: width)
+      return row.add(typed.value.textValue.flatMap { UInt64($0) } ?? UInt64(bitPattern: typed.integer()), bytes: width)
     }
     var fields: [UInt8] = []
     var time: UInt64

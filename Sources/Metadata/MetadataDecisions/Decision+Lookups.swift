@@ -54,7 +54,10 @@ extension Decision {
   }
 
   /// PostgreSQL's description of it.
-  func description(_ function: FunctionDefinition) -> String { "function \(function.signature)" }
+  func description(_ function: FunctionDefinition) -> String {
+    function.isRoutine || function.kind == "operator"
+      ? "\(function.isRoutine ? "function" : "operator") \(function.signature)" : function.signature
+  }
 
   func sequence(_ id: ObjectID) throws(Rejection) -> SequenceDefinition {
     if let sequence = image.sequences[id] { return sequence }

@@ -42,6 +42,7 @@ extension TableDraft {
         $0.partitioning = .with {
           $0.strategy = partitioning.strategy.wire
           $0.columns = partitioning.columns
+          $0.expressions = partitioning.expressions.map(\.wire)
         }
       }
       if let partition { $0.partition = partition.wire }
@@ -64,7 +65,8 @@ extension TableDraft {
       keys: try mapped(wire.keys, KeyDraft.init(wire:)),
       partitioning: wire.hasPartitioning
         ? PartitioningDraft(
-          strategy: try PartitionStrategy(wire: wire.partitioning.strategy), columns: wire.partitioning.columns) : nil,
+          strategy: try PartitionStrategy(wire: wire.partitioning.strategy), columns: wire.partitioning.columns,
+          expressions: wire.partitioning.expressions.map(IndexExpression.init(wire:))) : nil,
       partition: wire.hasPartition ? try PartitionMembership(wire: wire.partition) : nil,
       shardID: wire.shardID == 0 ? nil : ShardID(rawValue: wire.shardID), options: optionTable(wire.options))
     foreignKeys = try mapped(wire.foreignKeys, ForeignKeyDraft.init(wire:))

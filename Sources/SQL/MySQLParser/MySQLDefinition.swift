@@ -102,6 +102,12 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     case rename(RelationName)
     case addPartitions([Partition])
     case dropPartitions([String], onlyRows: Bool)
+    /// REORGANIZE PARTITION.
+    case replacePartitions([String], [Partition])
+    /// ADD PARTITION PARTITIONS, or COALESCE PARTITION with a negative number.
+    case addHashPartitions(Int)
+    /// PARTITION BY; nil: REMOVE PARTITIONING.
+    case repartition(Partitioning?)
   }
 
   package struct Partitioning: Sendable, Hashable {
@@ -118,5 +124,6 @@ package indirect enum MySQLDefinition: Sendable, Hashable {
     /// The upper bound or the list; nil is MAXVALUE. Empty: DEFAULT, or by hash.
     package var values: [Expression?] = []
     package var options: [DefinitionOption] = []
+    package init(name: String) { self.name = name }
   }
 }

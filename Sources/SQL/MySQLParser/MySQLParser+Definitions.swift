@@ -31,7 +31,10 @@ extension MySQLParser {
         .init(name: try relation(), ifNotExists: isOptional, orReplace: orReplace, isTemporary: modifier == "temporary")
       )
     case ("alter", "table"):
-      return .alterTable(try relation(), ifExists: isOptional, try list { try $0.alteration() }.flatMap { $0 })
+      let name = try relation()
+      var changes = try list { try $0.alteration() }.flatMap { $0 }
+      if key == "partition" || key == "remove" { changes += try alteration() }
+      return .alterTable(name, ifExists: isOptional, changes)
     case ("rename", "table"):
       let pairs = try list { parser in
         let old = try parser.relation()
@@ -184,8 +187,14 @@ extension MySQLParser {
     }
     if take("disable", "keys") || take("enable", "keys") || take("force") { return [] }
     if take("convert", "to"), let collation = try collation() { return [.collation(collation, converts: true)] }
-    guard key != "partition", key != "reorganize", key != "remove" else {
-      throw unsupported("partitioning a table anew")
+    if take("partition", "by") { return [.repartition(try partitioning())] }
+    if take("remove", "partitioning") { return [.repartition(nil)] }
+    if take("coalesce", "partition") { return [.addHashPartitions(try -integer())] }
+    if take("add", "partition", "partitions") { return [.addHashPartitions(try integer())] }
+    if take("reorganize", "partition") {
+      let names = try list { try $0.name() }
+      try expect("into")
+      return [.replacePartitions(names, try enclosed { try $0.partition() })]
     }
     guard let verb = take(any: "add", "drop", "change", "modify", "alter", "rename", "truncate") else {
       throw unexpected()

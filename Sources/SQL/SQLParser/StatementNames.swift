@@ -40,7 +40,7 @@ extension TreeBuilder {
     "DeclareCursorStmt": "DECLARE CURSOR", "DoStmt": "DO",
     "DropOwnedStmt": "DROP OWNED", "ListenStmt": "LISTEN", "LoadStmt": "LOAD",
     "MergeStmt": "MERGE", "NotifyStmt": "NOTIFY", "ReassignOwnedStmt": "REASSIGN OWNED",
-    "RefreshMatViewStmt": "REFRESH MATERIALIZED VIEW", "ReindexStmt": "REINDEX", "RuleStmt": "CREATE RULE",
+    "RefreshMatViewStmt": "REFRESH MATERIALIZED VIEW", "ReindexStmt": "REINDEX",
     "SecLabelStmt": "SECURITY LABEL", "UnlistenStmt": "UNLISTEN",
   ]
 }

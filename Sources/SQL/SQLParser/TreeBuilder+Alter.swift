@@ -94,6 +94,9 @@ extension TreeBuilder {
       }
       guard let bound = partition["bound"] else { return .attachIndex(relationName(relation)) }
       return .attachPartition(relationName(relation), try partitionBound(bound))
+    case "AT_AddInherit", "AT_DropInherit":
+      guard let definition else { break }
+      return .inherit(relationNode(definition), command.string("subtype") == "AT_AddInherit")
     case "AT_AlterConstraint":
       guard let constraint = definition?["Constraint"] else { break }
       return .alterConstraint(

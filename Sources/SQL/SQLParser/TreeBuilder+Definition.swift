@@ -22,8 +22,8 @@ extension TreeBuilder {
     if let bound = body["partbound"] {
       table.partitionOf = parents.first
       table.bound = try partitionBound(bound)
-    } else if !parents.isEmpty {
-      table.unsupported = "INHERITS"
+    } else {
+      table.parents = parents
     }
     if body["ofTypename"] != nil { table.unsupported = "CREATE TABLE OF" }
     try checkTablespace(body.optionalString("tablespacename"))

@@ -8,6 +8,11 @@ extension TreeBuilder {
     switch type {
     case "CreateFunctionStmt", "AlterFunctionStmt": return .routine(try function(body))
     case "DefineStmt" where body.string("kind") == "OBJECT_AGGREGATE": return .routine(try aggregate(body))
+    case "DefineStmt" where ["OBJECT_OPERATOR", "OBJECT_COLLATION"].contains(body.string("kind")):
+      return .routine(try definition(body, kind: body.string("kind").dropFirst("OBJECT_".count).lowercased()))
+    case "CreateCastStmt": return .routine(try castDefinition(body))
+    case "RuleStmt":
+      return attachment("CREATE RULE", body["relation"], [.createRule(body.string("rulename"), try rule(body))])
     // Old dumps install the language that is always there.
     case "CreateExtensionStmt"
     where ownTokens.contains { $0.keyword == "language" } && body.string("extname") == "plpgsql":
@@ -161,6 +166,9 @@ extension TreeBuilder {
         actions.append(.firing(command.optionalString("name"), "D"))
       case "EnableAlwaysTrig": actions.append(.firing(command.string("name"), "A"))
       case "EnableReplicaTrig": actions.append(.firing(command.string("name"), "R"))
+      case let word where word.hasSuffix("Rule"):
+        let firing = ["DisableRule": "D", "EnableAlwaysRule": "A", "EnableReplicaRule": "R"][String(word)] ?? "O"
+        actions.append(.ruleFiring(command.string("name"), firing))
       case let word where word.hasSuffix("RowSecurity"):
         actions.append(
           .rowSecurity(isForced: word.contains("Force"), isOn: word.hasPrefix("Enable") || word.hasPrefix("Force")))
@@ -182,7 +190,7 @@ extension TreeBuilder {
         "OBJECT_".count
       ).lowercased() ?? ""
     let objects = body["object"].map { [$0] } ?? body.list("objects")
-    if kind == "trigger" || kind == "policy" {
+    if ["trigger", "policy", "rule"].contains(kind) {
       guard let names = objects.first?["List"]?.names("items"), names.count > 1 else {
         return attachment(
           "ALTER " + kind.uppercased(), body["relation"],
@@ -197,8 +205,10 @@ extension TreeBuilder {
             "DROP " + kind.uppercased(), relation, [.drop(kind: kind, name, ifExists: body.flag("missing_ok"))])
           : AttachmentStatement("COMMENT", relation, [.comment(kind: kind, name, body.optionalString("comment"))]))
     }
-    guard ["function", "procedure", "aggregate", "routine"].contains(kind), !objects.isEmpty else { return nil }
-    let references = try all(objects) { (object) throws(SQLError) in try routineReference(object, kind: kind) }
+    guard ["function", "procedure", "aggregate", "routine", "operator", "cast", "collation"].contains(kind),
+      !objects.isEmpty
+    else { return nil }
+    let references = try all(objects) { (object) throws(SQLError) in try reference(object, kind: kind) }
     var definition = RoutineStatement.Definition(references[0])
     switch type {
     case "DropStmt":

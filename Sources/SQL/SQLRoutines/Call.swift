@@ -200,8 +200,10 @@ final class Call {
   // MARK: Expressions
 
   func scope(_ names: [Program.Name], _ values: [Value]) -> RoutineVariables {
-    RoutineVariables(
+    var scope = RoutineVariables(
       names, values.map(\.type), conflict: routine.program.conflict, tables: tables.mapValues(\.relation))
+    if routine.function.kind == "rule" { scope.ruleOwner = routine.function.ownerID }
+    return scope
   }
 
   func plan(_ sql: Program.SQL, as target: SQLType?) throws(SQLError) -> ExpressionPlan {

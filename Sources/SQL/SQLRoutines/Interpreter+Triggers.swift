@@ -6,6 +6,7 @@ import SQLTypes
 /// A trigger for one event on one relation.
 package final class ArmedTrigger: Sendable {
   package let id: ObjectID
+  package let name: String
   package let trigger: Trigger
   package let relation: ObjectID
   let rowType: SQLType
@@ -16,6 +17,7 @@ package final class ArmedTrigger: Sendable {
     guard let trigger = attachment.trigger, trigger.kind.contains(event), let relation = image.relation(id)
     else { return nil }
     (self.id, self.trigger, self.relation, self.rowType) = (attachment.id, trigger, id, rowType)
+    name = attachment.name
     let names = [relation.name, relation.name, image.schemas[relation.schemaID]?.name ?? ""].map {
       Value(.text($0), .name)
     }
@@ -66,6 +68,18 @@ extension Interpreter {
       if new != nil { new = row }
     }
     return new ?? firing.old
+  }
+
+  /// Runs a rule's statements for a row. Returns how many rows the last one of the rule's own kind has changed; nil if
+  /// the rule's condition does not hold.
+  package func apply(_ rule: ArmedTrigger, old: [StoredValue]?, new: [StoredValue]?) throws(SQLError) -> Int? {
+    let rows = [Value(row: new, rule.rowType), Value(row: old, rule.rowType)]
+    guard try applies(rule, rows) else { return nil }
+    let id = ObjectID(rawValue: ~rule.id.rawValue)
+    let routine = try routine(id) {
+      planner.image.asTable(rule.relation).map { rule.trigger.ruleFunction(id: id, owner: $0.ownerID) }
+    }
+    return Int(try Call(routine, rows + [Value(.null, .int8)], result: .int8, self).run().scalar.integerValue ?? 0)
   }
 
   private func routine(of armed: ArmedTrigger) throws(SQLError) -> Routine {

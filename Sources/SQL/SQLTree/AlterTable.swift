@@ -36,6 +36,8 @@ package enum AlterTableAction: Sendable, Hashable {
   case alterConstraint(String, isDeferrable: Bool, isInitiallyDeferred: Bool)
   case attachPartition(RelationName, PartitionBoundDeclaration)
   case detachPartition(RelationName)
+  /// INHERIT, or NO INHERIT.
+  case inherit(RelationName, Bool)
   /// ALTER INDEX … ATTACH PARTITION.
   case attachIndex(RelationName)
   /// What concerns PostgreSQL's storage or planner only.

@@ -8,7 +8,9 @@ package struct CreateTableStatement: Sendable, Hashable {
   package var constraints: [ConstraintDeclaration] = []
   package var onCommit = OnCommitAction.preserveRows
   package var likes: [LikeClause] = []
-  /// Names the first clause that is refused, such as INHERITS.
+  /// INHERITS.
+  package var parents: [RelationName] = []
+  /// Names the first clause that is refused, such as OF.
   package var unsupported: String?
   package var partitionBy: PartitionClause?
   /// `PARTITION OF parent bound`.

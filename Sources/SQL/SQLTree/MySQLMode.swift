@@ -21,6 +21,8 @@ package struct MySQLMode: OptionSet, Sendable, Hashable {
   package static let strictComparisons = MySQLMode(rawValue: 2048)
   /// An INSERT of one row without IGNORE: NULL for a NOT NULL column is an error, also if the mode is not strict.
   package static let refusesNull = MySQLMode(rawValue: 4096)
+  /// An UPDATE that makes values fit: the compute node does that, so that it can warn.
+  package static let warns = MySQLMode(rawValue: 8192)
 }
 
 /// What MySQL's UPDATE and DELETE have beyond PostgreSQL's.

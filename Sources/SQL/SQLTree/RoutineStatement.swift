@@ -1,10 +1,10 @@
-/// Statements that define functions and procedures.
+/// Statements that define functions, procedures, aggregates, operators, casts and collations.
 package enum RoutineStatement: Sendable, Hashable {
   /// `name` or `name(types)`.
   package struct Reference: Sendable, Hashable {
     package var name: QualifiedName
     package var types: [TypeName]?
-    /// function, procedure, aggregate or routine.
+    /// function, procedure, aggregate, routine, operator, cast or collation.
     package var kind: String
 
     package init(_ name: QualifiedName, types: [TypeName]?, kind: String) {
@@ -74,9 +74,20 @@ package struct AttachmentStatement: Sendable, Hashable {
     package init() {}
   }
 
-  /// `kind` is "trigger" or "policy".
+  package struct Rule: Sendable, Hashable {
+    /// INSERT, UPDATE or DELETE.
+    package var event = ""
+    package var condition = ""
+    package var isInstead = false
+    package var statements: [String] = []
+    package var orReplace = false
+    package init() {}
+  }
+
+  /// `kind` is "trigger", "rule" or "policy".
   package enum Action: Sendable, Hashable {
     case createTrigger(String, Trigger)
+    case createRule(String, Rule)
     /// Without a command, it alters one. What is empty stays then.
     case policy(String, command: String?, isPermissive: Bool, roles: [String], condition: String, check: String)
     case drop(kind: String, String, ifExists: Bool)
@@ -84,6 +95,7 @@ package struct AttachmentStatement: Sendable, Hashable {
     case comment(kind: String, String, String?)
     /// Of all triggers if there is no name; as `pg_trigger.tgenabled`.
     case firing(String?, String)
+    case ruleFiring(String, String)
     /// The part of ENABLE and DISABLE TRIGGER ALL that concerns foreign keys.
     case references(areChecked: Bool)
     case rowSecurity(isForced: Bool, isOn: Bool)

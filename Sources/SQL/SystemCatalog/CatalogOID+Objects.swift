@@ -47,6 +47,7 @@ extension CatalogOID {
     "pg_class": relationCatalog, "pg_namespace": schemaCatalog, "pg_proc": functionCatalog,
     "pg_constraint": constraintCatalog, "pg_database": databaseCatalog, "pg_authid": roleCatalog,
     "pg_type": typeCatalog, "pg_extension": extensionCatalog, "pg_trigger": 2620, "pg_policy": 3256,
+    "pg_rewrite": ruleCatalog, "pg_operator": 2617, "pg_cast": 2605, "pg_collation": 3456,
   ]
 
   static let defaultCatalog: UInt32 = 2604

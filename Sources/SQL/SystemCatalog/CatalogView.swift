@@ -77,7 +77,10 @@ package struct CatalogView: Sendable {
     if image.roles[id] != nil { return CatalogOID.roleCatalog }
     if image.types[id] != nil { return CatalogOID.typeCatalog }
     if let attachment = image.attachments.values.joined().first(where: { $0.id == id }) {
-      return CatalogOID.catalogs["pg_" + attachment.kind] ?? 0
+      return attachment.rule != nil ? CatalogOID.ruleCatalog : CatalogOID.catalogs["pg_" + attachment.kind] ?? 0
+    }
+    if let function = image.functions[id], !function.isRoutine {
+      return CatalogOID.catalogs["pg_" + function.kind] ?? 0
     }
     return image.extensions[id] != nil ? CatalogOID.extensionCatalog : CatalogOID.functionCatalog
   }
@@ -114,7 +117,10 @@ package struct CatalogView: Sendable {
     return !image.privileges(of: reader, on: id, scope: scope).isEmpty
   }
 
-  var routines: [FunctionDefinition] { image.functions.values.filter { isSeen($0.schemaID) }.sorted { $0.id < $1.id } }
+  var routines: [FunctionDefinition] { functions.filter(\.isRoutine) }
+
+  /// With operators, casts and collations.
+  var functions: [FunctionDefinition] { image.functions.values.filter { isSeen($0.schemaID) }.sorted { $0.id < $1.id } }
 
   var definedTypes: [TypeDefinition] {
     image.types.values.filter { image.schemas[$0.schemaID] != nil }.sorted { $0.id < $1.id }

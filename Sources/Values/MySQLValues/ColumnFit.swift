@@ -7,6 +7,10 @@ package struct ColumnFit: Sendable {
   package var column: String
   package var isStrict: Bool
   package var refusesZeroDates: Bool
+  /// Whether a `bigint unsigned` column takes values from 2^63 on.
+  package var takesLargeValues = true
+  /// Whether it fails with `valueNeedsWarning` instead of warning.
+  private var isProbing = false
 
   package init(_ type: MySQLType, column: String, isStrict: Bool, refusesZeroDates: Bool = false) {
     self.type = type
@@ -19,10 +23,14 @@ package struct ColumnFit: Sendable {
   package var arguments: [StoredValue] {
     [
       .text(type.name.rawValue), .integer(Int64(type.length ?? -1)), .integer(Int64(type.scale ?? -1)),
-      .boolean(type.isUnsigned), .text(column), .boolean(isStrict), .boolean(refusesZeroDates),
+      .integer(!type.isUnsigned ? 0 : takesLargeValues ? 2 : 1), .text(column), .boolean(isStrict),
+      .boolean(refusesZeroDates),
       .text(type.labels.isEmpty ? "" : type.encoded),
     ]
   }
+
+  /// The third last argument of `_fit` is 0 to warn, 1 for strict mode, or this. Since feature level 15.
+  package static let probing: Int64 = 2
 
   /// All arguments of `_fit`, as they would be in strict mode.
   package static func strict(_ arguments: [StoredValue]) -> [StoredValue] {
@@ -37,7 +45,9 @@ package struct ColumnFit: Sendable {
       ?? MySQLType(
         MySQLType.Name(rawValue: a.text(first)) ?? .longtext, length: optional(first + 1), scale: optional(first + 2),
         isUnsigned: a.integer(first + 3) != 0)
-    (column, isStrict, refusesZeroDates) = (a.text(first + 4), a.integer(first + 5) != 0, a.integer(first + 6) != 0)
+    (column, isStrict, refusesZeroDates) = (a.text(first + 4), a.integer(first + 5) == 1, a.integer(first + 6) != 0)
+    isProbing = a.integer(first + 5) == Self.probing
+    takesLargeValues = a.integer(first + 3) == 2
   }
 
   /// What a column without a default has if it cannot be NULL.
@@ -52,7 +62,7 @@ package struct ColumnFit: Sendable {
 
   package func fitted(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
     if source.value.isNull { return .null }
-    if let range = type.range { return .integer(try integer(source, range, context)) }
+    if let range = type.range { return try integer(source, range, context) }
     switch type.name {
     case .decimal, .float, .double: return try fraction(source, context)
     case .date, .time, .datetime, .timestamp: return try temporal(source, context)
@@ -72,6 +82,7 @@ package struct ColumnFit: Sendable {
 
   private func refuse(_ context: ConversionContext, _ state: SQLState, _ message: String) throws(SQLError) {
     if isStrict { throw SQLError(state, "\(message) for column '\(column)'") }
+    if isProbing { throw SQLError(.valueNeedsWarning, "\(message) for column '\(column)'") }
     let isCut = [.stringDataRightTruncation, .invalidDatetimeFormat].contains(state)
     context.warn?(
       SQLError(isCut ? .dataException : state, "\(isCut ? "Data truncated" : message) for column '\(column)'"))
@@ -92,7 +103,7 @@ package struct ColumnFit: Sendable {
   }
 
   private func integer(_ source: MySQLValue, _ range: ClosedRange<Int64>, _ context: ConversionContext) throws(SQLError)
-    -> Int64
+    -> StoredValue
   {
     var source = source
     let kind = MySQLValue.Kind(source.type)
@@ -104,16 +115,18 @@ package struct ColumnFit: Sendable {
     if type.name == .year, let year = whole, (1..<1901).contains(year) {
       whole = year < 70 ? year + 2000 : year < 100 ? year + 1900 : nil
     }
-    if let whole, range.contains(whole) { return whole }
-    if whole == nil, type.name == .bigint, type.isUnsigned,
-      UInt64(try number(source, context).rounded(toScale: 0).text) != nil
-    {
+    if let whole, range.contains(whole) { return .integer(whole) }
+    let isWide = type.stored == .unsignedBigint
+    if whole == nil, isWide, let large = UInt64(try number(source, .standard).rounded(toScale: 0).text) {
+      guard !takesLargeValues else { return StoredValue(unsigned: large) }
       throw SQLError(
         .featureNotSupported,
-        "A bigint unsigned above \(Int64.max) is not supported, for column '\(column)'. Use decimal(20)")
+        "Column '\(column)' ends at \(Int64.max), because it is AUTO_INCREMENT or an older version has made it. Use decimal(20)"
+      )
     }
     try refuse(context, type.name == .bit ? .stringDataRightTruncation : .numericValueOutOfRange, "Out of range value")
-    return type.name == .year || source.double(context) < 0 ? range.lowerBound : range.upperBound
+    if type.name == .year || source.double(context) < 0 { return .integer(range.lowerBound) }
+    return isWide && takesLargeValues ? StoredValue(unsigned: .max) : .integer(range.upperBound)
   }
 
   private func fraction(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> StoredValue {
@@ -148,7 +161,7 @@ package struct ColumnFit: Sendable {
 
   private func labels(_ source: MySQLValue, _ context: ConversionContext) throws(SQLError) -> String {
     let text = source.text(context)
-    func key(_ label: String) -> String { type.collation?.order == .binary ? label : FoldedText.key(label) }
+    func key(_ label: String) -> String { (type.collation?.order ?? .folded).key(label) }
     let isSet = type.name == .set
     let wanted = Set(texts: isSet ? text.split(separator: ",").map { key(String($0)) } : [key(text)])
     let found = MySQLValue.Kind(source.type).isNumber ? [] : type.labels.filter { wanted.contains(key($0)) }

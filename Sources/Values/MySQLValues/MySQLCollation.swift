@@ -1,7 +1,6 @@
 import SQLTypes
 
-/// A collation by MySQL's name. All texts are stored in UTF-8 and compared by code point or as `FoldedText`; the name is
-/// kept for clients that ask for it.
+/// A collation by MySQL's name. All texts are stored in UTF-8 and compared by its `order`.
 package struct MySQLCollation: Sendable, Hashable {
   package let name: String
   /// Its number in the protocol.
@@ -22,7 +21,11 @@ package struct MySQLCollation: Sendable, Hashable {
     utf8mb4_polish_ci:229 utf8mb4_estonian_ci:230 utf8mb4_spanish_ci:231 utf8mb4_swedish_ci:232 \
     utf8mb4_turkish_ci:233 utf8mb4_czech_ci:234 utf8mb4_danish_ci:235 utf8mb4_lithuanian_ci:236 \
     utf8mb4_slovak_ci:237 utf8mb4_spanish2_ci:238 utf8mb4_roman_ci:239 utf8mb4_persian_ci:240 \
-    utf8mb4_esperanto_ci:241 utf8mb4_hungarian_ci:242 utf8mb4_sinhala_ci:243 utf8mb4_german2_ci:244
+    utf8mb4_esperanto_ci:241 utf8mb4_hungarian_ci:242 utf8mb4_sinhala_ci:243 utf8mb4_german2_ci:244 \
+    utf8mb4_vietnamese_ci:247 utf8mb4_croatian_ci:608 utf8mb4_0900_as_ci:305 utf8mb4_uca1400_as_ci:2306 \
+    utf8mb3_unicode_520_ci:214 utf8mb3_swedish_ci:200 utf8mb3_spanish_ci:199 utf8mb3_danish_ci:203 \
+    utf8mb3_polish_ci:197 utf8mb3_turkish_ci:201 utf8mb3_czech_ci:202 utf8mb3_hungarian_ci:210 \
+    latin1_german1_ci:5 latin1_german2_ci:31 latin1_danish_ci:15 latin1_spanish_ci:94
     """.split(separator: " ").map { entry in
       let parts = entry.split(separator: ":")
       return MySQLCollation(name: String(parts[0]), number: Int(parts[1])!)
@@ -31,7 +34,12 @@ package struct MySQLCollation: Sendable, Hashable {
   package var characterSet: String { String(name.prefix { $0 != "_" }) }
   package var isDefault: Bool { Self.all.first { $0.characterSet == characterSet } == self }
   package var bytesPerCharacter: Int { characterSet == "utf8mb4" ? 4 : characterSet == "utf8mb3" ? 3 : 1 }
-  package var order: TextCollation { name.hasSuffix("_ci") ? .folded : .binary }
+  package var order: TextCollation { Self.orders[number] ?? .binary }
+
+  private static let orders = Dictionary(
+    uniqueKeysWithValues: all.filter { $0.name.hasSuffix("_ci") }.map {
+      ($0.number, (try? TextCollation(named: $0.name.replacing("utf8mb3", with: "utf8mb4"))) ?? .folded)
+    })
 
   package static func named(_ name: String) throws(SQLError) -> MySQLCollation {
     let wanted = name.lowercased().replacing("utf8_", with: "utf8mb3_")

@@ -54,6 +54,8 @@ package struct MySQLError: Sendable, Equatable {
     case .insufficientPrivilege where text.contains("for function") || text.contains("for procedure"):
       return (1370, nil)
     case .checkViolation where text.hasPrefix("no partition"): return (1526, nil)
+    case .featureNotSupported where text.hasPrefix("unique constraint on partitioned"):
+      return (1503, "Each primary or unique key must include all columns by which the table is partitioned")
     case .queryCanceled: return (text.contains("timeout") ? 1969 : 1317, nil)
     case .groupingError: return (text.contains("must appear") ? 1055 : 1111, nil)
     case .syntaxError where text.hasPrefix("subquery"): return (1241, nil)

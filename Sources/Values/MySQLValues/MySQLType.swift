@@ -37,7 +37,7 @@ package struct MySQLType: Sendable, Hashable {
     case .bool: self.init(.tinyint, length: 1)
     case .int2: self.init(.smallint)
     case .int4: self.init(.int)
-    case .int8, .oid: self.init(.bigint)
+    case .int8, .oid: self.init(.bigint, isUnsigned: type == .unsignedBigint)
     case _ where type == .unsignedInteger || type == .wholeNumber:
       self.init(.bigint, isUnsigned: type == .unsignedInteger)
     case .numeric:
@@ -59,7 +59,9 @@ package struct MySQLType: Sendable, Hashable {
       self.init(enumeration == nil ? .longtext : .enumeration)
       labels = enumeration?.labels.map(\.name) ?? []
     }
-    if isText { collation = type.isFolded || type == .citext ? .standard : .byCodePoint }
+    guard isText else { return }
+    collation =
+      type.folding.flatMap { try? MySQLCollation.named($0.name) } ?? (type == .citext ? .standard : .byCodePoint)
   }
 
   /// The type of its values.
@@ -70,7 +72,8 @@ package struct MySQLType: Sendable, Hashable {
     case .smallint: isUnsigned ? .int4 : .int2
     case .mediumint: .int4
     case .int: isUnsigned ? .int8 : .int4
-    case .bigint, .bit: .int8
+    case .bigint: isUnsigned ? .unsignedBigint : .int8
+    case .bit: .int8
     case .decimal: .numeric.with(modifier: SQLType.numericModifier(precision: length ?? 10, scale: scale ?? 0))
     case .float: .float4
     case .double: .float8
@@ -88,7 +91,7 @@ package struct MySQLType: Sendable, Hashable {
 
   package var isText: Bool { stored.category == .string }
 
-  /// The values of an integer type.
+  /// The values of an integer type, as far as `bigint` has them.
   package var range: ClosedRange<Int64>? {
     let bits: Int
     switch name {
@@ -155,6 +158,7 @@ package struct MySQLType: Sendable, Hashable {
 
   /// Whether each value of the other type is one of this, as it is stored.
   package func contains(_ other: MySQLType) -> Bool {
+    if other.stored == .unsignedBigint { return stored == .unsignedBigint }
     if let range, let others = other.range { return range.contains(others) && (name == .year) == (other.name == .year) }
     if !labels.isEmpty { return name == other.name && labels.starts(with: other.labels) { $0 == $1 } }
     if name != .binary, name != .json, other.name != .json, let maximumLength, let others = other.maximumLength {

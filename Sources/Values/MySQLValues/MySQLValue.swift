@@ -30,8 +30,8 @@ package struct MySQLValue: Sendable, Hashable {
   package var type: SQLType
 
   package init(_ value: StoredValue, _ type: SQLType) {
-    self.value = value
-    self.type = type
+    let digits = type.oid == SQLType.int8.oid ? value.largeUnsignedDigits : nil
+    (self.value, self.type) = digits.map { (.text($0), .unsignedInteger) } ?? (value, type)
   }
 
   package static let null = MySQLValue(.null, .unknown)
@@ -45,7 +45,10 @@ package struct MySQLValue: Sendable, Hashable {
     if value.isNull { return .null }
     switch Kind(target) {
     case .integer where target == .bool: return .boolean(double(context) != 0)
-    case .integer: return .integer(integer(context))
+    case .integer:
+      let whole = integer(context)
+      guard whole == .max, target == .unsignedBigint else { return .integer(whole) }
+      return StoredValue(unsigned: UInt64(decimal(context).value.rounded(toScale: 0).text) ?? .max)
     case .decimal:
       let number = decimal(context).value
       return .text((target.numericPrecision.map { number.rounded(toScale: max(0, $0.scale)) } ?? number).text)
@@ -70,6 +73,8 @@ package struct MySQLValue: Sendable, Hashable {
     guard type == .unknown, case .text(let text) = value else { return value }
     switch Kind(target) {
     case .text: return value
+    case .integer where target == .unsignedBigint:
+      return UInt64(text).map(StoredValue.init(unsigned:)) ?? Int64(text).map { .integer($0) }
     case .integer: return target == .int8 ? Int64(text).map { .integer($0) } : nil
     case .decimal where !decimal(context).isExact: return nil
     case .date where moment(context)?.time != 0: return nil

@@ -27,6 +27,9 @@ extension SQLError {
 }
 
 extension SQLState {
+  /// A tablet would have to make a value fit, and cannot warn. The session repeats the statement row by row.
+  package static let valueNeedsWarning = SQLState(rawValue: "22K01")
+
   /// A tablet has a row with the value that AUTO_INCREMENT has generated. The session repeats the statement.
   package static let generatedValueTaken = SQLState(rawValue: "23K01")
 }

@@ -38,7 +38,9 @@ extension SQLType {
   /// The collation that compares stored values like PostgreSQL compares the values, nil for SQLite's own order.
   /// `PostgresFunctions` registers it. Columns and keys must be declared with it.
   package var sqliteCollation: String? {
-    if isFolded { return Self.foldedCollation }
+    if let folding {
+      return folding == .folded ? Self.foldedCollation : "\(Self.weightedCollationPrefix)\(folding.oid)"
+    }
     switch stored.oid {
     case SQLType.numeric.oid: return "PG_NUMERIC"
     case SQLType.jsonb.oid: return "PG_JSONB"
@@ -62,8 +64,9 @@ extension SQLType {
 
   package static let foldedCollation = "FOLDED"
 
-  /// Names of collations that are made when a statement needs them. A `TextCollation`'s oid follows the first, a type's
-  /// `argument` the second.
+  /// Names of collations that are made when a statement needs them. A `TextCollation`'s oid follows the first two, a type's
+  /// `argument` the third.
+  package static let weightedCollationPrefix = "FOLDED_"
   package static let localeCollationPrefix = "PG_LOCALE_"
   package static let recordCollationPrefix = "PG_RECORD_"
 
@@ -97,5 +100,13 @@ extension SQLType {
   /// Whether the type is `regclass`, `regtype` or a similar one: an oid printed as a name.
   package var isRegistered: Bool {
     [24, 2202, 2203, 2204, 2205, 2206, 4089, 4096, 4191].contains(oid)
+  }
+}
+
+extension TextCollation {
+  /// The folded collation that has this name in SQLite.
+  package init?(sqliteName name: String) {
+    guard name.hasPrefix(SQLType.foldedCollation) else { return nil }
+    self = UInt16(name.dropFirst(SQLType.weightedCollationPrefix.count)).map(TextCollation.init(oid:)) ?? .folded
   }
 }

@@ -5,6 +5,11 @@ extension FirstLane {
   /// Moves that keep their source: the way back, on real processes.
   @Suite
   struct MovingBackTests {
+    private struct Status: Codable {
+      struct Shard: Codable { var leader: String? }
+      var shards: [Shard]
+    }
+
     private func show(_ id: Int, _ cluster: Cluster) throws -> String {
       try cluster.kunlog(["migration", "show", "\(id)", "--data", cluster.data])
     }
@@ -64,6 +69,35 @@ extension FirstLane {
           == "reversed true,reversed true,reversed true,reversed true,completed true")
       let late = try Program.run(Program.kunlog, ["migration", "reverse", "5"] + data)
       #expect(late.errors.contains("migration 5 has ended: completed"), "\(late.errors)")
+    }
+
+    @Test("A step that its shard finishes only after the move is aborted leaves no tablet behind", .long)
+    func lateStep() throws {
+      let cluster = try Cluster()
+      let data = ["--data", cluster.data]
+      _ = try cluster.query("CREATE TABLE moving (id int PRIMARY KEY) WITH (shard = 1); INSERT INTO moving VALUES (1)")
+      for round in 1...40 {
+        let target = try Moving.shard(of: "moving", cluster) == "1" ? 2 : 1
+        let status = try cluster.kunlog(["cluster", "status", "--json"] + data)
+        let leader = try JSONDecoder().decode(Status.self, from: Data(status.utf8)).shards[target - 1].leader
+        let followers = try (1...3).map { "storage-\(target)-\($0)" }.filter { $0 != leader }.map(cluster.pid)
+        let manager = try cluster.pid(of: "manager-1")
+        kill(manager, SIGSTOP)
+        try cluster.kunlog(["table", "move", "moving", "--to", "\(target)", "--no-wait"] + data)
+        // Without its followers the target commits the first step late, but for less long than an election takes.
+        for follower in followers { kill(follower, SIGSTOP) }
+        kill(manager, SIGCONT)
+        Thread.detachNewThread {
+          Thread.sleep(forTimeInterval: 0.06 + 0.002 * Double(round))
+          for follower in followers { kill(follower, SIGCONT) }
+        }
+        _ = try Program.run(Program.kunlog, ["migration", "abort", "\(round)"] + data)
+        try waitUntil("the migration has ended") {
+          try Moving.migrations(cluster).allSatisfy { ["completed", "rolled back"].contains($0.state) }
+        }
+        let other = try Moving.shard(of: "moving", cluster) == "1" ? 2 : 1
+        try waitUntil("shard \(other) has no tablet") { try Moving.tabletFiles(cluster, shard: other) == [[], [], []] }
+      }
     }
 
     @Test("TRUNCATE and indexes reach the kept copy, DROP TABLE ends the move, and a way back is called off")

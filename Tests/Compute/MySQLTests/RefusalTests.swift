@@ -21,7 +21,6 @@ private let statements = """
   definition | CREATE colour | near 'colour
   definition | ALTER INDEX i | ALTER INDEX is not supported
   view | CREATE VIEW v AS SELECT 1 WITH CHECK OPTION | WITH CHECK OPTION
-  alteration | ALTER TABLE t PARTITION BY HASH (a) | partitioning a table anew
   alteration | ALTER TABLE t colour | near 'colour
   alteration | ALTER TABLE t TRUNCATE a | near 'a
   partitioning | CREATE TABLE t (a int) PARTITION BY chance (a) | HASH, KEY, RANGE or LIST

@@ -15,6 +15,8 @@ private let statements = """
   partitionClause | CREATE TABLE t (a int) PARTITION BY RANGE (a int4_ops) | an operator class
   partitionClause | CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE "C") | COLLATE of a partition key
   aggregate | CREATE AGGREGATE a (int ORDER BY int) (sfunc = f, stype = int) | an ordered-set aggregate of users
+  rule | CREATE RULE "_RETURN" AS ON SELECT TO t DO INSTEAD SELECT 1 | a rule ON SELECT
+  castDefinition | CREATE CAST (a AS b) WITHOUT FUNCTION | a cast WITHOUT FUNCTION
   rareExpression | DELETE FROM t WHERE CURRENT OF c | WHERE CURRENT OF
   rareExpression | SELECT xmlelement(name item) | XML is not supported
   typeName | SELECT 1::SETOF int | SETOF

@@ -213,7 +213,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("create rule r as on insert to t do nothing", "CREATE RULE")
+    ("create tablespace t location '/t'", "CREATE TABLESPACE")
   ])
   func `A statement that is not known has its name`(text: String, name: String) throws {
     #expect(try one("  " + text) == .unsupported(name, location: 2))

@@ -11,6 +11,7 @@ extension ComputeSession {
     (info.variables, info.ignoresPolicies) = (isOwn ? nil : routines.statement?.variables, isOwn || isAltering)
     info.transactionMicroseconds = transactionMicroseconds
     var planner = Planner(image: image, session: info, parse: CatalogText.parse)
+    planner.evaluate = KeyExpressions.evaluate
     planner.givenRelations = routines.storedParts.mapValues(\.columns)
     return planner
   }

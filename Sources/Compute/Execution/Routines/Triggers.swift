@@ -72,5 +72,15 @@ extension ComputeSession {
   package var triggers: Triggers { Triggers(session: self) }
   /// ALTER TABLE reads and rewrites all rows, without policies and triggers.
   var isAltering: Bool { definitionStatement != nil && definitionName == "ALTER TABLE" }
+  /// Runs a write in PostgreSQL's SQL as a part of ALTER TABLE, in the running transaction block.
+  package func rewriteRows(_ sql: String) async throws(SQLError) {
+    let outer = (definitionName, definitionStatement)
+    (definitionName, definitionStatement) = (
+      "ALTER TABLE", SchemaStatement(text: sql, principal: user, startedMicroseconds: services.clock())
+    )
+    defer { (definitionName, definitionStatement) = outer }
+    try await inScope { (scope) throws(SQLError) in _ = try await writes.write(own: sql, [], scope) }
+  }
+
   var isReplica: Bool { settings.known("session_replication_role") == "replica" }
 }

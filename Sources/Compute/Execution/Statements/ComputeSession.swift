@@ -45,8 +45,10 @@ package final class ComputeSession: SessionBackend {
     didSet {
       cachedInfo = nil
       cachedConversion = nil
+      seenCatalog = SeenCatalog()
     }
   }
+  var seenCatalog = SeenCatalog()
   weak var client: (any SessionClient)?
   /// MySQL's `foreign_key_checks`.
   package var checksForeignKeys = true

@@ -82,6 +82,11 @@ package final class SessionFactory: SessionBackendFactory {
     try session.settings.setDefault("is_superuser", to: role.isSuperuser ? "on" : "off", isTrusted: true)
     try session.settings.setDefault("session_authorization", to: user, isTrusted: true)
     try session.settings.setDefault("max_connections", to: "\(maximumSessions)", isTrusted: true)
+    for (name, option) in [("lc_collate", OptionName.locale), ("lc_ctype", OptionName.characterClasses)] {
+      if let locale = image.option(option, of: opened.id) {
+        try session.settings.setDefault(name, to: locale, isTrusted: true)
+      }
+    }
     session.settingCommands.takeStored()
     for (name, value) in parameters {
       try session.settingCommands.checkMaySet(name, to: value)

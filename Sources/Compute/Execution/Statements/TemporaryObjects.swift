@@ -90,7 +90,7 @@ extension ComputeSession {
   /// The catalog as this session sees it, from an image of the whole cluster.
   func visible(_ image: Image) -> Image {
     guard temporary.schemaID != nil || image.databases.count > 1 else { return image }
-    return image.seen(from: databaseID, temporarySchema: temporary.schemaID)
+    return seenCatalog.of(image, from: databaseID, temporarySchema: temporary.schemaID)
   }
 
   /// The schemas searched for a name: the temporary one first, unless the setting names it.

@@ -163,7 +163,9 @@ package struct TableLockCommands {
     if mode == .accessShare { enough.insert(.select) }
     if mode == .rowExclusive { enough.insert(.insert) }
     try session.catalog.check(enough, on: relation.id)
-    var (found, place) = ([relation.id], 0)
+    var (found, place) = (
+      [relation.id] + (name.includesDescendants ? image.inheritance.descendants(of: relation.id).map(\.id) : []), 0
+    )
     while place < found.count {
       if let view = image.views[found[place]] {
         for id in view.dependencies where image.asTable(id) != nil && !found.contains(id) {

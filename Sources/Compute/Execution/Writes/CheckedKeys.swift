@@ -49,9 +49,10 @@ struct CheckedKeys {
       let inputs = check.values.map { values[first + $0] }
       if check.key.parts != nil || check.key.nullsAreEqual || !inputs.contains(.null) { distinct[place].insert(inputs) }
     }
-    for (place, check) in checks.referenced.enumerated() {
-      let change = Change(
-        old: check.old.map { values[first + $0] }, new: check.new.map { $0.map { values[first + $0] } })
+    for (place, check) in checks.referenced.enumerated() where check.isReferenced(values, isOld: true) {
+      // A row that leaves the referenced partition is deleted from it.
+      let new = check.new != nil && check.isReferenced(values, isOld: false) ? check.new : nil
+      let change = Change(old: check.old.map { values[first + $0] }, new: new?.map { values[first + $0] })
       if !change.old.contains(.null), change.old != change.new { changes[place].append(change) }
     }
   }

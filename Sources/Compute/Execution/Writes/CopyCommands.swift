@@ -70,7 +70,9 @@ struct CopyCommands {
           hint: "Try the COPY (SELECT ...) TO variant.")
       }
       var core = SelectCore(targets: targets)
-      core.from = [.table(name, alias: nil)]
+      var own = name
+      own.includesDescendants = false
+      core.from = [.table(own, alias: nil)]
       query = .select(SelectStatement(body: .select(core)))
     }
     let analyzed = try await session.plans.plan(query, text: command.text, declaredTypes: [])
@@ -108,7 +110,7 @@ struct CopyCommands {
       if let root = hashRoot(restoring: table, columns: names) {
         name = RelationName(schema: session.image.schemas[root.schemaID]?.name, name: root.name)
       }
-    case .view(let view) where !session.image.triggers(of: view.id).isEmpty: break
+    case .view(let view) where session.image.triggers(of: view.id).contains(where: { $0.rule == nil }): break
     case .view(let view): throw SQLError(.wrongObjectType, "cannot copy to view \"\(view.name)\"")
     case .sequence(let sequence): throw SQLError(.wrongObjectType, "cannot copy to sequence \"\(sequence.name)\"")
     case .index(let index): throw SQLError(.wrongObjectType, "cannot copy to index \"\(index.name)\"")

@@ -26,13 +26,16 @@ struct ForeignKeyChecks {
     transaction.canRestart = false
     if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }
     // Actions come first, because they may remove what NO ACTION would find.
-    for (check, changes) in zip(keys.checks.referenced, keys.changes) where !changes.isEmpty {
+    let groups = zip(keys.checks.referenced, keys.changes).flatMap { check, changes in
+      [(check, changes.filter { $0.new == nil }), (check, changes.filter { $0.new != nil })]
+    }
+    for (check, changes) in groups where !changes.isEmpty {
       guard let reference = current(check.reference.key.id) else { continue }
       try await act(on: changes, reference, scope)
     }
-    for (check, changes) in zip(keys.checks.referenced, keys.changes) where !changes.isEmpty {
+    for (check, changes) in groups where !changes.isEmpty {
       guard let reference = current(check.reference.key.id),
-        action(reference, isDelete: check.new == nil) == .noAction
+        action(reference, isDelete: changes[0].new == nil) == .noAction
       else { continue }
       if transaction.references.defers(reference.key) {
         transaction.references.addGone(changes.map(\.old), for: reference.key)
@@ -275,11 +278,10 @@ extension ForeignKeyDefinition {
   /// Its columns as SQL that compares them as the referenced columns are compared: with or without letter case.
   package func operands(in table: TableDefinition, referringTo other: TableDefinition) -> [String] {
     zip(columns, referencedColumns).map { own, referenced in
-      let (name, isFolded) = (
-        TabletSchema.quoted(table.columns[own - 1].name), other.columns[referenced - 1].type.isFolded
-      )
-      guard table.columns[own - 1].type.isFolded != isFolded else { return name }
-      return "(\(name) COLLATE \(TabletSchema.quoted((isFolded ? TextCollation.folded : .binary).name)))"
+      let name = TabletSchema.quoted(table.columns[own - 1].name)
+      let folding = other.columns[referenced - 1].type.folding
+      guard table.columns[own - 1].type.folding != folding else { return name }
+      return "(\(name) COLLATE \(TabletSchema.quoted((folding ?? .binary).name)))"
     }
   }
 }

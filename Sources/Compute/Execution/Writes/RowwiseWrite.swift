@@ -149,7 +149,8 @@ final class RowwiseWrite {
   // MARK: The way of a row
 
   /// Carries out changes of one event.
-  func apply(_ changes: [Change]) async throws {
+  func apply(_ given: [Change]) async throws {
+    let changes = try await passRules(given, areWritten: false)
     guard let event = changes.first?.event else { return }
     let before = Set(changes.map { $0.leaf?.tableID }).flatMap { triggers(rowMoment, event, on: $0) }
     if changes.count > 1, !before.isEmpty, !plan.isView,
@@ -242,6 +243,7 @@ final class RowwiseWrite {
     try await after?.flush()
     guard !changes.isEmpty else { return }
     try await check(.written, changes)
+    _ = try await passRules(changes, areWritten: true)
     if case .rows(_, let automatic?) = plan.source, automatic.isReturned {
       writtenKeys += changes.compactMap { $0.new?[automatic.column] }
     }
@@ -276,8 +278,8 @@ final class RowwiseWrite {
     Firing(triggers(moment, change.event, on: change.leaf?.tableID), old: change.old, new: change.new)
   }
 
-  private func triggers(_ moment: Trigger.Kind, _ event: Trigger.Kind, on leaf: ObjectID?) -> [ArmedTrigger] {
-    guard hasTriggers else { return [] }
+  func triggers(_ moment: Trigger.Kind, _ event: Trigger.Kind, on leaf: ObjectID?) -> [ArmedTrigger] {
+    guard hasTriggers, moment.contains(.row) || !plan.isHeir else { return [] }
     let key = [moment.union(event).rawValue, (leaf ?? plan.table.id).rawValue]
     if let known = armed[key] { return known }
     let columns = Set(plan.search?.actions.filter { $0.event == .update }.flatMap(\.columns) ?? [])

@@ -99,7 +99,9 @@ package struct WriteExecution {
       throw AttemptFailure(error)
     }
     var outcome = writes[0].outcome
-    outcome.affected = writes.reduce(0) { $0 + $1.outcome.affected }
+    for other in writes.dropFirst() {
+      try await failingAsync { () throws(SQLError) in try await outcome.add(other.outcome) }
+    }
     session.skippedRows = outcome.offered - outcome.affected
     return outcome
   }

@@ -45,6 +45,17 @@ package struct WriteOutcome {
     return store.source()
   }
 
+  /// Adds what the statement has done to another table.
+  mutating func add(_ other: WriteOutcome) async throws(SQLError) {
+    affected += other.affected
+    guard let source = try await other.result() else { return }
+    defer { source.close() }
+    while let batch = try await source.next() {
+      for index in 0..<batch.rowCount { rows?.append(batch[index]) }
+      try await storeRows()
+    }
+  }
+
   /// Keeps `rows` short. Their order must be final.
   mutating func storeRows() async throws(SQLError) {
     guard let store, let batch = rows, batch.rowCount >= WriteExecution.sliceRows else { return }

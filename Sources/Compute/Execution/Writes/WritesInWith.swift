@@ -83,12 +83,13 @@ struct WritesInWith {
     }
   }
 
-  /// Whether they are the same table, or one is a partition of the other.
+  /// Whether they are the same table, or one is a partition of the other or inherits from it.
   func shareRows(_ one: ObjectID?, _ other: ObjectID?) -> Bool {
     guard let one, let other else { return false }
     let image = session.image
     func isWithin(_ inner: ObjectID, _ outer: ObjectID) -> Bool {
       sequence(first: inner) { image.tables[$0]?.partition?.parentID }.contains(outer)
+        || image.inheritance.descendants(of: outer).contains { $0.id == inner }
     }
     return isWithin(one, other) || isWithin(other, one)
   }

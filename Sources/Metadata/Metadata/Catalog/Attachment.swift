@@ -1,4 +1,4 @@
-/// A trigger, policy or option of an object, with which it is dropped. Only compute nodes act on it.
+/// A trigger, rule, policy or option of an object, with which it is dropped. Only compute nodes act on it.
 package struct Attachment: Sendable, Hashable {
   package enum Content: Sendable, Hashable {
     case trigger(Trigger)
@@ -21,9 +21,10 @@ package struct Attachment: Sendable, Hashable {
   }
 
   package var trigger: Trigger? { if case .trigger(let trigger) = content { trigger } else { nil } }
+  package var rule: Trigger? { trigger.flatMap { $0.kind.contains(.rule) ? $0 : nil } }
   package var policy: Policy? { if case .policy(let policy) = content { policy } else { nil } }
   package var option: String? { if case .option(let value) = content { value } else { nil } }
-  package var kind: String { trigger != nil ? "trigger" : policy != nil ? "policy" : "option" }
+  package var kind: String { rule != nil ? "rule" : trigger != nil ? "trigger" : policy != nil ? "policy" : "option" }
 }
 
 package struct Trigger: Sendable, Hashable {
@@ -40,8 +41,11 @@ package struct Trigger: Sendable, Hashable {
     package static let truncate = Kind(rawValue: 32)
     package static let instead = Kind(rawValue: 64)
 
+    /// Not PostgreSQL's: CREATE RULE has made it. Its `arguments` are its statements. Since feature level 15.
+    package static let rule = Kind(rawValue: 128)
+
     /// Without the events.
-    package var moment: Kind { intersection([.row, .before, .instead]) }
+    package var moment: Kind { intersection([.row, .before, .instead, .rule]) }
     package var timing: String { contains(.instead) ? "INSTEAD OF" : contains(.before) ? "BEFORE" : "AFTER" }
     package var level: String { contains(.row) ? "ROW" : "STATEMENT" }
     package var events: [String] {
@@ -104,8 +108,19 @@ package enum OptionName {
   package static let columnDefault = "default "
   /// Followed by the name of a table's check that was added as NOT VALID, and has not been validated since.
   package static let notValid = "not valid "
+  /// Followed by the name of a table's check that is NO INHERIT.
+  package static let ownCheck = "own check "
+  /// Followed by a table's id, on the table that inherits from it. The value orders the parents.
+  package static let parent = "parent "
+  /// Followed by a table's id, on the table from which it inherits.
+  package static let child = "child "
+  /// The attribute numbers of the columns that a table has only because its parents have them.
+  package static let inheritedColumns = "inherited columns"
   /// DISABLE TRIGGER ALL: writes to the table check no foreign keys.
   package static let uncheckedReferences = "unchecked references"
+  /// Of a database that orders texts as a language does: its locale as it was given, and the oid of the collation.
+  package static let locale = "lc_collate"
+  package static let language = "language"
   /// Of a database whose LC_CTYPE is `C` or `POSIX`.
   package static let characterClasses = "lc_ctype"
   /// `TableStatistics`.

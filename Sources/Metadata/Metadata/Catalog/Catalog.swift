@@ -81,9 +81,23 @@ package struct Partitioning: Sendable, Hashable {
   package var strategy: PartitionStrategy
   /// Column numbers from 1.
   package var columns: [Int]
-  package init(strategy: PartitionStrategy, columns: [Int]) {
-    self.strategy = strategy
-    self.columns = columns
+  /// If there are any, they are the key, and `columns` are those that they read. Since feature level 15.
+  package var expressions: [IndexExpression]
+  package init(strategy: PartitionStrategy, columns: [Int], expressions: [IndexExpression] = []) {
+    (self.strategy, self.columns, self.expressions) = (strategy, columns, expressions)
+  }
+}
+
+extension TableDefinition {
+  /// The parts of the partition key: names of columns, or texts of expressions.
+  package var partitionKey: [(text: String, type: SQLType, isColumn: Bool)] {
+    guard let partitioning else { return [] }
+    guard partitioning.expressions.isEmpty else {
+      return partitioning.expressions.map { ($0.expression, $0.type, false) }
+    }
+    return partitioning.columns.filter { columns.indices.contains($0 - 1) }.map {
+      (columns[$0 - 1].name, columns[$0 - 1].type, true)
+    }
   }
 }
 

@@ -119,6 +119,15 @@ extension Image {
     return found
   }
 
+  /// The foreign keys that refer to single partitions of a table, on any level.
+  package func references(below tableID: ObjectID) -> [(table: TableDefinition, key: ForeignKeyDefinition)] {
+    (partitionsOfTable[tableID] ?? []).flatMap { id in
+      (referencingTables[id] ?? []).compactMap { tables[$0] }.flatMap { other in
+        other.foreignKeys.filter { $0.referencedTableID == id }.map { (table: other, key: $0) }
+      } + references(below: id)
+    }
+  }
+
   /// Updates what is derived from a table's foreign keys.
   mutating func link(_ table: TableDefinition) {
     for key in table.foreignKeys {

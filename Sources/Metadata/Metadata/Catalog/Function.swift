@@ -55,6 +55,14 @@ package struct FunctionDefinition: Sendable, Hashable {
   package var isProcedure: Bool { traits["kind"] == "procedure" }
   /// Its body folds the collected rows: see `Planner.define(aggregate:)`. Since feature level 15.
   package var isAggregate: Bool { traits["kind"] == "aggregate" }
+  /// `function`, `procedure` or `aggregate`; since feature level 15 also `operator`, `cast` or `collation`.
+  package var kind: String { traits["kind"] ?? "function" }
+  /// false for an operator, a cast or a collation, which only are kept like functions: see `Planner.define(operator:)`.
+  package var isRoutine: Bool { !["operator", "cast", "collation"].contains(kind) }
+  /// The name of all casts. Their two arguments are the source and the target.
+  package static let castName = "cast of"
+  /// Stands before the name of a collation.
+  package static let collationPrefix = "collation "
   package var isSecurityDefiner: Bool { traits["security"] == "definer" }
   /// Its SET clauses.
   package var settings: [(name: String, value: String)] {
@@ -63,10 +71,12 @@ package struct FunctionDefinition: Sendable, Hashable {
   }
   package var inputs: [Argument] { arguments.filter(\.isInput) }
   package var outputs: [Argument] { arguments.filter(\.isOutput) }
-  /// The types and relations that its arguments and its result name, and what an aggregate is made of.
+  /// The types and relations that its arguments and its result name, and what an aggregate, operator or cast is made of.
   package var typeObjects: [ObjectID] {
     (arguments.map(\.type) + [result ?? .void]).map { $0.rowRelation ?? ObjectID(rawValue: $0.oid) }
-      + ["sfunc", "finalfunc", "stype"].compactMap { traits[$0].flatMap { UInt32($0) }.map(ObjectID.init(rawValue:)) }
+      + ["sfunc", "finalfunc", "stype", "function"].compactMap {
+        traits[$0].flatMap { UInt32($0) }.map(ObjectID.init(rawValue:))
+      }
   }
   package init(
     id: ObjectID, schemaID: ObjectID, name: String, ownerID: ObjectID, arguments: [Argument], result: SQLType?,

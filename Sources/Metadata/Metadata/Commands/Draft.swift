@@ -148,9 +148,10 @@ package struct KeyDraft: Sendable, Hashable {
 package struct PartitioningDraft: Sendable, Hashable {
   package var strategy: PartitionStrategy
   package var columns: [String]
-  package init(strategy: PartitionStrategy, columns: [String]) {
-    self.strategy = strategy
-    self.columns = columns
+  /// See `Partitioning`.
+  package var expressions: [IndexExpression]
+  package init(strategy: PartitionStrategy, columns: [String], expressions: [IndexExpression] = []) {
+    (self.strategy, self.columns, self.expressions) = (strategy, columns, expressions)
   }
 }
 

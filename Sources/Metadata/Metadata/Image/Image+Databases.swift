@@ -10,6 +10,12 @@ extension SchemaDefinition {
 }
 
 extension Image {
+  /// The collation of a database that orders texts as a language does.
+  package func language(ofDatabase name: String) -> TextCollation? {
+    database(named: name).flatMap { option(OptionName.language, of: $0.id) }.flatMap { UInt16($0) }.map(
+      TextCollation.init(oid:))
+  }
+
   /// The catalog as a session sees it: the schemas of its database, and its own temporary one also as `pg_temp`.
   package func seen(from database: ObjectID, temporarySchema: ObjectID?) -> Image {
     var seen = self
@@ -20,6 +26,25 @@ extension Image {
     seen.schemaNames = [:]
     for schema in seen.schemas.values { seen.schemaNames[schema.name] = schema.id }
     if let temporarySchema, schemas[temporarySchema] != nil { seen.schemaNames["pg_temp"] = temporarySchema }
+    return seen
+  }
+}
+
+/// `Image.seen` for one session. It is computed again only when the catalog has changed.
+package struct SeenCatalog {
+  private var last: (whole: Image, seen: Image)?
+
+  package init() {}
+
+  /// Each call must name the same database and schema.
+  package mutating func of(_ image: Image, from database: ObjectID, temporarySchema: ObjectID?) -> Image {
+    var seen = image
+    if let last, last.whole.hasCatalog(of: image) {
+      seen.takeCatalog(of: last.seen)
+    } else {
+      seen = image.seen(from: database, temporarySchema: temporarySchema)
+      last = (image, seen)
+    }
     return seen
   }
 }

@@ -235,9 +235,7 @@ extension ImageTree {
         entries.append(ImageEntry("indexes", .folder { indexes.map { ImageEntry($0.name, treeNode($0, table)) } }))
       }
       if let partitioning = table.partitioning {
-        let columns = partitioning.columns.map { number in
-          table.columns.indices.contains(number - 1) ? table.columns[number - 1].name : "\(number)"
-        }
+        let columns = table.partitionKey.map(\.text)
         entries.append(ImageEntry("partition_strategy", .text("\(partitioning.strategy)")))
         entries.append(ImageEntry("partition_columns", .list(columns)))
         entries.append(ImageEntry("partitions", .list(image.partitions(of: table.id).map(\.name))))

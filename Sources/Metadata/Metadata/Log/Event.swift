@@ -129,8 +129,11 @@ extension Event {
     case .tableAltered, .indexAltered, .schemaAltered: FeatureLevel.alterations
     case .databaseDropped, .commentChanged: FeatureLevel.comments
     case .type: FeatureLevel.userTypes
+    case .attachment(.set(let attachment)) where attachment.rule != nil: FeatureLevel.applications
+    case .tableCreated(let table) where table.partitioning?.expressions.isEmpty == false: FeatureLevel.applications
     case .attachment: FeatureLevel.routines
-    case .function(.created(let function)) where function.isMySQL || function.isAggregate: FeatureLevel.textSearch
+    case .function(.created(let function)) where function.isMySQL || function.isAggregate || !function.isRoutine:
+      FeatureLevel.textSearch
     case .function(.created(let function)) where !function.traits.isEmpty: FeatureLevel.routines
     case .databaseAltered: FeatureLevel.grantors
     case .privilege(.changed(let grant)): grant.grantor == nil ? grant.scope.featureLevel : FeatureLevel.grantors

@@ -1,3 +1,5 @@
+import SQLTypes
+
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
@@ -67,8 +69,17 @@ package enum FeatureLevel {
   /// DISTINCT, aggregates of users, foreign keys of partitions; the types of `MoreTypesTable`.
   package static let textSearch: UInt32 = 15
 
+  /// MySQL's collations by weights and its whole `bigint unsigned`; inheritance, rules; operators, casts and collations of users.
+  package static let applications: UInt32 = 15
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).
   package static let transactionalDefinitions: UInt32 = 4
+}
+
+extension Image {
+  /// The collation, or the one that stands for it below its feature level.
+  package func available(_ collation: TextCollation) -> TextCollation {
+    collation.isFolded && featureLevel < FeatureLevel.applications ? .folded : collation
+  }
 }

@@ -50,10 +50,7 @@ extension TableDefinition {
 
   /// The type of the key if partitions are ranges of time; nil: they are not.
   package var timeKeyType: SQLType? {
-    guard let partitioning, partitioning.strategy == .range, let column = partitioning.columns.first,
-      columns.indices.contains(column - 1)
-    else { return nil }
-    let type = columns[column - 1].type
+    guard let partitioning, partitioning.strategy == .range, let type = partitionKey.first?.type else { return nil }
     return [SQLType.date.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid].contains(type.oid) ? type : nil
   }
 }

@@ -211,9 +211,7 @@ extension Image {
       fields.append(.init("foreign key \(key.name)", "(\(columns)) to \(relationName(key.referencedTableID))"))
     }
     if let partitioning = table.partitioning {
-      let columns = partitioning.columns.map {
-        table.columns.indices.contains($0 - 1) ? table.columns[$0 - 1].name : "\($0)"
-      }
+      let columns = table.partitionKey.map(\.text)
       fields.append(.init("partition by", "\(partitioning.strategy) (\(columns.joined(separator: ", ")))"))
     }
     if let partition = table.partition {

@@ -192,7 +192,7 @@ enum EventText {
       text += "; foreign key \(key.name) (\(columns)) to \(names[key.referencedTableID])"
     }
     if let partitioning = table.partitioning {
-      let columns = partitioning.columns.map { table.columns[$0 - 1].name }.joined(separator: ", ")
+      let columns = table.partitionKey.map(\.text).joined(separator: ", ")
       text += "; partition by \(partitioning.strategy) (\(columns))"
     }
     if !table.options.isEmpty { text += "; with \(self.text(table.options))" }

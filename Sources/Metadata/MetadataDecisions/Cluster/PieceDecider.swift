@@ -160,7 +160,7 @@ struct PieceDecider {
     guard let key = image.pieceKey(of: table.id), key.column == position else { return }
     let families: [[SQLType]] = [[.int2, .int4, .int8], [.text, .varchar], [key.type]]
     let isAlike = families.contains { family in [key.type, type].allSatisfy { family.map(\.oid).contains($0.oid) } }
-    guard isConverted || !isAlike || key.type.isFolded != type.isFolded else { return }
+    guard isConverted || !isAlike || key.type.folding != type.folding else { return }
     throw Rejection(
       .featureNotSupported,
       "cannot convert column \"\(table.columns[position - 1].name)\", by which table \"\(table.name)\" is split",

@@ -78,7 +78,7 @@ struct AttachmentDecider {
         + decision.image.materializedViews.values.map { ($0.tableID, $0.dependencies) }
     let views = readers.filter { !called.isDisjoint(with: $0.1) }.map(\.0).sorted()
     let names =
-      functions.map(decision.description) + attachments.map(decision.description)
+      functions.map(decision.description) + attachments.filter { $0.option == nil }.map(decision.description)
       + views.compactMap(decision.image.relation).map(decision.description)
     guard isCascade || names.isEmpty else {
       throw Rejection(

@@ -127,8 +127,12 @@ struct DropDecider {
 
   /// Adds everything that depends on the members, with the reason, until there is nothing more.
   private func addDependents(to removal: inout Removal, targets: [ObjectID]) throws(Rejection) {
+    // A table that inherits depends on its parents as a view does on what it reads.
+    let heirs = removal.tables.flatMap(decision.image.inheritance.descendants).map {
+      ($0.id, decision.image.inheritance.parents(of: $0.id).map(\.id))
+    }
     let views =
-      (decision.image.views.values.map { ($0.id, $0.dependencies) }
+      (heirs + decision.image.views.values.map { ($0.id, $0.dependencies) }
       + decision.image.materializedViews.values.map { ($0.tableID, $0.dependencies) }).sorted { $0.0 < $1.0 }
     var isGrowing = true
     while isGrowing {

@@ -58,6 +58,7 @@ extension ObjectDecider {
       switch old.content {
       case .trigger(var trigger):
         renew(&trigger.condition)
+        if trigger.kind.contains(.rule) { for place in trigger.arguments.indices { renew(&trigger.arguments[place]) } }
         attachment.content = .trigger(trigger)
       case .policy(var policy):
         renew(&policy.condition)

@@ -154,7 +154,7 @@ extension AlterTableDecider {
     try checkColumns(of: table, fit: parent)
     let rules = PartitionRules(
       parentName: parent.name, strategy: partitioning.strategy,
-      types: partitioning.columns.map { parent.columns[$0 - 1].type },
+      types: parent.partitionKey.map { decision.image.described($0.type) },
       existing: decision.image.partitions(of: parent.id).compactMap { partition in
         partition.partition.map { PartitionRules.Existing(name: partition.name, bound: $0.bound) }
       })

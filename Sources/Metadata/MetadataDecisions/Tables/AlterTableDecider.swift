@@ -166,7 +166,9 @@ struct AlterTableDecider {
     }
     try ForeignKeyDecider(decision).checkReferences(toColumn: position, of: table)
     for member in decision.family(of: table.id) { try removeColumn(position, of: member) }
-    try ForeignKeyDecider(decision).moveReferences(to: table.id, behind: position)
+    for member in decision.family(of: table.id) {
+      try ForeignKeyDecider(decision).moveReferences(to: member, behind: position)
+    }
   }
 
   /// Takes a column from one table; others that follow it move up.
@@ -203,6 +205,12 @@ struct AlterTableDecider {
   ) throws(Rejection) {
     let position = try column(name, of: table)
     try checkIsNotInherited("rename", name, table)
+    for key in decision.family(of: table.id).compactMap({ decision.image.tables[$0]?.partitioning })
+    where !key.expressions.isEmpty && key.columns.contains(position) {
+      throw Rejection(
+        .featureNotSupported,
+        "renaming column \"\(name)\", which an expression of a partition key reads, is not supported")
+    }
     guard table.columnNumber(newName) == nil else {
       throw Rejection(
         .duplicateColumn, "column \"\(newName)\" of relation \"\(table.name)\" already exists")

@@ -46,10 +46,8 @@ extension ForeignKeyDecider {
     for key in table.foreignKeys where !inherited.contains(where: key.hasColumns) {
       try checkOfPartition(isMatchFull: key.options.isMatchFull && key.columns.count > 1)
     }
-    guard (decision.image.referencingTables[table.id] ?? []).isEmpty else {
-      throw Rejection(
-        .featureNotSupported, "foreign keys that refer to a partition are not supported",
-        hint: "Refer to the partitioned table.")
+    if decision.image.referencingTables[table.id] != nil {
+      try decision.require(FeatureLevel.applications, "foreign keys that refer to a partition")
     }
   }
 
@@ -89,9 +87,10 @@ extension ForeignKeyDecider {
 
   // MARK: Other changes
 
-  /// The references from other tables to `table`, by those that remain.
+  /// The references to the table and its partitions.
   private func references(to table: TableDefinition) -> [(table: TableDefinition, key: ForeignKeyDefinition)] {
     decision.image.references(to: table.id).filter { $0.key.referencedTableID == table.id }
+      + decision.image.references(below: table.id)
   }
 
   /// Refuses to drop a column to which foreign keys refer.
@@ -116,7 +115,10 @@ extension ForeignKeyDecider {
     let hasOther = decision.image.indexes(of: table.id).contains {
       $0.id != index.id && $0.keyColumns.map { Set($0) } == columns
     }
-    let used = references(to: table).filter { Set($0.key.referencedColumns) == columns }
+    let used = references(to: table).filter { reference in
+      Set(reference.key.referencedColumns) == columns
+        && (reference.key.referencedTableID == table.id || decision.image.index(for: reference.key)?.parentID != nil)
+    }
     guard !hasOther, !used.isEmpty else { return }
     let name = quotedIdentifier(index.name)
     let object =

@@ -98,10 +98,8 @@ struct ForeignKeyDecider {
     guard decision.image.materializedViews[table.id] == nil else {
       throw Rejection(.wrongObjectType, "referenced relation \"\(table.name)\" is not a table")
     }
-    guard table.partition == nil else {
-      throw Rejection(
-        .featureNotSupported, "foreign keys that refer to a partition are not supported",
-        hint: "Refer to the partitioned table.")
+    if table.partition != nil {
+      try decision.require(FeatureLevel.applications, "foreign keys that refer to a partition")
     }
   }
 
@@ -217,7 +215,9 @@ struct ForeignKeyDecider {
   func checkReferences(toTruncated ids: Set<ObjectID>) throws(Rejection) {
     for id in ids.sorted() {
       guard let table = decision.image.tables[id],
-        let referencing = decision.image.references(to: id).first(where: { !ids.contains($0.table.id) })?.table
+        let referencing = (decision.image.references(to: id) + decision.image.references(below: id)).first(where: {
+          !ids.contains($0.table.id)
+        })?.table
       else { continue }
       throw Rejection(
         .featureNotSupported, "cannot truncate a table referenced in a foreign key constraint",

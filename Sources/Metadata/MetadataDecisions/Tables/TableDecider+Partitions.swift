@@ -5,7 +5,8 @@ import SQLTypes
 extension TableDecider {
   /// The key of a new partitioned table, as column numbers.
   func resolved(_ draft: PartitioningDraft, _ table: TableDefinition) throws(Rejection) -> Partitioning {
-    guard draft.strategy != .list || draft.columns.count == 1 else {
+    guard draft.strategy != .list || (draft.expressions.isEmpty ? draft.columns.count : draft.expressions.count) == 1
+    else {
       throw Rejection(
         .invalidObjectDefinition, "cannot use \"list\" partition strategy with more than one column")
     }
@@ -19,7 +20,8 @@ extension TableDecider {
       }
       columns.append(number)
     }
-    return Partitioning(strategy: draft.strategy, columns: columns)
+    if !draft.expressions.isEmpty { try decision.require(FeatureLevel.applications, "expressions in partition keys") }
+    return Partitioning(strategy: draft.strategy, columns: columns, expressions: draft.expressions)
   }
 
   /// Makes a table the partition described by a draft: the parent's columns and checks, with the draft's overrides, and
@@ -51,7 +53,7 @@ extension TableDecider {
         table.columns[number - 1].sequenceID = nil
       }
     }
-    let types = partitioning.columns.map { parent.columns[$0 - 1].type }
+    let types = parent.partitionKey.map { decision.image.described($0.type) }
     let rules = PartitionRules(
       parentName: parent.name, strategy: partitioning.strategy, types: types,
       existing: decision.image.partitions(of: parent.id).compactMap { partition in
@@ -80,6 +82,12 @@ extension TableDecider {
     on table: TableDefinition, parts: [IndexDefinition.Part], constraint: IndexDefinition.Constraint?
   ) throws(Rejection) {
     guard let partitioning = table.partitioning else { return }
+    guard partitioning.expressions.isEmpty else {
+      throw Rejection(
+        .featureNotSupported,
+        "unsupported \(constraint == .primaryKey ? "PRIMARY KEY" : "UNIQUE") constraint with partition key definition",
+        detail: "The partition key has an expression.", hint: "Give each partition its own key.")
+    }
     for column in partitioning.columns where !parts.contains(where: { $0.column == column }) {
       let kind = constraint == .primaryKey ? "PRIMARY KEY" : "UNIQUE"
       throw Rejection(

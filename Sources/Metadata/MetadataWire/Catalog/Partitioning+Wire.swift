@@ -30,12 +30,15 @@ extension Partitioning {
     .with {
       $0.strategy = strategy.wire
       $0.columns = columns.map { UInt32($0) }
+      $0.expressions = expressions.map(\.wire)
     }
   }
 
   /// Converts from protobuf.
   package init(wire: Kunlog_Metadata_V1_Partitioning) throws(WireError) {
-    self.init(strategy: try PartitionStrategy(wire: wire.strategy), columns: wire.columns.map { Int($0) })
+    self.init(
+      strategy: try PartitionStrategy(wire: wire.strategy), columns: wire.columns.map { Int($0) },
+      expressions: wire.expressions.map(IndexExpression.init(wire:)))
   }
 }
 

@@ -449,6 +449,9 @@ package nonisolated struct Kunlog_Metadata_V1_Partitioning: Sendable {
   /// Column numbers from 1.
   package var columns: [UInt32] = []
 
+  /// Since feature level 15. If there are any, they are the key, and `columns` are those that they read.
+  package var expressions: [Kunlog_Metadata_V1_IndexExpression] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1594,7 +1597,7 @@ nonisolated extension Kunlog_Metadata_V1_Check: SwiftProtobuf.Message, SwiftProt
 
 nonisolated extension Kunlog_Metadata_V1_Partitioning: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Partitioning"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}strategy\0\u{1}columns\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}strategy\0\u{1}columns\0\u{1}expressions\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1604,6 +1607,7 @@ nonisolated extension Kunlog_Metadata_V1_Partitioning: SwiftProtobuf.Message, Sw
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularEnumField(value: &self.strategy) }()
       case 2: try { try decoder.decodeRepeatedUInt32Field(value: &self.columns) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.expressions) }()
       default: break
       }
     }
@@ -1616,12 +1620,16 @@ nonisolated extension Kunlog_Metadata_V1_Partitioning: SwiftProtobuf.Message, Sw
     if !self.columns.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.columns, fieldNumber: 2)
     }
+    if !self.expressions.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.expressions, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_Partitioning, rhs: Kunlog_Metadata_V1_Partitioning) -> Bool {
     if lhs.strategy != rhs.strategy {return false}
     if lhs.columns != rhs.columns {return false}
+    if lhs.expressions != rhs.expressions {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -1305,6 +1305,9 @@ package nonisolated struct Kunlog_Metadata_V1_PartitioningDraft: Sendable {
 
   package var columns: [String] = []
 
+  /// See Partitioning.
+  package var expressions: [Kunlog_Metadata_V1_IndexExpression] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2054,29 +2057,35 @@ package nonisolated struct Kunlog_Metadata_V1_CreateView: Sendable {
 }
 
 /// See MaterializedView. Creates the table too, in the same record.
-package nonisolated struct Kunlog_Metadata_V1_CreateMaterializedView: Sendable {
+package nonisolated struct Kunlog_Metadata_V1_CreateMaterializedView: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var table: Kunlog_Metadata_V1_CreateTable {
-    get {_table ?? Kunlog_Metadata_V1_CreateTable()}
-    set {_table = newValue}
+    get {_storage._table ?? Kunlog_Metadata_V1_CreateTable()}
+    set {_uniqueStorage()._table = newValue}
   }
   /// Returns true if `table` has been explicitly set.
-  package var hasTable: Bool {self._table != nil}
+  package var hasTable: Bool {_storage._table != nil}
   /// Clears the value of `table`. Subsequent reads from it will return its default value.
-  package mutating func clearTable() {self._table = nil}
+  package mutating func clearTable() {_uniqueStorage()._table = nil}
 
-  package var query: String = String()
+  package var query: String {
+    get {_storage._query}
+    set {_uniqueStorage()._query = newValue}
+  }
 
-  package var dependencies: [UInt32] = []
+  package var dependencies: [UInt32] {
+    get {_storage._dependencies}
+    set {_uniqueStorage()._dependencies = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _table: Kunlog_Metadata_V1_CreateTable? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Metadata_V1_CreateRole: Sendable {
@@ -4617,7 +4626,7 @@ nonisolated extension Kunlog_Metadata_V1_KeyDraft: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension Kunlog_Metadata_V1_PartitioningDraft: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PartitioningDraft"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}strategy\0\u{1}columns\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}strategy\0\u{1}columns\0\u{1}expressions\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -4627,6 +4636,7 @@ nonisolated extension Kunlog_Metadata_V1_PartitioningDraft: SwiftProtobuf.Messag
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularEnumField(value: &self.strategy) }()
       case 2: try { try decoder.decodeRepeatedStringField(value: &self.columns) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.expressions) }()
       default: break
       }
     }
@@ -4639,12 +4649,16 @@ nonisolated extension Kunlog_Metadata_V1_PartitioningDraft: SwiftProtobuf.Messag
     if !self.columns.isEmpty {
       try visitor.visitRepeatedStringField(value: self.columns, fieldNumber: 2)
     }
+    if !self.expressions.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.expressions, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_PartitioningDraft, rhs: Kunlog_Metadata_V1_PartitioningDraft) -> Bool {
     if lhs.strategy != rhs.strategy {return false}
     if lhs.columns != rhs.columns {return false}
+    if lhs.expressions != rhs.expressions {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -5909,41 +5923,81 @@ nonisolated extension Kunlog_Metadata_V1_CreateMaterializedView: SwiftProtobuf.M
   package static let protoMessageName: String = _protobuf_package + ".CreateMaterializedView"
   package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}table\0\u{1}query\0\u{1}dependencies\0")
 
+  fileprivate class _StorageClass {
+    var _table: Kunlog_Metadata_V1_CreateTable? = nil
+    var _query: String = String()
+    var _dependencies: [UInt32] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _table = source._table
+      _query = source._query
+      _dependencies = source._dependencies
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._table) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.query) }()
-      case 3: try { try decoder.decodeRepeatedUInt32Field(value: &self.dependencies) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._table) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._query) }()
+        case 3: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._dependencies) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._table {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    if !self.query.isEmpty {
-      try visitor.visitSingularStringField(value: self.query, fieldNumber: 2)
-    }
-    if !self.dependencies.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.dependencies, fieldNumber: 3)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._table {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      if !_storage._query.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._query, fieldNumber: 2)
+      }
+      if !_storage._dependencies.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._dependencies, fieldNumber: 3)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_CreateMaterializedView, rhs: Kunlog_Metadata_V1_CreateMaterializedView) -> Bool {
-    if lhs._table != rhs._table {return false}
-    if lhs.query != rhs.query {return false}
-    if lhs.dependencies != rhs.dependencies {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._table != rhs_storage._table {return false}
+        if _storage._query != rhs_storage._query {return false}
+        if _storage._dependencies != rhs_storage._dependencies {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -99,7 +99,8 @@ package nonisolated struct Kunlog_Metadata_V1_Function: Sendable {
   package var body: String = String()
 
   /// Since feature level 6: language, kind, security, parallel, leakproof, cost, rows, body, and "set NAME".
-  /// Since 15, of aggregates: sfunc, stype, finalfunc, initcond, elements.
+  /// Since 15, of aggregates: sfunc, stype, finalfunc, initcond, elements. Of operators, casts and collations: function,
+  /// context, collation, and the options of their definitions.
   package var traits: [Kunlog_Metadata_V1_Function.Trait] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()

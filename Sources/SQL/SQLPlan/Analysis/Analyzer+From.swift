@@ -139,7 +139,7 @@ extension Analyzer {
         throw unsupported("ONLY on a partitioned table", at: name.location)
       }
       use(table)
-      id = try addReadTable(table, name: name.name)
+      id = try addReadTable(table, with: descendants(of: table, name), name: name.name)
     case .relation(.view(let view)): id = try addView(view, name: name.name, at: name.location)
     case .relation(.sequence(let sequence)): id = addSequence(sequence)
     case .relation(.index):

@@ -43,8 +43,8 @@ extension Analyzer {
   }
 
   /// A table that is read: itself, or a subquery with the rows that policies let the role see.
-  func addReadTable(_ table: TableDefinition, name: String) throws(SQLError) -> Int {
-    let id = addTable(table, name: name)
+  func addReadTable(_ table: TableDefinition, with heirs: [TableDefinition], name: String) throws(SQLError) -> Int {
+    let id = heirs.isEmpty ? addTable(table, name: name) : addUnion(of: [table] + heirs, name: name)
     guard let policies = policies(of: table) else { return id }
     guard !policyTables.contains(table.id) else {
       throw failure(.invalidObjectDefinition, "infinite recursion detected in policy for relation \"\(name)\"")

@@ -339,7 +339,9 @@ extension Analyzer {
         try typing.collated(candidate.signature, [value, .constant(.null, column.type)], at: subquery.location)
           ?? candidate.signature)
       values.append(try typing.coerce(value, to: candidate.types[0], .implicit, at: subquery.location))
-      types.append(typing.isArrayPolymorphic(candidate.types[1]) ? column.type : candidate.types[1])
+      let isKept =
+        typing.isArrayPolymorphic(candidate.types[1]) || column.type == .unsignedBigint && candidate.types[1] == .int8
+      types.append(isKept ? column.type : candidate.types[1])
     }
     let coerced = try coerceColumns(query, types, context: "subquery")
     return .subquery(TypedSubquery(kind: .compare(values, operators, isAll: isAll), query: coerced))

@@ -110,7 +110,7 @@ extension Analyzer {
   /// The columns of an entry, for name resolution.
   func scopeColumns(_ id: Int) -> [Scope.Column] {
     let entry = rangeTable[id]
-    return entry.columns.enumerated().map { index, column in
+    return entry.columns.dropLast(unions.contains(id) ? 1 : 0).enumerated().map { index, column in
       var found = Scope.Column(
         name: column.name, expression: .column(relation: id, index: index, column.type), isNotNull: column.isNotNull)
       switch entry.source {

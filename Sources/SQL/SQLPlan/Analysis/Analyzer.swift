@@ -62,11 +62,22 @@ final class Analyzer: AnalyzerPart {
   var policyTables: [ObjectID] = []
   /// Subqueries that keep rows secret.
   var barriers: Set<Int> = []
+  /// Entries for a table with those that inherit from it. Their last column is hidden.
+  var unions: Set<Int> = []
+  /// See `AnalyzedStatement.warnings`.
+  var warnings: [SQLError] = []
+  /// The casts that users have defined.
+  lazy var casts: [FunctionDefinition] = {
+    let all = planner.image.functions(named: FunctionDefinition.castName)
+    dependencies.functions[FunctionDefinition.castName] = all
+    return all.filter { planner.image.schemas[$0.schemaID] != nil }
+  }()
 
   init(planner: Planner, text: String?, parameterTypes: [SQLType] = []) {
     self.planner = planner
     self.text = text
     variables = planner.session.variables
+    viewOwner = variables?.ruleOwner
     self.parameterTypes = parameterTypes
   }
 

@@ -31,8 +31,8 @@ enum CatalogSignatures {
     pg_get_viewdef oid int4 => text stable pg_catalog_get_viewdef
     pg_get_partkeydef oid => text stable pg_catalog_get_partkeydef
     pg_get_partition_constraintdef oid => text stable pg_catalog_get_partition_constraintdef
-    pg_get_ruledef oid => text stable NULL
-    pg_get_ruledef oid bool => text stable NULL
+    pg_get_ruledef oid => text stable pg_catalog_get_ruledef
+    pg_get_ruledef oid bool => text stable pg_catalog_get_ruledef
     pg_get_triggerdef oid => text stable pg_catalog_get_triggerdef
     pg_get_triggerdef oid bool => text stable pg_catalog_get_triggerdef
     pg_get_statisticsobjdef_columns oid => text stable NULL

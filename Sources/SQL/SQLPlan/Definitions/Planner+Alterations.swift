@@ -61,11 +61,12 @@ extension Planner {
     let analyzer = Analyzer(planner: self, text: query)
     guard case .select(let select)? = try parse(query).first?.statement else { return query }
     _ = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
-    return replacingNames(in: query, analyzer, replacement)
+    return try replacingNames(in: query, analyzer, replacement)
   }
 
   /// The same for a text that is analysed.
-  func replacingNames(in query: String, _ analyzer: Analyzer, _ replacement: (Analyzer.Reference) -> String?) -> String
+  func replacingNames(in query: String, _ analyzer: Analyzer, _ replacement: (Analyzer.Reference) -> String?)
+    throws(SQLError) -> String
   {
     var bytes = Array(query.utf8)
     let calls = analyzer.routineReferences.map { Analyzer.Reference(id: $1, location: $0, hasAlias: true) }
@@ -73,6 +74,18 @@ extension Planner {
     let places = Dictionary((analyzer.references + calls).map { ($0.location, $0) }) { $1 }.values
     for place in places.sorted(by: { $0.location > $1.location }) where place.location >= 0 {
       guard let text = replacement(place) else { continue }
+      if let function = image.functions[place.id], function.kind == "operator" {
+        let schema = quoteIdentifier(image.schemas[function.schemaID]?.name ?? "")
+        let qualified = "OPERATOR(\(schema).\(function.name))"
+        guard !function.hasOwnPrecedence else {
+          throw SQLError(
+            .featureNotSupported,
+            "the operator \(function.name) of users is not supported in a definition without its schema",
+            hint: "Write \(qualified), and parentheses around its operands.")
+        }
+        bytes.replaceSubrange(place.location..<place.location + function.name.utf8.count, with: " \(qualified) ".utf8)
+        continue
+      }
       bytes.replaceSubrange(place.location..<Self.endOfName(bytes, from: place.location), with: text.utf8)
     }
     return String(decoding: bytes, as: UTF8.self)

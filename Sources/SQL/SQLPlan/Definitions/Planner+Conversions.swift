@@ -187,8 +187,9 @@ extension Expression {
 extension SQLType {
   /// Whether each value of the type is one of the other, in the same bytes.
   fileprivate func isKept(as other: SQLType) -> Bool {
-    guard isFolded == other.isFolded else { return false }
+    guard folding == other.folding else { return false }
     if self == other { return true }
+    if self == .unsignedBigint { return false }
     let integers = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid]
     if let old = integers.firstIndex(of: oid), let new = integers.firstIndex(of: other.oid) { return old <= new }
     let texts = [SQLType.text.oid, SQLType.varchar.oid]

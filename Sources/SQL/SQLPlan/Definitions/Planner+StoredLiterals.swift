@@ -50,9 +50,11 @@ extension Planner {
           continue
         }
         var replacement = ExpressionText.literal(text)
-        let end = location + token.count
+        var end = location + token.count
         if let cast = markingCast(uses[0].type, analyzer), !bytes[end...].starts(with: cast.utf8) {
           replacement += cast
+          let qualified = ("::public." + cast.dropFirst(2)).utf8
+          if bytes[end...].starts(with: qualified) { end += qualified.count }
         }
         bytes.replaceSubrange(location..<end, with: replacement.utf8)
       }

@@ -32,7 +32,7 @@ struct PartitionKeys {
     guard case .table(let table) = rewriter.rangeTable[id].source else { return nil }
     var nodes = [PartitionTree(table.id, image: rewriter.image).root]
     while let node = nodes.popLast() {
-      guard !node.isLoose, node.keyTypes.allSatisfy(node.canPrune) else { return nil }
+      guard !node.isLoose, node.computedKey == nil, node.keyTypes.allSatisfy(node.canPrune) else { return nil }
       levels.append(
         Level(strategy: node.strategy, isSplit: node.isSplit, types: node.keyTypes, bounds: node.children.map(\.bound)))
       columns += node.keyColumns.map { .column(relation: id, index: $0, rewriter.rangeTable[id].columns[$0].type) }

@@ -350,7 +350,6 @@ extension Narrowing.Link {
 
   /// - Parameter isSearched: whether SQLite may use an index for it.
   fileprivate func condition(parameter: Int, isSearched: Bool) -> String {
-    let key = isBlob ? "pg_in(\(SQLType.bytea.oid), value, -1)" : "value"
-    return "\(isSearched ? "" : "+")\(sql) IN (SELECT \(key) FROM json_each(?\(parameter)))"
+    "\(isSearched ? "" : "+")\(sql) IN (SELECT \(keyText) FROM json_each(?\(parameter)))"
   }
 }

@@ -68,6 +68,13 @@ struct KeySet {
     return String(decoding: bytes + [UInt8(ascii: "]")], as: UTF8.self)
   }
 
+  /// SQL for a key of this type, from the `value` of `json`.
+  static func keyText(_ type: SQLType) -> String {
+    let blob = "pg_in(\(SQLType.bytea.oid), value, -1)"
+    if type == .unsignedBigint { return "CASE type WHEN 'text' THEN \(blob) ELSE value END" }
+    return type.sqliteColumnType == "BLOB" ? blob : "value"
+  }
+
   private static let digits = Array("0123456789abcdef".utf8)
   private static let nullTag = RowCodec.encode([.null])[0]
   private static let integerTag = RowCodec.encode([.integer(0)])[0]

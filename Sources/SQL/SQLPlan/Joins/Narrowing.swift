@@ -24,7 +24,8 @@ package struct Narrowing: Sendable {
     /// The column as SQLite compares it, and its name for EXPLAIN.
     var sql: String
     var name: String
-    var isBlob: Bool
+    /// SQL for a key, from the `value` of its JSON.
+    var keyText: String
     var access: Access
     /// The different values in the column.
     var distinctValues: Double

@@ -91,7 +91,7 @@ struct NarrowingPlanner {
     let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
     var planned = Narrowing.Link(
       source: source, sourceColumn: sourceColumn, sql: writer.key(try writer.column(id, index), column.type).plain,
-      name: column.name, isBlob: column.type.sqliteColumnType == "BLOB", access: access(index, of: id, estimates),
+      name: column.name, keyText: KeySet.keyText(column.type), access: access(index, of: id, estimates),
       distinctValues: estimates.distinctValues(index))
     guard shards.image.isDivided(table) else { return planned }
     let tree = PartitionTree(table.id, image: shards.image)
@@ -121,7 +121,7 @@ struct NarrowingPlanner {
       let sorted = own.compactMap { Self.column($0.expression, of: id) }
       let grouped = select.groupBy.compactMap { Self.column($0, of: id) }
       guard own.count == keys.count || identifiesRow(sorted, id), !select.isGrouped || identifiesRow(grouped, id),
-        own.allSatisfy({ $0.expression.type.isMergedAsStored })
+        own.allSatisfy({ $0.type.isMergedAsStored })
       else { continue }
       let writer = SQLWriter(rangeTable: rangeTable, place: .storage, tables: [id: .slot(0)])
       let places = sorted.compactMap(columns.firstIndex)
@@ -156,6 +156,6 @@ extension MergeKey {
     self.init(
       column: column, isDescending: key.isDescending, nullsFirst: key.nullsFirst,
       comparison: type.sqliteCollation == "PG_NUMERIC"
-        ? .numeric : type.sqliteCollation == "PG_CITEXT" ? .lowercase : type.isFolded ? .folded : .stored)
+        ? .numeric : type.sqliteCollation == "PG_CITEXT" ? .lowercase : type.folding.map { .folded($0) } ?? .stored)
   }
 }

@@ -86,7 +86,7 @@ extension ExpressionAnalyzer {
     guard call.isDistinct else { return value }
     let type = value.children.first?.type ?? .text
     return try typing.apply(
-      "_join_distinct", [.integer(type.isFolded ? 1 : 0), value, analyze(separator, scope)], type)
+      "_join_distinct", [.integer(type.folding?.argument ?? 0), value, analyze(separator, scope)], type)
   }
 
   private static func call(_ name: String, _ arguments: [Expression]) -> Expression {

@@ -52,7 +52,7 @@ package struct MySQLTable {
       let type = table.options[Self.columnOption(table.attributeNumber(ofColumn: column + 1))].flatMap(
         MySQLType.init(encoded:))
     else { return nil }
-    return type.stored == table.columns[column].type ? type : nil
+    return [type.stored, type.stored.withoutLargeValues].contains(table.columns[column].type) ? type : nil
   }
 
   package func type(_ column: Int) -> MySQLType {
@@ -82,6 +82,18 @@ package struct MySQLTable {
 
   package var collation: MySQLCollation {
     MySQLCollation.all.first { $0.name == table.options[Self.collationOption] } ?? .standard
+  }
+
+  /// Ranges from the lowest on; others as they were made.
+  package var orderedPartitions: [TableDefinition] {
+    let types = table.partitionKey.map(\.type)
+    return image.partitions(of: table.id).sorted { one, other in
+      for (type, ends) in zip(types, zip(one.upperBound ?? [], other.upperBound ?? [])) where ends.0 != ends.1 {
+        guard case (.value(let left), .value(let right)) = ends else { return ends.1 == .maximum || ends.0 == .minimum }
+        return ValueOrder.compare(left, right, as: type) < 0
+      }
+      return one.id < other.id
+    }
   }
 
   /// The column that a sequence feeds.
@@ -153,4 +165,11 @@ extension Image {
 extension SequenceDefinition {
   /// The first value that no compute node has taken.
   package var nextUnreserved: Int64 { lastReserved.map { $0 &+ increment } ?? resumesAt }
+}
+
+extension TableDefinition {
+  /// Of a partition that is a range.
+  package var upperBound: [PartitionBound.Datum]? {
+    if case .range(_, let ends)? = partition?.bound { ends } else { nil }
+  }
 }

@@ -44,7 +44,9 @@ extension ModifyPlanner {
   /// A planner for each table that the statement changes.
   static func each(_ statement: UpdateStatement, _ analyzer: Analyzer) throws(SQLError) -> [ModifyPlanner] {
     guard let targets = statement.mysql?.targets, !targets.isEmpty else {
-      return [try ModifyPlanner(statement, analyzer)]
+      return try ([nil] + analyzer.writes.heirs(of: statement.table)).map { (heir) throws(SQLError) in
+        try ModifyPlanner(statement, analyzer, heir: heir)
+      }
     }
     let tables = statement.from.flatMap(\.tables)
     var byTable: [ExactText: [Assignment]] = [:]
@@ -70,7 +72,9 @@ extension ModifyPlanner {
 
   static func each(_ statement: DeleteStatement, _ analyzer: Analyzer) throws(SQLError) -> [ModifyPlanner] {
     guard let targets = statement.mysql?.targets, !targets.isEmpty else {
-      return [try ModifyPlanner(statement, analyzer)]
+      return try ([nil] + analyzer.writes.heirs(of: statement.table)).map { (heir) throws(SQLError) in
+        try ModifyPlanner(statement, analyzer, heir: heir)
+      }
     }
     return try targets.map { target throws(SQLError) in
       guard let table = statement.using.flatMap(\.tables).first(where: { $0.alias == target }) else {

@@ -50,7 +50,7 @@ extension TypeResolver {
     }
     let isBinary = areBinary(zip(letters, arguments).filter { $0.0 == "s" }.map(\.1))
     let collation = isBinary ? nil : try mysqlCollation(arguments)
-    var values: [TypedExpression] = function.needsCollation ? [.integer(collation == .folded ? 1 : 0)] : []
+    var values: [TypedExpression] = function.needsCollation ? [.integer(collation?.argument ?? 0)] : []
     for (letter, argument) in zip(letters, arguments) {
       switch letter {
       case "s" where isBinary: values.append(try apply("_characters", [converted(argument, to: .bytea)], .text))
@@ -93,7 +93,8 @@ extension TypeResolver {
       return retyped(try builtIn(name, value), value.type)
     case ("ceil", 1), ("ceiling", 1), ("floor", 1):
       let value = try number(a[0].unrounded)
-      if value.kind != .decimal { return value.kind == .integer ? value : try builtIn(name, value) }
+      if value.kind == .integer || value.type == .unsignedInteger { return value }
+      if value.kind != .decimal { return try builtIn(name, value) }
       let digits = value.literal?.textValue?.count ?? value.type.numericPrecision?.precision ?? 0
       return retyped(try builtIn(name, value), (19..<65).contains(digits) ? .decimal([0]) : .wholeNumber)
     case ("round", 1...2), ("truncate", 2):
@@ -101,7 +102,9 @@ extension TypeResolver {
       if value.kind == .double, a.count == 1 { return try builtIn(name, value) }
       let digits = try converted(a.count == 2 ? a[1] : .integer(0), to: .int8)
       let rounded = try mysqlFunction("_" + name, [value, digits])
-      guard value.kind == .decimal else { return try converted(rounded, to: value.type) }
+      guard value.kind == .decimal, value.type != .unsignedInteger else {
+        return try converted(rounded, to: value.type)
+      }
       return retyped(rounded, .decimal([digits.literal?.integerValue.map { max(0, Int($0)) }]))
     case ("hex", 1) where a[0].kind.isNumber: return try mysqlFunction("_hex", a)
     default: return nil
@@ -159,15 +162,11 @@ extension TypeResolver {
 
   /// For `column LIKE 'abc%'`, the range that an index can find.
   private func prefixRange(_ a: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
-    guard case .column = a[0], a[0].kind == .text || a[0].kind == .bytes, a[0].type.collation?.locale == nil,
-      a[1].type == .unknown,
+    guard case .column = a[0], a[0].kind == .text || a[0].kind == .bytes, a[1].type == .unknown,
       let pattern = a[1].literal?.textValue, let escape = a.count > 2 ? a[2].literal?.textValue : "\\"
     else { return [] }
-    var prefix = LikePattern.literalPrefix(of: try LikePattern.replacingEscape(pattern, escape))
-    if a[0].type.isFolded { prefix = FoldedText.key(prefix) }
-    guard let end = LikePattern.successor(of: prefix), !a[0].type.isFolded || FoldedText.key(end) == end else {
-      return []
-    }
+    let literal = LikePattern.literalPrefix(of: try LikePattern.replacingEscape(pattern, escape))
+    guard let (prefix, end) = (a[0].type.collation ?? .binary).range(beginningWith: literal) else { return [] }
     return [
       try mysqlOperator(">=", a[0], .constant(.text(prefix), .unknown)),
       try mysqlOperator("<", a[0], .constant(.text(end), .unknown)),
@@ -180,11 +179,12 @@ extension TypeResolver {
       return try mysqlFunction(
         "_unsigned", [value.kind == .text ? mysqlFunction("_truncate", [value, .integer(0)]) : value])
     case .longblob: return retyped(try converted(value, to: .bytea), .bytea)
-    case .bigint where value.type == .unsignedInteger: return try apply("_signed", [value], .int8)
+    case .bigint where value.type == .unsignedInteger || value.type == .unsignedBigint:
+      return try apply("_signed", [number(value)], .int8)
     case .longtext:
       let text = try converted(value, to: .text)
-      guard let order = type.collation?.order else { return text }
-      return text.type.isFolded && order != .folded ? .collate(text, order) : retyped(text, type.stored)
+      guard let order = (type.collation?.order).map(planner.image.available) else { return text }
+      return text.type.folding ?? order != order ? .collate(text, order) : retyped(text, .text.with(collation: order))
     case .varchar, .binary, .decimal, .json, .uuid, .year:
       return try fitted(value, type, type.stored, column: "CAST", [])
     default: return try converted(value, to: type.stored.modifier < 0 ? type.stored.wide : type.stored)

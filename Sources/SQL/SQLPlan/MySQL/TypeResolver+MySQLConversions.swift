@@ -15,12 +15,15 @@ extension TypeResolver {
       return try converted(coerce(value, to: isDirect ? target : .text, .implicit), to: target)
     }
     guard source.oid != SQLType.record.oid else { throw SQLError(mysql: 1241, "Operand should contain 1 column(s)") }
+    if source == .unsignedBigint, target == .int8 {
+      return try apply("_convert", [value] + source.literals + target.literals, target)
+    }
     if source == target || source.base == target { return value }
     if kind == .other { return try cast(source == .unknown ? value : converted(value, to: .text), to: target, at: -1) }
     if value.kind == .other { return try converted(cast(value, to: .text, at: -1), to: target) }
     if kind.isNumber, let number = try labelNumber(value) { return try converted(number, to: target) }
     if kind == .text || kind == .bytes, let text = try zeroFilled(value) { return try converted(text, to: target) }
-    if value.kind == kind, kind == .text || kind == .bytes || target == .int8 || target == .float8 {
+    if value.kind == kind, kind == .text || kind == .bytes || target.base == .int8 || target == .float8 {
       return try collated(retyped(value, target.with(collation: target.collation ?? source.collation)))
     }
     return try apply("_convert", [value] + source.literals + target.literals, target)
@@ -83,6 +86,7 @@ extension TypeResolver {
   /// The value as a bigint, a decimal or a double.
   func number(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
     if value.kind == .decimal { return value }
+    if value.type == .unsignedBigint { return try converted(value, to: .unsignedInteger) }
     if let number = try labelNumber(value) { return number }
     return try converted(
       value, to: value.isInteger ? .int8 : !value.kind.isTemporal ? .float8 : value.type.modifier > 0 ? .numeric : .int8
@@ -91,7 +95,9 @@ extension TypeResolver {
 
   func truth(_ value: TypedExpression) throws(SQLError) -> TypedExpression {
     guard value.kind == .integer, value.type != .bool else { return try converted(value, to: .bool) }
-    return try operatorCall(["pg_catalog", "<>"], converted(value, to: .int8), .integer(0), at: -1)
+    return try operatorCall(
+      ["pg_catalog", "<>"], converted(value, to: value.type.wide.base == .int8 ? value.type.wide : .int8), .integer(0),
+      at: -1)
   }
 
   // MARK: Several values
@@ -101,7 +107,13 @@ extension TypeResolver {
     let texts = values.filter { $0.kind == .text }
     let strong = texts.filter { !$0.relations.isEmpty || $0.hasExplicitCollation }
     let found = try collations(of: strong)
-    return found.first { $0 != .folded } ?? found.first ?? (strong.isEmpty ? .folded : nil)
+    // MySQL converts latin1 to Unicode, and refuses to mix the others. Here the default gives way.
+    let folded = found.min { (Self.rank($0), $0.oid) < (Self.rank($1), $1.oid) }
+    return found.first { !$0.isFolded } ?? folded ?? (strong.isEmpty ? .folded : nil)
+  }
+
+  private static func rank(_ collation: TextCollation) -> Int {
+    collation == .folded ? 1 : collation.name.hasPrefix("latin1") ? 2 : 0
   }
 
   /// The type of the branches of CASE, COALESCE or UNION.
@@ -113,6 +125,10 @@ extension TypeResolver {
       values.allSatisfy({ $0.type == first.type && $0.scale == first.scale })
     {
       return first.type
+    }
+    if kinds == [.integer], values.contains(where: { $0.type == .unsignedBigint }) {
+      return values.allSatisfy { $0.type == .unsignedBigint || $0.literal?.integerValue ?? -1 >= 0 }
+        ? .unsignedBigint : .decimal([0])
     }
     if kinds == [.integer] { return .int8 }
     if kinds.allSatisfy(\.isNumber) {
@@ -135,12 +151,15 @@ extension TypeResolver {
       if MySQLValue.Kind(type) == .text, value.kind == .bytes {
         value = try apply("_text", [value, .integer(0)], .text)
       }
-      if type == .int8, value.type == .int2 || value.type == .int4 { return value }
+      if type.base == .int8, [.int2, .int4, .int8, .unsignedBigint].contains(value.type) { return value }
+      if type == .unsignedBigint {
+        return try converted(value, to: value.literal == nil && value.type == .unknown ? .int8 : type)
+      }
       if type == .text, value.type == .json, !value.isColumn {
         value = try apply("json_unquote", [value], .text)
       }
       value = try converted(value, to: type.base)
-      guard let collation = type.collation, value.type.isFolded != type.isFolded else { return value }
+      guard let collation = type.collation, value.type.folding != type.folding else { return value }
       return .collate(value, collation)
     }
   }
@@ -203,6 +222,11 @@ extension TypeResolver {
     if kinds.contains(.time) { return .time }
     if kinds.contains(where: \.isNumber) {
       if known.allSatisfy(\.isInteger), takesLiterals(.int8) { return .int8 }
+      if known.contains(where: { $0.type == .unsignedBigint }), takesLiterals(.unsignedBigint),
+        known.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger })
+      {
+        return .unsignedBigint
+      }
       // As in MariaDB, a text and an integer are compared exactly; a text and a decimal only if the text is constant.
       let hasDecimal = known.contains { $0.kind == .decimal && $0.type != .unsignedInteger && $0.type != .wholeNumber }
       let hasTextColumn = known.contains { !$0.kind.isNumber && !$0.relations.isEmpty }
@@ -226,8 +250,9 @@ extension TypeResolver {
         return call("within", [source, .text("Out of range value for column '\(column)'")], stored, .inline(sql))
       }
     }
-    let fit = ColumnFit(
+    var fit = ColumnFit(
       type, column: column, isStrict: mode.contains(.strict), refusesZeroDates: mode.contains(.noZeroDate))
+    fit.takesLargeValues = stored == .unsignedBigint
     return try apply(
       "_fit",
       [source] + source.type.literals + fit.arguments.map { .constant($0, $0.textValue == nil ? .int8 : .text) }, stored

@@ -7,7 +7,10 @@ extension TypeResolver {
     -> TypedExpression
   {
     guard let left else {
-      return try arithmetic("*", .integer(-1), right.type == .unsignedInteger ? retyped(right, .wholeNumber) : right)
+      let isUnsigned = right.type == .unsignedInteger || right.type == .unsignedBigint
+      guard isUnsigned else { return try arithmetic("*", .integer(-1), right) }
+      let negated = try arithmetic("*", .integer(-1), retyped(number(right), .wholeNumber))
+      return try right.literal == nil ? apply("_within_signed", [negated], .wholeNumber) : negated
     }
     guard "+-*/%".contains(symbol) else {
       let pair = try comparable([left, right], by: symbol)
@@ -38,7 +41,13 @@ extension TypeResolver {
     }
     guard type == .numeric else { return result }
     if symbol != "/", shown.allSatisfy({ $0.isInteger || $0.type == .unsignedInteger || $0.type == .wholeNumber }) {
-      guard shown.contains(where: { $0.type == .unsignedInteger }) else { return retyped(result, .wholeNumber) }
+      guard shown.prefix(symbol == "%" ? 1 : 2).contains(where: { $0.type == .unsignedInteger }),
+        symbol != "-" || mysql?.contains(.noUnsignedSubtraction) != true
+      else {
+        // Of a large unsigned value, the result may not fit the type that clients are told.
+        let mayBeLarge = shown.contains { $0.type == .unsignedInteger } && !result.relations.isEmpty
+        return try mayBeLarge ? apply("_within_signed", [result], .wholeNumber) : retyped(result, .wholeNumber)
+      }
       return try apply("_within_unsigned", [result], .unsignedInteger)
     }
     // A quotient shows four digits more than its dividend.
@@ -65,7 +74,7 @@ extension TypeResolver {
 
 extension SQLType {
   /// The type without a limit that an assignment checks.
-  var wide: SQLType { self == .int2 || self == .int4 ? .int8 : base }
+  var wide: SQLType { self == .int2 || self == .int4 ? .int8 : self == .unsignedBigint ? self : base }
 }
 
 extension TypedExpression {

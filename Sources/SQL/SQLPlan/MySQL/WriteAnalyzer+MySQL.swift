@@ -21,7 +21,10 @@ extension WriteAnalyzer {
       return value.isNullLiteral ? now : .coalesce([try fitted(value, to: index, of: seen, mode), now], now.type)
     }
     let replacesNull = column.isNotNull && column.sequenceID == nil && mode.isDisjoint(with: [.strict, .refusesNull])
-    if replacesNull, value.isNullLiteral { return implicitDefault(index, seen) }
+    if replacesNull, value.isNullLiteral {
+      analyzer.warnings.append(SQLError(mysql: 1048, "Column '\(column.name)' cannot be null"))
+      return implicitDefault(index, seen)
+    }
     let fitting = try fitted(value, to: index, of: seen, mode)
     // A text that is no uuid becomes NULL.
     guard replacesNull, !value.relations.isEmpty || column.type == .uuid else { return fitting }
@@ -37,7 +40,9 @@ extension WriteAnalyzer {
     if case .column(let relation, index, _) = value, case .excluded = analyzer.rangeTable[relation].source {
       return value
     }
-    if let declared = seen.declared(index), declared == typing.declaredType(of: value) { return value }
+    if let declared = seen.declared(index), declared == typing.declaredType(of: value), value.type == stored {
+      return value
+    }
     let hasTwin =
       seen.declared(index) != nil || MySQLValue.Kind(stored) != .other && ![.bool, .numeric, .name].contains(stored)
     let fitting =
@@ -52,7 +57,7 @@ extension WriteAnalyzer {
   ) throws(SQLError) -> TypedExpression {
     let column = table.columns[index]
     guard let declared = MySQLTable(table, planner.image).declared(index),
-      !declared.contains(MySQLType(showing: column.type))
+      !declared.contains(MySQLType(showing: column.type == .unsignedBigint ? .int8 : column.type))
     else { return value }
     return try typing.fitted(value, declared, column.type, column: column.name, mode)
   }
@@ -81,8 +86,10 @@ extension WriteAnalyzer {
     {
       return value
     }
-    guard !mode.contains(.strict) || seen.declared(index)?.name == .enumeration else {
-      throw SQLError(mysql: 1364, "Field '\(column.name)' doesn't have a default value")
+    if seen.declared(index)?.name != .enumeration {
+      let missing = SQLError(mysql: 1364, "Field '\(column.name)' doesn't have a default value")
+      guard !mode.contains(.strict) else { throw missing }
+      if !analyzer.warnings.contains(missing) { analyzer.warnings.append(missing) }
     }
     return implicitDefault(index, seen)
   }

@@ -101,6 +101,7 @@ package struct PartitionPruning: Sendable {
   }
 
   private func children(_ node: PartitionTree.Node, _ known: Known) -> [Int] {
+    guard node.computedKey == nil else { return Array(node.children.indices) }
     // If all key columns are known, look up each combination, up to a limit.
     let lists = node.keyColumns.map { known.values[$0] ?? [] }
     let combinations = lists.reduce(1) { $0 * $1.count }

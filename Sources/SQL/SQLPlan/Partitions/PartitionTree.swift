@@ -1,5 +1,6 @@
 import Metadata
 import SQLTypes
+import TabletSQL
 
 /// A table, its partitions and their pieces, down to the tablets, used for routing and pruning.
 package struct PartitionTree: Sendable {
@@ -18,6 +19,8 @@ package struct PartitionTree: Sendable {
     package var leaf: Int?
     /// Its children are pieces. Without key columns, a row may be in any of them.
     package var isSplit = false
+    /// For a key with expressions, which has no `keyColumns`: a query for its values, and the columns that are its parameters.
+    var computedKey: (sql: String, columns: [Int])?
   }
   package struct Child: Sendable {
     package var bound: PartitionBound
@@ -48,13 +51,22 @@ package struct PartitionTree: Sendable {
       if let key = image.pieceKey(of: table.id) {
         node.strategy = if case .range? = node.children.first?.bound { .range } else { .hash }
         (node.keyColumns, node.keyTypes) = ([key.column - 1], [key.type])
-        node.keyNames = [table.columns[key.column - 1].name]
+        node.keyNames = [quoteIdentifier(table.columns[key.column - 1].name)]
       }
       return node.children.isEmpty ? nil : node
     }
-    node.keyColumns = partitioning.columns.map { $0 - 1 }
-    node.keyNames = node.keyColumns.map { table.columns[$0].name }
-    node.keyTypes = node.keyColumns.map { table.columns[$0].type }
+    let (columns, key) = (partitioning.columns.map { $0 - 1 }, table.partitionKey)
+    node.keyNames = key.map { $0.isColumn ? quoteIdentifier($0.text) : $0.text }
+    node.keyTypes = key.map { $0.isColumn ? $0.type : image.described($0.type) }
+    if partitioning.expressions.isEmpty {
+      node.keyColumns = columns
+    } else {
+      let inputs = columns.enumerated().map { "?\($0 + 1) AS \(TabletSchema.quoted(table.columns[$1].name))" }
+      let values = partitioning.expressions.map(\.storageExpression)
+      node.computedKey = (
+        "SELECT \(values.joined(separator: ", ")) FROM (SELECT \(inputs.joined(separator: ", ")))", columns
+      )
+    }
     for partition in image.partitions(of: table.id) {
       guard let bound = partition.partition?.bound, let child = makeNode(partition, image) else { continue }
       node.children.append(Child(bound: bound, node: child))
@@ -136,9 +148,11 @@ package struct PartitionRouter: Sendable {
   package var tree: PartitionTree
   /// The partition that the statement names: rows must belong to it.
   package var onlyBelow: TableDefinition?
-  package init(tree: PartitionTree, onlyBelow: TableDefinition? = nil) {
-    self.tree = tree
-    self.onlyBelow = onlyBelow
+  private let evaluate: Planner.Evaluate?
+
+  /// - Parameter evaluate: computes keys that are expressions.
+  package init(tree: PartitionTree, onlyBelow: TableDefinition? = nil, evaluate: Planner.Evaluate? = nil) {
+    (self.tree, self.onlyBelow, self.evaluate) = (tree, onlyBelow, evaluate)
   }
 
   /// Index into the tree's leaves for a complete row of the root table. Throws 23514 if no partition accepts it.
@@ -163,7 +177,7 @@ package struct PartitionRouter: Sendable {
         node = node.children[Int(PartitionHash.hash(bytes: RowCodec.encode(row)) % UInt64(node.children.count))].node
         continue
       }
-      let key = node.keyColumns.map { row[$0] }
+      let key = try key(of: row, in: node)
       guard let child = node.child(forKey: key) else {
         if let onlyBelow, !isBelow { throw violation(onlyBelow) }
         throw noPartition(node, key)
@@ -173,6 +187,14 @@ package struct PartitionRouter: Sendable {
     }
     if let onlyBelow, !isBelow { throw violation(onlyBelow) }
     return node
+  }
+
+  private func key(of row: [StoredValue], in node: PartitionTree.Node) throws(SQLError) -> [StoredValue] {
+    guard let (sql, columns) = node.computedKey else { return node.keyColumns.map { row[$0] } }
+    guard let evaluate else {
+      throw SQLError(.internalError, "the partition key of \"\(node.name)\" cannot be computed here")
+    }
+    return try evaluate(sql, columns.map { row[$0] })
   }
 
   private func violation(_ table: TableDefinition) -> SQLError {
@@ -185,7 +207,7 @@ package struct PartitionRouter: Sendable {
   }
 
   private func noPartition(_ node: PartitionTree.Node, _ key: [StoredValue]) -> SQLError {
-    let names = node.keyNames.map(quoteIdentifier).joined(separator: ", ")
+    let names = node.keyNames.joined(separator: ", ")
     let values = zip(key, node.keyTypes).map { ValueText.text($0, $1, .standard) }.joined(separator: ", ")
     return SQLError(
       .checkViolation, "no partition of relation \"\(node.name)\" found for row",

@@ -17,13 +17,13 @@ package struct PartitioningText {
       case .range: "RANGE"
       case .list: "LIST"
       }
-    return word + " " + Quoting.columnList(partitioning.columns, of: table)
+    return word + " " + "(\(parts(of: table).map(\.name).joined(separator: ", ")))"
   }
 
   /// `pg_get_expr(relpartbound, oid)`: `FOR VALUES WITH (modulus 4, remainder 0)`.
   package func partitionBoundText(_ table: TableDefinition) -> String? {
     guard let membership = table.partition, let parent = image.tables[membership.parentID] else { return nil }
-    let types = (parent.partitioning?.columns ?? []).map { parent.columns[$0 - 1].type }
+    let types = parts(of: parent).map(\.type)
     switch membership.bound {
     case .standard: return "DEFAULT"
     case .hash(let modulus, let remainder): return "FOR VALUES WITH (modulus \(modulus), remainder \(remainder))"
@@ -31,6 +31,17 @@ package struct PartitioningText {
       return "FOR VALUES IN (" + values.map { boundLiteral($0, types.first) }.joined(separator: ", ") + ")"
     case .range(let from, let to):
       return "FOR VALUES FROM (\(boundList(from, types))) TO (\(boundList(to, types)))"
+    }
+  }
+
+  /// The parts of a table's partition key as SQL.
+  private func parts(of table: TableDefinition) -> [(name: String, type: SQLType)] {
+    table.partitionKey.map { text, type, isColumn in
+      let isPlain =
+        table.columns.contains { Quoting.name($0.name) == text }
+        || text.hasSuffix(")") && text.prefix { $0 != "(" }.allSatisfy { $0.isLetter || $0 == "_" }
+          && !text.hasPrefix("(") && text.count { $0 == "(" } == 1
+      return (isColumn ? Quoting.name(text) : isPlain ? text : "(\(text))", isColumn ? type : image.described(type))
     }
   }
 
@@ -68,8 +79,8 @@ package struct PartitioningText {
   private func boundConditions(
     _ bound: PartitionBound, _ parent: TableDefinition, _ table: TableDefinition
   ) -> [String] {
-    let columns = (parent.partitioning?.columns ?? []).map { parent.columns[$0 - 1] }
-    let names = columns.map { Quoting.name($0.name) }
+    let columns = parts(of: parent)
+    let names = columns.map(\.name)
     switch bound {
     case .hash(let modulus, let remainder):
       let list = names.joined(separator: ", ")
@@ -118,7 +129,9 @@ package struct PartitioningText {
       // If MINVALUE follows in a lower bound, or MAXVALUE in an upper one, rows equal so far are included.
       let includesEqual = isLower ? next == nil || next == .minimum : next == .maximum
       let sign = (isLower ? ">" : "<") + (includesEqual ? "=" : "")
-      alternatives.append(joined(equal + ["(\(names[index]) \(sign) \(text))"]))
+      // Bounds are ordered by code point, whatever the database's language.
+      let isText = types[index].category == .string && image.language(ofDatabase: self.names.session.database) != nil
+      alternatives.append(joined(equal + ["(\(names[index]) \(sign) \(text)\(isText ? " COLLATE \"C\"" : ""))"]))
       equal.append("(\(names[index]) = \(text))")
     }
     return alternatives.isEmpty ? nil : joined(alternatives, by: "OR")

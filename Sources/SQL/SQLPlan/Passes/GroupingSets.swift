@@ -62,9 +62,7 @@ struct GroupingSets: Pass {
     if case .on = select.distinct { outer.distinct = .on(distinct.map(outside)) }
     var result = query
     result.body = .select(outer)
-    result.orderBy = query.orderBy.map {
-      SortKey(expression: outside($0.expression), isDescending: $0.isDescending, nullsFirst: $0.nullsFirst)
-    }
+    result.orderBy = query.orderBy.map { $0.by(outside($0.expression)) }
     return result
   }
 

@@ -40,9 +40,7 @@ struct SetFunctions: Pass {
     if case .on(let keys) = select.distinct { outer.distinct = picksFirst ? .no : .on(keys.map(outside)) }
     var result = query
     result.body = .select(outer)
-    result.orderBy = query.orderBy.map {
-      SortKey(expression: outside($0.expression), isDescending: $0.isDescending, nullsFirst: $0.nullsFirst)
-    }
+    result.orderBy = query.orderBy.map { $0.by(outside($0.expression)) }
     return result
   }
 

@@ -19,9 +19,7 @@ struct WithTies: Pass {
     if !isDistinct { inner.orderBy = [] }
     let source = rangeTable.add(inner, name: "*TIES*")
     let keys = zip(query.orderBy, places).map { key, place in
-      SortKey(
-        expression: .column(relation: source, index: place, key.expression.type), isDescending: key.isDescending,
-        nullsFirst: key.nullsFirst)
+      key.by(.column(relation: source, index: place, key.expression.type))
     }
     var targets = inner.columns.enumerated().map { TypedExpression.column(relation: source, index: $0, $1.type) }
     targets += [try ranking("rank", keys, catalog), try ranking("row_number", keys, catalog)]
@@ -53,8 +51,7 @@ struct WithTies: Pass {
           condition: .and(condition))), columns: query.columns, outputRelation: -1)
     result.commonTables = query.commonTables
     result.orderBy = zip(query.orderBy, places).map { key, place in
-      SortKey(
-        expression: outside(place, key.expression.type), isDescending: key.isDescending, nullsFirst: key.nullsFirst)
+      key.by(outside(place, key.expression.type))
     }
     return result
   }

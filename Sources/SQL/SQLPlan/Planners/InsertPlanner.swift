@@ -272,7 +272,8 @@ struct InsertPlanner {
     if case .select(var body) = query.body, body.distinct == .no {
       for (index, column) in targets.enumerated() {
         body.targets[index] = try analyzer.writes.assigned(
-          body.targets[index], to: given[index], of: table, at: locations[index])
+          body.targets[index], to: given[index], of: table, at: locations[index]
+        ).warningOfFits
         query.columns[index].type = column.type
       }
       query.body = .select(body)
@@ -312,7 +313,7 @@ struct InsertPlanner {
     for index in targets.indices {
       let source = TypedExpression.column(relation: id, index: index, query.columns[index].type)
       values.append(
-        try analyzer.writes.assigned(source, to: given[index], of: table, at: locations[index]))
+        try analyzer.writes.assigned(source, to: given[index], of: table, at: locations[index]).warningOfFits)
     }
     return Query(
       body: .select(Select(targets: values, from: [.relation(id)])),
@@ -384,7 +385,7 @@ struct InsertPlanner {
     if root.id != table.id { analyzer.use(root) }
     let router = PartitionRouter(
       tree: PartitionTree(root.id, image: analyzer.planner.image),
-      onlyBelow: root.id == table.id ? nil : table)
+      onlyBelow: root.id == table.id ? nil : table, evaluate: analyzer.planner.evaluate)
     var plan = InsertPlan(
       tableID: table.id, source: source, router: router,
       template: writer.template(
@@ -490,7 +491,8 @@ struct InsertPlanner {
         analyzer.expressions.analyze(condition, updateScope), clause: "ON CONFLICT WHERE",
         at: analyzer.location(condition))
     }
-    let references = analyzer.planner.image.references(to: table.id).map(\.key)
+    let references =
+      (analyzer.planner.image.references(to: table.id) + analyzer.planner.image.references(below: table.id)).map(\.key)
     let referenced = Set(references.flatMap(\.referencedColumns).map { $0 - 1 })
     func changeOfKey(_ column: Int) -> SQLError {
       analyzer.unsupported(

@@ -107,7 +107,7 @@ struct LockPlanner {
   func identify(_ id: Int, _ table: TableDefinition) -> (tablet: TypedExpression, keys: [TypedExpression]) {
     let width = rangeTable[id].columns.count
     var hidden = [RangeTable.Column(name: RangeTable.tabletColumn, type: .int8, isNotNull: true)]
-    let primaryKey = planner.image.rowKey(of: table.id)
+    let primaryKey = commonKey(of: table)
     if primaryKey == nil {
       hidden.append(RangeTable.Column(name: RangeTable.rowColumn, type: .int8, isNotNull: true))
     }
@@ -116,11 +116,18 @@ struct LockPlanner {
     return (analyzer.writes.column(width, of: id), keys.map { analyzer.writes.column($0, of: id) })
   }
 
+  /// The table's key, or the one that each of its partitions has by itself.
+  private func commonKey(of table: TableDefinition) -> IndexDefinition? {
+    if let key = planner.image.rowKey(of: table.id) { return key }
+    let keys = planner.image.leaves(of: table.id).map { planner.image.rowKey(of: $0.id) }
+    return Set(keys.map { $0?.parts.map(\.column) }).count == 1 ? keys[0] : nil
+  }
+
   /// `relation` is the id in the range table until the query is planned.
   func rowLock(
     _ id: Int, _ table: TableDefinition, _ strength: RowLockStrength, tabletColumn: Int, keyColumns: [Int]
   ) -> RowLocks.Target {
-    let key = planner.image.rowKey(of: table.id)?.parts.map { table.columns[$0.column - 1].name }
+    let key = commonKey(of: table)?.parts.map { table.columns[$0.column - 1].name }
     return RowLocks.Target(
       relation: id, strength: strength, tabletColumn: tabletColumn, keyColumns: keyColumns,
       lookup: KeyLookup.template(

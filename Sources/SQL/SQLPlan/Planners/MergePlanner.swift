@@ -10,7 +10,7 @@ struct MergePlanner {
   func plan() throws(SQLError) -> MergePlan? {
     guard case .select(let given) = query.body, !given.isGrouped, !given.hasWindows, given.distinct == .no,
       query.commonTables.isEmpty, SharedValues(given, query) == nil,
-      query.orderBy.allSatisfy({ $0.expression.type.sqliteOrderCollation == $0.expression.type.sqliteCollation })
+      query.orderBy.allSatisfy({ $0.type.sqliteOrderCollation == $0.type.sqliteCollation })
     else { return nil }
     let limit = query.limit?.planParameter
     let offset = query.offset?.planParameter

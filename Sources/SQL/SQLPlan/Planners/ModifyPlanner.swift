@@ -22,25 +22,31 @@ struct ModifyPlanner {
   private var target: Int { rows.target.relation }
   var columns: [Query.Column] { rows.returning.columns }
 
-  init(_ statement: UpdateStatement, _ analyzer: Analyzer) throws(SQLError) {
+  /// - Parameter heir: a table that inherits from the named one, and is changed in its place.
+  init(_ statement: UpdateStatement, _ analyzer: Analyzer, heir: TableDefinition? = nil) throws(SQLError) {
     try self.init(
       analyzer, statement.table, statement.alias, statement.with, statement.from, statement.condition,
-      statement.returning, assignments: statement.assignments, statement.mysql)
+      statement.returning, assignments: statement.assignments, statement.mysql, heir)
   }
 
-  init(_ statement: DeleteStatement, _ analyzer: Analyzer) throws(SQLError) {
+  init(_ statement: DeleteStatement, _ analyzer: Analyzer, heir: TableDefinition? = nil) throws(SQLError) {
     try self.init(
       analyzer, statement.table, statement.alias, statement.with, statement.using, statement.condition,
-      statement.returning, assignments: nil, statement.mysql)
+      statement.returning, assignments: nil, statement.mysql, heir)
   }
 
   private init(
     _ analyzer: Analyzer, _ name: RelationName, _ alias: String?, _ with: WithClause?, _ items: [FromItem],
-    _ written: Expression?, _ targets: [SelectTarget], assignments: [Assignment]?, _ mysql: MySQLModification?
+    _ written: Expression?, _ targets: [SelectTarget], assignments: [Assignment]?, _ mysql: MySQLModification?,
+    _ heir: TableDefinition?
   ) throws(SQLError) {
     let (event, isAmongItems) = (assignments == nil ? Trigger.Kind.delete : .update, mysql?.targets.isEmpty == false)
-    isWatched = try analyzer.writes.isRowwise(name, event)
-    let rows = try RowwisePlanner(name, alias: alias, with, event, analyzer, among: isAmongItems ? items : nil)
+    isWatched =
+      try analyzer.writes.isRowwise(name, event)
+      || heir.map { !analyzer.planner.image.triggers(of: $0.id).isEmpty } == true
+    if isAmongItems || mysql?.limit != nil { try analyzer.writes.refuseHeirs(of: name, event, in: "this change") }
+    let rows = try RowwisePlanner(
+      name, alias: alias, with, event, analyzer, among: isAmongItems ? items : nil, heir: heir)
     from = isAmongItems ? rows.joined : try analyzer.analyzeFrom(items, rows.scope, outer: rows.outer)
     analyzer.clause = .whereClause
     orderBy = try analyzer.expressions.sortKeys(mysql?.orderBy ?? [], rows.scope)
@@ -56,7 +62,9 @@ struct ModifyPlanner {
   }
 
   func plan(byRow: Bool) throws(SQLError) -> WritePlan {
-    guard !byRow, !isWatched, var plan = try direct() else { return .rowwise(try rowwise()) }
+    guard !byRow, !isWatched, analyzer.mysql?.contains(.warns) != true, var plan = try direct() else {
+      return .rowwise(try rowwise())
+    }
     if shiftsKeys { plan.reinsertion = try rowwise() }
     return .modify(plan)
   }
@@ -103,7 +111,8 @@ struct ModifyPlanner {
     var writer = SQLWriter(rangeTable: analyzer.rangeTable, place: .storage, tables: [target: .written(0)])
     var sets: [SQLText] = []
     for (column, value) in values {
-      sets.append("\(name: table.columns[column].name) = \(try writer.expression(value))")
+      let probes = image.featureLevel >= FeatureLevel.applications && action.values[column] != nil
+      sets.append("\(name: table.columns[column].name) = \(try writer.expression(probes ? value.probingFits : value))")
     }
     var text: SQLText =
       action.event == .delete
@@ -138,6 +147,8 @@ struct ModifyPlanner {
     // Two statements that each share a row which they are about to change would deadlock.
     let strength: RowLockStrength = isOneOfSeveral ? .noKeyUpdate : .share
     let locked = analyzer.mysql == nil ? [] : joined.sorted().map { (relation: $0, strength: strength) }
+    var action = action
+    action.values = action.values.mapValues(\.warningOfFits)
     return try rows.complete(
       .search(rows.search([action], from: items, where: test, order: orderBy, limit: limit, locking: locked)))
   }

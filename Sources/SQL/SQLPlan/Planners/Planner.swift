@@ -7,11 +7,16 @@ package struct Planner: Sendable {
   /// Parses SQL text: views and column defaults, which the catalog stores as text.
   package typealias Parse = @Sendable (String) throws(SQLError) -> [ParsedStatementText]
 
+  /// Runs a query of SQLite over immutable functions, and returns its row.
+  package typealias Evaluate = @Sendable (String, [StoredValue]) throws(SQLError) -> [StoredValue]
+
   package var image: Image
   package var session: SessionInfo
   /// The functions that statements can call. Those of views and defaults must be among them.
   package var functions: FunctionCatalog
   package var parse: Parse
+  /// For plans that route rows by expressions.
+  package var evaluate: Evaluate?
   /// Relations in the schema `VirtualRelation.given`, whose rows the executor has.
   package var givenRelations: [String: [OutputColumn]] = [:]
   package init(
@@ -33,21 +38,19 @@ package struct Planner: Sendable {
   package func analyze(
     _ statement: Statement, text: String, parameterTypes: [SQLType] = []
   ) throws(SQLError) -> AnalyzedStatement {
-    do { return try analyze(statement, text, parameterTypes, byRow: false) } catch {
+    func analyzer() -> Analyzer { Analyzer(planner: self, text: text, parameterTypes: parameterTypes) }
+    do { return try analyze(statement, analyzer(), byRow: false) } catch {
       // The compute node can do much of what tablets cannot, such as a subquery in RETURNING or ON CONFLICT.
       guard error.sqlState == .featureNotSupported || error.sqlState == .undefinedTable,
         statement.writtenRelation != nil,
         image.featureLevel >= FeatureLevel.rowLocks,
-        let plan = try? analyze(statement, text, parameterTypes, byRow: true)
+        let plan = try? analyze(statement, analyzer(), byRow: true)
       else { throw error }
       return plan
     }
   }
 
-  private func analyze(_ statement: Statement, _ text: String, _ parameterTypes: [SQLType], byRow: Bool)
-    throws(SQLError) -> AnalyzedStatement
-  {
-    let analyzer = Analyzer(planner: self, text: text, parameterTypes: parameterTypes)
+  func analyze(_ statement: Statement, _ analyzer: Analyzer, byRow: Bool) throws(SQLError) -> AnalyzedStatement {
     analyzer.appliesPolicies = !session.ignoresPolicies
     let command: AnalyzedStatement.Command =
       switch statement {
@@ -94,6 +97,7 @@ package struct Planner: Sendable {
     case .merge(let merge):
       // The plan depends on the table's triggers and policies, also if there are none.
       _ = try (analyzer.writes.isRowwise(merge.table, []), analyzer.writtenTable(merge.table))
+      try analyzer.writes.refuseHeirs(of: merge.table, .update, in: "MERGE")
       let planner = try RowwisePlanner(merge.table, alias: merge.alias, merge.with, .update, analyzer)
       (plan, columns) = (.write(.rowwise(try planner.plan(merge))), [])
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
@@ -106,6 +110,7 @@ package struct Planner: Sendable {
       },
       plan: plan, plannedAtIndex: image.index, dependencies: analyzer.dependencies.withIndexes(in: image))
     (analyzed.subqueryLocks, analyzed.isVolatile) = (analyzer.subqueryLocks, isVolatile)
+    analyzed.warnings = analyzer.warnings
     return analyzed
   }
 

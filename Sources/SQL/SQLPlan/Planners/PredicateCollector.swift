@@ -255,9 +255,7 @@ struct PruningBuilder {
   private func comparison(_ call: TypedExpression.Call) -> [[PartitionPruning.Condition]]? {
     guard call.arguments.count == 2, call.signature.kind == .infixOperator else { return nil }
     // Partition bounds are ordered by code point.
-    guard call.signature.name == "=" || call.arguments.allSatisfy({ $0.type.collation?.locale == nil }) else {
-      return nil
-    }
+    guard !call.signature.hasLanguage else { return nil }
     let mirrored = ["=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="]
     var name = call.signature.name
     var (left, right) = (call.arguments[0], call.arguments[1])
@@ -282,7 +280,7 @@ struct PruningBuilder {
 
   private func column(_ expression: TypedExpression) -> (Int, SQLType)? {
     guard case .column(relation, let index, let type) = expression.unwrapped, columns.contains(index),
-      expression.type.isFolded == type.isFolded
+      expression.type.folding == type.folding
     else {
       return nil
     }
@@ -291,7 +289,7 @@ struct PruningBuilder {
 
   /// Whether values of this type are stored in the same form as the column's.
   private func isComparable(_ type: SQLType, _ column: SQLType) -> Bool {
-    if type.isFolded, !column.isFolded { return false }
+    if type.isFolded, type.folding != column.folding { return false }
     if type.oid == column.oid { return true }
     let integers: Set<UInt32> = [SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid, SQLType.oid.oid]
     let texts: Set<UInt32> = [SQLType.text.oid, SQLType.varchar.oid, SQLType.bpchar.oid, SQLType.name.oid]

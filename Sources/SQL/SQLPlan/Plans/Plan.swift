@@ -23,6 +23,8 @@ package struct AnalyzedStatement: Sendable {
   package var subqueryLocks: [TabletLocks] = []
   /// Whether a query's own expressions give other values each time.
   package var isVolatile = false
+  /// Of MySQL's dialect: what each execution warns of.
+  package var warnings: [SQLError] = []
   package init(
     command: Command, parameterTypes: [SQLType], columns: [OutputColumn], plan: Plan, plannedAtIndex: UInt64,
     dependencies: PlanDependencies

@@ -21,11 +21,23 @@ package struct ReferenceChecks: Sendable {
     package var values: [Int]
   }
   /// Rows may refer to a key that is deleted or changed.
-  package struct Referenced: Sendable, Hashable {
+  package struct Referenced: Sendable {
     package var reference: Reference
     package var old: [Int]
     /// nil for DELETE.
     package var new: [Int]?
+    /// Set if the key refers to one partition of the written table, so that only its rows count.
+    var partition: PartitionRouter?
+    /// The columns that decide the partition, with the places of their old and new values.
+    var routed: [(column: Int, old: Int, new: Int)] = []
+
+    /// Whether a row was, or is now, in the referenced table.
+    package func isReferenced(_ values: ArraySlice<StoredValue>, isOld: Bool) -> Bool {
+      guard let partition else { return true }
+      var row = [StoredValue](repeating: .null, count: (routed.map(\.column).max() ?? 0) + 1)
+      for part in routed { row[part.column] = values[values.startIndex + (isOld ? part.old : part.new)] }
+      return (try? partition.leaves(for: row, knowing: [])) != nil
+    }
   }
 
   /// Written rows must not share their values of an index with others.
@@ -58,7 +70,13 @@ package struct ReferenceChecks: Sendable {
       member.foreignKeys.map { (table: member, key: $0) }
     }
     let own = (image.foreignKeys(of: table.id) + below).filter { isAssigned($0.key.columns) }
-    let others = assigned == nil ? [] : image.references(to: table.id).filter { isAssigned($0.key.referencedColumns) }
+    let (ofPartitions, routed) = assigned == nil ? ([], []) : Self.references(below: table, image)
+    let others =
+      assigned == nil
+      ? []
+      : image.references(to: table.id).filter { isAssigned($0.key.referencedColumns) }
+        + ofPartitions.filter { isAssigned($0.key.referencedColumns + routed) }
+    let changed = others.isEmpty ? [] : others.flatMap(\.key.referencedColumns) + routed
     // A partition's index that belongs to one of the table is checked with that one.
     let deferrable = image.indexes(ofFamily: table.id).filter { $0.options.deferral != nil }
       .filter {
@@ -73,36 +91,60 @@ package struct ReferenceChecks: Sendable {
       keys.append(try UniqueKey(index, image.tables[index.tableID] ?? table, planner))
     }
     guard !own.isEmpty || !others.isEmpty || !keys.isEmpty else { return nil }
-    let referring = own.flatMap(\.key.columns) + others.flatMap(\.key.referencedColumns)
+    let referring = own.flatMap(\.key.columns) + changed
     written = Self.columns(referring + keys.flatMap(\.columns).map { $0 + 1 })
     distinct = keys.map { key in
       let isCounted =
         image.indexes[key.indexID]?.options.deferral == nil || deferrable.contains { $0.id == key.indexID }
       return Distinct(key: key, values: places(key.columns.map { $0 + 1 }), isCounted: isCounted)
     }
-    former = Self.columns(others.flatMap(\.key.referencedColumns))
+    former = Self.columns(changed)
     referencing = own.map { table, key in
       Referencing(reference: Reference(tableID: table.id, key: key), values: places(key.columns))
     }
-    referenced = others.map { table, key in
-      Referenced(
-        reference: Reference(tableID: table.id, key: key),
-        old: key.referencedColumns.map { column in
-          written.count + (former.firstIndex(of: column - 1) ?? 0)
-        }, new: places(key.referencedColumns))
-    }
+    referenced = others.map { referenced($0, of: table, routed: routed, isDelete: false, planner) }
   }
 
   /// The checks of DELETE.
-  init?(deletingFrom table: TableDefinition, image: Image) {
-    let others = image.references(to: table.id)
+  init?(deletingFrom table: TableDefinition, _ planner: Planner) {
+    let (ofPartitions, routed) = Self.references(below: table, planner.image)
+    let others = planner.image.references(to: table.id) + ofPartitions
     guard !others.isEmpty else { return nil }
     tableID = table.id
-    written = Self.columns(others.flatMap(\.key.referencedColumns))
-    referenced = others.map { table, key in
-      Referenced(
-        reference: Reference(tableID: table.id, key: key), old: places(key.referencedColumns), new: nil)
+    written = Self.columns(others.flatMap(\.key.referencedColumns) + routed)
+    referenced = others.map { referenced($0, of: table, routed: routed, isDelete: true, planner) }
+  }
+
+  /// The foreign keys that refer to single partitions; if there are any, also the numbers of the columns that partition the table.
+  private static func references(below table: TableDefinition, _ image: Image) -> (
+    [(table: TableDefinition, key: ForeignKeyDefinition)], [Int]
+  ) {
+    let found = image.references(below: table.id)
+    return (found, found.isEmpty ? [] : image.family(of: table.id).flatMap { $0.partitioning?.columns ?? [] })
+  }
+
+  private func referenced(
+    _ other: (table: TableDefinition, key: ForeignKeyDefinition), of table: TableDefinition, routed: [Int],
+    isDelete: Bool,
+    _ planner: Planner
+  ) -> Referenced {
+    func old(_ numbers: [Int]) -> [Int] {
+      isDelete ? places(numbers) : numbers.map { written.count + (former.firstIndex(of: $0 - 1) ?? 0) }
     }
+    let columns = other.key.referencedColumns
+    var check = Referenced(
+      reference: Reference(tableID: other.table.id, key: other.key), old: old(columns),
+      new: isDelete ? nil : places(columns))
+    if !routed.isEmpty,
+      let partition = planner.image.family(of: table.id).dropFirst().first(where: {
+        $0.id == other.key.referencedTableID
+      })
+    {
+      check.partition = PartitionRouter(
+        tree: PartitionTree(table.id, image: planner.image), onlyBelow: partition, evaluate: planner.evaluate)
+      check.routed = routed.map { ($0 - 1, old([$0])[0], places([$0])[0]) }
+    }
+    return check
   }
 
   /// The same values of a row that the compute node has; `written` is the deleted row for DELETE.

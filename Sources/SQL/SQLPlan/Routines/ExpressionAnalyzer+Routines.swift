@@ -68,7 +68,7 @@ extension ExpressionAnalyzer {
         || analyzer.viewDepth == analyzer.variableDepth
           && (!isOfColumn || catalog.functions(named: call.name[0]).isEmpty)
     else { return nil }
-    let known = routines(named: call.name)
+    let known = routines(named: call.name).filter(\.isRoutine)
     guard !known.isEmpty, !call.isStar, !call.isDistinct, call.over == nil, call.orderBy.isEmpty, call.filter == nil
     else { return nil }
     // JDBC passes parameters of type void in the places of a function's results.
@@ -116,7 +116,7 @@ extension ExpressionAnalyzer {
 
   func noteCall(of function: FunctionDefinition, at location: SourceLocation) {
     analyzer.dependencies.called.insert(function.id)
-    if analyzer.viewDepth == analyzer.variableDepth, analyzer.clause != .defaultValue {
+    if analyzer.viewDepth == analyzer.variableDepth, analyzer.clause != .defaultValue, function.kind != "cast" {
       analyzer.dependencies.routineSchemas.insert(function.schemaID)
     }
     if analyzer.viewDepth == 0 { analyzer.routineReferences[location] = function.id }
@@ -170,7 +170,7 @@ extension ExpressionAnalyzer {
     return planner.image.resolved(type)
   }
 
-  private func bind(
+  func bind(
     _ function: FunctionDefinition, _ given: [TypedExpression], to targets: [Int], _ chosen: TypeResolver.Candidate,
     at location: SourceLocation
   ) throws(SQLError) -> RoutineCall {

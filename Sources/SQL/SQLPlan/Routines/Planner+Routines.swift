@@ -114,13 +114,20 @@ extension Planner {
     func fits(_ arguments: [FunctionDefinition.Argument]) -> Bool {
       types?.elementsEqual(arguments) { $0.oid == $1.type.oid && $0.rowRelation == $1.type.rowRelation } ?? true
     }
-    let found = Analyzer(planner: self, text: nil).expressions.routines(named: reference.name).filter {
+    let analyzer = Analyzer(planner: self, text: nil)
+    let stored =
+      reference.name.dropLast() + [
+        (reference.kind == "collation" ? FunctionDefinition.collationPrefix : "") + (reference.name.last ?? "")
+      ]
+    let found = (reference.kind == "cast" ? analyzer.casts : analyzer.expressions.routines(named: Array(stored))).filter
+    {
       fits($0.inputs) || $0.isProcedure && fits($0.arguments)
     }
     let name =
       reference.name.joined(separator: ".") + (types.map { "(\($0.map(\.displayName).joined(separator: ", ")))" } ?? "")
     guard let function = found.first else {
-      throw SQLError(.undefinedFunction, "\(reference.kind) \(name) does not exist")
+      let state: SQLState = ["cast", "collation"].contains(reference.kind) ? .undefinedObject : .undefinedFunction
+      throw SQLError(state, "\(reference.kind) \(name) does not exist")
     }
     guard found.count == 1 else {
       throw SQLError(
@@ -178,7 +185,7 @@ extension Planner {
       table.columns[$0].name
     }
     return (
-      String(replacingNames(in: "SELECT " + text, analyzer, qualifiedName).dropFirst("SELECT ".count)),
+      String(try replacingNames(in: "SELECT " + text, analyzer, qualifiedName).dropFirst("SELECT ".count)),
       columns.filter { words.contains($0.lowercased()) },
       analyzer.dependencies.called.union(analyzer.references.map(\.id)).sorted()
     )

@@ -10,6 +10,8 @@ package struct RoutineVariables: Sendable, Hashable {
   package var conflict: Program.Conflict
   /// A trigger's transition tables, with the relation whose columns they have.
   package var tables: [String: ObjectID]
+  /// In a rule: the owner of its relation, whose privileges count as in a view.
+  package var ruleOwner: ObjectID?
 
   package init(
     _ names: [Program.Name], _ types: [SQLType], conflict: Program.Conflict = .column, tables: [String: ObjectID] = [:]
@@ -18,7 +20,9 @@ package struct RoutineVariables: Sendable, Hashable {
   }
 
   package static func == (left: Self, right: Self) -> Bool {
-    (left.names, left.conflict, left.tables) == (right.names, right.conflict, right.tables)
+    (left.names, left.conflict, left.tables, left.ruleOwner) == (
+      right.names, right.conflict, right.tables, right.ruleOwner
+    )
       && left.types.elementsEqual(right.types) { $0.isSame(as: $1) }
   }
 

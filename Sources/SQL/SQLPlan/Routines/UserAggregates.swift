@@ -71,7 +71,7 @@ extension Planner {
   }
 
   /// The state or final function for arguments of these types.
-  private func helper(_ option: DefinitionOption.Value, _ types: [SQLType]) throws(SQLError) -> (
+  func helper(_ option: DefinitionOption.Value, _ types: [SQLType]) throws(SQLError) -> (
     name: String, reference: String, result: SQLType, isStrict: Bool
   ) {
     let name: QualifiedName = if case .name(let words) = option { words } else { [option.text] }

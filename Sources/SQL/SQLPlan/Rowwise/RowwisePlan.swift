@@ -81,7 +81,9 @@ package struct RowwisePlan: Sendable {
   package var counting: RowCounting?
   /// MySQL's REPLACE, which updates the row that is in the way.
   package var replaces = false
-  /// The other tables of MySQL's UPDATE or DELETE.
+  /// The statement names a table from which this one inherits, so its rules and statement triggers do not run.
+  package var isHeir = false
+  /// The other tables of MySQL's UPDATE or DELETE, or those that inherit from this one.
   package var companions: [RowwisePlan] = []
   /// Such a statement can name a row twice. If the first change is in the way of the second, that one is skipped.
   package var isOneOfSeveral = false
@@ -101,7 +103,9 @@ extension Image {
   /// The triggers of a relation, with the row triggers of the tables of which it is a partition; by name.
   package func triggers(of id: ObjectID) -> [Attachment] {
     let inherited =
-      tables[id]?.partition.map { triggers(of: $0.parentID).filter { $0.trigger?.kind.contains(.row) == true } } ?? []
+      tables[id]?.partition.map {
+        triggers(of: $0.parentID).filter { $0.trigger?.kind.contains(.row) == true && $0.rule == nil }
+      } ?? []
     return ((attachments[id] ?? []).filter { $0.trigger != nil } + inherited).sorted {
       (mysqlOrder(of: $0) ?? -.infinity, $0.name) < (mysqlOrder(of: $1) ?? -.infinity, $1.name)
     }

@@ -94,7 +94,7 @@ extension RowwisePlanner {
     var plan = RowwisePlan(
       table: table, isView: target.isView, source: source, hiddenCount: width - table.columns.count, conflict: conflict)
     (plan.reinsertsRows, plan.isOneOfSeveral, plan.counting) = (reinsertsRows, isOneOfSeveral, counting)
-    plan.replaces = replaces
+    (plan.replaces, plan.isHeir) = (replaces, isHeir)
     let mayMove = reinsertsRows || neededColumns == nil && (image.isDivided(table) || table.partition != nil)
     let events = plan.events + (mayMove && plan.events.contains(.update) ? [.insert, .delete] : [])
     if events.contains(.insert), !target.isView { plan.insertion = try insertion() }
@@ -104,6 +104,7 @@ extension RowwisePlanner {
     for event in plan.events { plan.checks += try checks(event, ofOldRows: checksOldRows) }
     plan.isRepeatable = neededColumns != nil && !isOneOfSeveral && plan.search?.rowLocks?.targets.count == 1
     guard !returning.values.isEmpty else { return plan }
+    try refuseRules(Trigger.Kind(plan.events), only: .instead, in: "RETURNING")
     let values = returning.values.map { value in
       analyzer.rangeTable.replace(in: value) { part in
         others.firstIndex(of: part).map { .column(relation: target.relation, index: width + $0, part.type) }
@@ -179,7 +180,7 @@ extension RowwisePlanner {
 
   func referenceChecks(_ event: Trigger.Kind, _ assigned: [Int]) throws(SQLError) -> ReferenceChecks? {
     try event == .delete
-      ? ReferenceChecks(deletingFrom: table, image: image)
+      ? ReferenceChecks(deletingFrom: table, analyzer.planner)
       : ReferenceChecks(writing: table, assigned: Set(assigned), analyzer.planner)
   }
 

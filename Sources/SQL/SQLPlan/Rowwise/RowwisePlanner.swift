@@ -30,15 +30,16 @@ final class RowwisePlanner {
   var (reinsertsRows, isOneOfSeveral) = (false, false)
   var counting: RowCounting?
   var replaces = false
+  let isHeir: Bool
 
   var table: TableDefinition { target.table }
   var row: [TypedExpression] { table.columns.indices.map { analyzer.writes.column($0, of: target.relation) } }
 
   init(
     _ name: RelationName, alias: String?, _ with: WithClause?, _ event: Trigger.Kind, _ analyzer: Analyzer,
-    among items: [FromItem]? = nil
+    among items: [FromItem]? = nil, heir: TableDefinition? = nil
   ) throws(SQLError) {
-    self.analyzer = analyzer
+    (self.analyzer, isHeir) = (analyzer, heir != nil)
     outer = Scope(parent: nil)
     scope = Scope(parent: outer)
     if let items {
@@ -46,7 +47,10 @@ final class RowwisePlanner {
       joined = try analyzer.analyzeFrom(items, scope, outer: outer)
       target = try analyzer.writes.writeTarget(name, alias: alias, in: scope)
     } else {
-      target = try analyzer.writes.writeTarget(name, event)
+      target =
+        if let heir { try analyzer.writes.writeTarget(heir, through: name) } else {
+          try analyzer.writes.writeTarget(name, event)
+        }
       scope.items = [target.item(alias)]
       if let alias { analyzer.aliases[target.relation] = alias }
       // RETURNING * follows MySQL's FIRST and AFTER.
@@ -66,6 +70,7 @@ final class RowwisePlanner {
   // MARK: Statements
 
   func plan(_ merge: MergeStatement) throws(SQLError) -> RowwisePlan {
+    try refuseRules([.insert, .update, .delete], in: "MERGE")
     let sourceScope = Scope(parent: outer)
     let source = try analyzer.analyzeFrom([merge.source], sourceScope, outer: outer)[0]
     guard !sourceScope.items.contains(where: { $0.name == scope.items[0].name }) else {
@@ -125,6 +130,7 @@ final class RowwisePlanner {
     guard !insert.replaces || conflict != nil, !target.isView || conflict == nil else {
       throw analyzer.unsupported("REPLACE or ON CONFLICT with these triggers")
     }
+    if conflict != nil { try refuseRules([.insert, .update], in: "ON CONFLICT") }
     let source = try isCopy ? inserter.copySource() : inserter.source(outer, commonTables)
     returning = try analyzer.writes.returningTargets(insert.returning, scope)
     let rows = RowwisePlan.Source.rows(source, inserter.autoIncrement)
@@ -200,6 +206,17 @@ final class RowwisePlanner {
       [.init(condition: try allowed(policies, for: ["update", "select"]), result: action.condition!)],
       otherwise: refusal, .bool)
     return (try search([action], from: from, where: match, order: order), count)
+  }
+
+  /// - Parameter only: of these kinds and without a condition; nil: all.
+  func refuseRules(_ events: Trigger.Kind, only: Trigger.Kind? = nil, in clause: String) throws(SQLError) {
+    let rules = (analyzer.planner.image.attachments[table.id] ?? []).compactMap(\.rule).filter { rule in
+      rule.firing != "D" && !rule.kind.isDisjoint(with: events)
+        && only.map { rule.kind.contains($0) && rule.condition.isEmpty } != false
+    }
+    guard !rules.isEmpty, !isHeir else { return }
+    throw analyzer.unsupported(
+      "\(clause) with the rules of \"\(table.name)\"", hint: "Use a trigger instead of the rule.")
   }
 
   // MARK: Actions

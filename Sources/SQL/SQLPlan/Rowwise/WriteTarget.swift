@@ -43,6 +43,13 @@ extension WriteAnalyzer {
       }
   }
 
+  /// For statements that cannot change several tables.
+  func refuseHeirs(of name: RelationName, _ event: Trigger.Kind, in statement: String) throws(SQLError) {
+    guard event != .insert, try !heirs(of: name).isEmpty else { return }
+    throw unsupported(
+      "\(statement) of table \"\(name.name)\", from which others inherit,", hint: "Write ONLY before its name.")
+  }
+
   func writeTarget(_ name: RelationName, _ event: Trigger.Kind) throws(SQLError) -> WriteTarget {
     guard case .relation(.view(let view))? = try analyzer.findRelation(name) else {
       let table = try analyzer.writtenTable(name)
@@ -90,7 +97,7 @@ extension WriteAnalyzer {
   }
 
   /// The target with the privileges of its outermost level.
-  private func guarded(_ given: WriteTarget) -> WriteTarget {
+  func guarded(_ given: WriteTarget) -> WriteTarget {
     var (target, attributes, place) = (given, [Int: Int](), analyzer.dependencies.access.count)
     analyzer.dependencies.access.append(
       RequiredAccess(relation: target.named.id, viewOwner: analyzer.viewOwner, privileges: []))
@@ -122,6 +129,7 @@ extension WriteAnalyzer {
     else { throw refusal }
     let outer = exchange(&analyzer.viewOwner, with: analyzer.user(of: view))
     defer { analyzer.viewOwner = outer }
+    try refuseHeirs(of: name, event, in: "a write through a view")
     var target = try writeTarget(name, event)
     for targets in layers {
       target.columns = try targets.map { (item) throws(SQLError) in

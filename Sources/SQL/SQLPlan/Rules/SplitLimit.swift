@@ -13,9 +13,7 @@ struct SplitLimit {
     (each.orderBy, each.limit) = (keys, query.limit)
     let (node, columns) = rewriter.addIsland(each)
     var all = query.with(Select(targets: Array(columns.prefix(query.columns.count)), from: [node]))
-    all.orderBy = zip(keys, columns.suffix(keys.count)).map {
-      SortKey(expression: $1, isDescending: $0.isDescending, nullsFirst: $0.nullsFirst)
-    }
+    all.orderBy = zip(keys, columns.suffix(keys.count)).map { $0.by($1) }
     return all
   }
 }

@@ -91,6 +91,8 @@ enum ExpressionText {
       ? SQLType.named(last)?.displayName ?? quoteIdentifier(last)
       : type.name.map(quoteIdentifier).joined(separator: ".")
     if last == "bpchar", type.modifiers.isEmpty { text = "bpchar" }
+    // The grammar takes no modifier behind `bigint`.
+    if last == "int8", !type.modifiers.isEmpty { text = last }
     if last == "char", type.name.count == 1 { text = "\"char\"" }
     if last == "interval" { text += intervalModifiers(type) }
     if !type.modifiers.isEmpty, last != "interval" {

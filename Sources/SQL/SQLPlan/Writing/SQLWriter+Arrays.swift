@@ -44,7 +44,7 @@ extension SQLWriter {
     let left = padded(try expression(value), value.type, for: signature)
     let type = array.type.elementType ?? .text
     let isVolatile = (value.isVolatile || array.isVolatile) && comparesByFunction(signature, value)
-    if isVolatile || inlinesConstants && (value.type.collation?.locale == nil || isNative(signature)) {
+    if isVolatile || inlinesConstants && !signature.hasLanguage {
       // A check must not contain a subquery, and SQLite would compute one with volatile values once for all rows.
       let name: SQLText = isAll ? "pg_all" : "pg_any"
       return
@@ -61,7 +61,7 @@ extension SQLWriter {
   /// Whether `pg_any` and `pg_all` know this comparison.
   func comparesByFunction(_ signature: FunctionSignature, _ value: TypedExpression) -> Bool {
     ["=", "<>", "<", "<=", ">", ">="].contains(signature.name) && Set(signature.argumentTypes).count == 1
-      && value.type.collation?.locale == nil && !value.type.isFolded && !value.type.isArray
+      && !signature.hasLanguage && !value.type.isFolded && !value.type.isArray
       && value.type.definition == nil
   }
 
@@ -86,7 +86,9 @@ extension SQLWriter {
     else { return nil }
     var texts: [String?] = []
     for item in items {
-      guard case .constant(let value, _) = item.unwrapped else { return nil }
+      guard case .constant(let value, _) = item.unwrapped, type.oid != SQLType.int8.oid || value.blobValue == nil else {
+        return nil
+      }
       texts.append(TypeOutput.text(value, as: type.base, context: .standard))
     }
     return .constant(.text(ArrayText.text(texts)), arrayType)

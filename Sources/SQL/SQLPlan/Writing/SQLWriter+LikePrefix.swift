@@ -43,18 +43,4 @@ extension LikePattern {
     }
     return String(prefix)
   }
-
-  /// The first text behind all that begin with the prefix; nil if there is none.
-  package static func successor(of prefix: String) -> String? {
-    var scalars = Array(prefix.unicodeScalars)
-    while let last = scalars.popLast() {
-      // There are no scalars between D7FF and E000.
-      let next = last.value == 0xD7FF ? 0xE000 : last.value + 1
-      guard let scalar = Unicode.Scalar(next) else { continue }
-      var result = String.UnicodeScalarView(scalars)
-      result.append(scalar)
-      return String(result)
-    }
-    return nil
-  }
 }

@@ -186,8 +186,11 @@ struct SQLWriter {
     case .row(let items): return try record(items)
     case .collate(let value, let collation):
       // A folded column brings its collation along, also through a cast.
-      return collation != .folded && value.contains { $0.type.isFolded }
-        ? "(\(try self.expression(value)) COLLATE BINARY)" : try self.expression(value)
+      let folding = expression.type.folding
+      guard folding ?? .folded != .folded || value.contains({ $0.type.isFolded && $0.type.folding != folding })
+      else { return try self.expression(value) }
+      return
+        "(\(try self.expression(value)) COLLATE \(trusted: SQLType.text.with(collation: collation).sqliteCollation ?? "BINARY"))"
     case .nextValue(let id, _): return "pg_nextval(\(id))"
     }
   }
@@ -462,7 +465,7 @@ struct SQLWriter {
 
   /// One key of ORDER BY whose value is already written. Nulls sort first in SQLite and last in PostgreSQL.
   func sortItem(_ sortKey: SortKey, _ text: SQLText) -> SQLText {
-    var item = self.sortKey(text, sortKey.expression.type) + (sortKey.isDescending ? " DESC" : "")
+    var item = self.sortKey(text, sortKey.type) + (sortKey.isDescending ? " DESC" : "")
     let isNotNull: Bool
     if case .column(let relation, let index, _) = sortKey.expression {
       isNotNull = rangeTable[relation].columns[index].isNotNull && isTable(relation)

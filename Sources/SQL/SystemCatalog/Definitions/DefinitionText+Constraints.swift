@@ -23,7 +23,9 @@ extension DefinitionText {
     guard let (table, check) = check(ofConstraint: oid) else {
       return domainCheck(oid, isPretty: isPretty) ?? foreignKeyDefinition(oid)
     }
-    let text = "CHECK (\(condition(check.expression, of: table, isPretty: isPretty)))"
+    let text =
+      "CHECK (\(condition(check.expression, of: table, isPretty: isPretty)))"
+      + (image.option(OptionName.ownCheck + check.name, of: table.id) == nil ? "" : " NO INHERIT")
     return objects.isValidated(check, of: table) ? text : text + " NOT VALID"
   }
 

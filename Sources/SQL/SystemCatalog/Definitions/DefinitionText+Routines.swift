@@ -10,7 +10,7 @@ extension DefinitionText {
 
   func triggerDefinition(_ oid: UInt32, isPretty: Bool) -> String? {
     guard let attachment = image.attachments.values.joined().first(where: { $0.id.rawValue == oid }),
-      let trigger = attachment.trigger,
+      let trigger = attachment.trigger, attachment.rule == nil,
       let (schema, table) = names.relationName(attachment.parentID.rawValue)
     else { return nil }
     let events = trigger.kind.events.map {
@@ -35,6 +35,19 @@ extension DefinitionText {
     words.append("FOR EACH " + trigger.kind.level)
     if !trigger.condition.isEmpty { words.append("WHEN (\(trigger.condition))") }
     return (words + [action(trigger)]).joined(separator: " ")
+  }
+
+  /// With its semicolon; nil for another attachment.
+  func definition(ofRule attachment: Attachment) -> String? {
+    guard let rule = attachment.rule, let (schema, table) = names.relationName(attachment.parentID.rawValue) else {
+      return nil
+    }
+    let statements =
+      rule.arguments.count > 1 ? "(\(rule.arguments.joined(separator: "; ")))" : rule.arguments.first ?? "NOTHING"
+    return
+      "CREATE RULE \(Quoting.name(attachment.name)) AS\n    ON \(rule.kind.events[0]) TO \(Quoting.name(schema)).\(Quoting.name(table))"
+      + (rule.condition.isEmpty ? "" : "\n   WHERE \(rule.condition)")
+      + " DO \(rule.kind.contains(.instead) ? "INSTEAD " : "")\(statements);"
   }
 
   func arguments(of function: FunctionDefinition, withDefaults: Bool) -> String {

@@ -22,8 +22,9 @@ package enum CatalogFunctions {
       throw SQLError(.internalError, "unknown catalog function \(name)")
     }
     let value = try implementation(catalog, arguments)
-    let isSQL = ["expr", "constraintdef", "indexdef", "viewdef", "triggerdef", "function_arguments"].contains(
-      name.dropFirst("pg_catalog_get_".count))
+    let isSQL = ["expr", "constraintdef", "indexdef", "viewdef", "triggerdef", "ruledef", "function_arguments"]
+      .contains(
+        name.dropFirst("pg_catalog_get_".count))
     return isSQL ? text(value.textValue.map(DefinitionText(catalog).withQualifiedTypes)) : value
   }
 
@@ -106,6 +107,10 @@ package enum CatalogFunctions {
     },
     "pg_catalog_function_is_visible": { view, arguments in
       .boolean(view.names.routine(oid(arguments)).map(view.names.isVisible) ?? true)
+    },
+    "pg_catalog_get_ruledef": { view, arguments in
+      text(
+        view.attachments.first { $0.id.rawValue == oid(arguments) }.flatMap(DefinitionText(view).definition(ofRule:)))
     },
     "pg_catalog_get_triggerdef": { view, arguments in
       text(oid(arguments).flatMap { DefinitionText(view).triggerDefinition($0, isPretty: oid(arguments, 1) == 1) })

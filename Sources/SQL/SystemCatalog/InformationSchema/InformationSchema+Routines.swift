@@ -7,7 +7,8 @@ extension InformationSchema {
   func triggers() -> [CatalogRow] {
     var orders: [[String]: Int] = [:]
     return objects.attachments.sorted { $0.name < $1.name }.flatMap { attachment -> [CatalogRow] in
-      guard let trigger = attachment.trigger, let (schema, table) = names.relationName(attachment.parentID.rawValue)
+      guard let trigger = attachment.trigger, attachment.rule == nil,
+        let (schema, table) = names.relationName(attachment.parentID.rawValue)
       else {
         return []
       }

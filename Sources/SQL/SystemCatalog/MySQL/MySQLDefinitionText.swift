@@ -102,12 +102,14 @@ extension MySQLTable {
     let method =
       key.strategy == .hash
       ? (isInteger ? "HASH" : "KEY") : (key.strategy == .range ? "RANGE" : "LIST") + (isInteger ? "" : " COLUMNS")
-    return (method, table.names(of: key.columns).map { MySQLQuoting.name($0) }.joined(separator: ","))
+    return (
+      method, table.partitionKey.map { $0.isColumn ? MySQLQuoting.name($0.text) : $0.text }.joined(separator: ",")
+    )
   }
 
   var partitions: [(name: String, values: String?)] {
-    let types = (table.partitioning?.columns ?? []).map { table.columns[$0 - 1].type }
-    return image.partitions(of: table.id).sorted { $0.id < $1.id }.map { partition in
+    let types = table.partitionKey.map(\.type)
+    return orderedPartitions.map { partition in
       let values: [String]? =
         switch partition.partition?.bound {
         case .list(let values)?: values.map { MySQLValue($0, types[0]).sql }

@@ -21,7 +21,7 @@ package struct CatalogDependencies: CatalogPart {
 
   func dependencies() -> [CatalogRow] {
     ownedSequences() + sequencesOfDefaults() + relationsOfViews() + partitions() + partsOfTypes() + typesOfExtensions()
-      + typesOfRoutines()
+      + typesOfRoutines() + parentsAndRules()
       + relationsOfDomainsAndRoutines().map { user, relation in
         let catalog = image.types[user] == nil ? objects.catalog(of: user) : CatalogOID.typeCatalog
         return row((catalog, user.rawValue, 0), on: (CatalogOID.relationCatalog, relation.rawValue, 0), "n")
@@ -41,7 +41,7 @@ package struct CatalogDependencies: CatalogPart {
   }
 
   private func typesOfRoutines() -> [CatalogRow] {
-    objects.routines.flatMap { function in
+    objects.functions.flatMap { function in
       function.typeObjects.filter { $0 >= .firstUser && image.exists($0) }.map {
         row(
           (objects.catalog(of: function.id), function.id.rawValue, 0), on: (objects.catalog(of: $0), $0.rawValue, 0),
@@ -65,6 +65,15 @@ package struct CatalogDependencies: CatalogPart {
       TypeTable.entries.filter { $0.elementOID == 0 && SQLType(oid: $0.oid).extensionName == installed.name }.map {
         row((CatalogOID.typeCatalog, $0.oid, 0), on: (CatalogOID.extensionCatalog, installed.id.rawValue, 0), "e")
       }
+    }
+  }
+
+  private func parentsAndRules() -> [CatalogRow] {
+    objects.attachments.filter { $0.rule != nil || $0.name.hasPrefix(OptionName.parent) }.flatMap { part in
+      let object =
+        part.rule == nil
+        ? (CatalogOID.relationCatalog, part.parentID.rawValue, 0) : (CatalogOID.ruleCatalog, part.id.rawValue, 0)
+      return Set(part.dependencies).sorted().map { row(object, on: (objects.catalog(of: $0), $0.rawValue, 0), "n") }
     }
   }
 

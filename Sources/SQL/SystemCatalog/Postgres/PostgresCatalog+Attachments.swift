@@ -2,11 +2,12 @@ import Metadata
 import SQLPlan
 import SQLTypes
 
-// Triggers, policies and stored settings.
+// Triggers, rules, policies and stored settings.
 extension PostgresCatalog {
   func triggerRows() -> [CatalogRow] {
     objects.attachments.compactMap { attachment in
-      guard let trigger = attachment.trigger, let table = image.asTable(attachment.parentID) else { return nil }
+      guard let trigger = attachment.trigger, attachment.rule == nil, let table = image.asTable(attachment.parentID)
+      else { return nil }
       let columns = trigger.columns.compactMap(table.columnNumber).map { "\(table.attributeNumber(ofColumn: $0))" }
       let arguments: [UInt8] = trigger.arguments.flatMap { $0.utf8 + [0] }
       return [
@@ -18,6 +19,30 @@ extension PostgresCatalog {
         "tgargs": .blob(arguments),
         "tgqual": CatalogRow.condition(trigger.condition), "tgoldtable": CatalogRow.optional(trigger.oldTable),
         "tgnewtable": CatalogRow.optional(trigger.newTable),
+      ]
+    }
+  }
+
+  func ruleRows() -> [CatalogRow] {
+    objects.attachments.compactMap { attachment in
+      guard let rule = attachment.rule else { return nil }
+      return [
+        "oid": .oid(attachment.id.rawValue), "rulename": .name(attachment.name),
+        "ev_class": .oid(attachment.parentID.rawValue),
+        "ev_type": .text(rule.kind.contains(.update) ? "2" : rule.kind.contains(.insert) ? "3" : "4"),
+        "ev_enabled": .text(rule.firing), "is_instead": .boolean(rule.kind.contains(.instead)),
+      ]
+    }
+  }
+
+  func rulesView() -> [CatalogRow] {
+    objects.attachments.compactMap { attachment in
+      guard let text = DefinitionText(objects).definition(ofRule: attachment),
+        let (schema, table) = names.relationName(attachment.parentID.rawValue)
+      else { return nil }
+      return [
+        "schemaname": .name(schema), "tablename": .name(table), "rulename": .name(attachment.name),
+        "definition": .text(text),
       ]
     }
   }

@@ -11,7 +11,8 @@ extension PostgresCatalog {
         "encoding": .integer(6),
         "datlocprovider": .text("c"), "datallowconn": .boolean(true), "datconnlimit": .integer(-1),
         "dattablespace": .oid(1663), "datacl": CatalogGrants(objects).accessList($0.id),
-        "datcollate": .text("C"), "datctype": .text(image.option(OptionName.characterClasses, of: $0.id) ?? "C.UTF-8"),
+        "datcollate": .text(image.option(OptionName.locale, of: $0.id) ?? "C"),
+        "datctype": .text(image.option(OptionName.characterClasses, of: $0.id) ?? "C.UTF-8"),
       ]
     }
   }
@@ -72,7 +73,7 @@ extension PostgresCatalog {
         "oid": .oid(UInt32(collation.oid)), "collname": .name(collation.name),
         "collnamespace": .oid(CatalogOID.catalogSchema),
         "collowner": .oid(CatalogOID.bootstrapOwner), "collprovider": .text(provider),
-        "collisdeterministic": .boolean(true),
+        "collisdeterministic": .boolean(!collation.isFolded),
         "collencoding": .integer(-1), "collcollate": locale, "collctype": locale,
         "colliculocale": collation.locale.map { .text($0) } ?? .null,
       ]

@@ -32,6 +32,9 @@ extension PostgresCatalog {
           table: table.id.rawValue, columns: DefinitionText(objects).columns(of: check, table))
         row["conbin"] = .text(check.expression)
         row["convalidated"] = .boolean(objects.isValidated(check, of: table))
+        let parents = image.inheritance.inheritanceCount(ofCheck: check.name, in: table.id)
+        (row["conislocal"], row["coninhcount"]) = (.boolean(parents == 0), .number(parents))
+        row["connoinherit"] = .boolean(image.option(OptionName.ownCheck + check.name, of: table.id) != nil)
         rows.append(row)
       }
     }

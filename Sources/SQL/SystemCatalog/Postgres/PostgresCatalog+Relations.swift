@@ -31,7 +31,7 @@ extension PostgresCatalog {
         oid: view.id.rawValue, name: view.name, schema: view.schemaID.rawValue, owner: view.ownerID.rawValue, kind: "v",
         columns: view.columns.count)
       row["relhasrules"] = .boolean(true)
-      row["relhastriggers"] = .boolean(!image.triggers(of: view.id).isEmpty)
+      row["relhastriggers"] = .boolean(image.triggers(of: view.id).contains { $0.rule == nil })
       row["reloptions"] = CatalogRow.list(
         (image.attachments[view.id] ?? []).compactMap {
           $0.option == nil || $0.name.hasPrefix(OptionName.columnDefault) ? nil : ($0.name, $0.option ?? "")
@@ -77,16 +77,17 @@ extension PostgresCatalog {
       kind: materialized != nil ? "m" : isPartitioned ? "p" : "r", columns: table.attributeCount)
     row["relispopulated"] = .boolean(materialized?.isPopulated ?? true)
     if let statistics = image.statistics(of: table.id) { row["reltuples"] = .real(Double(Float(statistics.rowCount))) }
-    row["relhasrules"] = .boolean(materialized != nil)
+    row["relhasrules"] = .boolean(materialized != nil || image.triggers(of: table.id).contains { $0.rule != nil })
     row["relam"] = .oid(isPartitioned ? 0 : CatalogOID.heap)
     row["relhasindex"] = .boolean(!(image.indexesOfTable[table.id] ?? []).isEmpty)
     row["relchecks"] = .number(table.checks.count)
     // PostgreSQL enforces foreign keys by triggers; psql shows them only for tables that have some.
     row["relhastriggers"] = .boolean(
-      !table.foreignKeys.isEmpty || image.referencingTables[table.id] != nil || !image.triggers(of: table.id).isEmpty)
+      !table.foreignKeys.isEmpty || image.referencingTables[table.id] != nil
+        || image.triggers(of: table.id).contains { $0.rule == nil })
     row["relrowsecurity"] = .boolean(image.option(OptionName.rowSecurity, of: table.id) != nil)
     row["relforcerowsecurity"] = .boolean(image.option(OptionName.forcedRowSecurity, of: table.id) != nil)
-    row["relhassubclass"] = .boolean(isPartitioned)
+    row["relhassubclass"] = .boolean(isPartitioned || !image.inheritance.children(of: table.id).isEmpty)
     row["relispartition"] = .boolean(table.partition != nil)
     row["relpartbound"] = PartitioningText(names).partitionBoundText(table).map { .text($0) } ?? .null
     row["relshardid"] = shardNumber(of: table.id)
@@ -132,6 +133,8 @@ extension PostgresCatalog {
       for (position, column) in table.columns.enumerated() {
         let number = table.attributeNumber(ofColumn: position + 1)
         var row = attributeRow(table.id.rawValue, number, column.name, column.type, isNotNull: column.isNotNull)
+        row["attislocal"] = .boolean(image.inheritance.isLocal(column: column.name, of: table))
+        row["attinhcount"] = .number(image.inheritance.inheritanceCount(ofColumn: column.name, in: table.id))
         row["atthasmissing"] = .boolean(column.missingValue != nil)
         row["atthasdef"] = .boolean(column.defaultExpression != nil && column.identity == nil)
         row["attgenerated"] = .text(column.isGenerated ? "s" : "")
@@ -219,10 +222,10 @@ extension PostgresCatalog {
   func inherits() -> [CatalogRow] {
     var rows: [CatalogRow] = []
     for table in objects.tables {
-      guard let membership = table.partition else { continue }
-      rows.append([
-        "inhrelid": .oid(table.id.rawValue), "inhparent": .oid(membership.parentID.rawValue), "inhseqno": .integer(1),
-      ])
+      rows += (table.partition.map { [$0.parentID] } ?? image.inheritance.parents(of: table.id).map(\.id)).enumerated()
+        .map {
+          ["inhrelid": .oid(table.id.rawValue), "inhparent": .oid($1.rawValue), "inhseqno": .number($0 + 1)]
+        }
     }
     for index in objects.indexes {
       guard let parent = index.parentID else { continue }
@@ -237,9 +240,10 @@ extension PostgresCatalog {
       let standard = image.partitions(of: table.id).first { $0.partition?.bound == .standard }
       return [
         "partrelid": .oid(table.id.rawValue), "partstrat": .text(partitioning.strategy.letter),
-        "partnatts": .number(partitioning.columns.count), "partdefid": .oid(standard?.id.rawValue ?? 0),
+        "partnatts": .number(table.partitionKey.count), "partdefid": .oid(standard?.id.rawValue ?? 0),
         "partattrs": .text(
-          partitioning.columns.map { String(table.attributeNumber(ofColumn: $0)) }.joined(separator: " ")),
+          table.partitionKey.map { String(table.columnNumber($0.text).map(table.attributeNumber) ?? 0) }.joined(
+            separator: " ")),
         // pg_dump takes this class to mean that another server would hash the keys differently, which is so. It then
         // loads the partitions through their table.
         "partclass": .text(

@@ -2,7 +2,7 @@ import Metadata
 import SQLPlan
 import SQLTypes
 
-// pg_proc, pg_aggregate and pg_cast.
+// pg_proc, pg_aggregate, pg_cast, and the operators and collations of users.
 extension PostgresCatalog {
   func routineRows() -> [CatalogRow] {
     func oids(_ arguments: [FunctionDefinition.Argument]) -> [String] { arguments.map { "\($0.type.catalogOID)" } }
@@ -42,14 +42,54 @@ extension PostgresCatalog {
   func aggregates() -> [CatalogRow] {
     let own = objects.routines.filter(\.isAggregate).map { ($0.id.rawValue, $0.traits) }
     return (SystemFunctions.all.filter { $0.kind == .aggregate }.map { ($0.oid, [:]) } + own).map { oid, traits in
-      func object(_ name: String) -> StoredValue {
-        .oid(traits[name].flatMap { UInt32($0) ?? SystemFunctions.functions(named: $0).first?.oid } ?? 0)
-      }
+      func object(_ name: String) -> StoredValue { Self.object(traits[name]) }
       return [
         "aggfnoid": .oid(oid), "aggkind": .text("n"), "aggtransfn": object("sfunc"), "aggfinalfn": object("finalfunc"),
         "aggtranstype": object("stype"),
         "aggfinalmodify": .text("r"), "aggmfinalmodify": .text("r"),
         "agginitval": traits["initcond"].map(StoredValue.text) ?? .null,
+      ]
+    }
+  }
+
+  /// The oid of an object that a trait names: by its id, or a built-in function by its name.
+  private static func object(_ trait: String?) -> StoredValue {
+    .oid(trait.flatMap { UInt32($0) ?? SystemFunctions.functions(named: $0).first?.oid } ?? 0)
+  }
+
+  func userCasts() -> [CatalogRow] {
+    objects.functions.filter { $0.kind == "cast" }.map {
+      [
+        "oid": .oid($0.id.rawValue), "castsource": .oid($0.arguments[0].type.oid),
+        "casttarget": .oid($0.arguments[1].type.oid),
+        "castfunc": Self.object($0.traits["function"]), "castcontext": .text(String("\($0.castContext)".prefix(1))),
+        "castmethod": .text($0.body.isEmpty ? "i" : "f"),
+      ]
+    }
+  }
+
+  func userOperators() -> [CatalogRow] {
+    objects.functions.filter { $0.kind == "operator" }.map {
+      let types = $0.arguments.map(\.type.oid)
+      return [
+        "oid": .oid($0.id.rawValue), "oprname": .name($0.name), "oprnamespace": .oid($0.schemaID.rawValue),
+        "oprowner": .oid($0.ownerID.rawValue), "oprkind": .text(types.count == 1 ? "l" : "b"),
+        "oprleft": .oid(types.dropLast().first ?? 0), "oprright": .oid(types.last ?? 0),
+        "oprresult": .oid($0.result?.oid ?? 0),
+        "oprcode": Self.object($0.traits["function"]),
+      ]
+    }
+  }
+
+  func userCollations() -> [CatalogRow] {
+    objects.functions.filter { $0.collation != nil }.map {
+      let (isICU, locale) = ($0.traits["provider"] == "icu", StoredValue.text($0.traits["locale"] ?? ""))
+      return [
+        "oid": .oid($0.id.rawValue), "collname": .name($0.shownName), "collnamespace": .oid($0.schemaID.rawValue),
+        "collowner": .oid($0.ownerID.rawValue), "collprovider": .text(isICU ? "i" : "c"),
+        "collencoding": .integer(isICU ? -1 : 6),
+        "collisdeterministic": .boolean($0.collation?.isFolded != true), "collcollate": isICU ? .null : locale,
+        "collctype": isICU ? .null : locale, "colliculocale": isICU ? locale : .null,
       ]
     }
   }

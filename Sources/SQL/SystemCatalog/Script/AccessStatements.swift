@@ -33,6 +33,9 @@ struct AccessStatements: CatalogPart {
     guard let (kind, name) = statements.title(id), let target = image.privilegeTarget(id),
       let owner = image.owner(of: id)
     else { return [] }
+    if let function = image.functions[id], !function.isRoutine {
+      return function.kind == "cast" ? [] : ["ALTER \(kind) \(name) OWNER TO \(role(owner))"]
+    }
     let isPublicSchema = image.schemas[id]?.name == "public"
     let object = "\(kind == "PROCEDURE" ? kind : target.name.uppercased()) \(name)"
     var all =

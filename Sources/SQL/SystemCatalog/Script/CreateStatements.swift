@@ -9,6 +9,30 @@ struct CreateStatements: CatalogPart {
 
   private var text: DefinitionText { DefinitionText(objects) }
 
+  /// Of an operator, a cast or a collation.
+  private func creation(ofSpecial function: FunctionDefinition) -> String {
+    let (traits, types) = (function.traits, function.arguments.map { names.name(ofType: $0.type) })
+    let called = traits["function"].map { trait in
+      UInt32(trait).flatMap { image.functions[ObjectID(rawValue: $0)] }.map { name($0.name, in: $0.schemaID) }
+        ?? Quoting.name(trait)
+    }
+    switch function.kind {
+    case "cast":
+      let context = function.castContext == .explicit ? "" : " AS " + "\(function.castContext)".uppercased()
+      return
+        "CREATE CAST (\(types[0]) AS \(types[1])) WITH \(called.map { "FUNCTION \($0)(\(types[0]))" } ?? "INOUT")\(context)"
+    case "operator":
+      let operands = zip(["leftarg", "rightarg"].suffix(types.count), types).map { "\($0) = \($1)" }.joined(
+        separator: ", ")
+      return
+        "CREATE OPERATOR \(Quoting.name(names.schemaName(function.schemaID))).\(function.name) (function = \(called ?? ""), \(operands))"
+    default:
+      return
+        "CREATE COLLATION \(name(function.shownName, in: function.schemaID)) (provider = \(traits["provider"] ?? ""), "
+        + "locale = \(Quoting.literal(traits["locale"] ?? "")), deterministic = \(function.collation?.isFolded != true))"
+    }
+  }
+
   private func creation(ofAggregate function: FunctionDefinition) -> String {
     let options = ["sfunc", "stype", "finalfunc", "initcond"].compactMap { option in
       function.traits[option].map { value in
@@ -26,7 +50,16 @@ struct CreateStatements: CatalogPart {
     if let schema = image.schemas[id] { return ("SCHEMA", Quoting.name(schema.name)) }
     if let type = image.types[id] { return (type.kindName.uppercased(), name(type.name, in: type.schemaID)) }
     if let function = image.functions[id] {
-      let types = function.inputs.map { names.name(ofType: $0.type) }.joined(separator: ", ")
+      let types = function.inputs.map { names.name(ofType: $0.type) }.joined(
+        separator: function.kind == "cast" ? " AS " : ", ")
+      switch function.kind {
+      case "cast": return ("CAST", "(\(types))")
+      case "collation": return ("COLLATION", name(function.shownName, in: function.schemaID))
+      case "operator":
+        let schema = Quoting.name(names.schemaName(function.schemaID))
+        return ("OPERATOR", "\(schema).\(function.name) (\(function.inputs.count == 1 ? "NONE, " : "")\(types))")
+      default: break
+      }
       return (
         function.isAggregate ? "AGGREGATE" : function.isProcedure ? "PROCEDURE" : "FUNCTION",
         "\(name(function.name, in: function.schemaID))(\(function.isAggregate && types.isEmpty ? "*" : types))"
@@ -72,6 +105,7 @@ struct CreateStatements: CatalogPart {
       ]
     }
     if let type = image.types[id] { return [creation(of: type)] }
+    if let function = image.functions[id], !function.isRoutine { return [creation(ofSpecial: function)] }
     if let function = image.functions[id], function.isAggregate { return [creation(ofAggregate: function)] }
     if let function = image.functions[id] { return [String(text.definition(of: function).dropLast())] }
     if let sequence = image.sequences[id] {
@@ -177,6 +211,7 @@ struct CreateStatements: CatalogPart {
     let inherited = table.partition.flatMap { image.tables[$0.parentID] }?.checks.map(\.name) ?? []
     return table.checks.filter { !inherited.contains($0.name) && objects.isValidated($0, of: table) == areValid }.map {
       "CONSTRAINT \(Quoting.name($0.name)) CHECK (\(sql(text.condition($0.expression, of: table))))"
+        + (image.option(OptionName.ownCheck + $0.name, of: table.id) == nil ? "" : " NO INHERIT")
         + (areValid ? "" : " NOT VALID")
     }
   }
@@ -212,6 +247,7 @@ struct CreateStatements: CatalogPart {
         actions += checks(of: table, areValid: true).map { "ADD " + $0 }
       }
       actions += checks(of: table, areValid: false).map { "ADD " + $0 }
+      actions += image.inheritance.parents(of: id).map { "INHERIT " + name($0.id) }
       actions += table.foreignKeys.compactMap { key in
         text.foreignKeyDefinition(key.id.rawValue).map { "ADD CONSTRAINT \(Quoting.name(key.name)) \($0)" }
       }
@@ -227,9 +263,10 @@ struct CreateStatements: CatalogPart {
     case .option: return []
     case .trigger(let trigger):
       let state = ["D": "DISABLE", "R": "ENABLE REPLICA", "A": "ENABLE ALWAYS"][trigger.firing]
+      let rule = text.definition(ofRule: attachment).map { String($0.dropLast()) }
       return [
-        text.triggerDefinition(attachment.id.rawValue, isPretty: false).map(sql),
-        state.map { "ALTER TABLE \(table) \($0) TRIGGER \(own)" },
+        (rule ?? text.triggerDefinition(attachment.id.rawValue, isPretty: false)).map(sql),
+        state.map { "ALTER TABLE \(table) \($0) \(attachment.kind.uppercased()) \(own)" },
       ]
       .compactMap { $0 }
     case .policy(let policy):

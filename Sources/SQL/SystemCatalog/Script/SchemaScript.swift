@@ -52,7 +52,7 @@ package struct SchemaScript {
   private var orderedObjects: [ObjectID] {
     let sequences = objects.sequences.filter { !statements.isIdentity($0) }.map(\.id)
     let others =
-      (objects.definedTypes.map(\.id) + objects.routines.map(\.id) + objects.tables.map(\.id) + objects.views.map(\.id))
+      (objects.definedTypes.map(\.id) + objects.functions.map(\.id) + objects.tables.map(\.id) + objects.views.map(\.id))
       .sorted()
     let known = Set(others)
     let functions = Dictionary(grouping: objects.routines.map(\.id)) { image.functions[$0]?.name.lowercased() ?? "" }
@@ -80,7 +80,8 @@ package struct SchemaScript {
     if let view = image.materializedViews[id] { return (view.dependencies, [view.query]) }
     if let table = image.tables[id] {
       return (
-        owners(table.columns.map(\.type)) + [table.partition?.parentID].compactMap { $0 },
+        owners(table.columns.map(\.type)) + [table.partition?.parentID].compactMap { $0 }
+          + image.inheritance.parents(of: id).map(\.id),
         table.columns.compactMap(\.defaultExpression) + table.checks.map(\.expression)
       )
     }

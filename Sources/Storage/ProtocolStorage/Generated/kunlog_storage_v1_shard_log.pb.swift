@@ -868,6 +868,9 @@ package nonisolated struct Kunlog_Storage_V1_LoggedColumn: Sendable {
   /// Whether its texts are compared without letter case, accents and trailing blanks.
   package var isFolded: Bool = false
 
+  /// With is_folded: the oid of the collation, unless it is utf8mb4_general_ci. Since feature level 15.
+  package var collationOid: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2522,7 +2525,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedConversion: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".LoggedColumn"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}type_oid\0\u{3}type_modifier\0\u{3}is_not_null\0\u{3}missing_value\0\u{3}is_folded\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{3}type_oid\0\u{3}type_modifier\0\u{3}is_not_null\0\u{3}missing_value\0\u{3}is_folded\0\u{3}collation_oid\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2536,6 +2539,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
       case 4: try { try decoder.decodeSingularBoolField(value: &self.isNotNull) }()
       case 5: try { try decoder.decodeSingularBytesField(value: &self.missingValue) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.isFolded) }()
+      case 7: try { try decoder.decodeSingularUInt32Field(value: &self.collationOid) }()
       default: break
       }
     }
@@ -2560,6 +2564,9 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
     if self.isFolded != false {
       try visitor.visitSingularBoolField(value: self.isFolded, fieldNumber: 6)
     }
+    if self.collationOid != 0 {
+      try visitor.visitSingularUInt32Field(value: self.collationOid, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2570,6 +2577,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedColumn: SwiftProtobuf.Message, Swi
     if lhs.isNotNull != rhs.isNotNull {return false}
     if lhs.missingValue != rhs.missingValue {return false}
     if lhs.isFolded != rhs.isFolded {return false}
+    if lhs.collationOid != rhs.collationOid {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -13,6 +13,11 @@ extension EngineFailure {
     } else if error.functionError == nil, error.message.hasPrefix(missingTablet) {
       let number = error.message.dropFirst(missingTablet.count)
       self.init(error: SQLError(.undefinedTable, "tablet \(number) does not exist on this shard"), tabletID: tablet)
+    } else if error.message.hasPrefix("no such column"), error.message.hasSuffix(TabletSchema.hiddenKeyColumn) {
+      let refusal = SQLError(
+        .featureNotSupported, "this statement is not supported for partitions with different primary keys",
+        hint: "Name the partition, or give all partitions the same key.")
+      self.init(error: refusal, tabletID: tablet)
     } else {
       self.init(error: error.sqlError(in: "the tablet"), tabletID: tablet)
     }

@@ -87,6 +87,7 @@ enum TabletChangeCoding {
           $0.typeModifier = column.type.modifier
           $0.isNotNull = column.isNotNull
           $0.isFolded = column.type.isFolded
+          if let folding = column.type.folding, folding != .folded { $0.collationOid = UInt32(folding.oid) }
           if let value = column.missingValue { $0.missingValue = .init(RowCodec.encode([value])) }
         }
       }
@@ -116,7 +117,9 @@ enum TabletChangeCoding {
       columns: message.columns.map {
         ColumnDefinition(
           name: $0.name,
-          type: SQLType(oid: $0.typeOid, modifier: $0.typeModifier).with(collation: $0.isFolded ? .folded : nil),
+          type: SQLType(oid: $0.typeOid, modifier: $0.typeModifier).with(
+            collation: $0.collationOid != 0
+              ? TextCollation(oid: UInt16(clamping: $0.collationOid)) : $0.isFolded ? .folded : nil),
           isNotNull: $0.isNotNull)
       },
       checks: message.checks.map {

@@ -23,7 +23,9 @@ extension MySQLFunction {
   private static let arithmetic: [MySQLFunction] = [
     // A quotient keeps more digits than are shown, for what is computed from it.
     MySQLFunction("_divide", "nn>n") { a throws(SQLError) in
-      a.decimal(1).isZero ? .null : .text(try a.decimal(0).divided(by: a.decimal(1)).text)
+      // Even a large quotient has nine digits more behind the point.
+      let dividend = a.decimal(0).rounded(toScale: a.decimal(0).scale + 9)
+      return a.decimal(1).isZero ? .null : .text(try dividend.divided(by: a.decimal(1)).text)
     },
     MySQLFunction("_div", "nn>i") { a throws(SQLError) in
       a.decimal(1).isZero ? .null : .integer(try a.decimal(0).dividedTruncating(by: a.decimal(1)).integer(as: .int8))
@@ -32,6 +34,10 @@ extension MySQLFunction {
       guard a[0].textValue.map({ UInt64($0) != nil }) ?? (a.integer(0) >= 0) else {
         throw SQLError(.numericValueOutOfRange, "BIGINT UNSIGNED value is out of range")
       }
+      return a[0]
+    },
+    MySQLFunction("_within_signed", "n>n") { a throws(SQLError) in
+      _ = try a.decimal(0).integer(as: .int8)
       return a[0]
     },
     MySQLFunction("_remainder", "ff>f") { a in

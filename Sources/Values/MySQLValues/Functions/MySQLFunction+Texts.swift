@@ -80,7 +80,7 @@ extension MySQLFunction {
     MySQLFunction("_join_distinct", "itt>t") { a throws(SQLError) in
       var seen: Set<[UInt8]> = []
       let texts = try ArrayText.parse(a.text(1)).texts.compactMap { $0 }.filter {
-        seen.insert(Array(a.compared($0).utf8)).inserted
+        seen.insert(Array(a.collation.key($0).utf8)).inserted
       }
       return texts.isEmpty ? .null : .text(texts.joined(separator: a.text(2)))
     },
@@ -98,22 +98,26 @@ extension MySQLFunction {
     MySQLFunction("like", "css|t>i") { a throws(SQLError) in
       var pattern = a.count > 3 ? try LikePattern.replacingEscape(a.text(2), a.text(3)) : a.text(2)
       if pattern.utf8.reversed().prefix(while: { $0 == 0x5c }).count % 2 == 1 { pattern += "\\" }
-      return .boolean(try LikePattern(a.compared(pattern)).matches(a.compared(a.text(1))))
+      let texts = a.collation.alike([pattern, a.text(1)])
+      return .boolean(try LikePattern(texts[0]).matches(texts[1]))
     },
     MySQLFunction("locate", "css|i>i") { a in
-      let (skipped, text) = (a.small(3, or: 1) - 1, a.compared(a.text(2)).unicodeScalars)
+      let texts = a.collation.alike([a.text(1), a.text(2)])
+      let (skipped, text) = (a.small(3, or: 1) - 1, texts[1].unicodeScalars)
       guard (0...text.count).contains(skipped) else { return .integer(0) }
-      let place = TextFunctions.position(of: a.compared(a.text(1)), in: String(text.dropFirst(skipped)))
+      let place = TextFunctions.position(of: texts[0], in: String(text.dropFirst(skipped)))
       return StoredValue(place == 0 ? 0 : place + skipped)
     },
     MySQLFunction("instr", "css>i") { a in
-      StoredValue(TextFunctions.position(of: a.compared(a.text(2)), in: a.compared(a.text(1))))
+      let texts = a.collation.alike([a.text(1), a.text(2)])
+      return StoredValue(TextFunctions.position(of: texts[1], in: texts[0]))
     },
     MySQLFunction("find_in_set", "css>i") { a in
-      StoredValue((TextFunctions.split(a.compared(a.text(2)), ",").firstIndex(of: a.compared(a.text(1))) ?? -1) + 1)
+      let texts = a.collation.alike([a.text(1), a.text(2)])
+      return StoredValue((TextFunctions.split(texts[1], ",").firstIndex(of: texts[0]) ?? -1) + 1)
     },
     MySQLFunction("strcmp", "css>i") { a in
-      let (left, right) = (a.compared(a.text(1)).utf8, a.compared(a.text(2)).utf8)
+      let (left, right) = (a.collation.key(a.text(1)).utf8, a.collation.key(a.text(2)).utf8)
       return .integer(left.elementsEqual(right) ? 0 : left.lexicographicallyPrecedes(right) ? -1 : 1)
     },
     // The query, whether it is in boolean mode, and the columns.
@@ -170,5 +174,12 @@ extension MySQLFunction {
 
 extension MySQLArguments {
   /// The text as the collation compares it, which the first argument tells.
-  fileprivate func compared(_ text: String) -> String { integer(0) == 0 ? text : FoldedText.letters(text) }
+  fileprivate var collation: TextCollation {
+    integer(0) == 1 ? .folded : TextCollation(oid: UInt16(clamping: integer(0)))
+  }
+}
+
+extension TextCollation {
+  /// As the first argument of a function. Stored definitions have 0 for bytes and 1 for `folded`.
+  package var argument: Int { self == .folded ? 1 : isFolded ? Int(oid) : 0 }
 }

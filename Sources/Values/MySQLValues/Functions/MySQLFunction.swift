@@ -7,7 +7,7 @@ import SQLTypes
 ///
 ///     i integer   u unsigned integer   n decimal   f double    t text   b bytes
 ///     s text, or bytes if one of these arguments is   j a value as JSON   d date   h time   m date and time
-///     c whether the texts are compared as `FoldedText`; the caller does not write this argument
+///     c how texts are compared: see `TextCollation.argument`; the caller does not write this argument
 ///
 /// Names that begin with `_` are the planner's.
 package struct MySQLFunction: Sendable {

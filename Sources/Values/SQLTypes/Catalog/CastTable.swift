@@ -77,10 +77,14 @@ enum CastTable {
     regnamespace int4 assignment =
     oid regprocedure implicit =
     regprocedure oid implicit =
+    regproc regprocedure implicit =
+    regprocedure regproc implicit =
     oid regoper implicit =
     regoper oid implicit =
     oid regoperator implicit =
     regoperator oid implicit =
+    regoper regoperator implicit =
+    regoperator regoper implicit =
     oid regcollation implicit =
     regcollation oid implicit =
     oid regconfig implicit =

@@ -13,6 +13,7 @@ package enum BinaryFormat {
     case SQLType.int4.oid, SQLType.date.oid: return bigEndian(Int32(truncatingIfNeeded: value.integerValue ?? 0))
     case SQLType.oid.oid, SQLType.xid.oid, SQLType.cid.oid:
       return bigEndian(UInt32(truncatingIfNeeded: value.integerValue ?? 0))
+    case SQLType.int8.oid where value.blobValue != nil: throw SQLError(.numericValueOutOfRange, "bigint out of range")
     case SQLType.int8.oid, SQLType.time.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid:
       return bigEndian(value.integerValue ?? 0)
     case SQLType.float4.oid: return bigEndian(Float(double(value)).bitPattern)

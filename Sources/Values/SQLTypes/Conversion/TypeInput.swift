@@ -9,7 +9,9 @@ package enum TypeInput {
     case SQLType.text.oid, SQLType.unknown.oid, SQLType.cstring.oid, SQLType.pgNodeTree.oid: return .text(text)
     case SQLType.void.oid: return .text("")
     case SQLType.int4.oid: return .integer(try integer(text, .int4))
-    case SQLType.int8.oid: return .integer(try integer(text, .int8))
+    case SQLType.int8.oid:
+      if type == .unsignedBigint, let number = UInt64(text) { return StoredValue(unsigned: number) }
+      return .integer(try integer(text, .int8))
     case SQLType.int2.oid: return .integer(try integer(text, .int2))
     case SQLType.bool.oid: return .boolean(try boolean(text))
     case SQLType.numeric.oid:

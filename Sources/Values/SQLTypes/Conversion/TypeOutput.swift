@@ -14,6 +14,7 @@ package enum TypeOutput {
     case .real(let real):
       return FloatText.text(real, isSingle: type.oid == SQLType.float4.oid, extraDigits: context.extraFloatDigits)
     case .blob(let bytes):
+      if type.oid == SQLType.int8.oid { return value.largeUnsignedDigits }
       if type.oid == SQLType.uuid.oid { return ByteaText.uuid(bytes) }
       if type.oid == SQLType.interval.oid, let interval = try? IntervalValue(stored: bytes) {
         return interval.text(style: context.intervalStyle)

@@ -26,7 +26,7 @@ package enum ValueOrder {
 
   private static func compare(_ left: String, _ right: String, _ type: SQLType) -> Int {
     if let form = type.composite { return form.compare(.text(left), .text(right)) }
-    if type.isFolded { return JSONValue.compareBytes(FoldedText.key(left), FoldedText.key(right)) }
+    if let folding = type.folding { return JSONValue.compareBytes(folding.key(left), folding.key(right)) }
     let oid = type.stored.oid
     if oid == SQLType.citext.oid {
       return JSONValue.compareBytes(TextFunctions.lower(left), TextFunctions.lower(right))

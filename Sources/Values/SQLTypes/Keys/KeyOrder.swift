@@ -6,17 +6,18 @@ package enum KeyOrder {
     case numeric
     /// Texts without regard to letter case.
     case lowercase
-    /// As `FoldedText`.
-    case folded
+    case folded(TextCollation)
   }
 
   /// Negative, zero or positive. Nulls are equal to each other and sort last.
   package static func compare(_ left: StoredValue, _ right: StoredValue, by comparison: Comparison) -> Int {
-    if comparison == .lowercase || comparison == .folded, case (.text(let left), .text(let right)) = (left, right) {
-      let key = comparison == .folded ? FoldedText.key : TextFunctions.lower
-      return compare(.text(key(left)), .text(key(right)), isNumeric: false)
+    switch (comparison, left, right) {
+    case (.lowercase, .text(let left), .text(let right)):
+      compare(.text(TextFunctions.lower(left)), .text(TextFunctions.lower(right)), isNumeric: false)
+    case (.folded(let collation), .text(let left), .text(let right)):
+      compare(.text(collation.key(left)), .text(collation.key(right)), isNumeric: false)
+    default: compare(left, right, isNumeric: comparison == .numeric)
     }
-    return compare(left, right, isNumeric: comparison == .numeric)
   }
 
   private static func compare(_ left: StoredValue, _ right: StoredValue, isNumeric: Bool) -> Int {
@@ -36,7 +37,7 @@ package enum KeyOrder {
   /// The same stored form for all equal values.
   package static func normalized(_ value: StoredValue, _ type: SQLType) -> StoredValue {
     switch (value, type.stored.oid) {
-    case (.text(let text), _) where type.isFolded: return .text(FoldedText.key(text))
+    case (.text(let text), _) where type.isFolded: return .text(type.folding?.key(text) ?? text)
     case (.text(let text), SQLType.citext.oid): return .text(TextFunctions.lower(text))
     case (.text(let text), SQLType.numeric.oid): return .text(normalizedDecimal(text))
     case (.text(let text), SQLType.jsonb.oid): return .text(normalizedDocument(text))

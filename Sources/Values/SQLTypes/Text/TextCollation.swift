@@ -1,6 +1,6 @@
-/// An order of texts that COLLATE names: by code point, or as ICU orders a language.
+/// An order of texts that COLLATE names: by code point, as ICU orders a language, or as MySQL does.
 ///
-/// Except in `folded`, only the same bytes are equal. So keys and indexes do not depend on ICU's version.
+/// Except in MySQL's, which are folded, only the same bytes are equal. So keys and indexes do not depend on ICU's version.
 package struct TextCollation: Sendable, Hashable {
   /// The oid in `pg_collation`. The metadata log stores it.
   package let oid: UInt16
@@ -30,16 +30,52 @@ package struct TextCollation: Sendable, Hashable {
 
   /// ICU's locale; nil if it orders by code point.
   package var locale: String? {
-    let place = Int(oid) - Self.firstLocaleOID
+    let place = Int(oid) - Int(Self.firstLocaleOID)
     return Self.locales.indices.contains(place) ? Self.locales[place] : nil
   }
 
-  package var isByCodePoint: Bool { locale == nil && self != .folded }
+  package var isByCodePoint: Bool { locale == nil && !isFolded }
 
-  private static let firstLocaleOID = 12_400
+  /// Whether it ignores letter case. All but `folded` need feature level 15.
+  package var isFolded: Bool { self == .folded || weightsPlace != nil }
+
+  private var weightsPlace: Int? {
+    oid >= Self.firstWeightedOID && oid < Self.firstLocaleOID
+      && Int(oid - Self.firstWeightedOID) < WeightedText.names.count
+      ? Int(oid - Self.firstWeightedOID) : nil
+  }
+
+  private var weights: WeightedText? { weightsPlace.map { WeightedText.all[$0] } }
+
+  /// The same text for all texts that are equal. Unless it has a `locale`, keys are ordered like their texts.
+  package func key(_ text: String) -> String { self == .folded ? FoldedText.key(text) : weights?.key(text) ?? text }
+
+  /// The texts with one character for all that are equal.
+  package func alike(_ texts: [String]) -> [String] {
+    self == .folded ? texts.map(FoldedText.letters) : weights?.alike(texts) ?? texts
+  }
+
+  /// The order of two texts in UTF-8; nil unless it is folded by weights.
+  package var comparison: (@Sendable (UnsafeRawBufferPointer, UnsafeRawBufferPointer) -> Int)? {
+    guard let weights else { return nil }
+    return { weights.compare($0, $1) }
+  }
+
+  /// A range with all texts that LIKE finds by this prefix; nil if there is no simple one.
+  package func range(beginningWith prefix: String) -> (from: String, to: String)? {
+    if let weights { return weights.range(beginningWith: prefix) }
+    let start = key(prefix)
+    guard locale == nil, let end = LikePattern.successor(of: start), key(end) == end else { return nil }
+    return (start, end)
+  }
+
+  private static let firstWeightedOID: UInt16 = 12_343
+
+  private static let firstLocaleOID: UInt16 = 12_400
   private static let names: [UInt16: String] = locales.enumerated().reduce(
     into: [100: "default", 950: "C", 951: "POSIX", 12_340: "ucs_basic", 12_341: "C.utf8", 12_342: "utf8mb4_general_ci"]
-  ) { $0[UInt16(firstLocaleOID + $1.offset)] = $1.element + "-x-icu" }
+  ) { $0[firstLocaleOID + UInt16($1.offset)] = $1.element + "-x-icu" }
+  .merging(WeightedText.names.enumerated().map { (firstWeightedOID + UInt16($0), $1) }) { $1 }
 
   /// Their places give the oids: add new ones at the end.
   private static let locales = """
@@ -52,19 +88,22 @@ package struct TextCollation: Sendable, Hashable {
 }
 
 extension SQLType {
-  /// Whether texts of the type are compared as `FoldedText`.
-  package var isFolded: Bool { (collation ?? definition?.domain?.base.collation) == .folded }
+  /// The collation of the type, if that ignores letter case.
+  package var folding: TextCollation? {
+    (collation ?? definition?.domain?.base.collation).flatMap { $0.isFolded ? $0 : nil }
+  }
+
+  package var isFolded: Bool { folding != nil }
 
   /// The type with the collation that COLLATE names.
   ///
-  /// - Throws: 42704 for an unknown name, 42804 for a type that is no text.
-  package func collated(by name: String) throws(SQLError) -> SQLType {
-    let collation = try TextCollation(named: name)
+  /// - Throws: 42804 for a type that is no text.
+  package func collated(by collation: TextCollation) throws(SQLError) -> SQLType {
     guard (elementType ?? self).category == .string else {
       throw SQLError(.datatypeMismatch, "collations are not supported by type \(displayName)")
     }
     guard collation.isByCodePoint || !isArray && stored.oid != SQLType.citext.oid else {
-      throw SQLError(.featureNotSupported, "collation \"\(name)\" for type \(displayName) is not supported")
+      throw SQLError(.featureNotSupported, "collation \"\(collation.name)\" for type \(displayName) is not supported")
     }
     return with(collation: collation)
   }

@@ -148,7 +148,7 @@ import Testing
 
   @Test(
     arguments: [
-      ("create table t (a int) inherits (u)", "INHERITS is not supported", nil),
+      ("create table t of u", "CREATE TABLE OF is not supported", nil),
       ("create table t (a citext collate \"de-x-icu\")", "collation \"de-x-icu\" for type citext is not supported", 17),
     ] as [(String, String, Int?)])
   func `What is not supported is named`(sql: String, message: String, position: Int?) async throws {

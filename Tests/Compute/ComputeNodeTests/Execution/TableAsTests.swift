@@ -20,6 +20,31 @@ import Testing
     await expectEventually { !cluster.metadata.image.schemas.values.contains { $0.session != nil } }
   }
 
+  @Test func `A database orders its texts as its locale says, also over partitions`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create database swedish template template0 lc_ctype 'C' lc_collate 'sv_SE.UTF-8'")
+    try await cluster.newSession(database: "swedish")
+    try await cluster.run(
+      """
+      create table t (a text primary key, c text collate "C") partition by range (a);
+      create table low partition of t for values from (minvalue) to ('a');
+      create table high (like t);
+      insert into high values ('a', 'a'), ('ä', 'ä'), ('å', 'å');
+      alter table t attach partition high for values from ('a') to (maxvalue);
+      insert into t values ('B', 'B'), ('Z', 'Z');
+      """)
+    for (sql, answer) in [
+      ("show lc_collate", "sv_SE.UTF-8"), ("select a from t order by a", "a B Z å ä"),
+      ("select c from t order by c", "B Z a ä å"), ("select distinct a || '' from t order by 1 desc limit 2", "ä å"),
+      ("select a from t where a > 'b' and a < 'ä' order by a", "B Z å"), ("select min(a) || max(a) from t", "aä"),
+      ("select a from t where a < all (array['b', 'c'])", "a"), ("select least('B', 'a')", "a"),
+      ("select a from t where c < 'a' order by a", "B Z"), ("select string_agg(a, '' order by a) from t", "aBZåä"),
+      ("select a from t union select 'b' order by 1 limit 3", "a b B"),
+    ] {
+      #expect(try await cluster.query(sql) == answer.split(separator: " ").map { [String($0)] }, "\(sql)")
+    }
+  }
+
   @Test func `Databases do not see each other's tables`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int)")

@@ -250,8 +250,6 @@ SELECT * FROM ranged;
 --> 15
 ALTER TABLE ranged REMOVE PARTITIONING;
 --> OK
--- differs: not supported
---< ERROR 1235 42000: partitioning a table anew is not supported
 CREATE TABLE yearly (day date) PARTITION BY RANGE (YEAR(day)) (PARTITION old VALUES LESS THAN (2020), PARTITION new VALUES LESS THAN MAXVALUE);
 --> OK
 INSERT INTO yearly VALUES ('2019-12-31'), ('2020-01-01');

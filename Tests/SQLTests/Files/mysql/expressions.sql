@@ -153,9 +153,6 @@ SELECT ST_AsText(POINT(1, 2));
 SELECT 'ß' = 'ss' COLLATE utf8mb4_unicode_ci;
 --> ['ß' = 'ss' COLLATE utf8mb4_unicode_ci int]
 --> 1
--- differs: collations
---< ['ß' = 'ss' COLLATE utf8mb4_unicode_ci int]
---< 0
 SELECT YEAR('2024-02-29'), MONTH('2024-02-29'), DAY(20240229), QUARTER('2024-05-01'), HOUR('10:20:30'), MINUTE('2024-01-01 10:20:30'), SECOND(102030), MICROSECOND('1:1:1.5');
 --> [YEAR('2024-02-29') int | MONTH('2024-02-29') int | DAY(20240229) int | QUARTER('2024-05-01') int | HOUR('10:20:30') int | MINUTE('2024-01-01 10:20:30') int | SECOND(102030) int | MICROSECOND('1:1:1.5') int]
 --> 2024 | 2 | 29 | 2 | 10 | 20 | 30 | 500000

@@ -46,8 +46,6 @@ SELECT c - 70000 FROM n;
 --> ERROR 1690 22003: BIGINT UNSIGNED value is out of range in '`compat`.`n`.`c` - 70000'
 INSERT INTO n (f) VALUES (18446744073709551615);
 --> OK, 1 affected
--- differs: unsigned
---< ERROR 1235 42000: A bigint unsigned above 9223372036854775807 is not supported, for column 'f'. Use decimal(20)
 CREATE TABLE s (a char(3), b varchar(3), c tinytext, d binary(3), e varbinary(3), f blob, g enum('x','Y'), h set('a','b','c'), i varchar(5) COLLATE utf8mb4_bin, j varchar(5) CHARACTER SET latin1, k uuid);
 --> OK
 SHOW CREATE TABLE s;
@@ -163,9 +161,6 @@ INSERT IGNORE INTO lax (a, e) VALUES (300, -1000);
 SHOW COUNT(*) WARNINGS;
 --> [@@session.warning_count int]
 --> 4
--- differs: warnings
---< [@@session.warning_count int]
---< 2
 SET sql_mode = '';
 --> OK
 INSERT INTO lax VALUES ('7x', 'abc', 'never', 'z', 'x');
@@ -188,6 +183,7 @@ SELECT a * c FROM n;
 --< [a * c int]
 --< -8388480
 --< 36
+--< NULL
 SELECT FIND_IN_SET('c', h) FROM s;
 --> [FIND_IN_SET('c', h) int]
 --> 3

@@ -44,3 +44,54 @@ INSERT INTO note VALUES (1, NULL);
 SELECT made > '2020-01-01' FROM note;
 --> [made > '2020-01-01' int]
 --> 1
+-- UPDATE, INSERT … SELECT and columns without a value.
+SET sql_mode = '';
+--> OK
+CREATE TABLE lax (id int PRIMARY KEY, small tinyint NOT NULL, short varchar(3), wide int);
+--> OK
+INSERT INTO lax (id, wide) VALUES (1, 100), (2, 200), (3, 300);
+--> OK, 3 affected
+SELECT @@warning_count AS n;
+--> [n int]
+--> 1
+UPDATE lax SET small = wide;
+--> OK, 3 affected
+SELECT @@warning_count AS n;
+--> [n int]
+--> 2
+UPDATE lax SET small = 1, short = 'abc';
+--> OK, 3 affected
+SELECT @@warning_count AS n;
+--> [n int]
+--> 0
+BEGIN;
+--> OK
+UPDATE lax SET wide = wide + 1;
+--> OK, 3 affected
+UPDATE lax SET short = concat('abc', id), wide = wide + 1 WHERE id < 3;
+--> OK, 2 affected
+SELECT @@warning_count AS n;
+--> [n int]
+--> 2
+COMMIT;
+--> OK
+INSERT INTO lax SELECT id + 10, wide, NULL, 0 FROM lax;
+--> OK, 3 affected
+SELECT @@warning_count AS n;
+--> [n int]
+--> 2
+SET sql_mode = 'STRICT_TRANS_TABLES';
+--> OK
+UPDATE IGNORE lax SET small = -wide WHERE id = 3;
+--> OK, 1 affected
+SELECT @@warning_count AS n;
+--> [n int]
+--> 1
+SELECT * FROM lax;
+--> [id int | small int | short text | wide int]
+--> 1 | 1 | abc | 102
+--> 11 | 102 | NULL | 0
+--> 12 | 127 | NULL | 0
+--> 13 | 127 | NULL | 0
+--> 2 | 1 | abc | 202
+--> 3 | -128 | abc | 301

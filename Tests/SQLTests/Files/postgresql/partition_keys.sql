@@ -157,3 +157,132 @@ SELECT id FROM lower_half ORDER BY tableoid, id;
 --> [id int4]
 --> 1
 --> 2
+-- Keys that are expressions.
+CREATE TABLE event (id int, at timestamp, kind text) PARTITION BY RANGE (date_trunc('month', at));
+--> CREATE TABLE
+CREATE TABLE event_old PARTITION OF event FOR VALUES FROM (MINVALUE) TO ('2024-02-01');
+--> CREATE TABLE
+CREATE TABLE event_new PARTITION OF event FOR VALUES FROM ('2024-02-01') TO (MAXVALUE) PARTITION BY LIST (lower(kind));
+--> CREATE TABLE
+CREATE TABLE event_new_a PARTITION OF event_new FOR VALUES IN ('a', NULL);
+--> CREATE TABLE
+CREATE TABLE event_new_rest PARTITION OF event_new DEFAULT PARTITION BY HASH ((id / 10), kind);
+--> CREATE TABLE
+CREATE TABLE event_new_rest_0 PARTITION OF event_new_rest FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+--> CREATE TABLE
+INSERT INTO event VALUES (1, '2024-01-31', 'A'), (2, '2024-02-01', 'A'), (3, '2024-03-01', 'b'), (4, '2024-03-01', NULL);
+--> INSERT 0 4
+INSERT INTO event VALUES (5, NULL, 'a');
+--> ERROR 23514: no partition of relation "event" found for row
+INSERT INTO event_old VALUES (5, '2024-02-02', 'a');
+--> ERROR 23514: new row for relation "event_old" violates partition constraint
+COPY event FROM STDIN;
+6	2024-05-05	a
+\.
+--> COPY 1
+UPDATE event SET at = at + interval '1 day', kind = 'B' WHERE id IN (1, 6);
+--> UPDATE 2
+SELECT tableoid::regclass, id FROM event;
+--> [tableoid regclass | id int4]
+--> event_new_a | 2
+--> event_new_a | 4
+--> event_new_rest_0 | 1
+--> event_new_rest_0 | 3
+--> event_new_rest_0 | 6
+SELECT id FROM event WHERE at = '2024-03-01' AND kind = 'b';
+--> [id int4]
+--> 3
+SELECT count(*) FROM event AS a JOIN event AS b USING (at);
+--> [count int8]
+--> 9
+CREATE TABLE event_new_b PARTITION OF event_new FOR VALUES IN ('b');
+--> ERROR 23514: updated partition constraint for default partition "event_new_rest" would be violated by some row
+CREATE TABLE loose (id int, at timestamp, kind text);
+--> CREATE TABLE
+INSERT INTO loose VALUES (7, '2025-01-01', 'C');
+--> INSERT 0 1
+ALTER TABLE event_new ATTACH PARTITION loose FOR VALUES IN ('d');
+--> ERROR 23514: partition constraint of relation "loose" is violated by some row
+ALTER TABLE event_new ATTACH PARTITION loose FOR VALUES IN ('c');
+--> ALTER TABLE
+SELECT pg_get_partkeydef('event_new'::regclass), partnatts, partattrs FROM pg_partitioned_table WHERE partrelid = 'event_new_rest'::regclass;
+--> [pg_get_partkeydef text | partnatts int2 | partattrs int2vector]
+--> LIST (lower(kind)) | 2 | 0 3
+ALTER TABLE event ADD PRIMARY KEY (id, at, kind);
+--> ERROR 0A000: unsupported PRIMARY KEY constraint with partition key definition
+ALTER TABLE event DROP COLUMN kind;
+--> ERROR 42P16: cannot drop column "kind" because it is part of the partition key of relation "event_new"
+ALTER TABLE event ALTER at TYPE date;
+--> ERROR 42P16: cannot alter column "at" because it is part of the partition key of relation "event"
+CREATE TABLE never (at timestamptz) PARTITION BY RANGE ((at::date));
+--> ERROR 42P17: functions in partition key expression must be marked IMMUTABLE
+CREATE TABLE never (a int) PARTITION BY LIST ((1));
+--> ERROR 42P17: cannot use constant expression as partition key
+-- Foreign keys to a single partition.
+CREATE TABLE stock (gone int, id int, region text) PARTITION BY LIST (region);
+--> CREATE TABLE
+CREATE TABLE stock_n PARTITION OF stock (PRIMARY KEY (id)) FOR VALUES IN ('n', 'ne');
+--> CREATE TABLE
+CREATE TABLE stock_s PARTITION OF stock (PRIMARY KEY (id)) FOR VALUES IN ('s');
+--> CREATE TABLE
+CREATE TABLE held (id int REFERENCES stock_n);
+--> CREATE TABLE
+CREATE TABLE wanted (id int REFERENCES stock_n ON DELETE CASCADE ON UPDATE CASCADE);
+--> CREATE TABLE
+ALTER TABLE stock DROP COLUMN gone;
+--> ALTER TABLE
+INSERT INTO stock VALUES (1, 'n'), (2, 'n'), (3, 'n'), (1, 's'), (2, 's'), (9, 's');
+--> INSERT 0 6
+INSERT INTO held VALUES (1);
+--> INSERT 0 1
+INSERT INTO held VALUES (9);
+--> ERROR 23503: insert or update on table "held" violates foreign key constraint "held_id_fkey"
+INSERT INTO wanted VALUES (2), (3);
+--> INSERT 0 2
+DELETE FROM stock WHERE id = 1;
+--> ERROR 23503: update or delete on table "stock_n" violates foreign key constraint "held_id_fkey" on table "held"
+DELETE FROM stock_n WHERE id = 1;
+--> ERROR 23503: update or delete on table "stock_n" violates foreign key constraint "held_id_fkey" on table "held"
+UPDATE stock SET region = 's', id = 11 WHERE id = 1 AND region = 'n';
+--> ERROR 23503: update or delete on table "stock_n" violates foreign key constraint "held_id_fkey" on table "held"
+UPDATE stock SET region = 'ne' WHERE region = 'n';
+--> UPDATE 3
+DELETE FROM stock WHERE region = 's' AND id < 3;
+--> DELETE 2
+SELECT * FROM wanted;
+--> [id int4]
+--> 2
+--> 3
+UPDATE stock SET id = id + 10 WHERE id > 1;
+--> UPDATE 3
+SELECT * FROM wanted;
+--> [id int4]
+--> 12
+--> 13
+UPDATE stock SET region = 's' WHERE id = 13;
+--> UPDATE 1
+SELECT * FROM wanted;
+--> [id int4]
+--> 12
+TRUNCATE stock;
+--> ERROR 0A000: cannot truncate a table referenced in a foreign key constraint
+ALTER TABLE stock DROP COLUMN id;
+--> ERROR 2BP01: cannot drop desired object(s) because other objects depend on them
+DROP TABLE stock_n;
+--> ERROR 2BP01: cannot drop table stock_n because other objects depend on it
+ALTER TABLE stock DETACH PARTITION stock_n;
+--> ALTER TABLE
+ALTER TABLE stock ATTACH PARTITION stock_n FOR VALUES IN ('n', 'ne');
+--> ALTER TABLE
+TRUNCATE stock CASCADE;
+--> TRUNCATE TABLE
+SELECT count(*) FROM held;
+--> [count int8]
+--> 0
+-- Partitions with primary keys of their own.
+SELECT * FROM stock WHERE region = 's' FOR UPDATE;
+--> [id int4 | region text]
+MERGE INTO stock USING (VALUES (9)) AS v (id) ON v.id = stock.id WHEN MATCHED THEN UPDATE SET id = 99;
+--> MERGE 0
+SELECT * FROM stock;
+--> [id int4 | region text]

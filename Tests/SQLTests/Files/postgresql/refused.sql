@@ -5,18 +5,6 @@ INSERT INTO t VALUES (1, 1, 'one'), (2, 1, 'two');
 --> INSERT 0 2
 CREATE VIEW v AS SELECT id, a FROM t;
 --> CREATE VIEW
-CREATE TABLE x6 () INHERITS (t);
---> CREATE TABLE
--- differs: tables do not inherit from others
---< ERROR 0A000: INHERITS is not supported
-CREATE TABLE x10 (a int) PARTITION BY RANGE ((a + 1));
---> CREATE TABLE
--- differs: partition keys are columns
---< ERROR 0A000: expressions in partition keys are not supported
-CREATE RULE x17 AS ON INSERT TO t DO INSTEAD NOTHING;
---> CREATE RULE
--- differs: triggers take the place of rules
---< ERROR 0A000: CREATE RULE is not supported
 CREATE TABLE x21 (a polygon);
 --> CREATE TABLE
 -- differs: columns of these types are not built yet

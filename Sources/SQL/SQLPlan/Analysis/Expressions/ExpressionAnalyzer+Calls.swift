@@ -369,8 +369,7 @@ extension ExpressionAnalyzer {
     }
     return SortKey(
       expression: try mysql == nil ? expression : typing.labelNumber(expression) ?? expression,
-      isDescending: isDescending,
-      nullsFirst: nullsFirst)
+      isDescending: isDescending, nullsFirst: nullsFirst, language: typing.language(of: [expression]))
   }
 
   /// 42883 for types without an order.

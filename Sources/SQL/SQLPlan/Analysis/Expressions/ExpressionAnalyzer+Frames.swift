@@ -60,7 +60,7 @@ extension ExpressionAnalyzer {
     let type = key.type.withoutDomain
     switch type.oid {
     case SQLType.int2.oid, SQLType.int4.oid, SQLType.int8.oid:
-      return (key, try typing.coerce(offset, to: .int8, .assignment, at: place))
+      return (typing.signed(key), try typing.coerce(offset, to: .int8, .assignment, at: place))
     case SQLType.float4.oid, SQLType.float8.oid:
       return (key, try typing.coerce(offset, to: .float8, .implicit, at: place))
     case SQLType.numeric.oid:

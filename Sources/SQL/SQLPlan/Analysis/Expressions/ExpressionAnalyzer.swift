@@ -138,8 +138,10 @@ struct ExpressionAnalyzer: AnalyzerPart {
     }
     let leftTyped: TypedExpression?
     if let left { leftTyped = try analyze(left, scope) } else { leftTyped = nil }
+    let rightTyped = try analyze(right, scope)
+    if let value = try userOperator(name, [leftTyped, rightTyped].compactMap { $0 }, at: location) { return value }
     return try typing.operatorCall(
-      name, leftTyped, try analyze(right, scope), at: location,
+      name, leftTyped, rightTyped, at: location,
       places: [left, right].compactMap { $0 }.map { self.location($0) })
   }
 
@@ -365,7 +367,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     let operand = try typing.resolveUnknown(analyze(value, scope))
     do {
-      return .collate(operand, try operand.type.collated(by: collation.last ?? "").collation ?? .standard)
+      return .collate(operand, try operand.type.collated(by: self.collation(collation)).collation ?? .standard)
     } catch {
       throw error.at(position(location))
     }

@@ -78,7 +78,7 @@ package enum PlannerFunctions {
   /// Session functions of the standard catalog that storage nodes do not have.
   private static let sessionNames: Set<String> = [
     "pg_current_schema", "pg_current_schemas", "pg_current_setting", "pg_set_config", "pg_version", "pg_backend_pid",
-    "pg_txid_current", "pg_sleep", "mysql_session",
+    "pg_txid_current", "pg_sleep", "mysql_session", "mysql_local",
   ]
 
   /// Signatures of the system catalog's functions.

@@ -31,7 +31,7 @@ extension TypedExpression {
   /// The same with each direct operand replaced; queries in subqueries are unchanged.
   func mapChildren(_ body: (TypedExpression) -> TypedExpression) -> TypedExpression {
     func sorted(_ keys: [SortKey]) -> [SortKey] {
-      keys.map { SortKey(expression: body($0.expression), isDescending: $0.isDescending, nullsFirst: $0.nullsFirst) }
+      keys.map { $0.by(body($0.expression)) }
     }
     switch self {
     case .constant, .parameter, .column, .nextValue: return self

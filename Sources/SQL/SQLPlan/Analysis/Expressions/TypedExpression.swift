@@ -94,6 +94,17 @@ struct SortKey: Hashable {
   var expression: TypedExpression
   var isDescending: Bool
   var nullsFirst: Bool
+  /// The database's collation, for a text that has none.
+  var language: TextCollation?
+
+  var type: SQLType { language.map(expression.type.with(collation:)) ?? expression.type }
+
+  /// The same order for another expression.
+  func by(_ expression: TypedExpression) -> SortKey {
+    var key = self
+    key.expression = expression
+    return key
+  }
 }
 
 /// A window frame with typed offsets.

@@ -5,18 +5,20 @@ import SQLTypes
 extension TypeResolver {
   /// The expression with the collation of its operands, if it is a text.
   func collated(_ expression: TypedExpression) throws(SQLError) -> TypedExpression {
-    guard let collation = try collations(of: expression.collatedOperands).first, expression.type.category == .string
+    let collation = try collations(of: expression.collatedOperands).first
+    guard expression.type.category == .string,
+      let order = collation ?? (expression.isExtreme ? language(of: expression.collatedOperands) : nil)
     else { return expression }
-    let type = expression.type.with(collation: collation)
+    let type = expression.type.with(collation: order)
     switch expression {
     case .call(var call):
       call.type = type
       return .call(call)
     case .aggregate(var call):
-      (call.type, call.signature) = (type, call.signature.ordered(as: type))
+      (call.type, call.signature) = (collation == nil ? call.type : type, call.signature.ordered(as: type))
       return .aggregate(call)
     case .window(var call):
-      (call.type, call.signature) = (type, call.signature.ordered(as: type))
+      (call.type, call.signature) = (collation == nil ? call.type : type, call.signature.ordered(as: type))
       return .window(call)
     case .caseWhen(let branches, let otherwise, _): return .caseWhen(branches, otherwise: otherwise, type)
     case .coalesce(let items, _): return .coalesce(items, type)
@@ -30,20 +32,31 @@ extension TypeResolver {
     throws(SQLError) -> FunctionSignature?
   {
     let found = try collations(of: operands)
-    if found.contains(.folded), signature.isNativeComparison {
+    if let folding = found.first(where: \.isFolded), signature.isNativeComparison {
+      let name = SQLType.text.with(collation: folding).sqliteCollation ?? ""
       return FunctionSignature(
         kind: .infixOperator, name: signature.name, argumentTypes: signature.argumentTypes, resultType: .bool,
-        implementation: .inline("($1 COLLATE \(SQLType.foldedCollation) \(signature.name) $2)"))
+        implementation: .inline("($1 COLLATE \(name) \(signature.name) $2)"))
     }
-    guard found.contains(where: { $0.locale != nil }), ["<", "<=", ">", ">="].contains(signature.name) else {
-      return nil
-    }
+    guard ["<", "<=", ">", ">="].contains(signature.name) else { return nil }
+    if let language = language(of: operands) { return signature.ordered(as: SQLType.text.with(collation: language)) }
+    guard found.contains(where: { $0.locale != nil }) else { return nil }
     guard found.count == 1 else {
       throw failure(
         .indeterminateCollation, "could not determine which collation to use for string comparison", at: location,
         hint: "Use the COLLATE clause to set the collation explicitly.")
     }
     return signature.ordered(as: SQLType.text.with(collation: found[0]))
+  }
+
+  /// The database's collation, if that is a language's and the operands are texts without another one.
+  func language(of operands: [TypedExpression]) -> TextCollation? {
+    let texts = [SQLType.text, .varchar, .bpchar, .unknown].map(\.oid)
+    let types = operands.map { $0.type.isArray ? $0.type.elementType ?? $0.type : $0.type }
+    guard mysql == nil, types.allSatisfy({ texts.contains($0.stored.oid) }), operands.first?.type.isArray == false,
+      types.allSatisfy({ $0.collation ?? $0.withoutDomain.collation ?? .standard == .standard })
+    else { return nil }
+    return planner.image.language(ofDatabase: planner.session.database)
   }
 
   /// The collations that compete. One that COLLATE names wins over those of columns.
@@ -78,6 +91,16 @@ extension TypedExpression {
     }
   }
 
+  /// Whether it picks the least or the greatest of its operands.
+  fileprivate var isExtreme: Bool {
+    switch self {
+    case .aggregate(let call): ["min", "max"].contains(call.signature.name)
+    case .window(let call): ["min", "max"].contains(call.signature.name)
+    case .extreme: true
+    default: false
+    }
+  }
+
   var hasExplicitCollation: Bool {
     if case .collate = self { return true }
     return type.collation != nil && collatedOperands.contains(where: \.hasExplicitCollation)
@@ -85,6 +108,11 @@ extension TypedExpression {
 }
 
 extension FunctionSignature {
+  /// Whether `ordered` has given it the order of a language.
+  var hasLanguage: Bool {
+    if case .inline(let sql) = implementation { sql.contains(SQLType.localeCollationPrefix) } else { false }
+  }
+
   /// A comparison, `min` or `max` in the order of the type; other functions stay as they are.
   func ordered(as type: SQLType) -> FunctionSignature {
     guard let collation = type.sqliteOrderCollation, kind == .infixOperator || name == "min" || name == "max" else {

@@ -108,6 +108,9 @@ extension TypeResolver {
     switch type.oid {
     case SQLType.varchar.oid, SQLType.bpchar.oid:
       return try lengthModifier(type, numbers, at: name.location)
+    case SQLType.int8.oid where numbers == [Int(SQLType.unsignedBigint.modifier)]:
+      try requireLevel(FeatureLevel.applications, for: "this type", at: name.location)
+      return SQLType.unsignedBigint.modifier
     case SQLType.numeric.oid:
       return try numericModifier(numbers, at: name.location)
     case SQLType.time.oid, SQLType.timestamp.oid, SQLType.timestamptz.oid, SQLType.timetz.oid:

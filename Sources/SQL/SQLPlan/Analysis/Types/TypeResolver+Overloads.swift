@@ -156,15 +156,19 @@ extension TypeResolver {
       if isElementPolymorphic(type) { target = element ?? .text }
       if isAnyType(type) { target = argument.type.oid == SQLType.unknown.oid ? .text : argument.type }
       let place = places.indices.contains(index) && places[index] >= 0 ? places[index] : location
-      coerced.append(
-        try mysql != nil && type.oid == SQLType.anycompatible.oid
-          ? converted(argument, to: target) : coerce(argument, to: target.base, .implicit, at: place))
+      let value =
+        try mysql != nil && type.oid == SQLType.anycompatible.oid && argument.type != .unsignedBigint
+        ? converted(argument, to: target) : coerce(argument, to: target.base, .implicit, at: place)
+      coerced.append(candidate.signature.takesLargeValues ? value : signed(value))
     }
     var result = candidate.signature.resultType
     if isArrayPolymorphic(result) {
       result = (element ?? coerced.first.map { $0.type.base } ?? .text).arrayType ?? .textArray
     } else if isElementPolymorphic(result) {
       result = element ?? coerced.first?.type.base ?? .text
+    }
+    if result == .int8, candidate.signature.name != "count", coerced.contains(where: { $0.type == .unsignedBigint }) {
+      result = .unsignedBigint
     }
     var signature = candidate.signature
     // `id || '-'` is as immutable as the cast of `id` to text.

@@ -17,6 +17,7 @@ struct TypeResolver: AnalyzerPart {
     if isElementPolymorphic(target) { return target.oid != SQLType.anynonarray.oid || !source.isArray }
     if source.oid == SQLType.record.oid, target.composite != nil { return true }
     if target.oid == SQLType.record.oid { return source.composite != nil }
+    if let cast = userCast(from: source, to: target) { return cast.castContext <= context }
     guard let cast = catalog.cast(from: source.ofBaseElements, to: target.ofBaseElements) else { return false }
     return cast.context <= context
   }
@@ -43,6 +44,7 @@ struct TypeResolver: AnalyzerPart {
     if let domain = target.definition?.domain, target.withoutDomain != target {
       return try domainValue(expression, target, domain, context, at: location)
     }
+    let expression = expression.type == .unsignedBigint ? unsigned(expression, for: target, context) : expression
     let source = expression.type
     if source.composite != nil, source.oid == SQLType.record.oid || target.oid == SQLType.record.oid {
       if target.oid == SQLType.record.oid, target.definition == nil || target.hasFields(of: source) {
@@ -107,6 +109,18 @@ struct TypeResolver: AnalyzerPart {
         }, target.base)
     default: break
     }
+    if let cast = userCast(from: source, to: target), cast.castContext <= context {
+      return try converted(expression, by: cast, to: target.base, at: location)
+    }
+    return try builtInCast(expression, to: target, context, at: location)
+  }
+
+  func builtInCast(
+    _ expression: TypedExpression, to target: SQLType, _ context: CastContext, at location: SourceLocation
+  )
+    throws(SQLError) -> TypedExpression
+  {
+    let source = expression.type
     guard let cast = catalog.cast(from: source.ofBaseElements, to: target.ofBaseElements), cast.context <= context
     else {
       throw failure(
@@ -245,6 +259,9 @@ struct TypeResolver: AnalyzerPart {
     let types = expressions.map(\.type)
     guard let first = types.first else { return .text }
     let collation = try collations(of: expressions).first
+    if types.contains(.unsignedBigint), types.allSatisfy({ [.int2, .int4, .int8, .unknown].contains($0.base) }) {
+      return .unsignedBigint
+    }
     if types.allSatisfy({ $0.oid == first.oid }), first.oid != SQLType.unknown.oid {
       return (types.allSatisfy { $0 == first } ? first : first.base).with(collation: collation)
     }
@@ -269,7 +286,8 @@ struct TypeResolver: AnalyzerPart {
   ) throws(SQLError) -> TypedExpression {
     if mysql != nil {
       let value = try converted(expression, to: type)
-      return expression.type.isFolded && type.category == .string && !type.isFolded ? .collate(value, .binary) : value
+      let differs = expression.type.isFolded && type.category == .string && type.folding != expression.type.folding
+      return differs ? .collate(value, type.folding ?? .binary) : value
     }
     guard canCoerce(expression.type, type, .implicit) else {
       throw failure(

@@ -1,0 +1,213 @@
+import EventLoop
+import Execution
+import Metadata
+import MySQLParser
+import MySQLValues
+import SQLPlan
+import SQLTree
+import SQLTypes
+import TabletSQL
+
+// Changes of partitions. Those that move rows lock the table until they are done.
+extension MySQLTableChanges {
+  private func key() throws(SQLError) -> Partitioning {
+    guard let key = table.partitioning else { throw SQLError(mysql: 1505, "Table '\(table.name)' is not partitioned") }
+    return key
+  }
+
+  func add(_ partitions: [MySQLDefinition.Partition]) async throws(SQLError) {
+    let known = seen.orderedPartitions
+    guard try key().strategy != .hash || known.isEmpty else {
+      return try await addHashPartitions(partitions.count, named: partitions)
+    }
+    try await create(partitions, above: known.last)
+  }
+
+  /// - Parameter previous: the partition at whose end the first range begins.
+  private func create(_ partitions: [MySQLDefinition.Partition], above previous: TableDefinition?)
+    async throws(SQLError)
+  {
+    let (key, types) = (try key(), table.partitionKey.map(\.type))
+    var lower = types.map { _ in PartitionBoundDeclaration.RangeDatum.minimum }
+    if let ends = previous?.upperBound {
+      lower = zip(ends, types).map {
+        if case .value(let value) = $0 {
+          .value(.string(TypeOutput.text(value, as: $1, context: session.conversionContext) ?? ""))
+        } else {
+          .maximum
+        }
+      }
+    }
+    for (place, partition) in partitions.enumerated() {
+      var statement = CreateTableStatement(name: self.partition(partition.name))
+      (statement.partitionOf, statement.options) = (name, partition.options)
+      switch key.strategy {
+      case .hash: statement.bound = .hash(modulus: partitions.count, remainder: place, location: -1)
+      case .list:
+        statement.bound =
+          partition.values.isEmpty
+          ? .standard(location: -1) : .list(partition.values.map { bound($0 ?? .null, types[0]) }, location: -1)
+      case .range:
+        let upper = zip(partition.values, types).map { value, type in
+          value.map { PartitionBoundDeclaration.RangeDatum.value(bound($0, type)) } ?? .maximum
+        }
+        statement.bound = .range(from: exchange(&lower, with: upper), to: upper, location: -1)
+      }
+      try await definitions.run(.createTable(statement))
+    }
+  }
+
+  /// A bound of `YEAR(column)` and the like becomes one of the column.
+  private func bound(_ value: Expression, _ type: SQLType) -> Expression {
+    let inverse: [String?: Expression] = [
+      "year": .call("makedate", value, .integer(1)), "to_days": .call("from_days", value),
+      "unix_timestamp": .call("from_unixtime", value),
+    ]
+    return MySQLDefinition.Written(
+      expression: inverse[table.options[MySQLTable.partitionFunctionOption]] ?? value, text: ""
+    ).stored(as: type)
+  }
+
+  private func partition(_ partition: String) -> RelationName {
+    RelationName(schema: name.schema, name: MySQLQuoting.table(ofPartition: partition, in: table.name))
+  }
+
+  func dropPartitions(_ names: [String], onlyRows: Bool) async throws(SQLError) {
+    if onlyRows {
+      return try await definitions.run(.truncate(names.map(partition), restartIdentity: false, isCascade: false))
+    }
+    guard table.partitioning?.strategy != .hash else {
+      throw SQLError(mysql: 1512, "DROP PARTITION can only be used on RANGE/LIST partitions")
+    }
+    try await definitions.run(
+      .drop(
+        DropStatement(
+          kind: .table, names: names.map { [name.schema ?? "", partition($0).name] }, ifExists: false, isCascade: false)
+      ))
+  }
+
+  // MARK: Moving rows
+
+  /// COALESCE PARTITION, and ADD PARTITION by hash: all rows get new places.
+  func addHashPartitions(_ count: Int, named: [MySQLDefinition.Partition] = []) async throws(SQLError) {
+    guard try key().strategy == .hash else {
+      throw SQLError(mysql: 1509, "A number of partitions can only be added or coalesced for HASH and KEY partitions")
+    }
+    let names = seen.orderedPartitions.map(MySQLTable.name(ofPartition:))
+    guard (1...8192).contains(names.count + count) else {
+      throw SQLError(mysql: count < 0 ? 1508 : 1499, "A table has 1 to 8192 partitions")
+    }
+    let added = named.isEmpty ? (0..<max(0, count)).map { .init(name: "p\(names.count + $0)") } : named
+    try await replacePartitions(names, by: names.dropLast(max(0, -count)).map { .init(name: $0) } + added)
+  }
+
+  /// REORGANIZE PARTITION. Only the rows of the named partitions move.
+  func replacePartitions(_ names: [String], by partitions: [MySQLDefinition.Partition]) async throws(SQLError) {
+    let (key, all) = (try key(), seen.orderedPartitions)
+    let places = try names.map { (name) throws(SQLError) in
+      guard let place = all.firstIndex(where: { MySQLTable.name(ofPartition: $0).lowercased() == name.lowercased() })
+      else {
+        throw SQLError(mysql: 1507, "Unknown partition '\(name)'")
+      }
+      return place
+    }.sorted()
+    guard Set(places).count == places.count,
+      key.strategy != .range || places[places.count - 1] - places[0] == places.count - 1
+    else {
+      throw SQLError(mysql: 1519, "When reorganizing a set of partitions they must be in consecutive order")
+    }
+    guard key.strategy != .hash || places.count == all.count else {
+      throw SQLError(
+        .featureNotSupported, "reorganizing some of the HASH partitions is not supported", hint: "Name them all.")
+    }
+    let old = places.map { all[$0] }
+    try await session.lockForDefinition([table.id])
+    for partition in old {
+      try await alter(.detachPartition(definitions.name(of: .table(partition))))
+      try await definitions.rename(definitions.name(of: .table(partition)), to: formerName(of: partition))
+    }
+    try await create(partitions, above: all[..<places[0]].last)
+    if key.strategy == .range, places[places.count - 1] < all.count - 1,
+      seen.orderedPartitions[places[0] + partitions.count - 1].upperBound != old[old.count - 1].upperBound
+    {
+      throw SQLError(mysql: 1520, "Reorganize of range partitions cannot change total ranges except for last partition")
+    }
+    for partition in old {
+      try await moveRows(from: formerName(of: partition), to: name)
+    }
+  }
+
+  /// PARTITION BY and REMOVE PARTITIONING. A new table gets the rows, triggers and privileges, and takes the name.
+  func repartition(_ partitioning: MySQLDefinition.Partitioning?) async throws(SQLError) {
+    if partitioning == nil { _ = try key() }
+    try await session.lockForDefinition([table.id])
+    let (old, own, image) = (table, name, session.image)
+    guard old.foreignKeys.isEmpty, image.references(to: old.id).isEmpty else {
+      throw SQLError(
+        mysql: 1506, "A table with foreign keys, or to which others refer, cannot be partitioned anew; drop them first")
+    }
+    var copy = try definitions.copy(of: own)
+    (copy.name, copy.partitioning) = (RelationName(schema: own.schema, name: "#new \(old.id)"), partitioning)
+    if let (_, sequence) = seen.autoIncrement { copy.changes.append(.autoIncrement(sequence.nextUnreserved)) }
+    try await definitions.create(copy)
+    let new = try session.catalog.table(copy.name)
+    try checkIsComplete(new)
+    try await session.append(commands(passingTo: new))
+    try await definitions.renaming { () throws(SQLError) in
+      try await definitions.rename(own, to: formerName(of: old))
+      try await definitions.rename(copy.name, to: own)
+    }
+    try await moveRows(from: formerName(of: old), to: own)
+  }
+
+  /// Refuses if the copy lacks something that MySQL's dialect cannot say.
+  private func checkIsComplete(_ copy: TableDefinition) throws(SQLError) {
+    let image = session.image
+    let hasTypes = table.columns.allSatisfy { column in
+      copy.columnNumber(column.name).map { copy.columns[$0 - 1].type.oid } == column.type.oid
+    }
+    guard
+      !hasTypes || copy.checks.count != table.checks.count
+        || image.indexes(of: copy.id).count != image.indexes(of: table.id).count
+        || !image.inheritance.parents(of: table.id).isEmpty || !image.inheritance.children(of: table.id).isEmpty
+    else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "partitioning '\(table.name)' anew is not supported, because it uses features of PostgreSQL's dialect")
+  }
+
+  /// What gives a copy of the table its owner, privileges, triggers and policies.
+  private func commands(passingTo copy: TableDefinition) -> [Command] {
+    var commands: [Command] = copy.ownerID == table.ownerID ? [] : [.alterObject(copy.id, .owner(table.ownerID))]
+    for var attachment in session.image.attachments[table.id] ?? [] where attachment.name != OptionName.statistics {
+      (attachment.id, attachment.parentID) = (ObjectID(rawValue: 0), copy.id)
+      commands.append(.attachment(.set(attachment)))
+    }
+    for var grant in session.image.grants[table.id] ?? [] {
+      if case .column(let attribute) = grant.scope {
+        guard
+          let number = table.column(ofAttribute: attribute).flatMap({ copy.columnNumber(table.columns[$0 - 1].name) })
+        else { continue }
+        grant.scope = .column(attribute: number)
+      }
+      commands += grant.commands(on: copy.id)
+    }
+    return commands
+  }
+
+  private func formerName(of table: TableDefinition) -> RelationName {
+    RelationName(schema: name.schema, name: "#old \(table.id)")
+  }
+
+  /// Copies all rows without triggers and policies, and drops the source.
+  private func moveRows(from source: RelationName, to target: RelationName) async throws(SQLError) {
+    let (from, to) = (try session.catalog.table(source), try session.catalog.table(target))
+    let columns = to.columns.filter { !$0.isGenerated }.map { Quoting.name($0.name) }.joined(separator: ", ")
+    try await session.rewriteRows(
+      "INSERT INTO \(session.image.sqlName(of: to)) (\(columns)) OVERRIDING SYSTEM VALUE SELECT \(columns) FROM \(session.image.sqlName(of: from))"
+    )
+    try await definitions.quietly(
+      .drop(
+        DropStatement(kind: .table, names: [[source.schema ?? "", source.name]], ifExists: false, isCascade: false)))
+  }
+}

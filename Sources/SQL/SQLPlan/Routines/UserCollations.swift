@@ -1,0 +1,102 @@
+import Metadata
+import SQLTree
+import SQLTypes
+
+// A collation that users define is another name for a `TextCollation`. The catalog keeps it like a function.
+extension Planner {
+  /// Languages that order their letters as Unicode does without a language.
+  private static let plainLanguages: Set<String> = [
+    "", "und", "root", "en", "de", "fr", "it", "nl", "pt", "id", "ms", "ga",
+  ]
+
+  package func define(collation: inout FunctionDefinition, _ options: [DefinitionOption]) throws(SQLError) {
+    var given = Dictionary(options.map { ($0.name, $0.value) }) { $1 }
+    (given["if not exists"], given["version"]) = (nil, nil)
+    if let from = given["from"] {
+      let words: QualifiedName =
+        if case .names(let words) = from { words } else if case .name(let words) = from { words } else { [from.text] }
+      let known = try self.collation(words)
+      given = [
+        "locale": .string(known.locale ?? known.name), "provider": .string(known.locale == nil ? "libc" : "icu"),
+      ]
+      if known.isFolded {
+        given = ["locale": .string(known.name), "deterministic": .string("false"), "provider": .string("icu")]
+      }
+    }
+    if let name = given.keys.filter({ !["locale", "lc_collate", "lc_ctype", "provider", "deterministic"].contains($0) })
+      .min()
+    {
+      throw SQLError(.syntaxError, "collation attribute \"\(name)\" not recognized")
+    }
+    guard let locale = (given["locale"] ?? given["lc_collate"])?.text else {
+      throw SQLError(.invalidObjectDefinition, "parameter \"locale\" must be specified")
+    }
+    let isDeterministic = !["false", "off", "0"].contains(given["deterministic"]?.text.lowercased() ?? "")
+    let provider = given["provider"]?.text.lowercased() ?? "libc"
+    guard provider == "icu" || provider == "libc" && isDeterministic,
+      let found = Self.collation(locale, isDeterministic)
+    else {
+      throw SQLError(
+        .featureNotSupported,
+        "a \(isDeterministic ? "" : "nondeterministic ")collation for locale \"\(locale)\" is not supported",
+        hint:
+          "Name a language of pg_collation. To ignore letter case: provider = icu, locale = 'und-u-ks-level2', deterministic = false."
+      )
+    }
+    collation.traits["collation"] = "\(found.oid)"
+    (collation.traits["locale"], collation.traits["provider"]) = (locale, provider)
+  }
+
+  /// The built-in collation for a locale of libc or ICU.
+  package static func collation(_ locale: String, _ isDeterministic: Bool) -> TextCollation? {
+    if let known = try? TextCollation(named: locale), known.isFolded != isDeterministic { return known }
+    let written = locale.lowercased().replacing("@colstrength=primary", with: "-u-ks-level1").replacing(
+      "@colstrength=secondary", with: "-u-ks-level2")
+    let parts = written.prefix { $0 != "." }.replacing("_", with: "-").split(
+      separator: "-u-", omittingEmptySubsequences: false)
+    let words = parts[0].split(separator: "-").map(String.init)
+    guard isDeterministic else {
+      guard plainLanguages.contains(words.first ?? ""), parts.count == 2 else { return nil }
+      return ["ks-level1": "utf8mb4_0900_ai_ci", "ks-level2": "utf8mb4_0900_as_ci"][String(parts[1])].flatMap {
+        try? TextCollation(named: $0)
+      }
+    }
+    guard parts.count == 1, !written.contains("@") else { return nil }
+    if words == ["c"] { return .binary }
+    let names =
+      words.isEmpty || words == ["root"]
+      ? ["und"] : words.indices.reversed().map { words[...$0].joined(separator: "-") }
+    return names.lazy.compactMap { name in TextCollation.all.first { $0.locale?.lowercased() == name } }.first
+  }
+
+  /// The collation that COLLATE names.
+  package func collation(_ name: QualifiedName) throws(SQLError) -> TextCollation {
+    try Analyzer(planner: self, text: nil).expressions.collation(name)
+  }
+}
+
+extension FunctionDefinition {
+  /// What a collation of users stands for.
+  package var collation: TextCollation? { traits["collation"].flatMap { UInt16($0) }.map(TextCollation.init(oid:)) }
+
+  /// The name that SQL knows it by.
+  package var shownName: String { collation == nil ? name : String(name.dropFirst(Self.collationPrefix.count)) }
+}
+
+extension ExpressionAnalyzer {
+  func collation(_ name: QualifiedName) throws(SQLError) -> TextCollation {
+    let last = name.last ?? ""
+    if isBuiltIn(name), let known = try? TextCollation(named: last) { return planner.image.available(known) }
+    let stored = FunctionDefinition.collationPrefix + last
+    var known = routines(named: name.dropLast() + [stored])
+    // The catalog's texts do not name its schema.
+    if name.count == 1, analyzer.text == nil {
+      known += planner.image.functions(named: stored).filter { planner.image.schemas[$0.schemaID] != nil }
+    }
+    guard let own = known.first(where: { $0.collation != nil }), let collation = own.collation else {
+      return try TextCollation(named: last)
+    }
+    noteCall(of: own, at: -1)
+    return collation
+  }
+}
