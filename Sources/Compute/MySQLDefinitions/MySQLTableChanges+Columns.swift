@@ -88,7 +88,9 @@ extension MySQLTableChanges {
     }
     let replacesNull = try await column.isNotNull && !column.isAutoIncrement ? replacesNull(in: index) : false
     let stored = definitions.stored(column, was: (seen.type(index), old.type))
-    actions += retyping(index, to: column.type, stored: stored, replacingNull: replacesNull)
+    let retyped = retyping(index, to: column.type, stored: stored, replacingNull: replacesNull)
+    try await warn(of: retyped, column: old.name, replacesNull: replacesNull)
+    actions += retyped
     actions.append(.setNotNull(old.name, column.isNotNull || column.isAutoIncrement || seen.keyKind(index) == "PRI"))
     for kind in declaration.constraints.map(\.kind) {
       if case .defaultValue(let value) = kind { actions.append(.setDefault(old.name, value)) }
@@ -111,6 +113,17 @@ extension MySQLTableChanges {
     else { return false }
     let value = Expression.column([table.columns[index].name], isStar: false, location: -1)
     return try await aggregate(.call("max", .isNull(value, isNegated: false, location: -1))) == 1
+  }
+
+  /// Shards cannot warn. So outside strict mode the compute node first makes each value fit by itself.
+  private func warn(of actions: [AlterTableAction], column: String, replacesNull: Bool) async throws(SQLError) {
+    guard !definitions.backend.variables.mode.contains(.strict), case .setType(_, _, _, var value?)? = actions.first
+    else { return }
+    if replacesNull { session.report(.warning(SQLState(rawValue: "M1265"), "Data truncated for column '\(column)'")) }
+    if case .coalesce(let items, _) = value { value = items[0] }
+    guard case .function(var call) = value else { return }
+    call.name = ["mysql", "warning"]
+    _ = try await aggregate(.call("count", .function(call)))
   }
 
   /// An integer that is computed from all rows; 0 for NULL.

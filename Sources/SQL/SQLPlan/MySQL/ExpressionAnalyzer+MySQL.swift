@@ -135,14 +135,15 @@ extension ExpressionAnalyzer {
           : try typing.converted(
             value, to: MySQLValue.Kind(others[1].type).isTemporal ? others[1].type : others[1].type.wide)
       }
-      guard call.name[1] == "fitted", others.count == 3,
+      guard ["fitted", "warning"].contains(call.name[1]), others.count == 3,
         let type = others[0].literal?.textValue.flatMap(MySQLType.init(encoded:))
       else { throw typing.noFunction(call, others.map(\.type)) }
       let mode = MySQLMode(rawValue: UInt16(clamping: others[2].literal?.integerValue ?? 0))
       var value = try analyze(call.arguments[0], scope)
       // MODIFY keeps leading zeros, unlike an assignment.
       if type.isText || type.stored == .bytea, type.labels.isEmpty { value = try typing.zeroFilled(value) ?? value }
-      return try typing.fitted(value, type, type.stored, column: others[1].literal?.textValue ?? "", mode)
+      value = try typing.fitted(value, type, type.stored, column: others[1].literal?.textValue ?? "", mode)
+      return call.name[1] == "warning" ? value.warningOfFits : value
     }
   }
 

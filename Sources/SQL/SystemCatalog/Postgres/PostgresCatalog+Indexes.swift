@@ -63,7 +63,8 @@ extension PostgresCatalog {
   }
 
   func operatorClasses() -> [CatalogRow] {
-    SystemOperatorClass.all.map {
+    let installed = Set(image.extensions.values.map(\.name))
+    return SystemOperatorClass.all.filter { $0.extensionName.map(installed.contains) ?? true }.map {
       [
         "oid": .oid($0.oid), "opcname": .name($0.name), "opcmethod": .oid(Self.accessMethod(named: $0.method)),
         "opcnamespace": .oid(CatalogOID.catalogSchema), "opcowner": .oid(CatalogOID.bootstrapOwner),

@@ -177,6 +177,8 @@ extension PostgresCatalog {
     -> CatalogRow
   {
     let entry = type.entry
+    // PostgreSQL can load a dump only with the user's name for such a collation.
+    let named = type.folding.flatMap { folding in objects.functions.first { $0.collation == folding }?.id.rawValue }
     return [
       "attrelid": .oid(relation), "attname": .name(name), "atttypid": .oid(type.oid), "attstattarget": .integer(-1),
       "attlen": .number(Int(entry?.lengthBytes ?? -1)), "attnum": .number(number), "attcacheoff": .integer(-1),
@@ -186,7 +188,7 @@ extension PostgresCatalog {
       "attstorage": .text(Self.storage(of: type)), "attcompression": .text(""),
       "attndims": .number(entry?.category == .array ? 1 : 0), "attnotnull": .boolean(isNotNull),
       "attidentity": .text(""),
-      "attgenerated": .text(""), "attislocal": .boolean(true), "attcollation": .oid(Self.collation(of: type)),
+      "attgenerated": .text(""), "attislocal": .boolean(true), "attcollation": .oid(named ?? Self.collation(of: type)),
     ]
   }
 

@@ -11,8 +11,32 @@ struct SystemOperatorClass: Sendable {
   var type: UInt32
   var keyType: UInt32
   var isDefault: Bool
+  /// It is listed only where this extension is installed.
+  var extensionName: String?
 
-  static let all: [SystemOperatorClass] = OperatorClassList.text.split(separator: "\n").map { line in
+  static let all = builtIn + ofExtensions
+
+  private static let ofExtensions: [SystemOperatorClass] = {
+    let distances = ["hnsw", "ivfflat"].flatMap { method in
+      ["l2", "ip", "cosine"].map {
+        ("vector", "vector_\($0)_ops", method, SQLType.vector, method == "ivfflat" && $0 == "l2")
+      }
+    }
+    let classes: [(String, String, String, SQLType, Bool)] = [
+      ("pg_trgm", "gin_trgm_ops", "gin", .text, false), ("pg_trgm", "gist_trgm_ops", "gist", .text, false),
+      ("citext", "citext_ops", "btree", .citext, true), ("citext", "citext_ops", "hash", .citext, true),
+      ("hstore", "gin_hstore_ops", "gin", .hstore, true), ("hstore", "gist_hstore_ops", "gist", .hstore, true),
+      ("ltree", "ltree_ops", "btree", .ltree, true), ("ltree", "gist_ltree_ops", "gist", .ltree, true),
+      ("vector", "vector_l1_ops", "hnsw", .vector, false),
+    ]
+    return zip(UInt32(14_900)..., classes + distances).map { oid, one in
+      SystemOperatorClass(
+        oid: oid, name: one.1, method: one.2, family: oid, type: one.3.oid, keyType: 0, isDefault: one.4,
+        extensionName: one.0)
+    }
+  }()
+
+  private static let builtIn: [SystemOperatorClass] = OperatorClassList.text.split(separator: "\n").map { line in
     let words = line.split(separator: " ").map(String.init)
     return SystemOperatorClass(
       oid: UInt32(words[0]) ?? 0, name: words[1], method: words[2], family: UInt32(words[3]) ?? 0,

@@ -95,3 +95,18 @@ SELECT * FROM lax;
 --> 13 | 127 | NULL | 0
 --> 2 | 1 | abc | 202
 --> 3 | -128 | abc | 301
+SET sql_mode = '';
+--> OK
+ALTER TABLE lax MODIFY wide tinyint;
+--> OK
+SELECT @@warning_count AS n;
+--> [n int]
+--> 2
+SELECT wide FROM lax;
+--> [wide int]
+--> 0
+--> 0
+--> 0
+--> 102
+--> 127
+--> 127

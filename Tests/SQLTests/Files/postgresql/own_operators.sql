@@ -191,3 +191,9 @@ SELECT 'a' COLLATE plain;
 --> ERROR 42704: collation "plain" for encoding "UTF8" does not exist
 DROP COLLATION IF EXISTS plain;
 --> DROP COLLATION
+CREATE EXTENSION pg_trgm;
+--> CREATE EXTENSION
+SELECT opcname FROM pg_opclass WHERE opcname LIKE '%trgm%' OR opcname LIKE '%hstore%';
+--> [opcname name]
+--> gin_trgm_ops
+--> gist_trgm_ops
