@@ -17,6 +17,7 @@ from .sharded import MariaDBServer, mariadb, quick_start
 from .watch import ROOT
 
 VOCABULARY = 50_000
+QUIET_SECONDS = 20
 SEARCHES = {
     "a rare word": "SELECT id FROM document WHERE words @@ to_tsquery('simple', 'w20000')",
     "a rare and a common word": "SELECT id FROM document WHERE words @@ to_tsquery('simple', 'w20000 & w3')",
@@ -63,12 +64,23 @@ def milliseconds(database: Database, sql: str, folder: str) -> float:
     return float(re.findall(r"latency average = ([\d.]+)", report)[0])
 
 
+def await_splits(kunlog: Database) -> None:
+    """The manager splits so large a table by itself. Searches are timed once it has had nothing to do for a while."""
+    began = quiet_since = time.monotonic()
+    while time.monotonic() - quiet_since < QUIET_SECONDS:
+        if kunlog.psql("SELECT count(*) FROM kunlog.migrations WHERE state NOT IN ('completed', 'rolled back')") != "0":
+            quiet_since = time.monotonic()
+            progress(f"the manager divides the table, {quiet_since - began:.0f} s so far")
+        time.sleep(5)
+
+
 def searches(both: list[Database], count: int, folder: str) -> None:
     text = documents(count)
     for database in both:
         began = time.monotonic()
         script(database, text)
         progress(f"{database.name} has loaded and indexed the documents in {time.monotonic() - began:.0f} s")
+    await_splits(both[0])
     print("| Search | Kunlog | PostgreSQL | Ratio |\n|---|--:|--:|--:|")
     for name, sql in SEARCHES.items():
         if len({tuple(sorted(database.psql(sql).split())) for database in both}) > 1:

@@ -42,7 +42,7 @@ extension FirstLane {
           "ERROR:  23514: new row for relation \"t\" violates check constraint \"t_n_check\""
         ),
         ("INSERT INTO t VALUES (2, 'long', 1)", "ERROR:  22001: value too long for type character varying(3)"),
-        ("ALTER TABLE t INHERIT u", "ERROR:  0A000:"),
+        ("ALTER TABLE t OF u", "ERROR:  0A000:"),
       ]
       for (statement, expected) in cases {
         let result = try cluster.psql("\\set VERBOSITY verbose\n" + statement + ";\n")

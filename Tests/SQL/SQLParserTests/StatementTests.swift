@@ -76,7 +76,8 @@ import Testing
         .dropConstraint("m", ifExists: true, isCascade: false), .addIdentity("c", isAlways: true, options: []),
         .setIdentity("c", isAlways: false, options: []), .validateConstraint("v"), .withoutEffect,
       ])
-    #expect(statement.actions[10] == .unsupported("ALTER TABLE … ADD INHERIT"))
+    guard case .inherit(let parent, true) = statement.actions[10] else { throw SQLError(.internalError, "no INHERIT") }
+    #expect(parent.name == "q")
     guard case .alterTable(let other) = try one("alter table t detach partition p"),
       case .detachPartition(let partition)? = other.actions.first
     else { throw SQLError(.internalError, "no DETACH") }
@@ -213,7 +214,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("create tablespace t location '/t'", "CREATE TABLESPACE")
+    ("create conversion c for 'a' to 'b' from f", "CREATE CONVERSION")
   ])
   func `A statement that is not known has its name`(text: String, name: String) throws {
     #expect(try one("  " + text) == .unsupported(name, location: 2))
@@ -224,8 +225,8 @@ import Testing
       try one("drop table if exists a.b, c cascade")
         == .drop(DropStatement(kind: .table, names: [["a", "b"], ["c"]], ifExists: true, isCascade: true)))
     #expect(
-      try one("drop collation f")
-        == .drop(DropStatement(kind: .other("COLLATION"), names: [["f"]], ifExists: false, isCascade: false)))
+      try one("drop conversion f")
+        == .drop(DropStatement(kind: .other("CONVERSION"), names: [["f"]], ifExists: false, isCascade: false)))
     #expect(
       try one("drop database d")
         == .drop(DropStatement(kind: .database, names: [["d"]], ifExists: false, isCascade: false)))

@@ -10,12 +10,6 @@ extension SchemaDefinition {
 }
 
 extension Image {
-  /// The collation of a database that orders texts as a language does.
-  package func language(ofDatabase name: String) -> TextCollation? {
-    database(named: name).flatMap { option(OptionName.language, of: $0.id) }.flatMap { UInt16($0) }.map(
-      TextCollation.init(oid:))
-  }
-
   /// The catalog as a session sees it: the schemas of its database, and its own temporary one also as `pg_temp`.
   package func seen(from database: ObjectID, temporarySchema: ObjectID?) -> Image {
     var seen = self

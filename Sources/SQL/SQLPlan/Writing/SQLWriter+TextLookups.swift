@@ -101,10 +101,13 @@ extension SQLWriter {
       let rarest: SQLText =
         "SELECT pg_rarest_keys(e.value, (\(count))) AS j FROM json_each(\(search)) AS c, json_each(c.value) AS e GROUP BY c.key"
       let probes = (1..<KeySearch.probedKeys).map { place -> SQLText in
-        " AND (o.j ->> \(place) IS NULL OR EXISTS (SELECT 1 FROM \(table) AS b WHERE b.k = o.j ->> \(place) AND b.p1 = a.p1))"
+        " AND (o.k\(place) IS NULL OR EXISTS (SELECT 1 FROM \(table) AS b WHERE b.k = o.k\(place) AND b.p1 = a.p1))"
       }
+      // With OFFSET, SQLite reads the JSON once and not for each row.
+      let columns = (0..<KeySearch.probedKeys).map { place -> SQLText in "j ->> \(place) AS k\(place)" }
+      let chosen: SQLText = "SELECT \(columns.joined(separator: ", ")) FROM (\(rarest)) LIMIT -1 OFFSET 0"
       return
-        "SELECT a.p1 AS p1 FROM (\(rarest)) AS o CROSS JOIN \(table) AS a WHERE a.k \(isWithin("o.j ->> 0"))\(probes.joined(separator: ""))"
+        "SELECT a.p1 AS p1 FROM (\(chosen)) AS o CROSS JOIN \(table) AS a WHERE a.k \(isWithin("o.k0"))\(probes.joined(separator: ""))"
     }
     return try rows(relation, queries.joined(separator: " UNION ALL "), orAllIf: "\(search) = '[[]]'")
   }

@@ -112,9 +112,11 @@ package final class TabletConnection: @unchecked Sendable {
       spill, handles: handles, schemas: forks.map(\.schema))
   }
 
+  static let cacheKilobytes = 256
+
   private static func options(_ purpose: Purpose) -> SQLiteDatabase.Options {
     var options = SQLiteDatabase.Options()
-    options.cacheKilobytes = 256
+    options.cacheKilobytes = cacheKilobytes
     options.busyTimeoutMilliseconds = 10_000
     options.statementCacheSize = purpose == .reader ? 16 : 32
     return options

@@ -22,12 +22,22 @@ enum ApplyStep: Sendable {
   static func run(_ steps: [ApplyStep]) throws(EngineFailure) -> Outcome {
     var outcome = Outcome()
     var open: [TabletID: (applier: TabletConnection, index: UInt64)] = [:]
-    defer { for (applier, _) in open.values { applier.rollBack() } }
+    var widened: [TabletID: TabletConnection] = [:]
+    defer {
+      for (applier, _) in open.values { applier.rollBack() }
+      for applier in widened.values {
+        try? applier.execute(["PRAGMA cache_size = -\(TabletConnection.cacheKilobytes)"])
+      }
+    }
     for step in steps {
       switch step {
       case .undo(let writer): writer.rollBack()
       case .changes(let applier, let changeset, let index):
         if open.updateValue((applier, index), forKey: applier.tablet) == nil { try applier.run("BEGIN IMMEDIATE") }
+        // Many rows come back to the same pages of an index. A small cache would write and read those again each time.
+        if changeset.bytes.count >= 32 << 10, widened.updateValue(applier, forKey: applier.tablet) == nil {
+          try applier.execute(["PRAGMA cache_size = -32768"])
+        }
         applier.definitions = changeset.definitions
         let changes = try ChangeApplier(applier)
         let count = try changes.apply(changeset.bytes, at: index)

@@ -109,7 +109,7 @@ final class QuickstartSession {
     directory.tls("operator")
   }
 
-  /// Registers all nodes in the metadata log, then waits until each compute node accepts clients.
+  /// Registers all nodes in the metadata log, then waits until each compute node accepts clients and each shard has a leader.
   private func becomeReady(_ client: MetadataClient) async throws {
     client.start()
     let verifier = RoleVerifier.make(password: Bootstrap.password)
@@ -130,6 +130,20 @@ final class QuickstartSession {
         }
         try await loopSleep(milliseconds: 10)
       }
+    }
+    try await awaitLeaders(client)
+  }
+
+  /// After a restart it gives up soon: a cluster must also start with a shard that needs repair.
+  private func awaitLeaders(_ client: MetadataClient) async throws {
+    let probe = ClusterProbe(client: client, tls: tls)
+    defer { probe.close() }
+    let seconds: UInt64 = access(directory.begunFile, F_OK) == 0 ? 3 : 30
+    let deadline = Loop.now + seconds * 1_000_000_000
+    while Loop.now < deadline, await probe.report(timeoutMilliseconds: 500).shards.contains(where: { $0.leader == nil })
+    {
+      if isStopping { throw StopRequest() }
+      try await loopSleep(milliseconds: 20)
     }
   }
 

@@ -1,3 +1,4 @@
+import Metadata
 import SQLTree
 import SQLTypes
 
@@ -56,7 +57,7 @@ extension TypeResolver {
     guard mysql == nil, types.allSatisfy({ texts.contains($0.stored.oid) }), operands.first?.type.isArray == false,
       types.allSatisfy({ $0.collation ?? $0.withoutDomain.collation ?? .standard == .standard })
     else { return nil }
-    return planner.image.language(ofDatabase: planner.session.database)
+    return planner.session.language(in: planner.image)
   }
 
   /// The collations that compete. One that COLLATE names wins over those of columns.
@@ -76,6 +77,14 @@ extension TypeResolver {
         "collation mismatch between explicit collations \"\(found[0].name)\" and \"\(found[1].name)\"")
     }
     return found
+  }
+}
+
+extension SessionInfo {
+  /// The collation of its database, if that orders texts as a language does.
+  func language(in image: Image) -> TextCollation? {
+    let oid = image.database(named: database).flatMap { image.option(OptionName.language, of: $0.id) }
+    return oid.flatMap { UInt16($0) }.map(TextCollation.init(oid:))
   }
 }
 
