@@ -58,10 +58,11 @@ def wagtail(site: Site) -> None:
     manage = [programs / "python", "manage.py"]
     site.run(*manage, "migrate")
     # Wagtail's tree leaves it to the application to add one child at a time.
+    # Its search updates all entries whose title has the average length, so editors of such pages can deadlock.
     site.run(*manage, "shell", "-c", f"""
 from home.models import HomePage
 for n in range({USERS}):
-    HomePage.objects.get(slug="home").add_child(instance=HomePage(title="Draft", slug=f"s{{n}}", live=False))""")
+    HomePage.objects.get(slug="home").add_child(instance=HomePage(title="First draft", slug=f"s{{n}}", live=False))""")
     as_users(lambda user: site.run(*manage, "shell", "-c", f"""
 from home.models import HomePage
 page = HomePage.objects.get(slug="s{user}")

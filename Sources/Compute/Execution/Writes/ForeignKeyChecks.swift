@@ -104,8 +104,28 @@ struct ForeignKeyChecks {
     _ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope
   ) async throws(SQLError) {
     let used = try await used(keys, reference, scope)
-    guard let key = try await missing(used, reference.key, scope).first else { return }
-    throw stillReferenced(key, reference)
+    try await refuse(missing(used, reference.key, scope), reference, scope)
+  }
+
+  /// Throws 23503 for the first key to which a row still refers, after waiting for transactions that are deleting such rows.
+  private func refuse(_ keys: [[StoredValue]], _ reference: Reference, _ scope: StatementScope) async throws(SQLError) {
+    guard !keys.isEmpty, let table = session.image.tables[reference.tableID] else { return }
+    for key in keys {
+      let condition = self.condition(reference.key, of: table, keys: [key])
+      let sql = "SELECT 1 FROM \(text(of: table)) WHERE \(condition.sql) LIMIT 1 FOR KEY SHARE"
+      do {
+        let rows = try await session.transactions.onNewestRows { () throws(SQLError) in
+          try await session.queries.rows(ofOwn: sql, condition.values, scope)
+        }
+        if rows.rowCount == 0 { continue }
+      } catch {
+        // A row that is later than the transaction's snapshot cannot be locked, but it counts.
+        guard error.sqlState == .serializationFailure, try await !used([key], reference, scope).isEmpty else {
+          throw error
+        }
+      }
+      throw stillReferenced(key, reference)
+    }
   }
 
   /// Those of the keys that the referenced table does not have. The rows of the others are locked.
@@ -163,8 +183,7 @@ struct ForeignKeyChecks {
     defer { session.routines.isKeyAction = outer }
     switch action(reference, isDelete: isDelete) {
     case .noAction: return
-    case .restrict:
-      if let key = try await used(old, reference, scope).first { throw stillReferenced(key, reference) }
+    case .restrict: try await refuse(used(old, reference, scope), reference, scope)
     case .cascade where isDelete:
       for part in KeyCondition.parts(old) {
         let condition = self.condition(key, of: table, keys: part)

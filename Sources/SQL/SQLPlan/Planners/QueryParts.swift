@@ -9,6 +9,8 @@ struct QueryParts {
   private(set) var usedColumns: [Int: Set<Int>] = [:]
   private(set) var mustStayLocal = false
   private(set) var isVolatile = false
+  /// Whether FROM has a function that returns one row.
+  private(set) var hasSingleRows = false
 
   init(of query: Query, _ rangeTable: RangeTable) {
     var parts = self
@@ -19,6 +21,7 @@ struct QueryParts {
       case .virtual: if !parts.virtuals.contains(id) { parts.virtuals.append(id) }
       case .subquery where rangeTable[id].isIsland: if !parts.islands.contains(id) { parts.islands.append(id) }
       case .subquery: if !parts.subqueries.contains(id) { parts.subqueries.append(id) }
+      case .single: parts.hasSingleRows = true
       default: break
       }
     }

@@ -121,7 +121,7 @@ struct QueryPlanner {
   private func distributed(by rules: Set<Rule>) throws(SQLError) -> (plan: DistributedPlan, isPlain: Bool) {
     let rewriter = Rewriter(rangeTable: rangeTable, image: image, rules: rules)
     var query = query
-    if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty {
+    if rules.contains(.mergeSubqueries), !parts.subqueries.isEmpty || parts.hasSingleRows {
       query = rewriter.rewrite(query) { query, _ in
         MergeSubqueries(rewriter: rewriter, shared: collector.shared).apply(to: query)
           .map { reducingOuterJoins(of: $0, rewriter) }

@@ -14,6 +14,7 @@ struct MergeSubqueries {
 
   private func merge(_ id: Int, into query: Query) -> Query? {
     let entry = rewriter.rangeTable[id]
+    if case .single(let values) = entry.source { return merge(values, of: id, into: query) }
     // The padded rows of an outer join would get computed values instead of NULL.
     guard case .select(var outer) = query.body, outer.from.filterable.contains(id),
       case .subquery(let inner) = entry.source,
@@ -25,6 +26,31 @@ struct MergeSubqueries {
     outer.condition = .all([select.condition, outer.condition].flatMap { $0?.conjuncts ?? [] })
     return rewriter.rangeTable.replace(in: query.with(outer)) { part in
       if case .column(id, let index, _) = part { select.targets[index] } else { nil }
+    }
+  }
+
+  /// `FROM documents, to_tsquery('cat') AS query`: the call takes the place of its column, so that shards can filter by it.
+  private func merge(_ values: [TypedExpression], of id: Int, into query: Query) -> Query? {
+    guard case .select(var outer) = query.body, query.ownRelations.count > 1, !values.isEmpty,
+      !outer.from.contains(where: \.hasRightOrFullJoin),
+      values.allSatisfy({ SQLWriter.isFixed($0) && !$0.mustStayLocal })
+    else { return nil }
+    var (conditions, isFound) = ([outer.condition], false)
+    func without(_ node: FromNode) -> FromNode? {
+      isFound = isFound || node == .relation(id)
+      guard case .join(.inner, let left, let right, let condition) = node else {
+        return node == .relation(id) ? nil : node
+      }
+      let sides = [left, right].compactMap(without)
+      guard sides.count == 1 else { return .join(.inner, sides[0], sides[1], condition: condition) }
+      conditions.append(condition)
+      return sides[0]
+    }
+    outer.from = outer.from.compactMap(without)
+    guard isFound else { return nil }
+    outer.condition = .all(conditions.flatMap { $0?.conjuncts ?? [] })
+    return rewriter.rangeTable.replace(in: query.with(outer)) { part in
+      if case .column(id, let index, _) = part { values[index] } else { nil }
     }
   }
 

@@ -178,7 +178,7 @@ final class MoveDesk {
     let (result, progress) = await jobs.run(
       MoveJobs.Key(migrationID: id, attempt: request.attempt, step: name),
       waitMilliseconds: MoveLimits.stepMilliseconds
-    ) { [unowned self] progress in
+    ) { [self] progress in
       // A step can outlive its migration. No later record may come that would remove what it has logged since.
       defer {
         reconciler.compareAgain()

@@ -14,14 +14,14 @@ INSERT INTO page (id, body, facts) VALUES (1, 'Cats sleep', '{"tags": [1]}'), (2
 EXPLAIN (COSTS OFF) SELECT id FROM page WHERE words @@ 'cat';
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16387_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_lexemes(?1)) AS c, json_each(c.value) AS e GROUP BY c.key) AS o CROSS JOIN \"k16387_1\" AS a WHERE a.k BETWEEN rtrim(o.j ->> 0, char(1114111)) AND o.j ->> 0 AND (o.j ->> 1 IS NULL OR EXISTS (SELECT 1 FROM \"k16387_1\" AS b WHERE b.k = o.j ->> 1 AND b.p1 = a.p1)) AND (o.j ->> 2 IS NULL OR EXISTS (SELECT 1 FROM \"k16387_1\" AS b WHERE b.k = o.j ->> 2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_search_lexemes(?1) = '[[]]')) AND /*-*/(/*+*/pg_search_is_exact(?1) OR /*-*/pg_ts_match(r0.\"words\", ?1))"
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT j ->> 0 AS k0, j ->> 1 AS k1, j ->> 2 AS k2 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16387_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_lexemes(?1)) AS c, json_each(c.value) AS e GROUP BY c.key) LIMIT -1 OFFSET 0) AS o CROSS JOIN \"k16387_1\" AS a WHERE a.k BETWEEN rtrim(o.k0, char(1114111)) AND o.k0 AND (o.k1 IS NULL OR EXISTS (SELECT 1 FROM \"k16387_1\" AS b WHERE b.k = o.k1 AND b.p1 = a.p1)) AND (o.k2 IS NULL OR EXISTS (SELECT 1 FROM \"k16387_1\" AS b WHERE b.k = o.k2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_search_lexemes(?1) = '[[]]')) AND /*-*/(/*+*/pg_search_is_exact(?1) OR /*-*/pg_ts_match(r0.\"words\", ?1))"
 --> "  ->  Bitmap Heap Scan on page"
 --> "        ->  Bitmap Index Scan on by_words"
 --> EXPLAIN
 EXPLAIN (COSTS OFF) SELECT id FROM page WHERE body LIKE '%bark%';
 --> [QUERY PLAN text]
 --> Remote Query on shard 1  (tier 1: whole statement)
---> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16388_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_pattern(?1)) AS c, json_each(c.value) AS e GROUP BY c.key) AS o CROSS JOIN \"k16388_1\" AS a WHERE a.k BETWEEN rtrim(o.j ->> 0, char(1114111)) AND o.j ->> 0 AND (o.j ->> 1 IS NULL OR EXISTS (SELECT 1 FROM \"k16388_1\" AS b WHERE b.k = o.j ->> 1 AND b.p1 = a.p1)) AND (o.j ->> 2 IS NULL OR EXISTS (SELECT 1 FROM \"k16388_1\" AS b WHERE b.k = o.j ->> 2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_search_pattern(?1) = '[[]]')) AND /*-*/pg_like(r0.\"body\", ?1)"
+--> "  Remote SQL: SELECT r0.\"id\" AS c1 FROM \"t1\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT j ->> 0 AS k0, j ->> 1 AS k1, j ->> 2 AS k2 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16388_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_pattern(?1)) AS c, json_each(c.value) AS e GROUP BY c.key) LIMIT -1 OFFSET 0) AS o CROSS JOIN \"k16388_1\" AS a WHERE a.k BETWEEN rtrim(o.k0, char(1114111)) AND o.k0 AND (o.k1 IS NULL OR EXISTS (SELECT 1 FROM \"k16388_1\" AS b WHERE b.k = o.k1 AND b.p1 = a.p1)) AND (o.k2 IS NULL OR EXISTS (SELECT 1 FROM \"k16388_1\" AS b WHERE b.k = o.k2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t1\" WHERE pg_search_pattern(?1) = '[[]]')) AND /*-*/pg_like(r0.\"body\", ?1)"
 --> "  ->  Bitmap Heap Scan on page"
 --> "        ->  Bitmap Index Scan on by_trigrams"
 --> EXPLAIN
@@ -62,3 +62,27 @@ SELECT avg(embedding), sum(embedding) FROM item;
 --> [5,0,0,0,3] | [45,0,0,0,27]
 SELECT embedding <-> '[1]' FROM item;
 --> ERROR 22000: different vector dimensions 5 and 1
+-- Each partition uses its index, also if the query comes from a function in FROM.
+CREATE TABLE paper (id int PRIMARY KEY, words tsvector) PARTITION BY HASH (id);
+--> CREATE TABLE
+CREATE TABLE paper0 PARTITION OF paper FOR VALUES WITH (MODULUS 2, REMAINDER 0) WITH (shard = 1);
+--> CREATE TABLE
+CREATE TABLE paper1 PARTITION OF paper FOR VALUES WITH (MODULUS 2, REMAINDER 1) WITH (shard = 2);
+--> CREATE TABLE
+CREATE INDEX ON paper USING gin (words);
+--> CREATE INDEX
+INSERT INTO paper SELECT g, 'a b' FROM generate_series(1, 9) AS g;
+--> INSERT 0 9
+EXPLAIN (COSTS OFF) SELECT id FROM paper, to_tsquery('simple', 'b') AS q WHERE words @@ q ORDER BY ts_rank(words, q) LIMIT 3;
+--> [QUERY PLAN text]
+--> Merge Append  (tier 2: merged on the compute node)
+--> "  Limit: 3"
+--> "  Partitions: 2 of 2 of paper"
+--> "  ->  Remote Scan on paper0  (shard 1)"
+--> "        Remote SQL: SELECT r0.\"id\" AS c1, pg_ts_rank(r0.\"words\", pg_to_tsquery(?1, ?2), 0) AS c2 FROM \"t4\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT j ->> 0 AS k0, j ->> 1 AS k1, j ->> 2 AS k2 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16407_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_lexemes(pg_to_tsquery(?1, ?2))) AS c, json_each(c.value) AS e GROUP BY c.key) LIMIT -1 OFFSET 0) AS o CROSS JOIN \"k16407_1\" AS a WHERE a.k BETWEEN rtrim(o.k0, char(1114111)) AND o.k0 AND (o.k1 IS NULL OR EXISTS (SELECT 1 FROM \"k16407_1\" AS b WHERE b.k = o.k1 AND b.p1 = a.p1)) AND (o.k2 IS NULL OR EXISTS (SELECT 1 FROM \"k16407_1\" AS b WHERE b.k = o.k2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t4\" WHERE pg_search_lexemes(pg_to_tsquery(?1, ?2)) = '[[]]')) AND /*-*/(/*+*/pg_search_is_exact(pg_to_tsquery(?1, ?2)) OR /*-*/pg_ts_match(r0.\"words\", pg_to_tsquery(?1, ?2))) ORDER BY 2 NULLS LAST LIMIT ?3"
+--> "        ->  Sort"
+--> "              ->  Bitmap Heap Scan on paper"
+--> "                    ->  Bitmap Index Scan on paper0_words_idx"
+--> "  ->  Remote Scan on paper1  (shard 2)"
+--> "        Remote SQL: SELECT r0.\"id\" AS c1, pg_ts_rank(r0.\"words\", pg_to_tsquery(?1, ?2), 0) AS c2 FROM \"t5\" AS r0 WHERE /*+*/r0.\"id\" IN (SELECT p1 FROM (SELECT a.p1 AS p1 FROM (SELECT j ->> 0 AS k0, j ->> 1 AS k1, j ->> 2 AS k2 FROM (SELECT pg_rarest_keys(e.value, (SELECT count(*) FROM (SELECT 1 FROM \"k16408_1\" WHERE k BETWEEN rtrim(e.value, char(1114111)) AND e.value LIMIT 1000))) AS j FROM json_each(pg_search_lexemes(pg_to_tsquery(?1, ?2))) AS c, json_each(c.value) AS e GROUP BY c.key) LIMIT -1 OFFSET 0) AS o CROSS JOIN \"k16408_1\" AS a WHERE a.k BETWEEN rtrim(o.k0, char(1114111)) AND o.k0 AND (o.k1 IS NULL OR EXISTS (SELECT 1 FROM \"k16408_1\" AS b WHERE b.k = o.k1 AND b.p1 = a.p1)) AND (o.k2 IS NULL OR EXISTS (SELECT 1 FROM \"k16408_1\" AS b WHERE b.k = o.k2 AND b.p1 = a.p1)) UNION ALL SELECT \"id\" FROM \"t5\" WHERE pg_search_lexemes(pg_to_tsquery(?1, ?2)) = '[[]]')) AND /*-*/(/*+*/pg_search_is_exact(pg_to_tsquery(?1, ?2)) OR /*-*/pg_ts_match(r0.\"words\", pg_to_tsquery(?1, ?2))) ORDER BY 2 NULLS LAST LIMIT ?3"
+--> EXPLAIN

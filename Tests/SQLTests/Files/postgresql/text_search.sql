@@ -477,3 +477,69 @@ SELECT id FROM person WHERE name % 'zzz';
 --> 3
 --> 5
 --> 6
+-- A function of one row in FROM, beside partitions.
+CREATE TABLE paper (id int PRIMARY KEY, words tsvector) PARTITION BY HASH (id);
+--> CREATE TABLE
+CREATE TABLE paper0 PARTITION OF paper FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+--> CREATE TABLE
+CREATE TABLE paper1 PARTITION OF paper FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+--> CREATE TABLE
+CREATE INDEX ON paper USING gin (words);
+--> CREATE INDEX
+INSERT INTO paper VALUES (1, 'a b'), (2, 'b c'), (3, 'c'), (4, NULL);
+--> INSERT 0 4
+SELECT id, q FROM paper JOIN to_tsquery('simple', 'b') AS q ON words @@ q;
+--> [id int4 | q type 3615]
+--> 1 | 'b'
+--> 2 | 'b'
+SELECT q, count(*) FROM paper, to_tsquery('simple', 'b') AS q WHERE words @@ q GROUP BY q;
+--> [q type 3615 | count int8]
+--> 'b' | 2
+SELECT x, count(*) FROM paper, abs(-2) AS x WHERE id > 9 GROUP BY x;
+--> [x int4 | count int8]
+SELECT x, id FROM paper, abs(-2) WITH ORDINALITY AS f (x, n) ORDER BY x, n, id DESC;
+--> [x int4 | id int4]
+--> 2 | 4
+--> 2 | 3
+--> 2 | 2
+--> 2 | 1
+SELECT DISTINCT ON (x) x, id FROM paper, abs(-2) AS x ORDER BY x, id DESC;
+--> [x int4 | id int4]
+--> 2 | 4
+SELECT id, x FROM paper LEFT JOIN abs(-2) AS x ON x = id;
+--> [id int4 | x int4]
+--> 1 | NULL
+--> 2 | 2
+--> 3 | NULL
+--> 4 | NULL
+SELECT x, id FROM abs(-9) AS x LEFT JOIN paper ON x = id;
+--> [x int4 | id int4]
+--> 9 | NULL
+SELECT x, count(*), grouping(x) FROM paper, abs(-2) AS x GROUP BY ROLLUP (x);
+--> [x int4 | count int8 | grouping int4]
+--> 2 | 4 | 0
+--> NULL | 4 | 1
+SELECT id, g, (SELECT max(id) FROM paper WHERE id < x) FROM paper, abs(-2) AS x, generate_series(1, x) AS g WHERE id = 1;
+--> [id int4 | g int4 | max int4]
+--> 1 | 1 | 1
+--> 1 | 2 | 1
+SELECT id, (SELECT sum(x) FROM paper) FROM paper, abs(-2) AS x GROUP BY id;
+--> ERROR 21000: more than one row returned by a subquery used as an expression
+SELECT id, rank() OVER (PARTITION BY x ORDER BY x, id) FROM paper, abs(-2) AS x ORDER BY id;
+--> [id int4 | rank int8]
+--> 1 | 1
+--> 2 | 2
+--> 3 | 3
+--> 4 | 4
+SELECT a, b FROM abs(-1) AS a, abs(-2) AS b;
+--> [a int4 | b int4]
+--> 1 | 2
+SELECT id FROM paper, abs(-2) AS x WHERE id = x FOR UPDATE OF paper;
+--> [id int4]
+--> 2
+UPDATE paper SET words = v FROM to_tsvector('simple', 'z') AS v WHERE id = 4 RETURNING id, v;
+--> [id int4 | v type 3614]
+--> 4 | 'z':1
+--> UPDATE 1
+DELETE FROM paper USING to_tsquery('simple', 'z') AS q WHERE words @@ q;
+--> DELETE 1
