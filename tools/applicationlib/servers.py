@@ -58,11 +58,12 @@ def wagtail(site: Site) -> None:
     manage = [programs / "python", "manage.py"]
     site.run(*manage, "migrate")
     # Wagtail's tree leaves it to the application to add one child at a time.
-    # Its search updates all entries whose title has the average length, so editors of such pages can deadlock.
+    # Its search updates all entries whose title has the average length, so such pages could deadlock their editors.
     site.run(*manage, "shell", "-c", f"""
 from home.models import HomePage
 for n in range({USERS}):
-    HomePage.objects.get(slug="home").add_child(instance=HomePage(title="First draft", slug=f"s{{n}}", live=False))""")
+    title = " ".join(f"draft{{word}}" for word in range(1 + n * n))
+    HomePage.objects.get(slug="home").add_child(instance=HomePage(title=title, slug=f"s{{n}}", live=False))""")
     as_users(lambda user: site.run(*manage, "shell", "-c", f"""
 from home.models import HomePage
 page = HomePage.objects.get(slug="s{user}")
