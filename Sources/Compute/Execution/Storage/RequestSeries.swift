@@ -27,7 +27,7 @@ final class RequestSeries {
   }
 
   /// Sends a request that `suits`; false if the call has ended.
-  func send(_ request: ShardRequest, _ clusterID: ClusterID) -> Bool {
+  func send(_ request: ShardRequest, _ clusterID: ClusterID, image: @LoopActor () -> Image) -> Bool {
     var use = Kunlog_Storage_V1_SeriesRequest()
     var plan = request
     swap(&use.metadataIndex, &plan.metadataIndex)
@@ -36,6 +36,10 @@ final class RequestSeries {
     (use.transactionID, plan.transactionID) = (.init(plan.transactionID), [])
     (use.parameters, plan.fragments[0].parameters) = (.init(plan.fragments[0].parameters), [])
     plan.isResumable = false
+    // In MySQL's dialect, each statement of a transaction has a new savepoint.
+    if !plan.savepoints.isEmpty, image().featureLevel >= FeatureLevel.applications {
+      swap(&use.savepoints, &plan.savepoints)
+    }
     if let readAt = plan.readAt.take() { use.readAt = readAt.wire }
     if let clock = plan.clock.take() { use.clock = clock.wire }
     let sql = plan.fragments[0].sql

@@ -398,7 +398,8 @@ package final class StorageClient: ShardAccess {
       if open.host == definition.host, open.port == definition.port { return open }
       open.channel.close()
     }
-    links[node] = StorageLink(host: definition.host, port: definition.port, tls: tls, clusterID: clusterID)
+    links[node] = StorageLink(
+      host: definition.host, port: definition.port, tls: tls, clusterID: clusterID, image: image)
     return links[node]
   }
 

@@ -30,15 +30,17 @@ final class StorageLink {
   /// Whether `StorageClient.watch` runs for it.
   var isWatched = false
   private let clusterID: ClusterID
+  private let image: @LoopActor () -> Image
   /// The one that was used last is at the end.
   private var idle: [RequestSeries] = []
   /// When the next series may be opened, on the loop's clock; `.max` while one is being opened.
   private var nextOpening: UInt64 = 0
 
-  init(host: String, port: Int, tls: TLSConfiguration?, clusterID: ClusterID) {
+  init(host: String, port: Int, tls: TLSConfiguration?, clusterID: ClusterID, image: @escaping @LoopActor () -> Image) {
     self.host = host
     self.port = port
     self.clusterID = clusterID
+    self.image = image
     channel = RPCChannel(host: host, port: port, tls: tls)
   }
 
@@ -48,7 +50,9 @@ final class StorageLink {
   func send(_ request: ShardRequest) -> Answers {
     if RequestSeries.suits(request) {
       while let series = idle.popLast() {
-        if series.send(request, clusterID) { return Answers(reader: series.reader, series: series, link: self) }
+        if series.send(request, clusterID, image: image) {
+          return Answers(reader: series.reader, series: series, link: self)
+        }
         series.reader.cancel()
       }
       openSeries()

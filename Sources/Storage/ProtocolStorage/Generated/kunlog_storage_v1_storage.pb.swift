@@ -666,6 +666,9 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: Sendable {
   /// Clears the value of `clock`. Subsequent reads from it will return its default value.
   package mutating func clearClock() {self._clock = nil}
 
+  /// Unless it is empty. Since feature level 15.
+  package var savepoints: [UInt32] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2358,7 +2361,7 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SeriesRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2375,6 +2378,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       case 7: try { try decoder.decodeSingularInt64Field(value: &self.statementTimeMicroseconds) }()
       case 8: try { try decoder.decodeSingularMessageField(value: &self._readAt) }()
       case 9: try { try decoder.decodeSingularMessageField(value: &self._clock) }()
+      case 10: try { try decoder.decodeRepeatedUInt32Field(value: &self.savepoints) }()
       default: break
       }
     }
@@ -2412,6 +2416,9 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     try { if let v = self._clock {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
     } }()
+    if !self.savepoints.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.savepoints, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2425,6 +2432,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     if lhs.statementTimeMicroseconds != rhs.statementTimeMicroseconds {return false}
     if lhs._readAt != rhs._readAt {return false}
     if lhs._clock != rhs._clock {return false}
+    if lhs.savepoints != rhs.savepoints {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -7,7 +7,7 @@ import StorageWire
 /// A request to run fragments, in the engine's terms.
 struct DecodedRequest {
   /// The message, for the fields that have no property here.
-  let options: Kunlog_Storage_V1_ExecuteRequest
+  private(set) var options: Kunlog_Storage_V1_ExecuteRequest
   var metadataIndex: UInt64
   var transaction: TransactionName
   var session: ShardSession
@@ -32,6 +32,7 @@ struct DecodedRequest {
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
     fragments[0].parameters = Array(use.parameters)
+    if !use.savepoints.isEmpty { options.savepoints = use.savepoints }
     if use.hasReadAt { readAt = Timestamp(wire: use.readAt) }
     if use.hasClock { clock = Timestamp(wire: use.clock) }
   }
