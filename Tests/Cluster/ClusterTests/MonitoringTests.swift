@@ -41,12 +41,14 @@ extension FirstLane {
         INSERT INTO counted_1 VALUES (1); INSERT INTO counted_2 VALUES (1); SELECT count(*) FROM counted_1, counted_2;
         """)
       #expect(try cluster.psql("INSERT INTO counted_1 VALUES (1)").status != 0)
-      // The manager asks its nodes once counted_1 second; what it has not asked yet it does not tell.
+      // The manager asks its nodes once a second; what it has not asked yet it does not tell.
       let address = "http://127.0.0.1:\(try #require(try cluster.process(named: "manager-1").ports["metrics"]))/metrics"
       let fetch = "import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())"
       try waitUntil("the manager has asked its nodes") {
         try Program.run(Program.python, ["-c", fetch, address]).output.contains("kunlog_manager_node_up{")
       }
+      // Each node has then answered a call.
+      try cluster.kunlog(["cluster", "status", "--data", cluster.data])
       let result = try Program.run(
         "/usr/bin/python3", [Program.root + "/tools/monitoring/check", "--data", cluster.data])
       #expect(result.status == 0, "\(result.output)\(result.errors)")
