@@ -372,6 +372,8 @@ final class MoveDesk {
     let deadline = Loop.now + 5_000_000_000
     while Loop.now < deadline {
       if migration.plan.tablets.allSatisfy(isClean) { return MoveStepResult() }
+      // An entry of an earlier step may have been applied since the last comparison.
+      reconciler.compareAgain()
       tidy()
       await changed.wait(milliseconds: 20)
     }
