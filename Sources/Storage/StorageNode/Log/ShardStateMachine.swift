@@ -67,6 +67,8 @@ package final class ShardStateMachine: StateMachine {
   var onFailure: (@LoopActor (String) -> Void)?
   /// Called after fences were set or lifted.
   var onFences: (@LoopActor () -> Void)?
+  /// Called with the tablets that an arrival has created or changed, once the engine has them.
+  var onArrived: (@LoopActor (Set<TabletID>) -> Void)?
   /// Called when the engine keeps a tablet for older snapshots. It may have left already.
   var onDeparting: (@LoopActor () -> Void)?
   /// Called at a mark, with its number and index, when the engine has accepted exactly the entries before it.
@@ -140,6 +142,7 @@ package final class ShardStateMachine: StateMachine {
     outputs.reserveCapacity(entries.count)
     var prepared: [PreparedTransaction] = []
     var finished: [(transaction: PreparedTransaction, index: UInt64)] = []
+    var arrived: [(tablets: Set<TabletID>, index: UInt64)] = []
     let fences = state.fences
     for entry in entries {
       state.parts.enter(term: entry.term)
@@ -148,6 +151,10 @@ package final class ShardStateMachine: StateMachine {
         batch.append(change)
         outputs.append(entry.index)
       case .kept: outputs.append(entry.index)
+      case .arrived(let changes):
+        if !changes.isEmpty { batch.append(.schema(changes, index: entry.index)) }
+        arrived.append((Set(changes.map(\.tabletID)), entry.index))
+        outputs.append(entry.index)
       case .prepared(let transaction):
         prepared.append(transaction)
         outputs.append(entry.index)
@@ -176,6 +183,9 @@ package final class ShardStateMachine: StateMachine {
     for transaction in prepared { onPrepared?(transaction) }
     for (transaction, index) in finished {
       whenEffective(index) { [weak self] error in if error == nil { self?.onFinished?(transaction) } }
+    }
+    for (tablets, index) in arrived {
+      whenEffective(index) { [weak self] error in if error == nil { self?.onArrived?(tablets) } }
     }
     if state.fences != fences { onFences?() }
     onApplied?()
@@ -227,6 +237,8 @@ package final class ShardStateMachine: StateMachine {
     case engine(EngineEntry)
     /// It only changes the state beside the tablets.
     case kept
+    /// An arrival begins, or changes its tablets' definitions.
+    case arrived([TabletChange])
     case prepared(PreparedTransaction)
     /// It decides a prepared transaction. If that commits, there is an entry for the engine.
     case finished(PreparedTransaction, EngineEntry?)
@@ -264,14 +276,14 @@ package final class ShardStateMachine: StateMachine {
       return fence.action == .writes ? .departing(tablet, epoch: fence.epoch) : .kept
     case .arrival(let tablet, let arrival):
       switch state.apply(arrival, of: tablet) {
-      case ArrivalEffect.none?: return .kept
+      case ArrivalEffect.none?: if case .follow = arrival.step { return .arrived([]) } else { return .kept }
       case .rows(let bytes)?:
         return .engine(.changes([TabletChangeset(tabletID: tablet, bytes: LargeBytes(bytes))], index: entry.index))
-      case .schema(let change)?: return .engine(.schema([change], index: entry.index))
+      case .schema(let change)?: return .arrived([change])
       case .shares(let bytes)?:
         let changesets = try TabletShares.changes(bytes).map { TabletChangeset(tabletID: $0, bytes: LargeBytes($1)) }
         return changesets.isEmpty ? .kept : .engine(.changes(changesets, index: entry.index))
-      case .pieces(let changes)?: return .engine(.schema(changes, index: entry.index))
+      case .pieces(let changes)?: return .arrived(changes)
       case nil: return .void
       }
     case .part(let transaction, let number, let piece, let isLast):

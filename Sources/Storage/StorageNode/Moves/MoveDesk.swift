@@ -54,6 +54,11 @@ final class MoveDesk {
     source = MoveSource(configuration: configuration, feed: feed, machine: machine, replica: replica)
     target = MoveTarget(configuration: configuration, feed: feed, machine: machine, replica: replica)
     machine.onFences = { [weak self] in self?.fencesChanged() }
+    // A step can outlive its migration, so no later record may come that would remove what it has logged.
+    machine.onArrived = { [weak self] tablets in
+      self?.reconciler.compareAgain(tablets)
+      self?.tidy()
+    }
     feed.observe { [weak self] in self?.tidy() }
     timer = LoopTimer(afterMilliseconds: 500, repeatMilliseconds: 500) { [weak self] in self?.watchCuts() }
   }
@@ -177,15 +182,7 @@ final class MoveDesk {
     }
     let (result, progress) = await jobs.run(
       MoveJobs.Key(migrationID: id, attempt: request.attempt, step: name),
-      waitMilliseconds: MoveLimits.stepMilliseconds
-    ) { [self] progress in
-      // A step can outlive its migration. No later record may come that would remove what it has logged since.
-      defer {
-        reconciler.compareAgain()
-        tidy()
-      }
-      return try await body(progress)
-    }
+      waitMilliseconds: MoveLimits.stepMilliseconds, body)
     switch result {
     case nil:
       return .with {
@@ -372,8 +369,6 @@ final class MoveDesk {
     let deadline = Loop.now + 5_000_000_000
     while Loop.now < deadline {
       if migration.plan.tablets.allSatisfy(isClean) { return MoveStepResult() }
-      // An entry of an earlier step may have been applied since the last comparison.
-      reconciler.compareAgain()
       tidy()
       await changed.wait(milliseconds: 20)
     }

@@ -118,8 +118,9 @@ package final class SchemaReconciler {
     waiter.continuation.resume(returning: result)
   }
 
-  /// Call it when tablets may have come although the metadata has not changed.
-  func compareAgain() {
+  /// Call it when tablets have changed although the metadata has not.
+  func compareAgain(_ tablets: Set<TabletID>) {
+    touched?.formUnion(tablets)
     hasChanged = true
     wake()
   }
@@ -151,8 +152,6 @@ package final class SchemaReconciler {
       guard image.index > consumedIndex || hasChanged, image.index >= machine.state.metadataIndex else { return }
       hasChanged = false
       let fenced = Set(machine.state.fences.keys)
-      // Tablets that arrive from other shards may have appeared or gone since the last comparison.
-      touched?.formUnion(machine.state.arrivals.flatMap { [$0.key] + $0.value.pieces })
       let changes = Self.changes(image, shardID, machine.engine.tablets, fenced: fenced, of: touched)
         .filter { changing[$0.tabletID] == nil && !(fenced.contains($0.tabletID) && postpones($0)) }
       departed = departed.filter { fenced.contains($0.key) }
@@ -177,7 +176,7 @@ package final class SchemaReconciler {
     LoopActor.start {
       try? await loopSleep(milliseconds: Self.departureMilliseconds)
       self.departed[tablet]? = true
-      self.compareAgain()
+      self.compareAgain([tablet])
     }
     return true
   }
@@ -194,10 +193,8 @@ package final class SchemaReconciler {
       await self.carryOut(changes, index)
       self.changing[tablet] = nil
       self.unchecked.insert(tablet)
-      self.touched?.insert(tablet)
-      self.hasChanged = true
       self.finishReached()
-      self.wake()
+      self.compareAgain([tablet])
     }
   }
 
