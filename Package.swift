@@ -146,7 +146,9 @@ let package = Package(
       [
         target("SQLTypes", ["BinaryCoding"]),
         target("MySQLValues", ["BinaryCoding", "SQLTypes"]),
+        target("StreamFormats", ["SQLTypes"], optimizedForSize),
         tests("SQLTypesTests", ["SQLTypes"]),
+        tests("StreamFormatsTests", ["SQLTypes", "StreamFormats"]),
       ]),
     area(
       "Metadata",
@@ -287,9 +289,17 @@ let package = Package(
         target("Passwords", ["COpenSSL", "Metadata", "MySQLWire", "PostgresWire", "SQLTypes"]),
         target("ClientConnections", ["EventLoop", "Execution", "Metadata", "SQLTypes", "SessionModel", logging]),
         target(
+          "ChangeStreams",
+          [
+            "Coordination", "EventLoop", "Execution", "Metadata", "MetadataClient", "MetadataWire", "OperationsWire",
+            "PostgresWire", "ProtocolStorage", "RPC", "SQLTypes", "SessionModel", "StorageEngine", "StorageWire",
+            "StreamFormats",
+          ], optimizedForSize),
+        target(
           "PostgresSessions",
           [
-            "ClientConnections", "EventLoop", "Execution", "Passwords", "PostgresWire", "SQLParser", "SQLTree",
+            "ChangeStreams", "StreamFormats", "ClientConnections", "EventLoop", "Execution", "Passwords",
+            "PostgresWire", "SQLParser", "SQLTree",
             "SQLTypes", "SessionModel",
           ]),
         target(
@@ -311,7 +321,8 @@ let package = Package(
           "ComputeNode",
           [
             "AccessControl", "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MetadataClient",
-            "Metrics", "MySQLDefinitions", "MySQLSessions", "PostgresSessions", "RPC", "SQLPlan", "SQLTypes", logging,
+            "Metrics", "MySQLDefinitions", "MySQLSessions", "PostgresSessions", "RPC", "SQLPlan", "SQLTypes",
+            "ChangeStreams", "OperationsWire", "Passwords", "ProtocolOperations", logging,
           ]),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),
@@ -336,9 +347,15 @@ let package = Package(
           "ClusterManager",
           [
             "AccessControl", "Coordination", "Metadata", "MetadataClient", "Metrics", "EventLoop", "RPC", "StorageWire",
-            "ProtocolStorage",
-            logging,
+            "ProtocolStorage", "Imports", logging,
           ], unoptimized),
+        target(
+          "Imports",
+          [
+            "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "Metrics", "OperationsWire",
+            "ProtocolOperations", "RPC",
+            "SQLTypes", "StreamFormats",
+          ], optimizedForSize),
         target(
           "Backup",
           [
@@ -348,6 +365,8 @@ let package = Package(
         target("OperationsWire", ["EventLoop", "Metadata", "ProtocolOperations", "RPC"], unoptimized),
         target("ProtocolOperations", [protobuf], unoptimized),
         .target(name: "CConsolePages", exclude: ["Pages"], cSettings: [.disableWarning("c23-extensions")]),
+        .systemLibrary(name: "CLibPQ", providers: [.apt(["libpq-dev"])]),
+        .systemLibrary(name: "CMariaDB", pkgConfig: "libmariadb", providers: [.apt(["libmariadb-dev"])]),
         tests("ClusterTests", exclude: ["Clients", "Clusters", "Releases"]),
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
       ]),
@@ -362,8 +381,6 @@ let package = Package(
             "StorageNode",
             logging,
           ], unoptimized)),
-      support(.systemLibrary(name: "CLibPQ", providers: [.apt(["libpq-dev"])])),
-      support(.systemLibrary(name: "CMariaDB", providers: [.apt(["libmariadb-dev"])])),
       tests(
         "SQLTests",
         ["BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "SQLTypes", "TestCluster"],
@@ -378,7 +395,7 @@ let package = Package(
         name: "kunlog",
         dependencies: [
           "AccessControl", "BinaryCoding", "ClusterManager", "ComputeNode", "Coordination", "COpenSSL", "Definitions",
-          "EventLoop", "Passwords",
+          "EventLoop", "Imports", "Passwords",
           "Metadata", "MetadataAudit",
           "MetadataClient", "MetadataDecisions",
           "MetadataLog", "MetadataRPC", "MetadataService", "MetadataWire", "Metrics", "Monitoring", "PostgresWire",

@@ -1,4 +1,5 @@
 import Coordination
+import Metadata
 import Testing
 
 /// Which snapshots of former leaders a new one serves.

@@ -21,7 +21,7 @@ BACKGROUND = [
     {"SQLTests"},
     {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
      "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
-     "TableLockingTests"}]
+     "StreamFormatsTests", "TableLockingTests"}]
 
 
 def scripts(program: str) -> dict[str, list[str]]:
@@ -34,6 +34,7 @@ def scripts(program: str) -> dict[str, list[str]]:
             "--move-every", "4", "--pause-every", "9", "--clock-skew", "500"],
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
+        "check-streams": ["tools/check-streams", "--kunlog", program],
         "joins": ["tools/compat", "--kunlog", program, "--joins", "60"],
         "reference": ["tools/reference", program, "--check"],
     }

@@ -1,5 +1,6 @@
 import AccessControl
 import EventLoop
+import Imports
 import Logging
 import Metadata
 import MetadataClient
@@ -53,6 +54,7 @@ package final class ManagerNode {
   private var migrations: MigrationRunner!
   private var rebalancer: Rebalancer!
   private let mirrors: MirrorKeeper
+  private let imports: ImportRunner
   private var keeper: ReplicaKeeper!
   private var verification: BackgroundVerification!
   private var isKeeping = false
@@ -70,6 +72,7 @@ package final class ManagerNode {
     _ = AccessGuard.install(at: server, role: .manager, tls: configuration.tls) { [client] in client.image }
     logger = Logger(label: "manager")
     mirrors = MirrorKeeper(client: client)
+    imports = ImportRunner(client: client, tls: configuration.tls)
     election = ManagerElection(nodeID: configuration.nodeID, client: client)
     migrations = MigrationRunner(client: client) { [unowned self] in channel(to: $0) }
     rebalancer = Rebalancer(client: client, tls: configuration.tls) { [unowned self] in channel(to: $0) }
@@ -77,7 +80,10 @@ package final class ManagerNode {
       [unowned self] in channel(to: $0)
     }
     verification = BackgroundVerification(client: client, tls: configuration.tls) { [unowned self] in channel(to: $0) }
-    election.onChange = { [weak self] epoch in self?.migrations.act(in: epoch) }
+    election.onChange = { [weak self] epoch in
+      self?.migrations.act(in: epoch)
+      self?.imports.act(in: epoch)
+    }
     resolver = TransactionResolver(client: client, isServing: { [unowned self] in isServing[$0] }) {
       [unowned self] in channel(to: $0)
     }
@@ -135,6 +141,7 @@ package final class ManagerNode {
     timer?.cancel()
     electionTimer?.cancel()
     migrations.stop()
+    imports.stop()
     keeper.stop()
     verification.stop()
     await election.resign()
@@ -165,6 +172,7 @@ package final class ManagerNode {
       resolver.resolvedCount)
     set.gauge("kunlog_manager_is_acting", "Whether this manager acts, as the metadata log says.", election.epoch != nil)
     migrations.addMetrics(to: &set)
+    imports.addMetrics(to: &set)
     rebalancer.addMetrics(to: &set)
     keeper.addMetrics(to: &set)
     verification.addMetrics(to: &set)

@@ -27,6 +27,8 @@ package enum OperationMethods {
     service: sessions, method: "Notify")
   package static let lockTables = RPCMethod<SessionLocks, Kunlog_Operations_V1_LockAnswer>(
     service: sessions, method: "LockTables")
+  package static let admitImport = RPCMethod<Kunlog_Operations_V1_ImportAdmission, Kunlog_Operations_V1_ImportLogin>(
+    service: sessions, method: "AdmitImport")
   package static let join = RPCMethod<Kunlog_Operations_V1_JoinRequest, Kunlog_Operations_V1_Done>(
     service: sessions, method: "Join")
 }

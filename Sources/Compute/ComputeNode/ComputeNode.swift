@@ -1,4 +1,5 @@
 import AccessControl
+import ChangeStreams
 import ClientConnections
 import Definitions
 import EventLoop
@@ -8,7 +9,9 @@ import Metadata
 import MetadataClient
 import MySQLDefinitions
 import MySQLSessions
+import OperationsWire
 import PostgresSessions
+import ProtocolOperations
 import RPC
 import SQLPlan
 import SQLTypes
@@ -74,6 +77,8 @@ package final class ComputeNode {
   package let server: RPCServer
   private let factory: SessionFactory
   private let services: ExecutionServices
+  private let slots: ReplicationSlots
+  private var mysqlPort = 0
   private let log = Logger(label: "compute")
   private(set) var listener: ClientListener?
   private(set) var isStopped = false
@@ -105,6 +110,8 @@ package final class ComputeNode {
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
       definitions: CatalogDefinitions(), nodeID: configuration.nodeID)
     self.services = services
+    slots = ReplicationSlots(services, client: metadata, tls: configuration.nodeTLS)
+    services.slots = slots
     plans = services.planCache
     coordinator = services.coordinator
     deadlocks = services.deadlocks
@@ -128,6 +135,7 @@ package final class ComputeNode {
     let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
     services.activity.serve(on: server, tls: configuration.nodeTLS)
     services.tableLocks.serve(on: server, tls: configuration.nodeTLS)
+    server.handle(OperationMethods.admitImport) { [unowned self] request, _ in try await admit(request) }
     try server.start()
     metadata.observe(withOutcomes: false) { [weak self] _ in self?.storage.meetTargets() }
     metadata.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
@@ -144,6 +152,7 @@ package final class ComputeNode {
       listener = try await listen(gate)
       try await register()
     }
+    slots.releaseFormerSlots()
     do {
       try await services.dropFormerTemporaryObjects()
     } catch {
@@ -183,11 +192,20 @@ package final class ComputeNode {
     let listener = try await patiently { try ClientListener(configuration: listenerConfiguration, factory: factory) }
     if let gate { listener.gate = gate }
     if let (host, port) = configuration.mysql {
-      try await patiently {
+      mysqlPort = try await patiently {
         try listener.listenForMySQL(host: host, port: port, factory: factory) { MySQLSessionDefinitions() }
       }
     }
     return listener
+  }
+
+  private func admit(_ request: Kunlog_Operations_V1_ImportAdmission) async throws -> Kunlog_Operations_V1_ImportLogin {
+    guard postgresPort > 0, leavesSince == nil else { throw RPCError(.unavailable, "this node takes no clients") }
+    func reachable(_ host: String) -> String { ["0.0.0.0", "::"].contains(host) ? configuration.host : host }
+    var login = try await ImportLogins.admit(request, metadata)
+    (login.postgresHost, login.postgresPort) = (reachable(configuration.postgresHost), UInt32(postgresPort))
+    (login.mysqlHost, login.mysqlPort) = (reachable(configuration.mysql?.host ?? ""), UInt32(mysqlPort))
+    return login
   }
 
   /// Keeps gRPC's health service in step with `/readyz`.
@@ -288,6 +306,7 @@ package final class ComputeNode {
     await server.shutdown(graceMilliseconds: graceMilliseconds)
     services.activity.close()
     services.tableLocks.close()
+    slots.close()
     storage.close()
     metadata.stop()
     local.shutdown()

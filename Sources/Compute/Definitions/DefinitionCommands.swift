@@ -60,6 +60,7 @@ struct DefinitionCommands {
       try await TypeCommands(session: session).createExtension(statement, text: command.text)
     case .routine(let statement): try await RoutineCommands(session: session).run(statement, text: command.text)
     case .attachment(let statement): try await AttachmentCommands(session: session).run(statement, text: command.text)
+    case .publication(let statement): try await PublicationCommands(session: session, text: command.text).run(statement)
     case .storeSetting(let role, let database, let change):
       try await session.settingCommands.store(change, role: role, database: database)
     case .comment(let statement): try await comment(statement, text: command.text)
@@ -105,6 +106,7 @@ struct DefinitionCommands {
     case .comment: "COMMENT"
     case .routine(let statement): statement.commandName
     case .attachment(let statement): statement.commandName
+    case .publication(let statement): statement.commandName
     case .storeSetting(let role, let database, _):
       role != nil ? "ALTER ROLE" : database != nil ? "ALTER DATABASE" : "ALTER SYSTEM"
     case .createDatabase: "CREATE DATABASE"

@@ -40,7 +40,16 @@ struct OwnedObjects {
       (type.ownerID, type.version) = (heir, type.version &+ 1)
       return .type(.replace(type))
     }
-    if !commands.isEmpty { try await session.append(commands) }
+    let handed = publications.map { old -> Command in
+      var publication = old
+      publication.dependencies = [heir]
+      return .attachment(.set(publication))
+    }
+    if !(commands + handed).isEmpty { try await session.append(commands + handed) }
+  }
+
+  private var publications: [Attachment] {
+    Publications(of: session.databaseID, image).all.filter { $0.dependencies.contains(where: roles.contains) }
   }
 
   /// Also revokes what the roles were granted, and takes them out of policies. All of it is one record.
@@ -52,6 +61,11 @@ struct OwnedObjects {
       commands.append(command)
     }
     for command in roles.flatMap(GrantCommands(session: session).revocations) + policyChanges { try take(command) }
+    for publication in publications {
+      for part in Publications(of: session.databaseID, image).members(of: publication) + [publication] {
+        try take(.attachment(.drop(part.id, parentID: part.parentID)))
+      }
+    }
     let before = rest
     // They may need each other in any order, so each goes with CASCADE; what else that takes is checked afterwards.
     for id in ids.filter({ image.relation($0) != nil }) + ids where rest.privilegeTarget(id) != nil && !isKept(id) {

@@ -83,13 +83,17 @@ struct RoleCommands {
     return role.id
   }
 
-  /// VALID UNTIL, BYPASSRLS and NOINHERIT.
+  /// VALID UNTIL, BYPASSRLS, REPLICATION and NOINHERIT.
   private func attachments(_ options: [DefinitionOption], of role: ObjectID?) throws(SQLError) -> [Command] {
     var commands: [Command] = []
-    if let flag = options.first(where: { $0.name == "bypassrls" }), session.image.featureLevel >= FeatureLevel.routines
-    {
-      commands = session.image.setting(OptionName.bypassesRowSecurity, of: role, to: flag.text == "true" ? "on" : nil)
-      if !commands.isEmpty { try checkSuperuser("must be superuser to change bypassrls attribute") }
+    for (word, name, option) in [
+      ("bypassrls", "bypassrls", OptionName.bypassesRowSecurity),
+      ("isreplication", "replication", OptionName.replicates),
+    ] where session.image.featureLevel >= FeatureLevel.routines {
+      guard let flag = options.first(where: { $0.name == word }) else { continue }
+      let change = session.image.setting(option, of: role, to: flag.text == "true" ? "on" : nil)
+      if !change.isEmpty { try checkSuperuser("must be superuser to change \(name) attribute") }
+      commands += change
     }
     if let flag = options.first(where: { $0.name == "inherit" }) {
       try checkMayChangeRoles()
@@ -173,7 +177,6 @@ struct RoleCommands {
         change.connectionLimit = limit
       case ("password", .none): change.password = RoleChange.Password.none
       case ("password", .string(let password)): change.password = try .verifier(verifier(password))
-      // REPLICATION has no effect here. Dumps set it for superusers.
       case ("inherit", _), ("isreplication", _), ("bypassrls", _), ("validUntil", _): break
       default: throw SQLError(.featureNotSupported, "role option \"\(option.name)\" is not supported")
       }

@@ -7,6 +7,7 @@ extension SettingCommands {
   /// ALTER ROLE, ALTER DATABASE and ALTER SYSTEM.
   func store(_ statement: Statement, role: String?, database: String?) async throws(SQLError) {
     var id = WellKnown.catalogSchema
+    if case .set(let name, _, _) = statement, role != nil || database != nil { try checkIsOfSessions(name) }
     if let role {
       id = try RoleCommands(session: session).configurable(role)
     } else if let database {

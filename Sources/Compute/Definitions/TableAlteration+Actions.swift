@@ -83,6 +83,7 @@ extension TableAlteration {
     case .detachPartition(let name): try await detachPartition(name)
     case .alterConstraint(let name, let isDeferrable, let isInitiallyDeferred):
       try add(.alterForeignKey(name, isDeferrable: isDeferrable, isInitiallyDeferred: isInitiallyDeferred))
+    case .replicaIdentity(let letter, let index): try setReplicaIdentity(letter, index: index)
     // `InheritanceCommands` takes those.
     case .withoutEffect, .inherit: break
     case .unsupported(let name): throw SQLError(.featureNotSupported, "\(name) is not supported")

@@ -25,13 +25,16 @@ final class MySQLLogins {
 
 extension ClientListener {
   /// Also listens for MySQL's clients.
+  /// - Returns: the port.
+  @discardableResult
   package func listenForMySQL(
     host: String, port: Int, factory: SessionFactory,
     makeDefinitions: @escaping @LoopActor () -> any MySQLDefinitionRunner
-  ) throws(NetworkError) {
+  ) throws(NetworkError) -> Int {
     let logins = MySQLLogins(factory, makeDefinitions: makeDefinitions)
     logins.port = try listen(host: host, port: port) { MySQLSession(connection: $0, listener: $1, logins: logins) }
     EventScheduler(logins, self)
+    return logins.port
   }
 }
 

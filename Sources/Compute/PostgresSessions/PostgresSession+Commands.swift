@@ -6,6 +6,7 @@ import SQLParser
 import SQLTree
 import SQLTypes
 import SessionModel
+import StreamFormats
 
 /// The open session: carries out the effects of `SessionMachine`.
 extension PostgresSession {
@@ -32,7 +33,9 @@ extension PostgresSession {
     do throws(SQLError) {
       switch effect {
       case .split(let sql):
-        simpleStatements = try await backend.splitStatements(sql)
+        let isCommand = replication == nil ? false : try ReplicationCommand(sql) != nil
+        simpleStatements =
+          isCommand ? [StatementText(text: sql, characterOffset: 0)] : try await backend.splitStatements(sql)
         return machine.querySplit(count: simpleStatements.count)
       case .runSimple(let index, let endsTransaction):
         return try await runSimple(simpleStatements[index], endsTransaction, backend)
@@ -71,6 +74,9 @@ extension PostgresSession {
     var kind = StatementKind.unknown
     let startedAt = Loop.now
     do throws(SQLError) {
+      if replication != nil, let result = try await runReplication(text.text) {
+        return try await deliver(result, formats: [], rowLimit: 0, portal: nil, backend)
+      }
       let statement = try await backend.parse(text.text, parameterTypes: [])
       if isGone { return nil }
       kind = statement.kind

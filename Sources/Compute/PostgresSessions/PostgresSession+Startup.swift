@@ -1,3 +1,4 @@
+import ChangeStreams
 import ClientConnections
 import Execution
 import Passwords
@@ -90,12 +91,17 @@ extension PostgresSession {
   private func open(
     _ request: StartupMachine.Request, _ startup: inout StartupMachine
   ) async -> StartupMachine.Step {
-    do {
+    do throws(SQLError) {
       let backend = try await logins.factory.makeSession(
         user: request.user, database: request.database,
         parameters: request.settings.map { ($0.name, $0.value) }, client: self)
       self.backend = backend
-
+      if request.replicates {
+        guard let session = backend as? ComputeSession, let slots = session.services.slots as? ReplicationSlots else {
+          throw SQLError(.featureNotSupported, "replication connections are not supported here")
+        }
+        replication = try ReplicationSession(session, slots)
+      }
       return startup.sessionOpened(
         processID: processID, secretKey: secretKey, status: backend.transactionStatus)
     } catch {

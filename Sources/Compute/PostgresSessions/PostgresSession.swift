@@ -1,3 +1,4 @@
+import ChangeStreams
 import ClientConnections
 import EventLoop
 import Execution
@@ -32,6 +33,8 @@ final class PostgresSession: ClientSession {
   var cursors: [Int: RowCursor] = [:]
   var simpleStatements: [StatementText] = []
   var copy: CopyInProgress?
+  /// Set if the client has asked for a replication connection.
+  var replication: ReplicationSession?
   /// The connection has ended or is about to: nothing more is done for the client.
   private(set) var isGone = false
   private var terminationError: SQLError?
@@ -89,7 +92,7 @@ final class PostgresSession: ClientSession {
     cursors = [:]
     copy?.sink.fail()
     copy = nil
-    statements = [:]
+    (statements, replication) = ([:], nil)
     backend?.close()
     backend = nil
   }
@@ -190,10 +193,7 @@ final class PostgresSession: ClientSession {
     let before = decoder.bufferedBytes
     // A client that sends commands without reading the answers must not fill the memory.
     guard await drain() else { return false }
-    if isReadingPaused {
-      isReadingPaused = false
-      connection.resumeReading()
-    }
+    resumeReading()
     // Meanwhile a query may have ended, and input may have come.
     if halt == nil, decoder.bufferedBytes == before || isLookingUp {
       idleTimer = isLookingUp ? nil : makeIdleTimer()
@@ -202,6 +202,12 @@ final class PostgresSession: ClientSession {
       idleTimer = nil
     }
     return !isGone
+  }
+
+  func resumeReading() {
+    guard isReadingPaused else { return }
+    isReadingPaused = false
+    connection.resumeReading()
   }
 
   /// Ends a session that is silent for longer than its settings allow. COPY data has no time limit.

@@ -68,6 +68,7 @@ extension MessageWriter {
     case .emptyQueryResponse: appendMessage("I") { _ in }
     case .copyInResponse(let format, let columnCount): appendCopyResponse("G", format, columnCount)
     case .copyOutResponse(let format, let columnCount): appendCopyResponse("H", format, columnCount)
+    case .copyBothResponse: appendCopyResponse("W", .text, 0)
     case .copyDone: appendMessage("c") { _ in }
     case .errorResponse(let severity, let fields): appendReport("E", severity, fields)
     case .noticeResponse(let notice): appendReport("N", notice.severity, notice.fields)

@@ -45,6 +45,8 @@ package enum BackendMessage: Sendable, Equatable {
   case copyInResponse(format: FormatCode, columnCount: Int)
   /// `H`: COPY data follows.
   case copyOutResponse(format: FormatCode, columnCount: Int)
+  /// `W`: a change stream follows.
+  case copyBothResponse
   /// `c`
   case copyDone
   /// `E`

@@ -55,6 +55,8 @@ package struct StartupMachine: Sendable {
     package let database: String
     /// The settings in the client's order, including those in `options`.
     package let settings: [StartupParameter]
+    /// Whether it may send the commands of logical replication.
+    package var replicates = false
 
     /// A request.
     package init(user: String, database: String, settings: [StartupParameter]) {
@@ -307,14 +309,18 @@ extension StartupMachine.Request {
     var user = ""
     var database = ""
     var settings: [StartupParameter] = []
+    var replicates = false
     for parameter in parameters where !parameter.name.hasPrefix("_pq_.") {
       switch parameter.name {
       case "user": user = parameter.value
       case "database": database = parameter.value
       case "options": settings += try StartupOptions.settings(parameter.value)
       case "replication":
-        if !["false", "off", "no", "0", ""].contains(parameter.value.lowercased()) {
-          throw SQLError(.featureNotSupported, "replication connections are not supported")
+        replicates = parameter.value == "database"
+        guard replicates || ["false", "off", "no", "0", ""].contains(parameter.value.lowercased()) else {
+          throw SQLError(
+            .featureNotSupported, "physical replication connections are not supported",
+            hint: "For logical replication, connect with replication=database.")
         }
       default: settings.append(parameter)
       }
@@ -323,6 +329,7 @@ extension StartupMachine.Request {
       throw SQLError(.invalidAuthorizationSpecification, "no PostgreSQL user name specified in startup packet")
     }
     self.init(user: user, database: database.isEmpty ? user : database, settings: settings)
+    self.replicates = replicates
   }
 }
 

@@ -12,6 +12,9 @@ extension Replica {
       snapshotBytes: snapshots.latest?.sizeBytes ?? 0, snapshotStateBytes: core.latestSnapshotBytes)
   }
 
+  /// The size of the log behind an entry.
+  package func logBytes(after index: UInt64) -> Int { log?.sizeBytes(after: index) ?? 0 }
+
   func measureSnapshot() async {
     let latest = snapshots.latest
     let stateBytes = if let latest { await machine.stateBytes(inSnapshot: latest.path) } else { Int?.none }

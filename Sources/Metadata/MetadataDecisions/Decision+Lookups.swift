@@ -28,7 +28,8 @@ extension Decision {
   }
 
   func description(_ attachment: Attachment) -> String {
-    "\(attachment.kind) \(attachment.name) on \(image.relation(attachment.parentID).map(description) ?? "")"
+    "\(attachment.kind) \(attachment.name)"
+      + (image.relation(attachment.parentID).map { " on " + description($0) } ?? "")
   }
 
   func node(_ id: NodeID) throws(Rejection) -> NodeDefinition {

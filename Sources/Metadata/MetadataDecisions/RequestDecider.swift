@@ -125,6 +125,7 @@ struct RequestDecider {
     case .schemaChange(let command): try SchemaChangeDecider(decision).decide(command)
     case .shard(let command): try ClusterDecider(decision).decide(command)
     case .node(let command): try ClusterDecider(decision).decide(command)
+    case .stream(let command): try StreamDecider(decision).decide(command)
     }
     if command.isDefinition { PrivilegeDecider(decision).grantDefaults(to: decision.events[first...]) }
   }

@@ -51,6 +51,7 @@ extension Command {
     case .dropRole(let id): .dropRole(.with { $0.id = id.rawValue })
     case .transaction(let command): command.wireKind
     case .manager(let command): command.wireKind
+    case .stream(let command): command.wireKind
     case .migration(let command): command.wireKind
     case .privilege(let command): command.wireKind
     case .materializedView(let command): command.wireKind
@@ -196,6 +197,7 @@ extension Command {
   private static func commandOfFamily(_ kind: Kunlog_Metadata_V1_Command.OneOf_Kind) throws(WireError) -> Command? {
     if let command = try TransactionCommand(wire: kind) { return .transaction(command) }
     if let command = ManagerCommand(wire: kind) { return .manager(command) }
+    if let command = try StreamCommand(wire: kind) { return .stream(command) }
     if let command = try MigrationCommand(wire: kind) { return .migration(command) }
     if let command = PrivilegeCommand(wire: kind) { return .privilege(command) }
     if let command = try MaterializedViewCommand(wire: kind) { return .materializedView(command) }

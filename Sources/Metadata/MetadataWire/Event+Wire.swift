@@ -73,6 +73,7 @@ extension Event {
         })
     case .transaction(let event): event.wireKind
     case .manager(let event): event.wireKind
+    case .stream(let event): event.wireKind
     case .migration(let event): event.wireKind
     case .privilege(let event): event.wireKind
     case .materializedView(let event): event.wireKind
@@ -214,6 +215,7 @@ extension Event {
     if let event = try SchemaChangeEvent(wire: kind) { return .schemaChange(event) }
     if let event = ShardEvent(wire: kind) { return .shard(event) }
     if let event = NodeEvent(wire: kind) { return .node(event) }
+    if let event = try StreamEvent(wire: kind) { return .stream(event) }
     return nil
   }
 

@@ -104,8 +104,11 @@ extension TreeBuilder {
         isInitiallyDeferred: constraint.flag("initdeferred"))
     case "AT_SetLogged", "AT_SetUnLogged", "AT_DropOids", "AT_SetStatistics", "AT_SetStorage", "AT_SetCompression",
       "AT_SetOptions", "AT_ResetOptions", "AT_ClusterOn",
-      "AT_DropCluster", "AT_ReplicaIdentity":
+      "AT_DropCluster":
       return .withoutEffect
+    case "AT_ReplicaIdentity":
+      guard let identity = definition?["ReplicaIdentityStmt"] else { break }
+      return .replicaIdentity(identity.string("identity_type"), index: identity.string("name"))
     case let other: return .unsupported("ALTER TABLE … \(Self.words(String(other.dropFirst(3))))")
     }
     throw SQLError(.internalError, "ALTER TABLE without a definition")

@@ -28,6 +28,7 @@ extension TreeBuilder {
     case "ExecuteStmt": return .execute(name: body.string("name"), parameters: try expressions(body.list("params")))
     case "DeallocateStmt": return .deallocate(name: body.optionalString("name"))
     default:
+      if let statement = try publicationStatement(type, body) { return .publication(statement) }
       if let statement = try routineStatement(type, body) { return statement }
       if let statement = try definition(type, body) { return statement }
       if let statement = try session(type, body) { return statement }

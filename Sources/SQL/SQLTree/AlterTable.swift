@@ -42,6 +42,8 @@ package enum AlterTableAction: Sendable, Hashable {
   case attachIndex(RelationName)
   /// What concerns PostgreSQL's storage or planner only.
   case withoutEffect
+  /// As `pg_class.relreplident`, with the name of the index for `i`.
+  case replicaIdentity(String, index: String)
   /// Refused by all who read it, by name.
   case unsupported(String)
 }

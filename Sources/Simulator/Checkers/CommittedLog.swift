@@ -109,6 +109,7 @@ struct CommittedLog {
     case .managers: 256
     case .migrations: 512
     case .sagas: 1_024
+    case .streams: 2_048
     }
   }
 }

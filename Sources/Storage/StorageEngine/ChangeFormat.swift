@@ -18,7 +18,8 @@ import SQLTypes
 /// The columns are the table's. A table without primary key has a hidden integer key before them (`TabletSchema.hiddenKeyColumn`).
 ///
 /// An insert carries the new row, a delete the old one, an update the old row (key columns, changed columns, and all
-/// columns of the unique indexes, and of their conditions, that have a changed one; all if the key changes) and the new row (changed columns).
+/// columns of the unique indexes, and of their conditions, that have a changed one; all if the key changes, or while there are
+/// replication slots) and the new row (changed columns).
 package enum ChangeFormat {
   package static let version: UInt8 = 1
   package static let headerBytes = 3

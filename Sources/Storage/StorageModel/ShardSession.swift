@@ -14,6 +14,8 @@ package struct ShardSession: Sendable, Hashable {
   package var formats = ValueFormats()
   /// The session's `work_mem`; 0: the default.
   package var workMemoryBytes = 0
+  /// Set by the shard: updates are logged with all old values, for change streams.
+  package var logsWholeRows = false
   package init(
     transactionTimeMicroseconds: Int64, statementTimeMicroseconds: Int64, timeZone: String, user: String,
     database: String

@@ -16,8 +16,15 @@ package enum StorageMethods {
     service: service, method: "Prepare")
   package static let finish = RPCMethod<Kunlog_Storage_V1_FinishRequest, Kunlog_Storage_V1_FinishResponse>(
     service: service, method: "Finish")
+  private static let changes = "kunlog.storage.v1.Changes"
   package static let touched = RPCMethod<Kunlog_Storage_V1_TouchedRequest, Kunlog_Storage_V1_TouchedResponse>(
-    service: "kunlog.storage.v1.Changes", method: "Touched")
+    service: changes, method: "Touched")
+  package static let beginStream = RPCMethod<Kunlog_Storage_V1_StreamRequest, Kunlog_Storage_V1_StreamPlace>(
+    service: changes, method: "Begin")
+  package static let closeStream = RPCMethod<Kunlog_Storage_V1_StreamRequest, Kunlog_Storage_V1_StreamPlace>(
+    service: changes, method: "Close")
+  package static let readStream = RPCMethod<Kunlog_Storage_V1_StreamRequest, Kunlog_Storage_V1_StreamResponse>(
+    service: changes, method: "Read")
   package static let confirm = RPCMethod<Kunlog_Storage_V1_CommitRequest, Kunlog_Storage_V1_CommitResponse>(
     service: service, method: "Confirm")
   package static let vacuum = RPCMethod<Kunlog_Storage_V1_VacuumRequest, Kunlog_Storage_V1_VacuumResponse>(

@@ -118,6 +118,7 @@ package enum TypeTable {
     scalar(705, "unknown", -2, .unknown),
     scalar(774, "macaddr8", 8, .userDefined, array: 775, form: HardwareAddressForm(byteCount: 8)),
     scalar(790, "money", 8, .numeric, array: 791, form: MoneyForm()),
+    scalar(3220, "pg_lsn", 8, .userDefined, array: 3221, form: LSNForm()),
     scalar(829, "macaddr", 6, .userDefined, array: 1040, form: HardwareAddressForm(byteCount: 6)),
     scalar(869, "inet", -1, .network, preferred: true, array: 1041, form: AddressForm(isNetwork: false)),
     scalar(1033, "aclitem", 12, .userDefined, array: 1034),

@@ -12,6 +12,7 @@ struct MovesPage: Encodable {
 
   var migrations: [MigrationDocument]
   var schemaChanges: [SchemaChangeDocument]
+  var imports: [ImportDocument]
   /// So many of each, at the beginning, have not ended.
   var openMigrations: Int
   var openSchemaChanges: Int
@@ -19,6 +20,7 @@ struct MovesPage: Encodable {
   var automatic: String
 
   init(_ image: Image) {
+    imports = image.streams.sortedImports.map(ImportDocument.init)
     let (moves, changes) = (image.migrations, image.schemaChanges)
     (openMigrations, openSchemaChanges, automatic) = (
       moves.open.count, changes.open.count, RebalanceSettings(image).mode.rawValue

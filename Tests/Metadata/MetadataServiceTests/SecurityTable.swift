@@ -144,6 +144,18 @@ private func catalogSample(_ kind: CommandKind, _ id: ObjectID) -> Command {
   case .markNodeFailed: .node(.markFailed(NodeID(rawValue: 88), reason: "test"))
   case .markNodeWell: .node(.markWell(NodeID(rawValue: 88)))
   case .drainNode: .node(.drain(NodeID(rawValue: 88), graceSeconds: 1))
+  case .createSlot: .stream(.createSlot(ReplicationSlot(name: "s", databaseID: id, isTemporary: false, holder: nil)))
+  case .holdSlot: .stream(.holdSlot("s", nil, former: nil))
+  case .advanceSlot:
+    .stream(
+      .advanceSlot(
+        "s", StreamPosition(lsn: 1, timestamp: .zero, places: [:]), confirmedLSN: 1,
+        by: SessionReference(nodeID: NodeID(rawValue: 88), incarnation: 1, number: 1)))
+  case .invalidateSlot: .stream(.invalidateSlot("s", reason: "test"))
+  case .dropSlot: .stream(.dropSlot("s", former: nil))
+  case .planImport: .stream(.planImport(ImportPlan(name: "i", source: "mysql://a@b/c", database: "c", owner: "nobody")))
+  case .requestImport: .stream(.requestImport("i", .pause))
+  case .reportImport: .stream(.reportImport("i", .ready, Import.Progress(), problem: "", pauses: false))
   default: preconditionFailure("no sample of \(kind)")
   }
 }

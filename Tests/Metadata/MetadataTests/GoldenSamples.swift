@@ -62,7 +62,7 @@ let goldenSamples: [Event] = {
         clusterID: ClusterID(rawValue: [UInt8](21...36)), name: "restored",
         originID: ClusterID(rawValue: [UInt8](1...16)), originIndex: 1_000,
         originHash: RecordHash([UInt8](64..<96)) ?? .zero)))
-  return samples
+  return goldenStreams.map(Event.stream) + samples
 }()
 
 private let goldenSequence = SequenceDefinition(
@@ -214,3 +214,25 @@ func sampleTrigger(_ object: ObjectID) -> AttachmentChange {
   (attachment.id, attachment.dependencies, attachment.columns) = (object, [object], ["a"])
   return .set(attachment)
 }
+
+private let goldenStreams: [StreamEvent] = {
+  let session = SessionReference(nodeID: NodeID(rawValue: 7), incarnation: 8, number: 9)
+  let place = StreamPosition.Place(index: 40, floor: Timestamp(metadataIndex: 29, microseconds: 30))
+  let position = StreamPosition(
+    lsn: 500, timestamp: Timestamp(metadataIndex: 31, microseconds: 32), places: [ShardID(rawValue: 2): place])
+  var slot = ReplicationSlot(
+    name: "feed", databaseID: WellKnown.firstDatabase, isTemporary: true, holder: .init(session, processID: 11))
+  (slot.position, slot.confirmedLSN, slot.invalidation) = (position, 600, "too far behind")
+  var state = Import(ImportPlan(name: "shop", source: "mysql://ada@one/shop", database: "store", owner: "ada"))
+  (state.plan.standby, state.plan.passwordFile, state.plan.tables) = (
+    "mysql://ada@two/shop", "/etc/password", ["orders"]
+  )
+  (state.plan.bytesPerSecond, state.plan.keepsSource) = (1000, true)
+  (state.phase, state.request, state.isPaused, state.problem) = (.catchingUp, .cut, true, "no answer")
+  (state.progress.bytes, state.progress.totalBytes, state.progress.rows) = (1, 2, 3)
+  (state.progress.bytesPerSecond, state.progress.lagMilliseconds, state.progress.stopMilliseconds) = (4, 5, 6)
+  return [
+    .slotSet(slot), .slotAdvanced("feed", position, confirmedLSN: 600), .slotDropped("feed"), .importSet(state),
+    .importProgressed("shop", state.progress),
+  ]
+}()

@@ -32,6 +32,14 @@ function changeCard(change) {
     buttons(`schema change ${change.id}`, change.is_paused, { change: change.id }));
 }
 
+function importCard(one) {
+  return h("article.card.stack", { "data-key": `i${one.name}` },
+    h("div.row", h("h3", one.database), h("span.soft.grow", `import from ${one.source}`), tag(one.state), one.is_paused && tag("paused", "warn")),
+    meter(one.percent / 100),
+    h("p.soft", one.summary),
+    one.problem && notice("bad", one.problem));
+}
+
 async function showPlan() {
   const title = "The rebalancer's plan";
   dialog(title, h("p.soft", "Counting reads and writes for two seconds…"));
@@ -55,8 +63,9 @@ export const moves = {
   title: "Moves",
   every: 1000,
   load: ({ at }) => ask("moves", { at }),
-  show({ migrations, schema_changes, open_migrations, open_schema_changes, steps, automatic }, { at }) {
-    const open = [...migrations.slice(0, open_migrations).map((move) => moveCard(move, steps)), ...schema_changes.slice(0, open_schema_changes).map(changeCard)];
+  show({ migrations, schema_changes, imports, open_migrations, open_schema_changes, steps, automatic }, { at }) {
+    const open = [...migrations.slice(0, open_migrations).map((move) => moveCard(move, steps)), ...schema_changes.slice(0, open_schema_changes).map(changeCard),
+      ...imports.filter((one) => !one.has_ended).map(importCard)];
     const ended = [
       ...migrations.slice(open_migrations).map((move) => [move, objectLink("migration", move.id, move.table ?? "a dropped table"), what(move)]),
       ...schema_changes.slice(open_schema_changes).map((change) => [change, change.table ?? "a dropped table", h("code", change.statement)]),

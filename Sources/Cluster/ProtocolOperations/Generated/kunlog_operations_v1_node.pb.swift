@@ -583,6 +583,43 @@ package nonisolated struct Kunlog_Operations_V1_Notifications: Sendable {
   package init() {}
 }
 
+package nonisolated struct Kunlog_Operations_V1_ImportAdmission: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var name: String = String()
+
+  package var ends: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Operations_V1_ImportLogin: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var user: String = String()
+
+  package var password: String = String()
+
+  package var postgresHost: String = String()
+
+  package var postgresPort: UInt32 = 0
+
+  package var mysqlHost: String = String()
+
+  /// 0 if the node does not serve MySQL's protocol.
+  package var mysqlPort: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
 
 fileprivate nonisolated let _protobuf_package = "kunlog.operations.v1"
@@ -1745,6 +1782,96 @@ nonisolated extension Kunlog_Operations_V1_Notifications.Item: SwiftProtobuf.Mes
   package static func ==(lhs: Kunlog_Operations_V1_Notifications.Item, rhs: Kunlog_Operations_V1_Notifications.Item) -> Bool {
     if lhs.channel != rhs.channel {return false}
     if lhs.payload != rhs.payload {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_ImportAdmission: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ImportAdmission"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}ends\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.ends) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if self.ends != false {
+      try visitor.visitSingularBoolField(value: self.ends, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_ImportAdmission, rhs: Kunlog_Operations_V1_ImportAdmission) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.ends != rhs.ends {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_ImportLogin: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ImportLogin"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}password\0\u{3}postgres_host\0\u{3}postgres_port\0\u{3}mysql_host\0\u{3}mysql_port\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.user) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.password) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.postgresHost) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.postgresPort) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self.mysqlHost) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.mysqlPort) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.user.isEmpty {
+      try visitor.visitSingularStringField(value: self.user, fieldNumber: 1)
+    }
+    if !self.password.isEmpty {
+      try visitor.visitSingularStringField(value: self.password, fieldNumber: 2)
+    }
+    if !self.postgresHost.isEmpty {
+      try visitor.visitSingularStringField(value: self.postgresHost, fieldNumber: 3)
+    }
+    if self.postgresPort != 0 {
+      try visitor.visitSingularUInt32Field(value: self.postgresPort, fieldNumber: 4)
+    }
+    if !self.mysqlHost.isEmpty {
+      try visitor.visitSingularStringField(value: self.mysqlHost, fieldNumber: 5)
+    }
+    if self.mysqlPort != 0 {
+      try visitor.visitSingularUInt32Field(value: self.mysqlPort, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_ImportLogin, rhs: Kunlog_Operations_V1_ImportLogin) -> Bool {
+    if lhs.user != rhs.user {return false}
+    if lhs.password != rhs.password {return false}
+    if lhs.postgresHost != rhs.postgresHost {return false}
+    if lhs.postgresPort != rhs.postgresPort {return false}
+    if lhs.mysqlHost != rhs.mysqlHost {return false}
+    if lhs.mysqlPort != rhs.mysqlPort {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

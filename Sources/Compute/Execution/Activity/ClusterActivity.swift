@@ -89,6 +89,13 @@ package final class ClusterActivity {
 
   package func allSessions() async -> [NodeActivity.Session] { await all().flatMap(\.activity.sessions) }
 
+  /// Whether a session is open. If its node does not answer, it counts as ended.
+  package func isOpen(_ session: SessionReference) async -> Bool {
+    guard session.nodeID != services.nodeID else { return sessions[session] != nil }
+    let answers = await channels?.ask(others.filter { $0.id == session.nodeID }, OperationMethods.activity, .init())
+    return answers?.first?.answer.sessions.contains { SessionReference($0.name) == session } == true
+  }
+
   /// Which sessions wait for which: for table locks at these nodes, and for rows at the shards.
   func waits(_ nodes: [NodeActivity]) async -> [TableLockWait<SessionReference>] {
     let sessions = nodes.flatMap(\.sessions)

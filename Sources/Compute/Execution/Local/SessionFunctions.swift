@@ -67,7 +67,7 @@ final class SessionFunctions: LocalSessionFunctions {
   /// The names that `call` knows.
   static let names = [
     "pg_cancel_backend", "pg_terminate_backend", "pg_blocking_pids", "pg_stat_statements_reset", "pg_trigger_depth",
-    "pg_export_snapshot",
+    "pg_export_snapshot", "pg_create_logical_replication_slot", "pg_drop_replication_slot", "pg_current_wal_lsn",
   ]
 
   func call(_ name: String, _ arguments: [StoredValue]) throws(SQLError) -> StoredValue {
@@ -76,6 +76,11 @@ final class SessionFunctions: LocalSessionFunctions {
       switch name {
       case "pg_trigger_depth": return .integer(Int64(session.routines.triggerDepth))
       case "pg_export_snapshot": return .text(try await session.transactions.exportSnapshot())
+      case "pg_create_logical_replication_slot", "pg_drop_replication_slot", "pg_current_wal_lsn":
+        guard let slots = session.services.slots else {
+          throw SQLError(.featureNotSupported, "\(name) is not supported here")
+        }
+        return try await slots.call(name, arguments, in: session)
       case "pg_notify":
         try session.notifications.notify(arguments[0].textValue ?? "", arguments[1].textValue ?? "")
         return .text("")

@@ -27,6 +27,13 @@ extension SettingCommands {
     return changes.map { (OptionName.setting + $0.lowercased(), $1) }
   }
 
+  /// Throws for a setting that only has an effect on the whole cluster.
+  package func checkIsOfSessions(_ name: String) throws(SQLError) {
+    guard name.lowercased() == ReplicationSlot.limitName else { return }
+    throw SQLError(
+      .cantChangeRuntimeParameter, "parameter \"\(name)\" cannot be changed now", hint: "Use ALTER SYSTEM.")
+  }
+
   /// At the start of a session. A value that is not valid any more must not keep it from starting.
   func takeStored() {
     for (name, value) in [WellKnown.catalogSchema, session.databaseID, session.roleID].flatMap(session.image.settings) {

@@ -61,6 +61,7 @@ package struct SettingCommands {
 
   /// Changes a setting (nil resets it) and tells the client if it is a reported one.
   package func change(_ name: String, to value: String?, isLocal: Bool) throws(SQLError) {
+    try checkIsOfSessions(name)
     if ["role", "session_authorization"].contains(name.lowercased()) {
       return try become(value, isSessionUser: name.lowercased() != "role", isLocal: isLocal)
     }

@@ -3,7 +3,7 @@ import SessionModel
 
 /// A session setting ("configuration parameter") and the values that it accepts.
 package struct SettingDefinition: Sendable {
-  enum Unit: Sendable { case none, milliseconds, kilobytes }
+  enum Unit: Sendable { case none, milliseconds, kilobytes, megabytes }
   enum Kind: Sendable {
     case boolean
     case integer(minimum: Int64, maximum: Int64, unit: Unit)
@@ -159,6 +159,7 @@ package struct SettingDefinition: Sendable {
     case .none: []
     case .milliseconds: milliseconds
     case .kilobytes: kilobytes
+    case .megabytes: [("TB", 1 << 20), ("GB", 1 << 10), ("MB", 1)]
     }
   }
 

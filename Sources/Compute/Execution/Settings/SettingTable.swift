@@ -97,6 +97,10 @@ enum SettingTable {
     SettingDefinition(
       name: "work_mem", kind: .integer(minimum: 64, maximum: 1 << 31, unit: .kilobytes), standard: "256MB",
       summary: "Memory for the rows that a statement brings to the compute node."),
+    SettingDefinition(
+      name: "max_slot_wal_keep_size", kind: .integer(minimum: 1, maximum: 1024, unit: .megabytes), standard: "1GB",
+      isForSuperusers: true, summary: "How much of its log a shard keeps for a replication slot. Only for ALTER SYSTEM."
+    ),
   ]
 
   /// Shown as PostgreSQL has them. docs/reference/settings.md says which of them have an effect.
@@ -166,6 +170,9 @@ enum SettingTable {
     SettingDefinition(name: "server_version_num", kind: .text, standard: "150008", isReadOnly: true),
     SettingDefinition(name: "shared_buffers", kind: .text, standard: "128MB", isReadOnly: true),
     SettingDefinition(name: "ssl", kind: .boolean, standard: "on", isReadOnly: true),
-    SettingDefinition(name: "wal_level", kind: .text, standard: "replica", isReadOnly: true),
+    SettingDefinition(name: "wal_level", kind: .text, standard: "logical", isReadOnly: true),
+    SettingDefinition(name: "max_replication_slots", kind: .text, standard: "100", isReadOnly: true),
+    SettingDefinition(name: "max_wal_senders", kind: .text, standard: "100", isReadOnly: true),
+    SettingDefinition(name: "data_directory_mode", kind: .text, standard: "0700", isReadOnly: true),
   ]
 }

@@ -44,7 +44,7 @@ extension ComputeSession {
   }
 
   /// Waits for an answer, at most until the statement is stopped. The question itself is not cancelled then.
-  func waiting<Answer: Sendable>(
+  package func waiting<Answer: Sendable>(
     _ question: @escaping @LoopActor @Sendable () async throws(SQLError) -> Answer
   ) async throws(SQLError) -> Answer {
     try await inScope { (scope) throws(SQLError) in

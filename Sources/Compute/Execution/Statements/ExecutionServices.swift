@@ -28,9 +28,11 @@ package final class ExecutionServices {
   private(set) lazy var briefExpressions = BriefExpressions()
   package private(set) lazy var activity = ClusterActivity(self)
   package private(set) lazy var tableLocks = NodeTableLocks(self)
-  let nodeID: NodeID
+  /// nil if there is no network, in tests.
+  package weak var slots: (any SlotFunctions)?
+  package let nodeID: NodeID
   /// The start of this process, which tells its sessions from those of the node's earlier ones.
-  let incarnation: UInt64
+  package let incarnation: UInt64
   private var lastSession: UInt64 = 0
   /// Sessions that carry out a schema change (`SchemaChangeRun`).
   package var changingSessions: Set<SessionReference> = []

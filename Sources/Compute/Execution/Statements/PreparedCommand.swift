@@ -60,7 +60,7 @@ extension PreparedCommand {
     case .createTable, .alterTable, .alterObject, .createIndex, .createSequence, .alterSequence, .createView,
       .createSchema, .createDatabase, .createTableAs, .refresh, .type, .createExtension, .comment, .drop, .truncate,
       .createRole,
-      .alterRole, .dropRole, .grant, .dropOwned, .reassignOwned, .routine, .attachment, .storeSetting:
+      .alterRole, .dropRole, .grant, .dropOwned, .reassignOwned, .routine, .attachment, .publication, .storeSetting:
       .definition
     case .transaction: .transaction
     default: .other

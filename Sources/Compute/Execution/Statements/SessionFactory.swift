@@ -98,6 +98,7 @@ package final class SessionFactory: SessionBackendFactory {
     services.activity.sessions[session.reference] = session
     session.onClose = { [services, reference = session.reference] in
       services.activity.sessions[reference] = nil
+      services.slots?.sessionEnded(reference)
       services.openSessions[role.id, default: 1] -= 1
       services.databaseSessions[opened.id, default: 1] -= 1
     }

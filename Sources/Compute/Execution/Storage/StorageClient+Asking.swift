@@ -1,5 +1,6 @@
 import Coordination
 import EventLoop
+import Metadata
 import ProtocolStorage
 import RPC
 import StorageWire

@@ -28,6 +28,11 @@ extension Image {
     case .attachment(.drop(let id, let parent))
     where attachments[parent]?.contains { $0.id == id && $0.isValidityMark } == true:
       return lock(parent, .shareUpdateExclusive)
+    case .attachment(.set(let attachment)) where attachment.kind == "publication":
+      return lock(tables[attachment.parentID]?.id, .shareUpdateExclusive)
+    case .attachment(.drop(let id, let parent))
+    where attachments[parent]?.contains(where: { $0.id == id && $0.kind == "publication" }) == true:
+      return lock(tables[parent]?.id, .shareUpdateExclusive)
     case .attachment(let change): return lock(change.parentID, .accessExclusive)
     case .tableCreated(let table), .tableAltered(let table, _):
       let old = tables[table.id]

@@ -129,6 +129,9 @@ extension TransactionControl {
     session.transaction?.hasRun = true
   }
 
+  /// A new snapshot that belongs to no transaction.
+  package func keepSnapshot() async throws(SQLError) -> KeptSnapshot { KeptSnapshot(snapshot: try await newSnapshot()) }
+
   private func newSnapshot() async throws(SQLError) -> ClusterSnapshot {
     try await session.inScope { (scope) throws(SQLError) in try await session.services.snapshots.take(scope) }
   }

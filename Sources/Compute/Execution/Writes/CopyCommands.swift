@@ -152,7 +152,9 @@ struct CopyCommands {
     let isEmptied = committed.map { $0.id != own?.id || $0.generation != own?.generation } ?? false
     guard let top = chain.lastIndex(where: { $0.partitioning?.strategy == .hash }), top > 0, !isEmptied,
       !session.settings.flag("row_security"), columns.count == partition.columns.count(where: { !$0.isGenerated }),
-      chain[...top].allSatisfy({ (image.attachments[$0.id] ?? []).allSatisfy(\.isStatistics) }),
+      chain[...top].allSatisfy({
+        (image.attachments[$0.id] ?? []).allSatisfy { $0.isStatistics || $0.membership != nil }
+      }),
       image.privileges(of: session.roleID, on: chain[top].id).contains(.insert)
     else { return nil }
     return chain[top]

@@ -24,6 +24,7 @@ package struct WriteExecution {
     try failing { () throws(SQLError) in
       try session.transactions.checkWritable(analyzed.commandName)
       try session.checkIsNoMaterializedView(analyzed.writtenTable)
+      if analyzed.command != .insert { try session.checkReplicaIdentity(analyzed) }
     }
     var outcome = WriteOutcome(returning: analyzed.columns.count, checks: plan.checks, session)
     switch plan {
@@ -167,6 +168,17 @@ extension ComputeSession {
 }
 
 extension ComputeSession {
+  /// Throws 55000 for an update or delete that subscribers could not apply.
+  fileprivate func checkReplicaIdentity(_ analyzed: AnalyzedStatement) throws(SQLError) {
+    let index = services.metadata.catalogIndex
+    guard indexWithoutPublications != index || hasOwnCatalog, !isAltering, let table = analyzed.writtenTable else {
+      return
+    }
+    let publications = Publications(of: databaseID, image)
+    if publications.all.isEmpty, !hasOwnCatalog { indexWithoutPublications = index }
+    try publications.checkIdentity(of: table, for: analyzed.command == .delete ? .delete : .update)
+  }
+
   /// Throws 42809 for a write to a materialized view, except by REFRESH.
   func checkIsNoMaterializedView(_ table: ObjectID?) throws(SQLError) {
     let image = self.image

@@ -43,7 +43,12 @@ package enum AccessPolicy {
     case .completeSchemaChangeStep: Rule(always: [.storage, .compute, .manager, .admin])
     case .failSchemaChange: Rule(always: [.storage, .compute, .manager, .admin, .operator])
     case .pauseSchemaChange, .resumeSchemaChange: Rule(always: [.manager, .admin, .operator])
-    case .advanceMigration, .reportMigration: Rule(always: [.manager, .admin])
+    case .advanceMigration, .reportMigration, .reportImport: Rule(always: [.manager, .admin])
+    case .createSlot, .holdSlot, .advanceSlot, .dropSlot: Rule(always: [.compute, .admin])
+    case .invalidateSlot: Rule(always: [.storage, .compute, .admin])
+    // An import writes as a superuser, and makes a manager read a password's file.
+    case .planImport: Rule(always: .admin)
+    case .requestImport: Rule(always: [.admin, .operator])
     // A shard may lift a fence that no manager ends: this can only undo a cut.
     case .expireCut: Rule(always: [.storage, .manager, .admin])
     case .planMigration, .pauseMigration, .resumeMigration, .retryMigration, .failMigration, .reverseMigration,
@@ -134,6 +139,9 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case vacuum = "kunlog.storage.v1.Storage/Vacuum"
   case hold = "kunlog.storage.v1.Storage/Hold"
   case touched = "kunlog.storage.v1.Changes/Touched"
+  case beginStream = "kunlog.storage.v1.Changes/Begin"
+  case closeStream = "kunlog.storage.v1.Changes/Close"
+  case readStream = "kunlog.storage.v1.Changes/Read"
   case transactions = "kunlog.storage.v1.Storage/Transactions"
   case rollback = "kunlog.storage.v1.Storage/Rollback"
   case keepAlive = "kunlog.storage.v1.Storage/KeepAlive"
@@ -158,6 +166,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case notify = "kunlog.operations.v1.Sessions/Notify"
   case lockTables = "kunlog.operations.v1.Sessions/LockTables"
   case join = "kunlog.operations.v1.Sessions/Join"
+  case admitImport = "kunlog.operations.v1.Sessions/AdmitImport"
   case healthCheck = "grpc.health.v1.Health/Check"
   case healthWatch = "grpc.health.v1.Health/Watch"
   case reflection = "grpc.reflection.v1.ServerReflection/ServerReflectionInfo"
@@ -176,8 +185,8 @@ extension AccessPolicy {
     case .changeMembers, .transferLeadership: [.manager, .admin, .operator]
     case .exchange, .installSnapshot: AccessRoles(node)
     case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify, .touched: .compute
-    case .confirm, .vacuum, .lockTables, .join: .compute
-    case .moveStep: [.manager, .admin]
+    case .confirm, .vacuum, .lockTables, .join, .beginStream, .closeStream, .readStream: .compute
+    case .moveStep, .admitImport: [.manager, .admin]
     case .readMovedRows, .readMovedChanges, .readTablet: .storage
     case .tabletChecksums, .markShardLog, .rebuildTablet: [.manager, .admin, .operator]
     case .transactions: [.compute, .manager, .admin, .operator, .reader]

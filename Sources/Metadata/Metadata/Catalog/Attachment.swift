@@ -1,9 +1,11 @@
-/// A trigger, rule, policy or option of an object, with which it is dropped. Only compute nodes act on it.
+/// A trigger, rule, policy, publication or option of an object, with which it is dropped. Only compute nodes act on it.
 package struct Attachment: Sendable, Hashable {
   package enum Content: Sendable, Hashable {
     case trigger(Trigger)
     case policy(Policy)
     case option(String)
+    case publication(Publication)
+    case membership(Publication.Membership)
   }
 
   /// In a command, 0 asks for a new one; an option then takes the place of one with its name.
@@ -24,7 +26,15 @@ package struct Attachment: Sendable, Hashable {
   package var rule: Trigger? { trigger.flatMap { $0.kind.contains(.rule) ? $0 : nil } }
   package var policy: Policy? { if case .policy(let policy) = content { policy } else { nil } }
   package var option: String? { if case .option(let value) = content { value } else { nil } }
-  package var kind: String { rule != nil ? "rule" : trigger != nil ? "trigger" : policy != nil ? "policy" : "option" }
+
+  package var kind: String {
+    switch content {
+    case .trigger: rule == nil ? "trigger" : "rule"
+    case .policy: "policy"
+    case .option: "option"
+    case .publication, .membership: "publication"
+    }
+  }
 }
 
 package struct Trigger: Sendable, Hashable {
@@ -100,6 +110,9 @@ package enum OptionName {
   package static let forcedRowSecurity = "forced row security"
   package static let bypassesRowSecurity = "bypass row security"
   package static let noInherit = "no inherit"
+  package static let replicates = "replication"
+  /// See `ReplicaIdentity.option`.
+  package static let replicaIdentity = "replica identity"
   /// Microseconds since 2000-01-01.
   package static let validUntil = "valid until"
   /// Followed by a setting's name. Those of the whole cluster belong to `pg_catalog`.

@@ -84,6 +84,8 @@ package indirect enum Command: Sendable, Hashable {
   case schemaChange(SchemaChangeCommand)
   case shard(ShardCommand)
   case node(NodeCommand)
+  /// Since feature level 16.
+  case stream(StreamCommand)
 }
 
 extension Command {
@@ -99,6 +101,9 @@ extension Command {
     case .migration: (FeatureLevel.coordination, "migrations")
     case .privilege: (FeatureLevel.coordination, "privileges")
     case .materializedView: (FeatureLevel.coordination, "materialized views")
+    case .stream: (FeatureLevel.streams, "replication slots and imports")
+    case .attachment(.set(let attachment)) where attachment.kind == "publication":
+      (FeatureLevel.streams, "publications")
     case .attachment: (FeatureLevel.routines, "triggers, policies and such options")
     case .function(.create(let function, _)) where !function.traits.isEmpty,
       .function(.alter(let function)) where !function.traits.isEmpty:

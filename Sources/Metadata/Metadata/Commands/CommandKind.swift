@@ -86,6 +86,14 @@ package enum CommandKind: String, Sendable, Hashable, CaseIterable {
   case markNodeFailed = "MarkNodeFailed"
   case markNodeWell = "MarkNodeWell"
   case drainNode = "DrainNode"
+  case createSlot = "CreateSlot"
+  case holdSlot = "HoldSlot"
+  case advanceSlot = "AdvanceSlot"
+  case invalidateSlot = "InvalidateSlot"
+  case dropSlot = "DropSlot"
+  case planImport = "PlanImport"
+  case requestImport = "RequestImport"
+  case reportImport = "ReportImport"
 }
 
 extension Command {
@@ -174,6 +182,14 @@ extension Command {
     case .node(.markFailed): .markNodeFailed
     case .node(.markWell): .markNodeWell
     case .node(.drain): .drainNode
+    case .stream(.createSlot): .createSlot
+    case .stream(.holdSlot): .holdSlot
+    case .stream(.advanceSlot): .advanceSlot
+    case .stream(.invalidateSlot): .invalidateSlot
+    case .stream(.dropSlot): .dropSlot
+    case .stream(.planImport): .planImport
+    case .stream(.requestImport): .requestImport
+    case .stream(.reportImport): .reportImport
     }
   }
 }

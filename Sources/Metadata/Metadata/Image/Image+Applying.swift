@@ -52,6 +52,8 @@ extension Image {
       }
     case .sagas:
       if case .schemaChange(let event) = event { schemaChanges.apply(event, at: recordIndex) }
+    case .streams:
+      if case .stream(let event) = event { streams.apply(event) }
     }
   }
 
@@ -66,6 +68,7 @@ extension Image {
     case .clusterRestored(let restored):
       clusterID = restored.clusterID
       clusterName = restored.name
+      streams.restore()
     default: break
     }
   }

@@ -75,9 +75,14 @@ private struct ImageActivity: Sendable, Equatable {
   var manager = ManagerLeadership()
   var migrations = MigrationTable()
   var schemaChanges = SchemaChangeTable()
+  var streams = StreamTable()
 }
 
 extension Image {
+  package var streams: StreamTable {
+    get { activity.value.streams }
+    _modify { yield &activity.value.streams }
+  }
   package var transactions: TransactionTable {
     get { activity.value.transactions }
     _modify { yield &activity.value.transactions }

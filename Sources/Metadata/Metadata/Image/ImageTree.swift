@@ -116,6 +116,7 @@ package struct ImageTree: Sendable {
         ImageEntry("transactions", transactionsNode),
         ImageEntry("migrations", migrationsNode),
         ImageEntry("schema_changes", schemaChangesNode),
+        ImageEntry("streams", image.streams.treeNode),
         ImageEntry("manager", managerNode),
         ImageEntry("compaction_holds", holdsNode),
         ImageEntry("notes", notesNode),

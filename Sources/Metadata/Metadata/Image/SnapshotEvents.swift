@@ -99,6 +99,6 @@ package struct SnapshotEvents: Sendable {
     for installed in image.extensions.values.sorted(by: { $0.id < $1.id }) {
       events.append(.type(.extensionCreated(installed)))
     }
-    return events
+    return events + image.streams.events(since: StreamTable())
   }
 }

@@ -85,11 +85,12 @@ package indirect enum Event: Sendable, Hashable {
   case schemaChange(SchemaChangeEvent)
   case shard(ShardEvent)
   case node(NodeEvent)
+  case stream(StreamEvent)
 }
 
 /// The categories of events by which subscribers and operators filter.
 package enum EventFamily: String, Sendable, Hashable, CaseIterable {
-  case cluster, nodes, shards, catalog, roles, placement, notes, transactions, managers, migrations, sagas
+  case cluster, nodes, shards, catalog, roles, placement, notes, transactions, managers, migrations, sagas, streams
 }
 
 extension Event {
@@ -114,6 +115,7 @@ extension Event {
     case .privilege: .roles
     case .materializedView, .attachment, .function, .type: .catalog
     case .schemaChange: .sagas
+    case .stream: .streams
     }
   }
 
@@ -129,6 +131,8 @@ extension Event {
     case .tableAltered, .indexAltered, .schemaAltered: FeatureLevel.alterations
     case .databaseDropped, .commentChanged: FeatureLevel.comments
     case .type: FeatureLevel.userTypes
+    case .stream: FeatureLevel.streams
+    case .attachment(.set(let attachment)) where attachment.kind == "publication": FeatureLevel.streams
     case .attachment(.set(let attachment)) where attachment.rule != nil: FeatureLevel.applications
     case .tableCreated(let table) where table.partitioning?.expressions.isEmpty == false: FeatureLevel.applications
     case .attachment: FeatureLevel.routines
@@ -209,6 +213,7 @@ extension Event {
     case .schemaChange(let event): event.kind
     case .shard(let event): event.kind
     case .node(let event): event.kind
+    case .stream(let event): event.kind
     }
   }
 
@@ -216,7 +221,7 @@ extension Event {
   package static let kinds =
     plainKinds + TransactionEvent.kinds + ManagerEvent.kinds + MigrationEvent.kinds + PrivilegeEvent.kinds
     + MaterializedViewEvent.kinds + FunctionEvent.kinds + TypeEvent.kinds + SchemaChangeEvent.kinds
-    + ShardEvent.kinds + NodeEvent.kinds
+    + ShardEvent.kinds + NodeEvent.kinds + StreamEvent.kinds
 
   private static let plainKinds = [
     "ClusterCreated", "FeatureLevelRaised", "SettingChanged", "ClusterRestored", "NodeRegistered", "NodeAddressChanged",

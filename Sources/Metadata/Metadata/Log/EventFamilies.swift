@@ -33,6 +33,7 @@ package struct EventFamilies: Sendable, Hashable {
     case .managers: 256
     case .migrations: 512
     case .sagas: 1_024
+    case .streams: 2_048
     }
   }
 }

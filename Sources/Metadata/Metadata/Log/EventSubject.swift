@@ -34,7 +34,7 @@ extension Event {
   fileprivate var hasSubject: Bool {
     switch family {
     case .shards, .catalog, .placement, .transactions, .migrations: true
-    case .cluster, .nodes, .roles, .notes, .managers, .sagas: false
+    case .cluster, .nodes, .roles, .notes, .managers, .sagas, .streams: false
     }
   }
 }
@@ -97,7 +97,7 @@ private struct SubjectResolver {
       .nodeRemoved, .node,
       .roleCreated, .roleAltered, .roleDropped, .noteRecorded, .transaction, .manager, .privilege, .function,
       .attachment,
-      .type,
+      .type, .stream,
       .schemaChange:
       break
     }

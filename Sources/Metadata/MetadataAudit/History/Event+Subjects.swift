@@ -25,7 +25,8 @@ extension Event {
     case .node(let event): [.node(event.nodeID)]
     case .databaseCreated(let database), .databaseAltered(let database): [.object(database.id)]
     case .databaseDropped(let id): [.object(id)]
-    case .attachment(.set(let part)): (part.option == nil ? [.object(part.id)] : []) + [.object(part.parentID)]
+    case .attachment(.set(let part)):
+      (part.trigger != nil || part.policy != nil ? [.object(part.id)] : []) + [.object(part.parentID)]
     case .attachment(.drop(let id, let parent)): [.object(id), .object(parent)]
     case .commentChanged(let comment): [.object(comment.objectID)]
     case .schemaCreated(let schema), .schemaAltered(let schema): [.object(schema.id)]
@@ -66,6 +67,7 @@ extension Event {
     case .type(let event): [.object(event.objectID)]
     case .schemaChange(.planned(let plan)): [.object(plan.objectID)]
     case .schemaChange: []
+    case .stream: [.cluster]
     }
   }
 
@@ -115,7 +117,7 @@ extension Event {
       DefinedObject(identity: .object(type.id), kind: .type, schemaID: type.schemaID, name: type.name)
     case .type(.extensionCreated(let installed)):
       DefinedObject(identity: .object(installed.id), kind: .extension, name: installed.name)
-    case .attachment(.set(let part)) where part.option == nil:
+    case .attachment(.set(let part)) where part.trigger != nil || part.policy != nil:
       DefinedObject(
         identity: .object(part.id), kind: part.trigger == nil ? .policy : .trigger, schemaID: part.parentID,
         name: part.name,
@@ -127,7 +129,7 @@ extension Event {
       .tableDropped, .tableOptionsChanged, .columnDefaultChanged, .indexDropped, .sequenceDropped, .sequenceReserved,
       .sequenceValueSet,
       .viewDropped, .roleDropped, .tabletDropped, .tabletCleared, .transaction, .manager, .migration,
-      .privilege, .materializedView, .function, .type, .schemaChange, .shard, .node:
+      .privilege, .materializedView, .function, .type, .schemaChange, .shard, .node, .stream:
       nil
     }
   }

@@ -129,7 +129,7 @@ extension Record {
   package var isRoutine: Bool {
     events.allSatisfy {
       switch $0 {
-      case .sequenceReserved, .migration(.progressed): true
+      case .sequenceReserved, .migration(.progressed), .stream(.slotAdvanced), .stream(.importProgressed): true
       default: $0.family == .transactions
       }
     }

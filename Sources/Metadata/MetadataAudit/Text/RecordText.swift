@@ -101,7 +101,19 @@ enum EventText {
     case .node(.failed(let id, let reason)): return "\(names[id]): \(reason)"
     case .node(.drainBegun(let id, let seconds)): return "\(names[id]), within \(seconds) s"
     case .node(let event): return names[event.nodeID]
+    case .stream(let event): return text(event)
     default: return catalogText(event, names)
+    }
+  }
+
+  private static func text(_ event: StreamEvent) -> String {
+    switch event {
+    case .slotSet(let slot): "\(slot.name): \(slot.text)"
+    case .slotAdvanced(let name, _, let confirmed): "\(name): at \(LSNText.text(confirmed))"
+    case .slotDropped(let name): name
+    case .importSet(let state): "\(state.plan.name): \(state.text)"
+    case .importProgressed(let name, let progress):
+      "\(name): \(progress.rows) rows, \(progress.lagMilliseconds) ms behind"
     }
   }
 

@@ -24,6 +24,7 @@ struct AttachmentDecider {
       if case .roleCreated(let role) = event { attachment.parentID = role.id }
       if case .databaseCreated(let database) = event { attachment.parentID = database.id }
     }
+    if draft.membership != nil { attachment.dependencies = [try publication(of: draft)] }
     let siblings = decision.image.attachments[attachment.parentID] ?? []
     guard ([attachment.parentID] + draft.dependencies).allSatisfy(decision.image.exists),
       draft.id.rawValue == 0 || siblings.contains(where: { $0.id == draft.id })
@@ -50,6 +51,16 @@ struct AttachmentDecider {
     if !siblings.contains(attachment) { decision.emit(.attachment(.set(attachment))) }
   }
 
+  /// It may have been created by the same request.
+  private func publication(of member: Attachment) throws(Rejection) -> ObjectID {
+    let schema = decision.image.schemas[decision.image.tables[member.parentID]?.schemaID ?? member.parentID]
+    guard let found = Publications(of: schema?.databaseID ?? WellKnown.firstDatabase, decision.image)[member.name]
+    else {
+      throw Rejection(.undefinedObject, "publication \"\(member.name)\" does not exist")
+    }
+    return found.id
+  }
+
   /// Refuses a change of a table after which a trigger or policy lacks a column.
   func checkAttachments(of table: TableDefinition, _ transaction: GlobalTransactionID?) throws(Rejection) {
     for attachment in (transaction.map(decision.image.including) ?? decision.image).attachments[table.id] ?? [] {
@@ -58,7 +69,9 @@ struct AttachmentDecider {
       throw Rejection(
         .dependentObjectsStillExist,
         "cannot drop or rename column \(quotedIdentifier(column)) because \(decision.description(attachment)) depends on it",
-        hint: "Drop the \(attachment.kind), and create it again afterwards.")
+        hint: attachment.membership != nil
+          ? "Drop the table from the publication, and add it again afterwards."
+          : "Drop the \(attachment.kind), and create it again afterwards.")
     }
   }
 

@@ -54,6 +54,7 @@ struct DatabaseDecider {
     guard id != WellKnown.firstDatabase else {
       throw Rejection(.objectInUse, "cannot drop database \"\(database.name)\": the cluster needs it")
     }
+    try StreamDecider(decision).dropSlots(of: database)
     let schemas = decision.image.schemas.values.filter { $0.databaseID == id }.map(\.id).sorted()
     for schema in schemas { try DropDecider(decision).dropSchema(schema, true) }
     decision.emit(.databaseDropped(id))
@@ -77,6 +78,7 @@ struct DatabaseDecider {
 
   /// The sessions of a node that has failed or gone are over, and with them their temporary objects.
   func endSessions(of node: NodeID) {
+    StreamDecider(decision).releaseSlots(of: node)
     for schema in decision.image.schemas.values.filter({ $0.session?.nodeID == node }).sorted(by: { $0.id < $1.id }) {
       // If that is refused, the schema stays until the node starts again.
       try? decision.attempt { () throws(Rejection) in try DropDecider(decision).dropSchema(schema.id, true) }

@@ -67,6 +67,10 @@ extension ObjectDecider {
       case .option(var value):
         if old.name.hasPrefix(OptionName.columnDefault) { renew(&value) }
         attachment.content = .option(value)
+      case .membership(var membership):
+        renew(&membership.filter)
+        attachment.content = .membership(membership)
+      case .publication: break
       }
       if attachment != old { decision.emit(.attachment(.set(attachment))) }
     }

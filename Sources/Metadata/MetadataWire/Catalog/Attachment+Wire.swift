@@ -36,6 +36,13 @@ extension AttachmentChange {
       var policy = Policy(command: given.command, isPermissive: given.isPermissive)
       (policy.roles, policy.condition, policy.check) = (given.roles.map(ObjectID.init), given.condition, given.check)
       attachment.content = .policy(policy)
+    case .publication(let given):
+      var publication = Publication()
+      publication.actions = Set(given.actions.compactMap(Publication.Action.init))
+      (publication.hasAllTables, publication.usesPartitionRoot) = (given.hasAllTables_p, given.usesPartitionRoot)
+      attachment.content = .publication(publication)
+    case .membership(let given):
+      attachment.content = .membership(.init(attributes: given.attributes.map(Int.init), filter: given.filter))
     case .option, nil: break
     }
     self = .set(attachment)
@@ -49,6 +56,15 @@ extension Attachment {
       ($0.dependencies, $0.columns) = (dependencies.map(\.rawValue), columns)
       switch content {
       case .option(let value): $0.option = value
+      case .publication(let publication):
+        $0.publication = .with {
+          $0.actions = publication.actions.map(\.rawValue).sorted()
+          ($0.hasAllTables_p, $0.usesPartitionRoot) = (publication.hasAllTables, publication.usesPartitionRoot)
+        }
+      case .membership(let membership):
+        $0.membership = .with {
+          ($0.attributes, $0.filter) = (membership.attributes.map { UInt32(clamping: $0) }, membership.filter)
+        }
       case .trigger(let trigger):
         $0.trigger = .with {
           ($0.type, $0.functionID) = (trigger.kind.rawValue, trigger.functionID.rawValue)

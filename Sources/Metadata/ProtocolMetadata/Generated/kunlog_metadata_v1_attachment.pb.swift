@@ -20,7 +20,7 @@ fileprivate nonisolated struct _GeneratedWithProtocGenSwiftVersion: SwiftProtobu
   typealias Version = _2
 }
 
-/// A trigger, policy or option of an object, with which it is dropped. Since feature level 6.
+/// A trigger, policy, publication or option of an object, with which it is dropped. Since feature level 6.
 package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -58,6 +58,22 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     set {content = .option(newValue)}
   }
 
+  package var publication: Kunlog_Metadata_V1_Attachment.Publication {
+    get {
+      if case .publication(let v)? = content {return v}
+      return Kunlog_Metadata_V1_Attachment.Publication()
+    }
+    set {content = .publication(newValue)}
+  }
+
+  package var membership: Kunlog_Metadata_V1_Attachment.Membership {
+    get {
+      if case .membership(let v)? = content {return v}
+      return Kunlog_Metadata_V1_Attachment.Membership()
+    }
+    set {content = .membership(newValue)}
+  }
+
   /// Other objects, and columns of the parent, that it needs.
   package var dependencies: [UInt32] = []
 
@@ -69,6 +85,8 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     case trigger(Kunlog_Metadata_V1_Attachment.Trigger)
     case policy(Kunlog_Metadata_V1_Attachment.Policy)
     case option(String)
+    case publication(Kunlog_Metadata_V1_Attachment.Publication)
+    case membership(Kunlog_Metadata_V1_Attachment.Membership)
 
   }
 
@@ -131,6 +149,41 @@ package nonisolated struct Kunlog_Metadata_V1_Attachment: Sendable {
     package init() {}
   }
 
+  /// Of a database; its owner is its dependency. Since feature level 16.
+  package nonisolated struct Publication: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Of insert, update, delete and truncate.
+    package var actions: [String] = []
+
+    package var hasAllTables_p: Bool = false
+
+    package var usesPartitionRoot: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
+  /// Of a table or schema, with the name of its publication, which is its dependency. Since feature level 16.
+  package nonisolated struct Membership: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// pg_attribute.attnum; none: all.
+    package var attributes: [UInt32] = []
+
+    /// SQL text, or empty.
+    package var filter: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+  }
+
   package init() {}
 }
 
@@ -154,7 +207,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Attachment"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}parent_id\0\u{1}name\0\u{1}trigger\0\u{1}policy\0\u{1}option\0\u{1}dependencies\0\u{1}columns\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{3}parent_id\0\u{1}name\0\u{1}trigger\0\u{1}policy\0\u{1}option\0\u{1}dependencies\0\u{1}columns\0\u{1}publication\0\u{1}membership\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -201,6 +254,32 @@ nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, Swif
       }()
       case 7: try { try decoder.decodeRepeatedUInt32Field(value: &self.dependencies) }()
       case 8: try { try decoder.decodeRepeatedStringField(value: &self.columns) }()
+      case 9: try {
+        var v: Kunlog_Metadata_V1_Attachment.Publication?
+        var hadOneofValue = false
+        if let current = self.content {
+          hadOneofValue = true
+          if case .publication(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.content = .publication(v)
+        }
+      }()
+      case 10: try {
+        var v: Kunlog_Metadata_V1_Attachment.Membership?
+        var hadOneofValue = false
+        if let current = self.content {
+          hadOneofValue = true
+          if case .membership(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.content = .membership(v)
+        }
+      }()
       default: break
       }
     }
@@ -233,13 +312,24 @@ nonisolated extension Kunlog_Metadata_V1_Attachment: SwiftProtobuf.Message, Swif
       guard case .option(let v)? = self.content else { preconditionFailure() }
       try visitor.visitSingularStringField(value: v, fieldNumber: 6)
     }()
-    case nil: break
+    default: break
     }
     if !self.dependencies.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.dependencies, fieldNumber: 7)
     }
     if !self.columns.isEmpty {
       try visitor.visitRepeatedStringField(value: self.columns, fieldNumber: 8)
+    }
+    switch self.content {
+    case .publication?: try {
+      guard case .publication(let v)? = self.content else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    }()
+    case .membership?: try {
+      guard case .membership(let v)? = self.content else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 10)
+    }()
+    default: break
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -381,6 +471,81 @@ nonisolated extension Kunlog_Metadata_V1_Attachment.Policy: SwiftProtobuf.Messag
     if lhs.roles != rhs.roles {return false}
     if lhs.condition != rhs.condition {return false}
     if lhs.check != rhs.check {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Attachment.Publication: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_Attachment.protoMessageName + ".Publication"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}actions\0\u{3}has_all_tables\0\u{3}uses_partition_root\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedStringField(value: &self.actions) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.hasAllTables_p) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.usesPartitionRoot) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.actions.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.actions, fieldNumber: 1)
+    }
+    if self.hasAllTables_p != false {
+      try visitor.visitSingularBoolField(value: self.hasAllTables_p, fieldNumber: 2)
+    }
+    if self.usesPartitionRoot != false {
+      try visitor.visitSingularBoolField(value: self.usesPartitionRoot, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Attachment.Publication, rhs: Kunlog_Metadata_V1_Attachment.Publication) -> Bool {
+    if lhs.actions != rhs.actions {return false}
+    if lhs.hasAllTables_p != rhs.hasAllTables_p {return false}
+    if lhs.usesPartitionRoot != rhs.usesPartitionRoot {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_Attachment.Membership: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Metadata_V1_Attachment.protoMessageName + ".Membership"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}attributes\0\u{1}filter\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedUInt32Field(value: &self.attributes) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.filter) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.attributes.isEmpty {
+      try visitor.visitPackedUInt32Field(value: self.attributes, fieldNumber: 1)
+    }
+    if !self.filter.isEmpty {
+      try visitor.visitSingularStringField(value: self.filter, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_Attachment.Membership, rhs: Kunlog_Metadata_V1_Attachment.Membership) -> Bool {
+    if lhs.attributes != rhs.attributes {return false}
+    if lhs.filter != rhs.filter {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

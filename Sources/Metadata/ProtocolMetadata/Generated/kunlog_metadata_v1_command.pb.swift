@@ -716,6 +716,71 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     set {kind = .dropExtensions(newValue)}
   }
 
+  /// stream.proto. Since feature level 16.
+  package var createSlot: Kunlog_Metadata_V1_ReplicationSlot {
+    get {
+      if case .createSlot(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_ReplicationSlot()
+    }
+    set {kind = .createSlot(newValue)}
+  }
+
+  package var holdSlot: Kunlog_Metadata_V1_SlotClaim {
+    get {
+      if case .holdSlot(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_SlotClaim()
+    }
+    set {kind = .holdSlot(newValue)}
+  }
+
+  package var advanceSlot: Kunlog_Metadata_V1_SlotProgress {
+    get {
+      if case .advanceSlot(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_SlotProgress()
+    }
+    set {kind = .advanceSlot(newValue)}
+  }
+
+  package var invalidateSlot: Kunlog_Metadata_V1_InvalidateSlot {
+    get {
+      if case .invalidateSlot(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_InvalidateSlot()
+    }
+    set {kind = .invalidateSlot(newValue)}
+  }
+
+  package var dropSlot: Kunlog_Metadata_V1_SlotClaim {
+    get {
+      if case .dropSlot(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_SlotClaim()
+    }
+    set {kind = .dropSlot(newValue)}
+  }
+
+  package var planImport: Kunlog_Metadata_V1_ImportPlan {
+    get {
+      if case .planImport(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_ImportPlan()
+    }
+    set {kind = .planImport(newValue)}
+  }
+
+  package var requestImport: Kunlog_Metadata_V1_RequestImport {
+    get {
+      if case .requestImport(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_RequestImport()
+    }
+    set {kind = .requestImport(newValue)}
+  }
+
+  package var reportImport: Kunlog_Metadata_V1_ReportImport {
+    get {
+      if case .reportImport(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_ReportImport()
+    }
+    set {kind = .reportImport(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -820,6 +885,15 @@ package nonisolated struct Kunlog_Metadata_V1_Command: Sendable {
     case dropTypes(Kunlog_Metadata_V1_DropObjects)
     case createExtension(Kunlog_Metadata_V1_Extension)
     case dropExtensions(Kunlog_Metadata_V1_DropObjects)
+    /// stream.proto. Since feature level 16.
+    case createSlot(Kunlog_Metadata_V1_ReplicationSlot)
+    case holdSlot(Kunlog_Metadata_V1_SlotClaim)
+    case advanceSlot(Kunlog_Metadata_V1_SlotProgress)
+    case invalidateSlot(Kunlog_Metadata_V1_InvalidateSlot)
+    case dropSlot(Kunlog_Metadata_V1_SlotClaim)
+    case planImport(Kunlog_Metadata_V1_ImportPlan)
+    case requestImport(Kunlog_Metadata_V1_RequestImport)
+    case reportImport(Kunlog_Metadata_V1_ReportImport)
 
   }
 
@@ -2240,7 +2314,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}create_cluster\0\u{3}set_setting\0\u{3}register_node\0\u{3}update_node_address\0\u{3}remove_node\0\u{3}create_shard\0\u{3}add_replica\0\u{3}record_note\0\u{3}raise_feature_level\0\u{4}\u{b}create_schema\0\u{3}drop_schema\0\u{3}create_table\0\u{3}drop_tables\0\u{3}truncate_tables\0\u{3}create_index\0\u{3}drop_indexes\0\u{3}create_sequence\0\u{3}alter_sequence\0\u{3}drop_sequences\0\u{3}reserve_sequence\0\u{3}set_sequence_value\0\u{3}create_view\0\u{3}drop_views\0\u{3}create_role\0\u{3}alter_role\0\u{3}drop_role\0\u{3}set_table_options\0\u{3}alter_table\0\u{3}alter_object\0\u{3}grant_privileges\0\u{3}revoke_privileges\0\u{3}grant_roles\0\u{3}revoke_roles\0\u{3}create_materialized_view\0\u{3}refresh_materialized_view\0\u{3}drop_materialized_views\0\u{3}create_function\0\u{3}drop_functions\0\u{4}\u{2}plan_schema_change\0\u{3}complete_schema_change_step\0\u{3}fail_schema_change\0\u{3}pause_schema_change\0\u{3}resume_schema_change\0\u{3}state_schema_change\0\u{4}\u{5}decide_transaction\0\u{3}resolve_transaction\0\u{3}settle_transactions\0\u{3}add_definitions\0\u{3}undo_definitions\0\u{4}\u{6}elect_manager\0\u{3}resign_manager\0\u{4}\u{9}plan_migration\0\u{3}advance_migration\0\u{3}pause_migration\0\u{3}resume_migration\0\u{3}retry_migration\0\u{3}fail_migration\0\u{3}reverse_migration\0\u{3}give_up_reverse\0\u{3}complete_migration\0\u{3}report_migration\0\u{3}expire_cut\0\u{4}\u{a}drain_shard\0\u{3}undrain_shard\0\u{3}remove_shard\0\u{3}remove_replica\0\u{3}mark_node_failed\0\u{3}mark_node_well\0\u{3}drain_node\0\u{3}set_shard_class\0\u{3}set_shard_fullsync\0\u{4}\u{c}set_comment\0\u{3}create_database\0\u{3}drop_database\0\u{3}create_temporary_schema\0\u{3}create_type\0\u{3}replace_type\0\u{3}drop_types\0\u{3}create_extension\0\u{3}drop_extensions\0\u{4}\u{2}set_attachment\0\u{3}drop_attachment\0\u{3}alter_function\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}create_cluster\0\u{3}set_setting\0\u{3}register_node\0\u{3}update_node_address\0\u{3}remove_node\0\u{3}create_shard\0\u{3}add_replica\0\u{3}record_note\0\u{3}raise_feature_level\0\u{4}\u{b}create_schema\0\u{3}drop_schema\0\u{3}create_table\0\u{3}drop_tables\0\u{3}truncate_tables\0\u{3}create_index\0\u{3}drop_indexes\0\u{3}create_sequence\0\u{3}alter_sequence\0\u{3}drop_sequences\0\u{3}reserve_sequence\0\u{3}set_sequence_value\0\u{3}create_view\0\u{3}drop_views\0\u{3}create_role\0\u{3}alter_role\0\u{3}drop_role\0\u{3}set_table_options\0\u{3}alter_table\0\u{3}alter_object\0\u{3}grant_privileges\0\u{3}revoke_privileges\0\u{3}grant_roles\0\u{3}revoke_roles\0\u{3}create_materialized_view\0\u{3}refresh_materialized_view\0\u{3}drop_materialized_views\0\u{3}create_function\0\u{3}drop_functions\0\u{4}\u{2}plan_schema_change\0\u{3}complete_schema_change_step\0\u{3}fail_schema_change\0\u{3}pause_schema_change\0\u{3}resume_schema_change\0\u{3}state_schema_change\0\u{4}\u{5}decide_transaction\0\u{3}resolve_transaction\0\u{3}settle_transactions\0\u{3}add_definitions\0\u{3}undo_definitions\0\u{4}\u{6}elect_manager\0\u{3}resign_manager\0\u{4}\u{9}plan_migration\0\u{3}advance_migration\0\u{3}pause_migration\0\u{3}resume_migration\0\u{3}retry_migration\0\u{3}fail_migration\0\u{3}reverse_migration\0\u{3}give_up_reverse\0\u{3}complete_migration\0\u{3}report_migration\0\u{3}expire_cut\0\u{4}\u{a}drain_shard\0\u{3}undrain_shard\0\u{3}remove_shard\0\u{3}remove_replica\0\u{3}mark_node_failed\0\u{3}mark_node_well\0\u{3}drain_node\0\u{3}set_shard_class\0\u{3}set_shard_fullsync\0\u{4}\u{c}set_comment\0\u{3}create_database\0\u{3}drop_database\0\u{3}create_temporary_schema\0\u{3}create_type\0\u{3}replace_type\0\u{3}drop_types\0\u{3}create_extension\0\u{3}drop_extensions\0\u{4}\u{2}set_attachment\0\u{3}drop_attachment\0\u{3}alter_function\0\u{3}create_slot\0\u{3}hold_slot\0\u{3}advance_slot\0\u{3}invalidate_slot\0\u{3}drop_slot\0\u{3}plan_import\0\u{3}request_import\0\u{3}report_import\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3327,6 +3401,110 @@ nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftPr
           self.kind = .alterFunction(v)
         }
       }()
+      case 133: try {
+        var v: Kunlog_Metadata_V1_ReplicationSlot?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .createSlot(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .createSlot(v)
+        }
+      }()
+      case 134: try {
+        var v: Kunlog_Metadata_V1_SlotClaim?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .holdSlot(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .holdSlot(v)
+        }
+      }()
+      case 135: try {
+        var v: Kunlog_Metadata_V1_SlotProgress?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .advanceSlot(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .advanceSlot(v)
+        }
+      }()
+      case 136: try {
+        var v: Kunlog_Metadata_V1_InvalidateSlot?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .invalidateSlot(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .invalidateSlot(v)
+        }
+      }()
+      case 137: try {
+        var v: Kunlog_Metadata_V1_SlotClaim?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .dropSlot(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .dropSlot(v)
+        }
+      }()
+      case 138: try {
+        var v: Kunlog_Metadata_V1_ImportPlan?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .planImport(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .planImport(v)
+        }
+      }()
+      case 139: try {
+        var v: Kunlog_Metadata_V1_RequestImport?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .requestImport(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .requestImport(v)
+        }
+      }()
+      case 140: try {
+        var v: Kunlog_Metadata_V1_ReportImport?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .reportImport(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .reportImport(v)
+        }
+      }()
       default: break
       }
     }
@@ -3669,6 +3847,38 @@ nonisolated extension Kunlog_Metadata_V1_Command: SwiftProtobuf.Message, SwiftPr
     case .alterFunction?: try {
       guard case .alterFunction(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 132)
+    }()
+    case .createSlot?: try {
+      guard case .createSlot(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 133)
+    }()
+    case .holdSlot?: try {
+      guard case .holdSlot(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 134)
+    }()
+    case .advanceSlot?: try {
+      guard case .advanceSlot(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 135)
+    }()
+    case .invalidateSlot?: try {
+      guard case .invalidateSlot(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 136)
+    }()
+    case .dropSlot?: try {
+      guard case .dropSlot(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 137)
+    }()
+    case .planImport?: try {
+      guard case .planImport(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 138)
+    }()
+    case .requestImport?: try {
+      guard case .requestImport(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 139)
+    }()
+    case .reportImport?: try {
+      guard case .reportImport(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 140)
     }()
     case nil: break
     }

@@ -837,6 +837,47 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     set {kind = .extensionDropped(newValue)}
   }
 
+  /// stream.proto. Since feature level 16.
+  package var slotSet: Kunlog_Metadata_V1_ReplicationSlot {
+    get {
+      if case .slotSet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_ReplicationSlot()
+    }
+    set {kind = .slotSet(newValue)}
+  }
+
+  package var slotAdvanced: Kunlog_Metadata_V1_SlotProgress {
+    get {
+      if case .slotAdvanced(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_SlotProgress()
+    }
+    set {kind = .slotAdvanced(newValue)}
+  }
+
+  package var slotDropped: Kunlog_Metadata_V1_SlotClaim {
+    get {
+      if case .slotDropped(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_SlotClaim()
+    }
+    set {kind = .slotDropped(newValue)}
+  }
+
+  package var importSet: Kunlog_Metadata_V1_Import {
+    get {
+      if case .importSet(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_Import()
+    }
+    set {kind = .importSet(newValue)}
+  }
+
+  package var importProgressed: Kunlog_Metadata_V1_ImportProgress {
+    get {
+      if case .importProgressed(let v)? = kind {return v}
+      return Kunlog_Metadata_V1_ImportProgress()
+    }
+    set {kind = .importProgressed(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -969,6 +1010,12 @@ package nonisolated struct Kunlog_Metadata_V1_Event: Sendable {
     case typeDropped(Kunlog_Metadata_V1_TypeDropped)
     case extensionCreated(Kunlog_Metadata_V1_Extension)
     case extensionDropped(Kunlog_Metadata_V1_ExtensionDropped)
+    /// stream.proto. Since feature level 16.
+    case slotSet(Kunlog_Metadata_V1_ReplicationSlot)
+    case slotAdvanced(Kunlog_Metadata_V1_SlotProgress)
+    case slotDropped(Kunlog_Metadata_V1_SlotClaim)
+    case importSet(Kunlog_Metadata_V1_Import)
+    case importProgressed(Kunlog_Metadata_V1_ImportProgress)
 
   }
 
@@ -1394,7 +1441,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Event"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_created\0\u{3}feature_level_raised\0\u{3}setting_changed\0\u{3}cluster_restored\0\u{4}\u{6}node_registered\0\u{3}node_address_changed\0\u{3}node_removed\0\u{3}node_failed\0\u{3}node_returned\0\u{3}node_drain_begun\0\u{4}\u{5}shard_created\0\u{3}replica_added\0\u{3}replica_removed\0\u{3}shard_drain_begun\0\u{3}shard_drain_cancelled\0\u{3}shard_removed\0\u{3}shard_class_set\0\u{3}shard_fullsync_set\0\u{4}\u{3}database_created\0\u{3}schema_created\0\u{3}schema_dropped\0\u{3}table_created\0\u{3}table_dropped\0\u{3}column_default_changed\0\u{3}index_created\0\u{3}index_dropped\0\u{3}sequence_created\0\u{3}sequence_altered\0\u{3}sequence_dropped\0\u{3}sequence_reserved\0\u{3}sequence_value_set\0\u{3}view_created\0\u{3}view_replaced\0\u{3}view_dropped\0\u{3}materialized_view_created\0\u{3}materialized_view_refreshed\0\u{3}function_created\0\u{3}function_replaced\0\u{3}function_dropped\0\u{3}schema_change_planned\0\u{3}schema_change_step_done\0\u{3}schema_change_completed\0\u{3}schema_change_failed\0\u{3}table_options_changed\0\u{3}table_altered\0\u{3}index_altered\0\u{3}schema_altered\0\u{4}\u{2}role_created\0\u{3}role_altered\0\u{3}role_dropped\0\u{3}privileges_changed\0\u{3}role_granted\0\u{3}role_revoked\0\u{3}schema_change_paused\0\u{3}schema_change_resumed\0\u{3}schema_change_stated\0\u{4}\u{c}tablet_created\0\u{3}tablet_dropped\0\u{3}tablet_cleared\0\u{4}\u{12}note_recorded\0\u{4}\u{a}transaction_decided\0\u{3}transaction_resolved\0\u{3}transactions_settled\0\u{3}definitions_added\0\u{3}definitions_undone\0\u{4}\u{6}manager_elected\0\u{3}manager_resigned\0\u{4}\u{9}migration_planned\0\u{3}migration_snapshot_taken\0\u{3}migration_transferred\0\u{3}migration_loaded\0\u{3}migration_caught_up\0\u{3}migration_writes_cut\0\u{3}tablet_routed\0\u{3}migration_finishing\0\u{3}migration_source_dropped\0\u{3}migration_paused\0\u{3}migration_resumed\0\u{3}migration_retried\0\u{3}migration_failed\0\u{3}migration_rolled_back\0\u{3}migration_reversed\0\u{3}migration_abandoned\0\u{3}migration_reverse_requested\0\u{3}migration_reverse_given_up\0\u{3}migration_progressed\0\u{4}\u{c}comment_changed\0\u{3}database_dropped\0\u{3}type_created\0\u{3}type_altered\0\u{3}type_dropped\0\u{3}extension_created\0\u{3}extension_dropped\0\u{4}\u{4}attachment_set\0\u{3}attachment_dropped\0\u{3}database_altered\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_created\0\u{3}feature_level_raised\0\u{3}setting_changed\0\u{3}cluster_restored\0\u{4}\u{6}node_registered\0\u{3}node_address_changed\0\u{3}node_removed\0\u{3}node_failed\0\u{3}node_returned\0\u{3}node_drain_begun\0\u{4}\u{5}shard_created\0\u{3}replica_added\0\u{3}replica_removed\0\u{3}shard_drain_begun\0\u{3}shard_drain_cancelled\0\u{3}shard_removed\0\u{3}shard_class_set\0\u{3}shard_fullsync_set\0\u{4}\u{3}database_created\0\u{3}schema_created\0\u{3}schema_dropped\0\u{3}table_created\0\u{3}table_dropped\0\u{3}column_default_changed\0\u{3}index_created\0\u{3}index_dropped\0\u{3}sequence_created\0\u{3}sequence_altered\0\u{3}sequence_dropped\0\u{3}sequence_reserved\0\u{3}sequence_value_set\0\u{3}view_created\0\u{3}view_replaced\0\u{3}view_dropped\0\u{3}materialized_view_created\0\u{3}materialized_view_refreshed\0\u{3}function_created\0\u{3}function_replaced\0\u{3}function_dropped\0\u{3}schema_change_planned\0\u{3}schema_change_step_done\0\u{3}schema_change_completed\0\u{3}schema_change_failed\0\u{3}table_options_changed\0\u{3}table_altered\0\u{3}index_altered\0\u{3}schema_altered\0\u{4}\u{2}role_created\0\u{3}role_altered\0\u{3}role_dropped\0\u{3}privileges_changed\0\u{3}role_granted\0\u{3}role_revoked\0\u{3}schema_change_paused\0\u{3}schema_change_resumed\0\u{3}schema_change_stated\0\u{4}\u{c}tablet_created\0\u{3}tablet_dropped\0\u{3}tablet_cleared\0\u{4}\u{12}note_recorded\0\u{4}\u{a}transaction_decided\0\u{3}transaction_resolved\0\u{3}transactions_settled\0\u{3}definitions_added\0\u{3}definitions_undone\0\u{4}\u{6}manager_elected\0\u{3}manager_resigned\0\u{4}\u{9}migration_planned\0\u{3}migration_snapshot_taken\0\u{3}migration_transferred\0\u{3}migration_loaded\0\u{3}migration_caught_up\0\u{3}migration_writes_cut\0\u{3}tablet_routed\0\u{3}migration_finishing\0\u{3}migration_source_dropped\0\u{3}migration_paused\0\u{3}migration_resumed\0\u{3}migration_retried\0\u{3}migration_failed\0\u{3}migration_rolled_back\0\u{3}migration_reversed\0\u{3}migration_abandoned\0\u{3}migration_reverse_requested\0\u{3}migration_reverse_given_up\0\u{3}migration_progressed\0\u{4}\u{c}comment_changed\0\u{3}database_dropped\0\u{3}type_created\0\u{3}type_altered\0\u{3}type_dropped\0\u{3}extension_created\0\u{3}extension_dropped\0\u{4}\u{4}attachment_set\0\u{3}attachment_dropped\0\u{3}database_altered\0\u{3}slot_set\0\u{3}slot_advanced\0\u{3}slot_dropped\0\u{3}import_set\0\u{3}import_progressed\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2650,6 +2697,71 @@ nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProt
           self.kind = .databaseAltered(v)
         }
       }()
+      case 173: try {
+        var v: Kunlog_Metadata_V1_ReplicationSlot?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .slotSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .slotSet(v)
+        }
+      }()
+      case 174: try {
+        var v: Kunlog_Metadata_V1_SlotProgress?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .slotAdvanced(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .slotAdvanced(v)
+        }
+      }()
+      case 175: try {
+        var v: Kunlog_Metadata_V1_SlotClaim?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .slotDropped(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .slotDropped(v)
+        }
+      }()
+      case 176: try {
+        var v: Kunlog_Metadata_V1_Import?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .importSet(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .importSet(v)
+        }
+      }()
+      case 177: try {
+        var v: Kunlog_Metadata_V1_ImportProgress?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .importProgressed(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .importProgressed(v)
+        }
+      }()
       default: break
       }
     }
@@ -3044,6 +3156,26 @@ nonisolated extension Kunlog_Metadata_V1_Event: SwiftProtobuf.Message, SwiftProt
     case .databaseAltered?: try {
       guard case .databaseAltered(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 172)
+    }()
+    case .slotSet?: try {
+      guard case .slotSet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 173)
+    }()
+    case .slotAdvanced?: try {
+      guard case .slotAdvanced(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 174)
+    }()
+    case .slotDropped?: try {
+      guard case .slotDropped(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 175)
+    }()
+    case .importSet?: try {
+      guard case .importSet(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 176)
+    }()
+    case .importProgressed?: try {
+      guard case .importProgressed(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 177)
     }()
     case nil: break
     }

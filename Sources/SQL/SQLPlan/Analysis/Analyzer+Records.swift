@@ -3,32 +3,35 @@ import SQLTypes
 
 // Functions of the catalog that return rows of several columns.
 extension Analyzer {
-  /// The function of a call and its argument; nil if it is another function.
+  /// The function of a call and its arguments; nil if it is another function.
   private func recordCall(
     _ call: FunctionCall, _ scope: Scope
-  ) throws(SQLError) -> (function: RecordFunction, argument: TypedExpression)? {
+  ) throws(SQLError) -> (function: RecordFunction, arguments: [TypedExpression])? {
     let schema = call.name.count > 1 ? call.name[call.name.count - 2] : "pg_catalog"
-    guard let function = RecordFunction.all.first(where: { $0.name == call.name.last && $0.schema == schema }) else {
-      return nil
+    let named = RecordFunction.all.filter { $0.name == call.name.last && $0.schema == schema }
+    guard !named.isEmpty else { return nil }
+    var arguments = try expressions.all(call.arguments, scope)
+    guard let function = named.first(where: { $0.arguments.count == arguments.count }) else {
+      throw typing.noFunction(call, arguments.map(\.type))
     }
-    guard call.arguments.count == 1 else {
-      throw typing.noFunction(call, try expressions.all(call.arguments, scope).map(\.type))
+    for (place, type) in function.arguments.enumerated() {
+      if type.isArray { arguments[place] = try expressions.arrayOfVector(arguments[place]) }
+      if !type.isArray || arguments[place].type.oid == SQLType.unknown.oid {
+        arguments[place] = try typing.coerce(arguments[place], to: type, .implicit)
+      }
+      guard arguments[place].type.isArray == type.isArray else { throw typing.noFunction(call, arguments.map(\.type)) }
     }
-    var argument = try expressions.arrayOfVector(expressions.analyze(call.arguments[0], scope))
-    if argument.type.oid == SQLType.unknown.oid {
-      argument = try typing.coerce(argument, to: function.argument, .implicit)
-    }
-    guard argument.type.isArray else { throw typing.noFunction(call, [argument.type]) }
-    return (function, argument)
+    return (function, arguments)
   }
 
   /// The records that a call returns; nil if it is another function.
   func recordFunction(_ call: FunctionCall, _ scope: Scope) throws(SQLError) -> RangeTable.SetFunction? {
-    guard let (function, argument) = try recordCall(call, scope) else { return nil }
+    guard let (function, given) = try recordCall(call, scope) else { return nil }
+    let arguments: [TypedExpression] = [.constant(.integer(Int64(function.number)), .int4)] + given
     let signature = FunctionSignature(
-      kind: .function, name: function.name, argumentTypes: [.int4, .any], resultType: .textArray,
-      volatility: .stable, implementation: .sqlite("pg_catalog_records"))
-    let arguments: [TypedExpression] = [.constant(.integer(Int64(function.number)), .int4), argument]
+      kind: .function, name: function.name, argumentTypes: [.int4] + given.map { _ in .any }, resultType: .textArray,
+      volatility: function.changesState ? .volatile : .stable,
+      implementation: .sqlite(function.changesState ? function.name : "pg_catalog_records"))
     return setFunction(
       .elements(.call(TypedExpression.Call(signature: signature, arguments: arguments, type: .textArray))),
       of: function.rowType)

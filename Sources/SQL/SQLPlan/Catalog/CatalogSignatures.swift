@@ -31,6 +31,7 @@ enum CatalogSignatures {
     pg_get_viewdef oid int4 => text stable pg_catalog_get_viewdef
     pg_get_partkeydef oid => text stable pg_catalog_get_partkeydef
     pg_get_partition_constraintdef oid => text stable pg_catalog_get_partition_constraintdef
+    pg_get_replica_identity_index regclass => regclass stable pg_catalog_identity_index
     pg_get_ruledef oid => text stable pg_catalog_get_ruledef
     pg_get_ruledef oid bool => text stable pg_catalog_get_ruledef
     pg_get_triggerdef oid => text stable pg_catalog_get_triggerdef

@@ -6,7 +6,7 @@ import SQLTypes
 package struct RecordFunction: Sendable {
   var schema: String
   package var name: String
-  var argument: SQLType
+  var arguments: [SQLType]
   var columns: [VirtualRelation.Column]
   /// Its place in `all`.
   var number: Int
@@ -15,9 +15,11 @@ package struct RecordFunction: Sendable {
 
   package static let all: [RecordFunction] = table.split(separator: "\n").enumerated().map { number, line in
     let words = line.split(separator: " ")
+    let arrow = words.firstIndex(of: "=>") ?? 2
     return RecordFunction(
-      schema: String(words[0]), name: String(words[1]), argument: SQLType.named(String(words[2])) ?? .anyarray,
-      columns: words[4...].map { word in
+      schema: String(words[0]), name: String(words[1]),
+      arguments: words[2..<arrow].map { SQLType.named(String($0)) ?? .anyarray },
+      columns: words[(arrow + 1)...].map { word in
         let parts = word.split(separator: ":")
         return VirtualRelation.Column(String(parts[0]), SQLType.named(String(parts[1])) ?? .text)
       }, number: number)
@@ -27,7 +29,14 @@ package struct RecordFunction: Sendable {
     pg_catalog aclexplode aclitem[] => grantor:oid grantee:oid privilege_type:text is_grantable:bool
     pg_catalog pg_options_to_table text[] => option_name:text option_value:text
     information_schema _pg_expandarray int4[] => x:int4 n:int4
+    pg_catalog pg_get_publication_tables text => relid:oid attrs:int2vector qual:pg_node_tree
+    pg_catalog pg_create_logical_replication_slot name name => slot_name:name lsn:pg_lsn
+    pg_catalog pg_create_logical_replication_slot name name bool => slot_name:name lsn:pg_lsn
+    pg_catalog pg_create_logical_replication_slot name name bool bool => slot_name:name lsn:pg_lsn
     """
+
+  /// The session computes its records, under its own name.
+  var changesState: Bool { name == "pg_create_logical_replication_slot" }
 
   /// Functions without arguments that return a relation of the catalog, by name.
   static let relations: [String: String] = [

@@ -58,7 +58,7 @@ extension Planner {
   private func replacingNames(
     in query: String, _ replacement: (Analyzer.Reference) -> String?
   ) throws(SQLError) -> String {
-    let analyzer = Analyzer(planner: self, text: query)
+    let analyzer = Analyzer(planner: self, text: nil)
     guard case .select(let select)? = try parse(query).first?.statement else { return query }
     _ = try analyzer.analyzeQuery(select, parent: Scope(parent: nil))
     return try replacingNames(in: query, analyzer, replacement)

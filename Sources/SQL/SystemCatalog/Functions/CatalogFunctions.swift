@@ -59,6 +59,11 @@ package enum CatalogFunctions {
     },
     "pg_catalog_records": { view, arguments throws(SQLError) in try RecordFunction.values(view, arguments) },
 
+    "pg_catalog_identity_index": { view, arguments in
+      oid(arguments).flatMap { view.publications.identityIndex(of: ObjectID(rawValue: $0)) }.map {
+        .oid($0.id.rawValue)
+      } ?? .null
+    },
     "pg_catalog_get_expr": { view, arguments in
       text(
         arguments.first?.textValue.map {

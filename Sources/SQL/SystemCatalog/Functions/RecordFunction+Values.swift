@@ -7,7 +7,10 @@ extension RecordFunction {
     guard arguments.count == 2, let number = arguments[0].integerValue, all.indices.contains(Int(number)),
       let text = arguments[1].textValue
     else { return .null }
-    let rows = try all[Int(number)].rows(try ArrayText.parse(text).texts, view)
+    let function = all[Int(number)]
+    let rows =
+      function.name == "pg_get_publication_tables"
+      ? try PostgresCatalog(view).publishedTables(of: text) : try function.rows(try ArrayText.parse(text).texts, view)
     return .text(ArrayText.text(rows.map(RecordText.text)))
   }
 

@@ -34,6 +34,7 @@ extension PostgresCatalog {
         "rolcreaterole": .boolean($0.canCreateRole), "rolcreatedb": .boolean($0.canCreateDatabase),
         "rolcanlogin": .boolean($0.canLogin), "rolbypassrls": .boolean(RoleStanding($0.id, image).bypasses),
         "rolvaliduntil": validUntil($0),
+        "rolreplication": .boolean(image.option(OptionName.replicates, of: $0.id) != nil),
         "rolconnlimit": .integer(Int64($0.connectionLimit)),
         "rolpassword": verifier($0),
       ]
@@ -59,7 +60,7 @@ extension PostgresCatalog {
       [
         "usename": .name($0.name), "usesysid": .oid($0.id.rawValue), "usecreatedb": .boolean($0.canCreateDatabase),
         "usesuper": .boolean($0.isSuperuser), "usebypassrls": .boolean(RoleStanding($0.id, image).bypasses),
-        "valuntil": validUntil($0),
+        "valuntil": validUntil($0), "userepl": .boolean(image.option(OptionName.replicates, of: $0.id) != nil),
         "passwd": withVerifiers ? verifier($0) : .text("********"),
       ]
     }

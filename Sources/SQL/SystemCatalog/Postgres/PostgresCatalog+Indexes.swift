@@ -21,6 +21,7 @@ extension PostgresCatalog {
         "indimmediate": .boolean(index.options.deferral == nil),
         "indisexclusion": .boolean(index.options.isExclusion),
         "indnullsnotdistinct": .boolean(index.options.nullsAreEqual),
+        "indisreplident": .boolean(objects.publications.identity(of: index.tableID) == .index(index.id)),
         "indisvalid": .boolean(true), "indisready": .boolean(true), "indislive": .boolean(true),
         "indkey": .text(numbers.map(String.init).joined(separator: " ")),
         "indcollation": .text(types.map { String(Self.collation(of: $0)) }.joined(separator: " ")),

@@ -65,7 +65,8 @@ extension PostgresCatalog {
       "relpersistence": .text(image.schemas[ObjectID(rawValue: schema)]?.session == nil ? "p" : "t"),
       "relkind": .text(kind), "relnatts": .number(columns),
       "relispopulated": .boolean(true),
-      "relreplident": .text(kind == "r" || kind == "p" ? "d" : "n"),
+      "relreplident": .text(
+        kind == "r" || kind == "p" ? objects.publications.identity(of: ObjectID(rawValue: oid)).letter : "n"),
     ]
   }
 

@@ -260,7 +260,7 @@ struct CreateStatements: CatalogPart {
   func creation(of attachment: Attachment) -> [String] {
     let (own, table) = (Quoting.name(attachment.name), name(attachment.parentID))
     switch attachment.content {
-    case .option: return []
+    case .option, .publication, .membership: return []
     case .trigger(let trigger):
       let state = ["D": "DISABLE", "R": "ENABLE REPLICA", "A": "ENABLE ALWAYS"][trigger.firing]
       let rule = text.definition(ofRule: attachment).map { String($0.dropLast()) }

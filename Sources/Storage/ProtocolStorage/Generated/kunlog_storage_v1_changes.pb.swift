@@ -124,6 +124,140 @@ package nonisolated struct Kunlog_Storage_V1_TouchedResponse: Sendable {
   fileprivate var _position: Kunlog_Storage_V1_ChangePosition? = nil
 }
 
+/// All later transactions begin after this entry.
+package nonisolated struct Kunlog_Storage_V1_StreamPlace: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var index: UInt64 = 0
+
+  /// The highest timestamp in the log up to it.
+  package var floor: Kunlog_Storage_V1_Timestamp {
+    get {_floor ?? Kunlog_Storage_V1_Timestamp()}
+    set {_floor = newValue}
+  }
+  /// Returns true if `floor` has been explicitly set.
+  package var hasFloor: Bool {self._floor != nil}
+  /// Clears the value of `floor`. Subsequent reads from it will return its default value.
+  package mutating func clearFloor() {self._floor = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _floor: Kunlog_Storage_V1_Timestamp? = nil
+}
+
+package nonisolated struct Kunlog_Storage_V1_StreamRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var clusterID: Data = Data()
+
+  package var shardID: UInt32 = 0
+
+  package var timestamp: Kunlog_Storage_V1_Timestamp {
+    get {_timestamp ?? Kunlog_Storage_V1_Timestamp()}
+    set {_timestamp = newValue}
+  }
+  /// Returns true if `timestamp` has been explicitly set.
+  package var hasTimestamp: Bool {self._timestamp != nil}
+  /// Clears the value of `timestamp`. Subsequent reads from it will return its default value.
+  package mutating func clearTimestamp() {self._timestamp = nil}
+
+  /// Read: where to begin.
+  package var place: Kunlog_Storage_V1_StreamPlace {
+    get {_place ?? Kunlog_Storage_V1_StreamPlace()}
+    set {_place = newValue}
+  }
+  /// Returns true if `place` has been explicitly set.
+  package var hasPlace: Bool {self._place != nil}
+  /// Clears the value of `place`. Subsequent reads from it will return its default value.
+  package mutating func clearPlace() {self._place = nil}
+
+  /// Read: a follower may answer too, up to the end of what it has applied.
+  package var allowsFollower: Bool = false
+
+  /// Begin: the record that created the slot.
+  package var metadataIndex: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _timestamp: Kunlog_Storage_V1_Timestamp? = nil
+  fileprivate var _place: Kunlog_Storage_V1_StreamPlace? = nil
+}
+
+package nonisolated struct Kunlog_Storage_V1_StreamResponse: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var pieces: [Kunlog_Storage_V1_StreamResponse.Piece] = []
+
+  /// If set: all commits up to it have been sent, and later ones begin after `place`.
+  package var closed: Kunlog_Storage_V1_Timestamp {
+    get {_closed ?? Kunlog_Storage_V1_Timestamp()}
+    set {_closed = newValue}
+  }
+  /// Returns true if `closed` has been explicitly set.
+  package var hasClosed: Bool {self._closed != nil}
+  /// Clears the value of `closed`. Subsequent reads from it will return its default value.
+  package mutating func clearClosed() {self._closed = nil}
+
+  package var place: Kunlog_Storage_V1_StreamPlace {
+    get {_place ?? Kunlog_Storage_V1_StreamPlace()}
+    set {_place = newValue}
+  }
+  /// Returns true if `place` has been explicitly set.
+  package var hasPlace: Bool {self._place != nil}
+  /// Clears the value of `place`. Subsequent reads from it will return its default value.
+  package mutating func clearPlace() {self._place = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// Changes of one commit to one tablet. A large commit has several.
+  package nonisolated struct Piece: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var timestamp: Kunlog_Storage_V1_Timestamp {
+      get {_timestamp ?? Kunlog_Storage_V1_Timestamp()}
+      set {_timestamp = newValue}
+    }
+    /// Returns true if `timestamp` has been explicitly set.
+    package var hasTimestamp: Bool {self._timestamp != nil}
+    /// Clears the value of `timestamp`. Subsequent reads from it will return its default value.
+    package mutating func clearTimestamp() {self._timestamp = nil}
+
+    package var tabletID: UInt64 = 0
+
+    /// As in the log.
+    package var changes: Data = Data()
+
+    /// The table, as a metadata event, if the transaction has altered it before these changes.
+    package var definition: Data = Data()
+
+    /// Of the commit's changes on this shard.
+    package var commitBytes: UInt64 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _timestamp: Kunlog_Storage_V1_Timestamp? = nil
+  }
+
+  package init() {}
+
+  fileprivate var _closed: Kunlog_Storage_V1_Timestamp? = nil
+  fileprivate var _place: Kunlog_Storage_V1_StreamPlace? = nil
+}
+
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
 
 fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
@@ -321,6 +455,202 @@ nonisolated extension Kunlog_Storage_V1_TouchedResponse.Values: SwiftProtobuf.Me
   package static func ==(lhs: Kunlog_Storage_V1_TouchedResponse.Values, rhs: Kunlog_Storage_V1_TouchedResponse.Values) -> Bool {
     if lhs.values != rhs.values {return false}
     if lhs.keys != rhs.keys {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_StreamPlace: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".StreamPlace"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{1}floor\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._floor) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.index != 0 {
+      try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 1)
+    }
+    try { if let v = self._floor {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_StreamPlace, rhs: Kunlog_Storage_V1_StreamPlace) -> Bool {
+    if lhs.index != rhs.index {return false}
+    if lhs._floor != rhs._floor {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_StreamRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".StreamRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}timestamp\0\u{1}place\0\u{3}allows_follower\0\u{3}metadata_index\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._timestamp) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._place) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.allowsFollower) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.clusterID.isEmpty {
+      try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
+    }
+    if self.shardID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 2)
+    }
+    try { if let v = self._timestamp {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try { if let v = self._place {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    if self.allowsFollower != false {
+      try visitor.visitSingularBoolField(value: self.allowsFollower, fieldNumber: 5)
+    }
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_StreamRequest, rhs: Kunlog_Storage_V1_StreamRequest) -> Bool {
+    if lhs.clusterID != rhs.clusterID {return false}
+    if lhs.shardID != rhs.shardID {return false}
+    if lhs._timestamp != rhs._timestamp {return false}
+    if lhs._place != rhs._place {return false}
+    if lhs.allowsFollower != rhs.allowsFollower {return false}
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_StreamResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".StreamResponse"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pieces\0\u{1}closed\0\u{1}place\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.pieces) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._closed) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._place) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.pieces.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.pieces, fieldNumber: 1)
+    }
+    try { if let v = self._closed {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._place {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_StreamResponse, rhs: Kunlog_Storage_V1_StreamResponse) -> Bool {
+    if lhs.pieces != rhs.pieces {return false}
+    if lhs._closed != rhs._closed {return false}
+    if lhs._place != rhs._place {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_StreamResponse.Piece: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = Kunlog_Storage_V1_StreamResponse.protoMessageName + ".Piece"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}timestamp\0\u{3}tablet_id\0\u{1}changes\0\u{1}definition\0\u{3}commit_bytes\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._timestamp) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.tabletID) }()
+      case 3: try { try decoder.decodeSingularBytesField(value: &self.changes) }()
+      case 4: try { try decoder.decodeSingularBytesField(value: &self.definition) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.commitBytes) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._timestamp {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if self.tabletID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.tabletID, fieldNumber: 2)
+    }
+    if !self.changes.isEmpty {
+      try visitor.visitSingularBytesField(value: self.changes, fieldNumber: 3)
+    }
+    if !self.definition.isEmpty {
+      try visitor.visitSingularBytesField(value: self.definition, fieldNumber: 4)
+    }
+    if self.commitBytes != 0 {
+      try visitor.visitSingularUInt64Field(value: self.commitBytes, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_StreamResponse.Piece, rhs: Kunlog_Storage_V1_StreamResponse.Piece) -> Bool {
+    if lhs._timestamp != rhs._timestamp {return false}
+    if lhs.tabletID != rhs.tabletID {return false}
+    if lhs.changes != rhs.changes {return false}
+    if lhs.definition != rhs.definition {return false}
+    if lhs.commitBytes != rhs.commitBytes {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

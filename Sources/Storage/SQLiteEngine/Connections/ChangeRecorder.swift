@@ -66,6 +66,8 @@ final class ChangeRecorder {
   /// Whether an update that leaves a row as it was is logged, as a change of one column to its own value. Snapshots
   /// then conflict with it.
   var logsUnchangedRows = false
+  /// Whether updates are logged with all old values.
+  var logsWholeRows = false
   /// The rows that an INSERT has been given, as inserts in `ChangeFormat`; nil: they are not noted.
   var proposedRows: [UInt8]?
 
@@ -191,7 +193,7 @@ final class ChangeRecorder {
       counts.unchanged += 1
       if logsUnchangedRows, let column = plainColumns.min(by: { places[$0].count < places[$1].count }) {
         let isLogged = (0..<columnCount).map { $0 == column }
-        appendUpdate(old: zip(isKey, isLogged).map { $0 || $1 }, new: isLogged, to: &changes.tail)
+        appendUpdate(old: zip(isKey, isLogged).map { $0 || $1 || logsWholeRows }, new: isLogged, to: &changes.tail)
       } else if notesUnchangedRows {
         appendUpdate(old: isKey, new: isChanged, to: &unchangedRows.tail)
       }
@@ -200,7 +202,7 @@ final class ChangeRecorder {
     counts.changed += 1
     // With a new key, a split may have to put the whole row into another tablet.
     let changesKey = zip(isKey, isChanged).contains { $0 && $1 }
-    var isNeeded = zip(isKey, isChanged).map { $0 || $1 || changesKey }
+    var isNeeded = zip(isKey, isChanged).map { $0 || $1 || changesKey || logsWholeRows }
     for group in columnGroups where group.contains(where: { isChanged[$0] }) {
       for column in group { isNeeded[column] = true }
     }

@@ -140,6 +140,7 @@ extension EngineStatement {
       throw EngineFailure(error: SQLError(.internalError, "the tablet lost its transaction"))
     }
     connection.setSession(session)
+    connection.recorder?.logsWholeRows = session.logsWholeRows
     // InnoDB does not write such rows either. Older compute nodes mark the locks of foreign keys only by their strength.
     connection.recorder?.logsUnchangedRows =
       !fragment.changesNothing && fragment.counting == nil && fragment.unchangedStrength == .noKeyUpdate

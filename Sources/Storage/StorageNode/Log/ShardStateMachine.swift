@@ -48,7 +48,7 @@ package final class ShardStateMachine: StateMachine {
   private let logger: Logger
   package private(set) var appliedIndex: UInt64
   package private(set) var state: ShardState
-  /// The entry since which there have always been incomplete transactions; nil: there are none; 0: unknown.
+  /// The entry since which transactions in parts have always been incomplete or prepared; nil: there are none; 0: unknown.
   private(set) var partsSince: UInt64?
   /// Whether it leads and is ready to serve.
   private(set) var isLeader = false
@@ -73,8 +73,8 @@ package final class ShardStateMachine: StateMachine {
   var onDeparting: (@LoopActor () -> Void)?
   /// Called at a mark, with its number and index, when the engine has accepted exactly the entries before it.
   var onMark: (@LoopActor (UInt64, UInt64) async -> Void)?
-  /// Called after entries were applied.
-  var onApplied: (@LoopActor () -> Void)?
+  /// Woken after entries were applied.
+  let applied = WakeUp()
   /// The first entries that moves and backups still need, see `StateMachine.heldIndex`.
   var neededIndexes: [@LoopActor () -> UInt64?] = []
   /// The last record of the metadata log that this node has.
@@ -107,7 +107,7 @@ package final class ShardStateMachine: StateMachine {
     self.logger = logger
     life = UInt64.random(in: 1...UInt64.max)
     state = try ShardState(encoded: opened.nodeState)
-    partsSince = state.parts.isEmpty ? nil : 0
+    partsSince = state.hasOpenParts ? 0 : nil
     appliedIndex = opened.index
     checkpointedIndex = opened.index
     checkpointTimer = LoopTimer(
@@ -175,7 +175,7 @@ package final class ShardStateMachine: StateMachine {
         outputs.append(entry.index)
       case .void: outputs.append(0)
       }
-      partsSince = state.parts.isEmpty ? nil : partsSince ?? entry.index
+      if partsSince != nil || !state.parts.isEmpty { partsSince = state.hasOpenParts ? partsSince ?? entry.index : nil }
     }
     try await accept(batch)
     appliedIndex = max(appliedIndex, entries.last?.index ?? 0)
@@ -188,7 +188,7 @@ package final class ShardStateMachine: StateMachine {
       whenEffective(index) { [weak self] error in if error == nil { self?.onArrived?(tablets) } }
     }
     if state.fences != fences { onFences?() }
-    onApplied?()
+    applied.wake()
     return outputs
   }
 
@@ -420,7 +420,7 @@ package final class ShardStateMachine: StateMachine {
       throw DamagedEntry(reason: "the snapshot contains index \(restored.index), not \(index)")
     }
     state = try ShardState(encoded: restored.nodeState)
-    partsSince = state.parts.isEmpty ? nil : 0
+    partsSince = state.hasOpenParts ? 0 : nil
     appliedIndex = index
     checkpointedIndex = index
     clock.forget()
@@ -511,4 +511,9 @@ package final class ShardStateMachine: StateMachine {
       logger.warning("no checkpoint at \(index): \(error)")
     }
   }
+}
+
+extension ShardState {
+  /// Whether a reader of the log needs entries before the last one of an open transaction.
+  fileprivate var hasOpenParts: Bool { !parts.isEmpty || prepared.values.contains { $0.changesets.needsParts } }
 }

@@ -1,5 +1,6 @@
 import Coordination
 import EventLoop
+import Metadata
 import Replica
 import StorageEngine
 
@@ -19,7 +20,7 @@ extension StorageService {
 
   /// Proposes the changes of an open transaction. Returns the entry's index once it is applied here.
   func propose(_ id: TransactionName, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
-    guard body.changesets.reduce(0, { $0 + $1.bytes.count }) <= TransactionParts.pieceBytes else {
+    guard !body.changesets.needsParts else {
       return try await proposeInParts(id, body)
     }
     let payload: [UInt8]

@@ -69,30 +69,3 @@ final class MoveJobs {
     jobs = jobs.filter { $0.value.result == nil || open($0.key.migrationID) }
   }
 }
-
-/// Wakes tasks that wait for an event.
-@LoopActor
-final class WakeUp {
-  private var waiters: [Int: UnsafeContinuation<Void, Never>] = [:]
-  private var counter = 0
-
-  nonisolated init() {}
-
-  func wake() {
-    guard !waiters.isEmpty else { return }
-    let waiting = waiters
-    waiters = [:]
-    for waiter in waiting.sorted(by: { $0.key < $1.key }) { waiter.value.resume() }
-  }
-
-  /// Returns at the next `wake`, or after the given time.
-  func wait(milliseconds: Int) async {
-    counter += 1
-    let number = counter
-    let timer = LoopTimer(afterMilliseconds: milliseconds) { [weak self] in
-      self?.waiters.removeValue(forKey: number)?.resume()
-    }
-    await withUnsafeContinuation { waiters[number] = $0 }
-    timer.cancel()
-  }
-}

@@ -44,7 +44,6 @@ final class MoveSource {
   private let replica: Replica<ShardStateMachine>
   private var snapshots: [MigrationID: Snapshot] = [:]
   private var tails: [MigrationID: Tail] = [:]
-  private let applied = WakeUp()
 
   init(
     configuration: StorageNodeConfiguration, feed: any MetadataFeed, machine: ShardStateMachine,
@@ -54,7 +53,6 @@ final class MoveSource {
     self.feed = feed
     self.machine = machine
     self.replica = replica
-    machine.onApplied = { [applied] in applied.wake() }
     machine.neededIndexes.append { [weak self] in self?.oldestNeededIndex }
   }
 
@@ -94,7 +92,7 @@ final class MoveSource {
   func stop() {
     for snapshot in snapshots.values { snapshot.rows.close() }
     snapshots = [:]
-    applied.wake()
+    machine.applied.wake()
   }
 
   /// Whether there is a snapshot for the migration.
@@ -286,7 +284,7 @@ final class MoveSource {
       guard !context.isCancelled, Loop.now < deadline else {
         throw RPCError(.unavailable, "entry \(through) of the shard's log has not come in time")
       }
-      await applied.wait(milliseconds: 20)
+      await machine.applied.wait(milliseconds: 20)
     }
   }
 }

@@ -32,7 +32,7 @@ extension MetadataClient.Change {
         .sequenceDropped, .sequenceReserved,
         .sequenceValueSet, .viewCreated, .viewReplaced, .viewDropped, .roleCreated, .roleAltered, .roleDropped,
         .noteRecorded, .transaction, .manager, .privilege, .materializedView, .function, .type, .attachment,
-        .schemaChange:
+        .schemaChange, .stream:
         break
       }
     }

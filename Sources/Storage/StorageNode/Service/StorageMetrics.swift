@@ -92,6 +92,7 @@ extension StorageService {
       "kunlog_storage_fullsync_timeouts_total", "Commits that did not reach the fullsync level in time.",
       fullsync.timeouts)
     moves.addMetrics(to: &set)
+    streams.addMetrics(to: &set)
     let tablets = await engine.statistics()
     set.gauge("kunlog_storage_tablets", "Tablets of this replica.", tablets.tablets)
     set.gauge(

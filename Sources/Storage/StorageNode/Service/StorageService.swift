@@ -31,6 +31,7 @@ final class StorageService {
   let clock: ShardClock
   let fullsync: FullsyncGate
   private(set) var batcher: WriteBatcher!
+  private(set) var streams: StreamSource!
   /// Running single writes. A retry waits for the original.
   var writesAtWork: Set<TransactionName> = []
   /// Transactions that consist of one request, and so hold their locks only for a moment.
@@ -75,6 +76,7 @@ final class StorageService {
       },
       confirm: { () async throws(ReplicaError) in try await replica.readIndex() },
       areRowsLocked: { [unowned self] in engine.hasLockedRows($0, besides: briefTransactions) })
+    streams = StreamSource(self)
     let noteDepartures: @LoopActor () -> Void = { [weak self] in
       guard let self else { return }
       // A follower's metadata may be older than its log.
@@ -91,6 +93,7 @@ final class StorageService {
 
   func register(on server: RPCServer) {
     moves.register(on: server)
+    streams.register(on: server)
     server.handleStream(StorageMethods.execute) { [unowned self] request, writer, context, end in
       do throws(RPCError) {
         try check(request.clusterID, request.shardID)
@@ -210,6 +213,7 @@ final class StorageService {
     transactions.stop()
     prepared.stop()
     moves.stop()
+    streams.stop()
   }
 
   /// The answer of a replica that does not lead.
@@ -355,6 +359,7 @@ final class StorageService {
       $0.sizeBytes = statistics.sizeBytes
       $0.setAsideTabletIds = engine.tablets.filter { $0.value.conflicts > 0 }.keys.map(\.rawValue).sorted()
       $0.awaitedNodeIds = fullsync.awaitedNodes.map(\.rawValue)
+      $0.slotLagBytes = streams.lagBytes
       $0.openTransactions = UInt32(clamping: transactions.count)
       if usage {
         $0.usage = statistics.sizes.sorted { $0.key < $1.key }.map { tablet, size in

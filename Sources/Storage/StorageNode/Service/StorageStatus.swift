@@ -29,6 +29,8 @@ package struct StorageStatus: Sendable, Hashable {
   package var setAside: [TabletID]
   /// At the leader: the followers because of which commits do not reach the shard's fullsync level.
   package var awaitedNodes: [NodeID]
+  /// How much of the log each replication slot still needs.
+  package var slotLagBytes: [String: UInt64] = [:]
 
   /// Asks a storage node.
   @LoopActor
@@ -42,6 +44,6 @@ package struct StorageStatus: Sendable, Hashable {
       openTransactions: Int(wire.openTransactions), space: DiskSpace(wire),
       featureLevel: wire.featureLevel == 0 ? nil : wire.featureLevel,
       setAside: wire.setAsideTabletIds.map { TabletID(rawValue: $0) },
-      awaitedNodes: wire.awaitedNodeIds.map { NodeID(rawValue: $0) })
+      awaitedNodes: wire.awaitedNodeIds.map { NodeID(rawValue: $0) }, slotLagBytes: wire.slotLagBytes)
   }
 }

@@ -1,4 +1,5 @@
 import Coordination
+import Metadata
 import ProtocolStorage
 import StorageEngine
 import StorageModel

@@ -30,7 +30,7 @@ final class ExecuteCall {
   private let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
   let context: RPCContext
   let id: TransactionName
-  private let session: ShardSession
+  private var session: ShardSession
   let fragments: [ShardFragment]
   let readAt: Timestamp?
   private var pending = Kunlog_Storage_V1_ExecuteResponse()
@@ -88,6 +88,7 @@ final class ExecuteCall {
       }
       try validate()
       if !isAtFollower { try await catchUp() }
+      session.logsWholeRows = service.streams.logsWholeRows
       if request.hasClockQuestion, request.clockQuestion.hasCloses {
         try await close(at: Timestamp(wire: request.clockQuestion.closes))
         pending.appliedIndex = service.machine.appliedIndex

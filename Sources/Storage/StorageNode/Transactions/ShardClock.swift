@@ -21,6 +21,12 @@ final class ShardClock {
 
   func advance() -> Timestamp { clock.advance(to: now) }
 
+  /// Gives the next entry of the log a later timestamp than this one.
+  func pass(_ timestamp: Timestamp) {
+    clock.observe(timestamp)
+    clock.endCommit(clock.beginCommit([], at: now))
+  }
+
   var term: UInt64 { clock.term }
 
   var lastGiven: Timestamp? { clock.lastGiven }

@@ -2,6 +2,7 @@
 /// pgcrypto. See ``FunctionTableReader`` for the format.
 enum MoreTypesTable {
   static let functions = """
+    pg_wal_lsn_diff pg_lsn pg_lsn => numeric pg_numeric_sub(pg_int_to_numeric($1), pg_int_to_numeric($2))
     length bit => int4 length
     bit_length bit => int4 length
     octet_length bit => int4 ((length($1) + 7) / 8)
@@ -57,6 +58,8 @@ enum MoreTypesTable {
 
   static let aggregates = """
     sum money => money pg_sum_int ~ pg_sum_int ~ pg_sum_int
+    min pg_lsn => pg_lsn min ~ min($1) ~ min
+    max pg_lsn => pg_lsn max ~ max($1) ~ max
     min money => money min ~ min($1) ~ min
     max money => money max ~ max($1) ~ max
     sum vector => vector pg_sum_vector
@@ -82,6 +85,7 @@ enum MoreTypesTable {
     # bit bit => bit pg_bits_xor
     << bit int4 => bit pg_bits_shift
     >> bit int4 => bit pg_bits_shift($1, -($2))
+    - pg_lsn pg_lsn => numeric pg_numeric_sub(pg_int_to_numeric($1), pg_int_to_numeric($2))
     + money money => money pg_money_add
     - money money => money pg_money_subtract
     * money int8 => money pg_money_multiply

@@ -43,9 +43,13 @@ final class ClusterProbe {
         tablets: image.tabletCounts[shard.id] ?? 0,
         shardClass: shard.shardClass)
     }
+    let slots = image.streams.sortedSlots.map { slot in
+      let lags = nodes.filter { $0.groupRole == "leader" }.compactMap { $0.slotLagBytes[slot.name] }
+      return ClusterReport.Slot(name: slot.name, state: slot.text, lagBytes: lags.reduce(0, +))
+    }
     return ClusterReport(
       clusterID: image.clusterID?.hexadecimal ?? "", metadataIndex: image.index, metadataLeader: leader("meta", nil),
-      nodes: nodes, shards: shards
+      nodes: nodes, shards: shards, slots: slots.isEmpty ? nil : slots
     ).judged()
   }
 
@@ -86,7 +90,7 @@ final class ClusterProbe {
         node.lastIndex = status.lastIndex
         node.metadataIndex = status.metadataIndex
         node.tablets = status.tablets
-        node.sizeBytes = status.sizeBytes
+        (node.sizeBytes, node.slotLagBytes) = (status.sizeBytes, status.slotLagBytes)
         node.setAside = status.setAside.map { image.tableName(of: $0) ?? "tablet \($0)" }
         if let shard, !status.awaitedNodes.isEmpty {
           node.outages.append(Self.fullsyncOutage(of: shard, awaiting: status.awaitedNodes, image))

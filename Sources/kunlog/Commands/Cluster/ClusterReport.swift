@@ -1,3 +1,4 @@
+import Coordination
 import FoundationEssentials
 import Metadata
 import MetadataAudit
@@ -37,6 +38,8 @@ struct ClusterReport: Codable, Sendable {
     var outages: [String] = []
     /// Tables that it has set aside, because logged changes conflict with their rows.
     var setAside: [String] = []
+    /// How much of its log each replication slot needs.
+    var slotLagBytes: [String: UInt64] = [:]
 
     enum CodingKeys: String, CodingKey {
       case id, name, role, address, shard, state, term, tablets, failure, version
@@ -67,6 +70,18 @@ struct ClusterReport: Codable, Sendable {
     }
   }
 
+  struct Slot: Codable, Sendable {
+    var name: String
+    var state: String
+    /// The log that it needs, of all shards together.
+    var lagBytes: UInt64
+
+    enum CodingKeys: String, CodingKey {
+      case name, state
+      case lagBytes = "lag_bytes"
+    }
+  }
+
   var clusterID: String
   /// The last metadata record that this client has seen.
   var metadataIndex: UInt64
@@ -74,6 +89,8 @@ struct ClusterReport: Codable, Sendable {
   var metadataLeader: String?
   var nodes: [Node]
   var shards: [Shard]
+  /// Replication slots; nil if there are none.
+  var slots: [Slot]?
   /// Whether the report comes from a past image, without answers from the nodes.
   var isPast = false
   /// What does not serve, and what needs care.
@@ -111,7 +128,7 @@ struct ClusterReport: Codable, Sendable {
   }
 
   enum CodingKeys: String, CodingKey {
-    case nodes, shards, outages, warnings
+    case nodes, shards, slots, outages, warnings
     case clusterID = "cluster_id"
     case metadataIndex = "metadata_index"
     case metadataLeader = "metadata_leader"
@@ -141,6 +158,7 @@ struct ClusterReport: Codable, Sendable {
         "shard \(shard.id) (\(shard.name)): \(isPast ? "" : "leader \(shard.leader ?? "none"), ")replicas \(shard.replicas.joined(separator: ", ")), "
           + "\(shard.tablets) tablets" + (shard.shardClass == ShardClass.hot ? "" : ", class \(shard.shardClass)"))
     }
+    lines += (slots ?? []).map { "slot \($0.name): \($0.state), \(ByteText.size($0.lagBytes)) behind" }
     for node in nodes {
       guard let failure = node.failure else { continue }
       lines.append("\(node.name) has failed: \(failure)." + (advice(for: node).map { " \($0)" } ?? ""))

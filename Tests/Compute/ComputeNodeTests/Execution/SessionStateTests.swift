@@ -1,6 +1,7 @@
 import Coordination
 import EventLoop
 import Execution
+import Metadata
 import PostgresWire
 import SQLTypes
 import SessionModel

@@ -38,6 +38,10 @@ package enum PlannerFunctions {
     pg_terminate_backend int4 int8 => bool volatile pg_terminate_backend
     pg_notify text text => void volatile nonstrict pg_notify
     pg_export_snapshot => text volatile pg_export_snapshot
+    pg_drop_replication_slot name => void volatile pg_drop_replication_slot
+    pg_current_wal_lsn => pg_lsn volatile pg_current_wal_lsn
+    pg_current_wal_flush_lsn => pg_lsn volatile pg_current_wal_lsn
+    pg_current_wal_insert_lsn => pg_lsn volatile pg_current_wal_lsn
     pg_trigger_depth => int4 volatile pg_trigger_depth
     txid_current_if_assigned => int8 stable pg_txid_current
     pg_current_xact_id => int8 stable pg_txid_current

@@ -21,6 +21,9 @@ extension TypeResolver {
     if type.isOfLevel15 {
       try requireLevel(FeatureLevel.textSearch, for: "type \(last)", at: name.location)
     }
+    if (type.elementType ?? type) == .lsn {
+      try requireLevel(FeatureLevel.streams, for: "type \(last)", at: name.location)
+    }
     type.modifier = try modifier(type, name)
     if type.category == .pseudo,
       ![SQLType.record.oid, SQLType.void.oid, SQLType.anyarray.oid].contains(type.oid) || name.arrayDimensions > 0

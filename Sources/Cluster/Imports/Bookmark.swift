@@ -1,0 +1,70 @@
+import Metadata
+import SQLTypes
+
+/// The import's own table in the database that it writes. It changes in one transaction with the rows, so each change is
+/// applied once, also if an earlier manager still runs.
+struct Bookmark {
+  let database: any Database
+  private let name: String
+
+  init(_ plan: ImportPlan, in database: any Database) {
+    self.database = database
+    name = database.address.dialect == .mysql ? plan.ownName : plan.ownName + ".bookmark"
+  }
+
+  /// The definitions of the tables, as a number.
+  static func digest(_ table: ImportedTable) -> UInt64 {
+    let text =
+      ([table.schema, table.name, "\(table.key)"] + table.columns.flatMap { [$0.name, $0.type, $0.characterSet] })
+      .joined(separator: "\0")
+    return text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+  }
+
+  func create() throws {
+    if database.address.dialect == .postgresql {
+      try database.run("CREATE SCHEMA IF NOT EXISTS \(name.prefix { $0 != "." })")
+    }
+    try database.run(
+      "CREATE TABLE IF NOT EXISTS \(name) (id int PRIMARY KEY, place varchar(50), digests \(database.address.dialect == .mysql ? "longtext" : "text"))"
+    )
+  }
+
+  func exists() throws -> Bool {
+    try database.address.dialect == .mysql
+      ? database.texts("SHOW TABLES").contains { $0[0] == name } : database.text("SELECT to_regclass('\(name)')") != ""
+  }
+
+  func start(at position: LogPosition, _ tables: [ImportedTable]) throws {
+    try create()
+    try database.run("DELETE FROM \(name)")
+    let digests = tables.map { "\(Self.digest($0))" }.joined(separator: " ")
+    try database.run("INSERT INTO \(name) VALUES (1, '\(Self.text(position))', '\(digests)')")
+  }
+
+  /// Throws if the source's tables are others than at the start.
+  func position(of tables: [ImportedTable]) throws -> LogPosition {
+    guard let row = try database.texts("SELECT place, digests FROM \(name)").first,
+      case let numbers = row[0].split(separator: " ").compactMap({ UInt64($0) }), numbers.count == 2
+    else { throw ImportFailure("the table \(name) has lost the import's position", .copyAgain) }
+    let digests = Set(row[1].split(separator: " ").compactMap { UInt64($0) })
+    if let changed = tables.first(where: { !digests.contains(Self.digest($0)) }) {
+      throw ImportFailure(
+        "\(changed.text) was created or altered at the source, which an import cannot follow", .copyAgain)
+    }
+    guard digests.count == tables.count else { throw ImportFailure("a table was dropped at the source", .copyAgain) }
+    return LogPosition(numbers[0], restart: numbers[1])
+  }
+
+  func move(from old: LogPosition, to new: LogPosition) throws {
+    guard
+      try database.run("UPDATE \(name) SET place = '\(Self.text(new))' WHERE id = 1 AND place = '\(Self.text(old))'")
+        .count == 1
+    else {
+      throw ImportFailure("another manager has applied these changes", .retry)
+    }
+  }
+
+  func drop() throws { try database.run("DROP TABLE IF EXISTS \(name)") }
+
+  private static func text(_ position: LogPosition) -> String { "\(position.value) \(position.restart)" }
+}

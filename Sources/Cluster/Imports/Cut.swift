@@ -1,0 +1,70 @@
+import Metadata
+
+/// Hands the writes over from the source to the cluster.
+struct Cut {
+  /// If writes stand for longer, the side that had them gets them back.
+  static let limitMilliseconds: UInt64 = 3000
+  static let failureText = "the cut was given up: "
+
+  private let run: ImportRun
+  private var plan: ImportPlan { run.plan }
+
+  init(_ run: ImportRun) { self.run = run }
+
+  /// Applies changes until an operator asks for the cut.
+  func follow() throws {
+    let (sources, target) = (try Sources(plan, run.sockets), try run.writer())
+    let tables = try sources.reader.tables(plan)
+    let follower = try run.follower(sources.reader, target, tables)
+    try run.follow(follower, in: .ready) { run.control.state.request == .cut }
+    // PostgreSQL's log does not tell of definitions.
+    _ = try Bookmark(plan, in: target).position(of: sources.reader.tables(plan))
+    try run.control.report(.cutting)
+    let wayBack = plan.keepsSource ? WayBack(run) : nil
+    try wayBack?.prepare(tables)
+    try sources.primary.prepareStop(plan, tables)
+    try run.follow(follower, in: .cutting) { true }
+    try Self.limited(run, stopping: sources.primary.address, tables) {
+      try sources.primary.stopWrites(plan, tables)
+      if !plan.standby.isEmpty { try (sources.reader as? MySQLDatabase)?.awaitStop(of: tables) }
+      try follower.finish(at: sources.reader.endOfLog())
+      try sources.primary.copyCounters(plan, tables, to: target)
+      try sources.primary.define(.atCut, plan, tables, "", in: target)
+      try wayBack?.begin(at: sources.primary, tables)
+    }
+    try run.control.report(.cut)
+  }
+
+  /// Lets the source serve again.
+  func undo(problem: String) throws {
+    let source = try Sources(plan, run.sockets).primary
+    let tables = try source.tables(plan)
+    try source.resumeWrites(plan, tables)
+    if run.isMySQL { try source.define(.afterRows, plan, tables, "", in: run.writer()) }
+    try PostgresDatabase(run.streamAddress, run.sockets).unpublish(plan)
+    try run.control.report(.ready, problem: Self.failureText + problem)
+  }
+
+  /// Runs the steps during which nobody can write. If they fail or take too long, that side serves again at once, whether or
+  /// not the cluster answers.
+  static func limited(
+    _ run: ImportRun, stopping address: ServerAddress, _ tables: [ImportedTable], _ steps: () throws -> Void
+  ) throws {
+    let (began, ended, plan, sockets) = (nowMilliseconds, Sockets(), run.plan, run.sockets)
+    let watchdog = Awaited(onThread: { () -> Bool in
+      // What remains of the limit is for the record of the cut.
+      guard (try? ended.sleep(milliseconds: Int(limitMilliseconds) - 300)) != nil else { return false }
+      sockets.interrupt()
+      return true
+    })
+    let result = Result(catching: steps)
+    ended.interrupt()
+    let isLate = try watchdog.value()
+    if case .success = result, !isLate {
+      return try run.control.advance { $0.stopMilliseconds = nowMilliseconds - began }
+    }
+    try address.connect(Sockets()).resumeWrites(plan, tables)
+    if isLate { throw ImportFailure("writes would have stood for more than \(limitMilliseconds / 1000) s", .retry) }
+    try result.get()
+  }
+}

@@ -1,0 +1,162 @@
+import Metadata
+
+/// A value as text in UTF-8, or the bytes of a binary column of MySQL; nil is NULL.
+typealias Field = [UInt8]?
+
+/// A table whose rows are imported.
+struct ImportedTable: Sendable, Equatable {
+  struct Column: Sendable, Equatable {
+    var name: String
+    /// As its server writes it.
+    var type: String
+    var isGenerated = false
+    /// MySQL's: of a text.
+    var characterSet = ""
+    /// MySQL's: a foreign key with an action refers to it. The binlog lacks what such actions change.
+    var cascades = false
+  }
+
+  var schema: String
+  var name: String
+  var columns: [Column]
+  /// The places in `stored` of the columns that identify a row; none if there is no such key.
+  var key: [Int] = []
+  /// An estimate.
+  var sizeBytes: UInt64 = 0
+
+  /// The columns that are copied.
+  var stored: [Column] { columns.filter { !$0.isGenerated } }
+  var text: String { "table \(schema).\(name)" }
+}
+
+/// A place between two transactions of a server's log.
+struct LogPosition: Sendable, Equatable {
+  var value: UInt64
+  /// Where reading must begin to find the XA transactions that are prepared at `value`.
+  var restart: UInt64
+
+  init(_ value: UInt64, restart: UInt64? = nil) { (self.value, self.restart) = (value, restart ?? value) }
+}
+
+/// A changed row, with the values of its table's `stored` columns.
+struct RowChange {
+  /// nil for an insert. Of a table with a key it may have only that.
+  var old: [Field]?
+  /// nil for a delete.
+  var new: [Field]?
+  /// Columns of `new` whose values are not known, because they have not changed.
+  var unchanged: [Int] = []
+  /// Whether foreign keys must act on it.
+  var cascades = false
+}
+
+/// Reads the transactions of a server's log. Blocks.
+protocol ChangeFeed: AnyObject {
+  /// The next item; nil if there is none for some milliseconds.
+  ///
+  /// - Parameter limit: it returns no change at or after this position, but the position.
+  func next(before limit: UInt64) throws -> FeedItem?
+  /// Tells the server that nothing before the position is needed any more.
+  func confirm(_ position: LogPosition) throws
+}
+
+enum FeedItem {
+  /// With the place of the table.
+  case change(Int, RowChange)
+  case truncate(Int)
+  /// The end of a transaction, or of a part of the log without changes.
+  case position(LogPosition)
+}
+
+/// Connections that all see the same moment of a database.
+struct Snapshot {
+  var readers: [any Database]
+  /// Where the log has the first transaction that they lack.
+  var position: LogPosition
+  /// For pg_dump.
+  var name = ""
+  /// It must stay open for the name to be valid.
+  var holder: AnyObject?
+}
+
+/// A connection to a database, of the source or of the cluster: both speak the same dialect. All calls block.
+protocol Database: AnyObject {
+  var address: ServerAddress { get }
+
+  /// Runs a statement; returns its rows, and the number of rows that it has met.
+  @discardableResult
+  func run(_ sql: [UInt8]) throws -> (rows: [[Field]], count: Int)
+
+  // MARK: SQL
+
+  func quoted(_ name: String) -> String
+  func name(of table: ImportedTable) -> String
+  func literal(_ value: Field, of column: ImportedTable.Column) -> [UInt8]
+  /// What follows the table's name in an UPDATE or DELETE of one row with exactly these values.
+  func condition(forOneOf row: [Field], in table: ImportedTable) -> [UInt8]
+  /// Runs the body with the actions of foreign keys.
+  func withForeignKeys(_ body: () throws -> Void) throws
+
+  // MARK: Rows
+
+  /// A row as `load` takes it. Equal rows have equal lines on both servers.
+  func line(_ row: [Field], of table: ImportedTable) -> [UInt8]
+  /// Passes on the line of each row.
+  func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws
+  /// Inserts lines, which follow each other without a separator.
+  func load(_ lines: [UInt8], into table: ImportedTable) throws
+  /// How many bytes `load` takes best.
+  var loadBytes: Int { get }
+
+  // MARK: The source
+
+  func findings(_ plan: ImportPlan) throws -> [ImportFinding]
+  /// Sorted by name.
+  func tables(_ plan: ImportPlan) throws -> [ImportedTable]
+  /// - Parameter isFirst: the server keeps its log from here on.
+  func snapshot(_ plan: ImportPlan, _ tables: [ImportedTable], readers: Int, isFirst: Bool) throws -> Snapshot
+  /// After all transactions that clients have been told of.
+  func endOfLog() throws -> UInt64
+  func feed(_ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition) throws -> any ChangeFeed
+  /// The statement that creates a database like this one.
+  func creation(ofDatabase name: String) throws -> String
+  /// Creates objects of this database in the target.
+  func define(
+    _ stage: DefinitionStage, _ plan: ImportPlan, _ tables: [ImportedTable], _ snapshot: String, in target: any Database
+  ) throws
+  /// Sets the target's sequences or AUTO_INCREMENT counters to this database's.
+  func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws
+
+  // MARK: Stopping writes
+
+  /// Does what takes time before `stopWrites`.
+  func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
+  /// Returns once no transaction writes the tables, and none can. Only an import's connection still may.
+  func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
+  /// Undoes both, as far as they were done.
+  func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
+  /// Makes this connection find the tables under the names that they have now.
+  func findTables(_ tables: [ImportedTable]) throws
+  /// Makes this connection write rows as they are given, without triggers and foreign keys.
+  func becomeWriter() throws
+}
+
+enum DefinitionStage { case beforeRows, afterRows, atCut }
+
+extension Database {
+  @discardableResult
+  func run(_ sql: String) throws -> (rows: [[Field]], count: Int) { try run(Array(sql.utf8)) }
+
+  /// The rows of a query; NULL is the empty text.
+  func texts(_ sql: String) throws -> [[String]] {
+    try run(sql).rows.map { $0.map { String(decoding: $0 ?? [], as: UTF8.self) } }
+  }
+
+  func text(_ sql: String) throws -> String { try texts(sql).first?.first ?? "" }
+
+  func literal(_ text: String) -> String {
+    String(decoding: literal(Array(text.utf8), of: .init(name: "", type: "text")), as: UTF8.self)
+  }
+
+  func columnList(_ table: ImportedTable) -> String { table.stored.map { quoted($0.name) }.joined(separator: ", ") }
+}

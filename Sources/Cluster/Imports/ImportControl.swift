@@ -1,0 +1,69 @@
+import EventLoop
+import Metadata
+import Synchronization
+
+/// Links the threads of an import with the manager's loop.
+final class ImportControl: Sendable {
+  /// The logins of a compute node for the import, to the cluster's first database.
+  struct Login: Sendable {
+    var postgres: ServerAddress
+    var mysql: ServerAddress?
+  }
+
+  /// What the manager does for the import.
+  struct Services: Sendable {
+    var append: @LoopActor @Sendable (StreamCommand) async throws -> Void
+    /// nil with `ends`: the login is dropped.
+    var admit: @LoopActor @Sendable (_ ends: Bool) async throws -> Login?
+  }
+
+  /// The least time between two records of progress.
+  private static let reportMilliseconds: UInt64 = 1000
+
+  let plan: ImportPlan
+  let sockets = Sockets()
+  private let services: Services
+  private let shared: Mutex<(state: Import, progress: Import.Progress, reportedAt: UInt64)>
+
+  init(_ state: Import, _ services: Services) {
+    (plan, self.services) = (state.plan, services)
+    shared = Mutex((state, state.progress, 0))
+  }
+
+  /// As the metadata log has it.
+  var state: Import {
+    get { shared.withLock { $0.state } }
+    set { shared.withLock { $0.state = newValue } }
+  }
+
+  var progress: Import.Progress { shared.withLock { $0.progress } }
+
+  /// Returns once `state` has it.
+  func report(_ phase: Import.Phase, problem: String = "", pauses: Bool = false) throws {
+    let command = StreamCommand.reportImport(plan.name, phase, progress, problem: problem, pauses: pauses)
+    try onLoop { [services] in try await services.append(command) }
+  }
+
+  /// Changes the progress, and records it from time to time.
+  func advance(_ change: (inout Import.Progress) -> Void) throws {
+    try sockets.check()
+    let isDue = shared.withLock { shared in
+      change(&shared.progress)
+      guard shared.progress != shared.state.progress, nowMilliseconds - shared.reportedAt > Self.reportMilliseconds
+      else { return false }
+      shared.reportedAt = nowMilliseconds
+      return true
+    }
+    // The work goes on while the log has no leader.
+    if isDue, case let state = state { try? report(state.phase, problem: state.problem) }
+  }
+
+  func admit(ends: Bool = false) throws -> Login? { try onLoop { [services] in try await services.admit(ends) } }
+
+  private func onLoop<Value: Sendable>(_ work: @escaping @LoopActor @Sendable () async throws -> Value) throws -> Value
+  {
+    do { return try Awaited(onLoop: work).value() } catch {
+      throw error as? ImportFailure ?? ImportFailure("\(error)", .retry)
+    }
+  }
+}

@@ -1,0 +1,25 @@
+/// Why an import cannot go on.
+package struct ImportFailure: Error, CustomStringConvertible {
+  package enum Remedy: Sendable {
+    /// It may pass by itself.
+    case retry
+    /// An operator must act, and then resume the import.
+    case resume
+    /// The same, and the snapshot is of no use any more.
+    case copyAgain
+  }
+
+  package var description: String
+  package var remedy: Remedy
+
+  package init(_ description: String, _ remedy: Remedy = .resume) {
+    (self.description, self.remedy) = (description, remedy)
+  }
+
+  /// Runs the body, and says in its failure what it was about.
+  static func about<Value>(_ subject: @autoclosure () -> String, _ body: () throws -> Value) throws -> Value {
+    do { return try body() } catch let failure as ImportFailure {
+      throw ImportFailure("\(subject()): \(failure)", failure.remedy)
+    }
+  }
+}

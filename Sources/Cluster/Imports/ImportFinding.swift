@@ -1,0 +1,64 @@
+import Metadata
+
+/// What `import check` has found.
+package struct ImportFinding: Sendable, Equatable {
+  /// Whether the import cannot work; otherwise it is only worth knowing.
+  package var isObstacle: Bool
+  package var text: String
+
+  static func obstacle(_ text: String) -> Self { Self(isObstacle: true, text: text) }
+  static func note(_ text: String) -> Self { Self(isObstacle: false, text: text) }
+
+  /// Looks at the source, and changes nothing. Blocks.
+  package static func all(of plan: ImportPlan) throws -> (findings: [ImportFinding], tables: Int, sizeBytes: UInt64) {
+    try all(of: plan, Sources(plan, Sockets()))
+  }
+
+  static func all(of plan: ImportPlan, _ sources: Sources) throws -> (
+    findings: [ImportFinding], tables: Int, sizeBytes: UInt64
+  ) {
+    let tables = try sources.reader.tables(plan)
+    var findings = try sources.reader.findings(plan)
+    for name in plan.tables where !tables.contains(where: { $0.isNamed(by: [name]) }) {
+      findings.append(.obstacle("The source has no table \(name) with rows that this user can see."))
+    }
+    if tables.isEmpty, plan.tables.isEmpty {
+      findings.append(.obstacle("The source has no tables that this user can see."))
+    }
+    for table in tables where table.key.isEmpty {
+      findings.append(.note("The \(table.text) has no key, so each update or delete of it reads the whole table."))
+    }
+    findings.append(.note("Roles and privileges are not carried over; all objects will belong to \(plan.owner)."))
+    return (findings, tables.count, tables.reduce(0) { $0 + $1.sizeBytes })
+  }
+}
+
+/// The connections to the source of an import.
+struct Sources {
+  /// Has the application's writes.
+  let primary: any Database
+  /// Gives the snapshot and the log: the standby, if there is one.
+  let reader: any Database
+
+  init(_ plan: ImportPlan, _ sockets: Sockets) throws {
+    let address = try ServerAddress(url: plan.source).withPassword(from: plan.passwordFile)
+    primary = try address.connect(sockets)
+    guard !plan.standby.isEmpty else {
+      reader = primary
+      return
+    }
+    let standby = try ServerAddress(url: plan.standby).withPassword(from: plan.passwordFile)
+    guard address.dialect == .mysql, standby.dialect == .mysql, standby.database == address.database else {
+      throw ImportFailure(
+        "--standby needs two URLs of MySQL with the same database; PostgreSQL 15 has no slots on a standby")
+    }
+    reader = try standby.connect(sockets)
+  }
+}
+
+extension ImportedTable {
+  /// An empty list names all tables.
+  func isNamed(by names: [String]) -> Bool {
+    names.isEmpty || names.contains(name) || names.contains("\(schema).\(name)")
+  }
+}

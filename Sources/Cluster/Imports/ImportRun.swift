@@ -1,0 +1,191 @@
+import Metadata
+import SQLTypes
+
+/// Takes an import from its recorded phase to its end, on a thread of its own. After a failure a new run goes on.
+final class ImportRun {
+  let control: ImportControl
+  let plan: ImportPlan
+  /// The cluster's first database, in PostgreSQL's dialect.
+  private let admin: ServerAddress
+  /// The imported database in the source's dialect, and in PostgreSQL's.
+  let targetAddress: ServerAddress
+  let streamAddress: ServerAddress
+
+  var sockets: Sockets { control.sockets }
+  var isMySQL: Bool { targetAddress.dialect == .mysql }
+
+  /// Records the failure too. Returns whether the import may go on at once.
+  static func run(_ control: ImportControl) -> Bool {
+    do {
+      try ImportRun(control).run()
+      return true
+    } catch {
+      let (state, failure) = (control.state, error as? ImportFailure ?? ImportFailure("\(error)"))
+      guard !state.isPaused || !state.phase.isBeforeCut else { return true }
+      let restarts = failure.remedy == .copyAgain && state.phase.isBeforeCut
+      let advice =
+        restarts ? ". To copy everything again: " : failure.remedy == .resume ? ". Once that is mended: " : ""
+      try? control.report(
+        restarts ? .copying : state.phase,
+        problem: "\(failure)" + (advice.isEmpty ? "" : advice + "kunlog import resume \(state.plan.name)"),
+        pauses: failure.remedy != .retry && state.phase != .cutting && state.phase != .reversing)
+      return false
+    }
+  }
+
+  private init(_ control: ImportControl) throws {
+    let plan = control.plan
+    guard let login = try control.admit() else { throw ImportFailure("no compute node answers", .retry) }
+    (self.control, self.plan, admin) = (control, plan, login.postgres)
+    if try ServerAddress(url: plan.source).dialect == .mysql {
+      guard let mysql = login.mysql else { throw ImportFailure("no compute node serves MySQL's protocol") }
+      (targetAddress, streamAddress) = (mysql.with(database: plan.database), login.postgres)
+    } else {
+      (targetAddress, streamAddress) = (
+        login.postgres.with(database: plan.database), login.postgres.with(database: plan.database)
+      )
+    }
+  }
+
+  private func run() throws {
+    while case let state = control.state, !state.phase.hasEnded {
+      switch state.phase {
+      case .cutting: try Cut(self).undo(problem: state.problem.isEmpty ? "the manager was interrupted" : state.problem)
+      case .reversing:
+        try WayBack(self).settle(problem: state.problem.isEmpty ? "the manager was interrupted" : state.problem)
+      case _ where state.isPaused: return
+      case .cut: try state.request == .finish || !plan.keepsSource ? end(.completed) : WayBack(self).follow()
+      case _ where state.request == .abort: try end(.aborted)
+      case .planned: try check()
+      case .copying: try copy()
+      case .catchingUp, .comparing: try compare()
+      default: try Cut(self).follow()
+      }
+    }
+  }
+
+  /// A connection for the imported rows.
+  func writer() throws -> any Database {
+    let database = try targetAddress.connect(sockets)
+    try database.becomeWriter()
+    return database
+  }
+
+  /// Gives the owner what the import's role has created.
+  func handOver() throws {
+    let cluster = try (targetExists() ? streamAddress : admin).connect(sockets)
+    try cluster.run("REASSIGN OWNED BY \(plan.ownName) TO \(cluster.quoted(plan.owner))")
+  }
+
+  private func targetExists() throws -> Bool {
+    let cluster = try admin.connect(sockets)
+    let list = isMySQL ? "pg_namespace WHERE nspname" : "pg_database WHERE datname"
+    return try !cluster.texts("SELECT 1 FROM \(list) = \(cluster.literal(plan.database))").isEmpty
+  }
+
+  // MARK: Phases
+
+  private func check() throws {
+    let obstacles = try ImportFinding.all(of: plan, Sources(plan, sockets)).findings.filter(\.isObstacle)
+    guard obstacles.isEmpty else {
+      throw ImportFailure(String(obstacles.map(\.text).joined(separator: " ").dropLast()))
+    }
+    try control.report(.copying)
+  }
+
+  /// Drops what an earlier attempt has copied. False: a database of that name is somebody else's.
+  private func dropTarget() throws -> Bool {
+    guard try targetExists() else { return true }
+    guard try Bookmark(plan, in: targetAddress.connect(sockets)).exists() else { return false }
+    let cluster = try (isMySQL ? targetAddress : admin).connect(sockets)
+    try cluster.run("DROP DATABASE \(cluster.quoted(plan.database))" + (isMySQL ? "" : " WITH (FORCE)"))
+    return true
+  }
+
+  private func copy() throws {
+    let source = try Sources(plan, sockets).reader
+    guard try dropTarget() else {
+      throw ImportFailure("the cluster has a database \(plan.database) already; drop it, or choose another name")
+    }
+    try (isMySQL ? targetAddress.with(database: "") : admin).connect(sockets).run(
+      source.creation(ofDatabase: plan.database))
+    let target = try writer()
+    try Bookmark(plan, in: target).create()
+    let tables = try source.tables(plan)
+    let snapshot = try source.snapshot(plan, tables, readers: min(TableCopies.threads, tables.count), isFirst: true)
+    try control.report(.copying)
+    try source.define(.beforeRows, plan, tables, snapshot.name, in: target)
+    try TableCopies(control: control, tables: tables, snapshot: snapshot, connect: writer).copy()
+    try source.define(.afterRows, plan, tables, snapshot.name, in: target)
+    try Bookmark(plan, in: target).start(at: snapshot.position, tables)
+    try handOver()
+    try control.report(.catchingUp)
+  }
+
+  private func compare() throws {
+    let (source, target) = (try Sources(plan, sockets).reader, try writer())
+    let tables = try source.tables(plan)
+    try follow(follower(source, target, tables), in: .catchingUp) { true }
+    try control.report(.comparing)
+    let snapshot = try source.snapshot(plan, tables, readers: min(TableCopies.threads, tables.count), isFirst: false)
+    try follower(source, target, tables).finish(at: snapshot.position.value)
+    try TableCopies(control: control, tables: tables, snapshot: snapshot, connect: writer).compare()
+    try control.report(.ready)
+  }
+
+  func follower(_ source: any Database, _ target: any Database, _ tables: [ImportedTable]) throws -> Follower {
+    try Follower(Bookmark(plan, in: target), tables, endOfLog: source.endOfLog) {
+      try source.feed(plan, tables, from: $0)
+    }
+  }
+
+  /// Applies changes until the lag is small and the condition holds.
+  func follow(_ follower: Follower, in phase: Import.Phase, until isDone: () -> Bool) throws {
+    // A cut that has failed stays visible.
+    if control.state.phase != phase || !control.state.problem.hasPrefix(Cut.failureText) { try control.report(phase) }
+    while true {
+      try follower.step()
+      try control.advance { $0.lagMilliseconds = follower.lagMilliseconds ?? $0.lagMilliseconds }
+      // The cut has to apply the rest within its limit.
+      let limit =
+        phase == .catchingUp
+        ? UInt64(plan.maximumLagMilliseconds) : min(UInt64(plan.maximumLagMilliseconds), Cut.limitMilliseconds / 3)
+      if follower.lagMilliseconds ?? .max <= limit, isDone() { return }
+    }
+  }
+
+  /// Removes what the import has made for itself.
+  func end(_ phase: Import.Phase) throws {
+    var problem = ""
+    do { try cleanSource(phase) } catch {
+      try sockets.check()
+      problem =
+        "\(error). Drop what is named \(plan.ownName) at the source by hand"
+        + (isMySQL ? "" : ", above all the replication slot")
+    }
+    if phase == .aborted {
+      _ = try dropTarget()
+    } else if try targetExists() {
+      try PostgresDatabase(streamAddress, sockets).unpublish(plan)
+      try dropOwn(in: writer(), keepsStop: phase == .reversed)
+    }
+    try handOver()
+    _ = try control.admit(ends: true)
+    try control.report(phase, problem: problem)
+  }
+
+  private func cleanSource(_ phase: Import.Phase) throws {
+    guard control.state.phase != .planned else { return }
+    let source = try Sources(plan, sockets).primary
+    try (source as? PostgresDatabase)?.unpublish(plan)
+    try dropOwn(in: source, keepsStop: phase == .completed)
+  }
+
+  /// - Parameter keepsStop: the application has left this side, so it must stay closed to writes.
+  private func dropOwn(in database: any Database, keepsStop: Bool) throws {
+    if try Bookmark(plan, in: database).exists() { try Bookmark(plan, in: database).drop() }
+    if !isMySQL, !keepsStop {
+      try database.run("SET lock_timeout = '5s'; DROP SCHEMA IF EXISTS \(plan.ownName) CASCADE")
+    }
+  }
+}

@@ -1,0 +1,122 @@
+import EventLoop
+import Metadata
+import MetadataClient
+import Metrics
+import OperationsWire
+import ProtocolOperations
+import RPC
+
+/// Keeps a run going for each open import, while its manager acts.
+@LoopActor
+package final class ImportRunner {
+  /// After a failure, it waits from the first to the second of these times.
+  private static let pauseMilliseconds = (first: 200, last: 10_000)
+
+  private let client: MetadataClient
+  private let channels: NodeChannels
+  private var epoch: UInt64?
+  private var running: [String: ImportControl] = [:]
+  private var failures: [String: (count: Int, at: UInt64)] = [:]
+
+  package init(client: MetadataClient, tls: TLSConfiguration?) {
+    (self.client, channels) = (client, NodeChannels(tls: tls))
+    client.observe(withOutcomes: false) { [weak self] _ in self?.adjust() }
+  }
+
+  /// nil: the manager does not act.
+  package func act(in epoch: UInt64?) {
+    if epoch != self.epoch { for control in running.values { control.sockets.interrupt() } }
+    self.epoch = epoch
+    adjust()
+  }
+
+  package func stop() {
+    act(in: nil)
+    channels.close()
+  }
+
+  package func addMetrics(to set: inout MetricSet) {
+    for state in client.image.streams.sortedImports where !state.phase.hasEnded && epoch != nil {
+      set.gauge(
+        "kunlog_manager_import_lag_milliseconds", "How far an import is behind the side that has the writes.",
+        state.progress.lagMilliseconds, ("import", state.plan.name))
+    }
+  }
+
+  private func adjust() {
+    for (name, state) in client.image.streams.imports {
+      let isStopping = state.phase == .cutting || state.phase == .reversing
+      guard let control = running[name] else {
+        if let epoch, !state.phase.hasEnded, !state.isPaused || isStopping { start(state, in: epoch) }
+        continue
+      }
+      let isCalledOff = state.request != control.state.request && [.abort, .finish].contains(state.request)
+      control.state = state
+      if state.isPaused && !isStopping || isCalledOff { control.sockets.interrupt() }
+    }
+  }
+
+  private func start(_ state: Import, in epoch: UInt64) {
+    let name = state.plan.name
+    let control = ImportControl(
+      state,
+      ImportControl.Services(
+        append: { [client] command in
+          let request = AppendRequest(
+            principal: client.configuration.principal, managerEpoch: epoch, commands: [.stream(command)])
+          _ = try await client.append(request)
+        }, admit: { [self] in try await admit(name, ends: $0) }))
+    running[name] = control
+    LoopActor.start { [self] in
+      // A report whose outcome is unknown may have been recorded.
+      if (try? await client.catchUp()) != nil {
+        let thread = WorkerThread(name: "import")
+        let isWell = try? await thread.run { ImportRun.run(control) }
+        thread.shutdown()
+        if isWell != true { await pause(after: control) }
+      }
+      try? await loopSleep(milliseconds: 10)
+      running[name] = nil
+      adjust()
+    }
+  }
+
+  /// Longer after each failure in a row, but not while writes may be stopped or an operator waits.
+  private func pause(after control: ImportControl) async {
+    let (name, request) = (control.plan.name, control.state.request)
+    let count = failures[name].map { Loop.now - $0.at < 30_000_000_000 ? $0.count : 0 } ?? 0
+    failures[name] = (count + 1, Loop.now)
+    let isUrgent = [.cutting, .reversing].contains(control.state.phase)
+    let milliseconds =
+      isUrgent
+      ? Self.pauseMilliseconds.first : min(Self.pauseMilliseconds.first << min(count, 10), Self.pauseMilliseconds.last)
+    for _ in 0..<milliseconds / 100 where control.state.request == request && !control.state.isPaused {
+      try? await loopSleep(milliseconds: 100)
+    }
+  }
+
+  /// Prefers a node that also serves MySQL's protocol.
+  private func admit(_ name: String, ends: Bool) async throws -> ImportControl.Login? {
+    var (login, reason): (ImportControl.Login?, String) = (nil, "there is none")
+    for node in client.image.nodes.values.filter({ $0.role == .compute }).sorted(by: { $0.id < $1.id }) {
+      do throws(RPCError) {
+        let answer = try await channels[node].unary(
+          OperationMethods.admitImport, .with { ($0.name, $0.ends) = (name, ends) }, timeoutMilliseconds: 5000)
+        if ends { return nil }
+        func address(_ dialect: ServerAddress.Dialect, _ host: String, _ port: UInt32) -> ServerAddress {
+          let first = client.image.databases[WellKnown.firstDatabase]?.name ?? ""
+          return ServerAddress(
+            dialect, user: answer.user, password: answer.password, host: host, port: Int(port), database: first)
+        }
+        login = ImportControl.Login(
+          postgres: address(.postgresql, answer.postgresHost, answer.postgresPort),
+          mysql: answer.mysqlPort == 0 ? nil : address(.mysql, answer.mysqlHost, answer.mysqlPort))
+        if answer.mysqlPort > 0 { break }
+      } catch {
+        reason = "\(node.name): \(error.message)"
+      }
+    }
+    guard login != nil else { throw ImportFailure("no compute node admits the import: \(reason)", .retry) }
+    return login
+  }
+}

@@ -1,0 +1,120 @@
+import Glibc
+import SQLTypes
+import StreamFormats
+
+// The values of MySQL's columns.
+extension ImportedTable.Column {
+  enum Kind { case integer, float, bits, binary, time, text }
+
+  /// `int` for `int(10) unsigned`.
+  var baseType: String { String(type.prefix { $0.isLetter || $0.isNumber }) }
+
+  /// nil if the import cannot read the type.
+  var kind: Kind? { Self.kinds[baseType] }
+
+  private static let kinds: [String: Kind] = Dictionary(
+    uniqueKeysWithValues: [
+      (Kind.integer, "tinyint smallint mediumint int bigint decimal year"), (.float, "float double"), (.bits, "bit"),
+      (.binary, "binary varbinary tinyblob blob mediumblob longblob"), (.time, "date time datetime timestamp"),
+      (.text, "char varchar tinytext text mediumtext longtext enum set json"),
+    ].flatMap { kind, names in names.split(separator: " ").map { (String($0), kind) } })
+
+  /// What a SELECT must ask for: a FLOAT is written with six digits only, and ZEROFILL and YEAR add zeros.
+  func expression(_ quotedName: String) -> String {
+    switch kind {
+    case .float: quotedName + " + 0e0"
+    case .bits: "CAST(\(quotedName) AS UNSIGNED)"
+    case .integer where baseType == "year" || type.contains("zerofill"): quotedName + " + 0"
+    default: quotedName
+    }
+  }
+
+  var binlogColumn: BinlogColumn {
+    var column = BinlogColumn()
+    column.isUnsigned = kind == .integer && type.contains("unsigned")
+    if baseType == "binary" { column.fixedBytes = Int(type.filter(\.isNumber)) ?? 1 }
+    if baseType == "enum" || baseType == "set" { column.labels = labels }
+    return column
+  }
+
+  /// Of `enum('a','b''c')`.
+  private var labels: [String] {
+    var (labels, rest) = ([String](), ArraySlice(type.utf8).drop { $0 != 39 })
+    while rest.popFirst() == 39 {
+      var label: [UInt8] = []
+      while let byte = rest.popFirst(), byte != 39 || rest.first == 39 {
+        let escaped = byte == 39 || byte == 92 ? rest.popFirst() : nil
+        label.append(escaped.map { [110: 10, 114: 13, 48: 0][$0] ?? $0 } ?? byte)
+      }
+      labels.append(String(decoding: label, as: UTF8.self))
+      rest = rest.dropFirst()
+    }
+    return labels
+  }
+
+  /// A value that the cluster has written in PostgreSQL's dialect, as MySQL writes it.
+  func fromPostgres(_ value: [UInt8]) -> [UInt8] {
+    let text = String(decoding: kind == .text ? [] : value, as: UTF8.self)
+    switch kind {
+    case .binary:
+      func digit(_ place: Int) -> UInt8 { value[place] & 15 + (value[place] > 57 ? 9 : 0) }
+      return stride(from: 2, to: value.count - 1, by: 2).map { digit($0) << 4 | digit($0 + 1) }
+    case .time where text == "-infinity": return Array((baseType == "date" ? "0000-00-00" : "0000-00-00 00:00:00").utf8)
+    case .time where text.hasSuffix("+00"): return value.dropLast(3)
+    // The highest bit is the sign there.
+    case _ where kind == .bits || kind == .integer && type.contains("unsigned"):
+      return Int64(text).map { Array("\(UInt64(bitPattern: $0))".utf8) } ?? value
+    case .float where baseType == "float": return Float(text).map { Array("\(Double($0))".utf8) } ?? value
+    default: return value
+    }
+  }
+}
+
+/// Converts texts of the binlog to UTF-8.
+final class CharacterSets {
+  /// MySQL's names, and those of iconv.
+  private static let names = [
+    "latin1": "CP1252", "latin2": "ISO-8859-2", "latin5": "ISO-8859-9", "latin7": "ISO-8859-13", "cp1250": "CP1250",
+    "cp1251": "CP1251", "cp1256": "CP1256", "cp1257": "CP1257", "cp850": "CP850", "cp852": "CP852", "cp866": "CP866",
+    "koi8r": "KOI8-R", "koi8u": "KOI8-U", "gbk": "GBK", "gb2312": "GB2312", "gb18030": "GB18030", "cp932": "CP932",
+    "euckr": "CP949", "ucs2": "UCS-2BE", "utf16": "UTF-16BE", "utf16le": "UTF-16LE", "utf32": "UTF-32BE",
+  ]
+  private static let unicode = ["", "utf8", "utf8mb3", "utf8mb4", "ascii", "binary"]
+
+  static func knows(_ name: String) -> Bool { unicode.contains(name) || names[name] != nil }
+
+  private var converters: [String: iconv_t] = [:]
+
+  deinit { for converter in converters.values { iconv_close(converter) } }
+
+  func utf8(_ value: [UInt8], of column: ImportedTable.Column) throws -> [UInt8] {
+    guard let name = Self.names[column.characterSet], !value.isEmpty, !["enum", "set"].contains(column.baseType) else {
+      return value
+    }
+    guard let converter = converters[name] ?? iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else {
+      throw ImportFailure("this machine's iconv lacks \(name)")
+    }
+    converters[name] = converter
+    var (input, output) = (value.map(CChar.init(bitPattern:)), [CChar](repeating: 0, count: 4 * value.count))
+    var (left, room) = (input.count, output.count)
+    while true {
+      input.withUnsafeMutableBufferPointer { from in
+        output.withUnsafeMutableBufferPointer { to in
+          var (source, target) = (
+            from.baseAddress.map { $0 + from.count - left }, to.baseAddress.map { $0 + to.count - room }
+          )
+          iconv(converter, &source, &left, &target, &room)
+        }
+      }
+      guard left > 0 else { return output.dropLast(room).map(UInt8.init(bitPattern:)) }
+      // The five bytes that Windows leaves free are control characters in MySQL's latin1.
+      guard column.characterSet == "latin1" else {
+        throw ImportFailure("column \(column.name) has a text that is not \(column.characterSet)")
+      }
+      (output[output.count - room], output[output.count - room + 1]) = (
+        CChar(bitPattern: 0xC2), input[input.count - left]
+      )
+      (left, room) = (left - 1, room - 2)
+    }
+  }
+}

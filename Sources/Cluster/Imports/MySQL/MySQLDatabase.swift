@@ -1,0 +1,200 @@
+import Metadata
+import SQLTypes
+
+/// A database in MySQL's dialect.
+final class MySQLDatabase: Database {
+  /// Ends the names of tables whose writes are stopped.
+  static let stoppedSuffix = "__moved"
+  /// Marks the import's own statements in the binlog.
+  static let mark = "/* kunlog import */"
+
+  let address: ServerAddress
+  let sockets: Sockets
+  private let connection: MySQLConnection
+  /// Of the tables' present names.
+  private var suffix = ""
+
+  init(_ address: ServerAddress, _ sockets: Sockets) throws {
+    (self.address, self.sockets, connection) = (address, sockets, try MySQLConnection(address, sockets))
+    // Without a strict mode, zero dates and the empty label of an ENUM can be written. Warnings are counted instead.
+    try run(
+      "SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO', lock_wait_timeout = 2, net_write_timeout = 3600")
+  }
+
+  @discardableResult
+  func run(_ sql: [UInt8]) throws -> (rows: [[Field]], count: Int) {
+    var rows: [[Field]] = []
+    let count = try connection.run(sql) { rows.append($0) }
+    return (rows, count)
+  }
+
+  // MARK: SQL
+
+  func quoted(_ name: String) -> String { name.quoted(with: "`") }
+
+  func name(of table: ImportedTable) -> String { quoted(table.name + suffix) }
+
+  func literal(_ value: Field, of column: ImportedTable.Column) -> [UInt8] {
+    var bytes: [UInt8] = []
+    Self.append(value, column.kind, to: &bytes)
+    return bytes
+  }
+
+  private static func append(_ value: Field, _ kind: ImportedTable.Column.Kind?, to bytes: inout [UInt8]) {
+    guard let value else { return bytes += "NULL".utf8 }
+    switch kind {
+    case .integer, .bits: bytes += value
+    case .float:
+      // Servers write the same number in different ways.
+      let text = Double(String(decoding: value, as: UTF8.self)).map { "\($0)" } ?? "NULL"
+      bytes += (text.contains("e") ? text : text + "e0").utf8
+    case .binary:
+      bytes += "x'".utf8
+      for byte in value { bytes += [byte >> 4, byte & 15].lazy.map { $0 + ($0 < 10 ? 48 : 87) } }
+      bytes.append(39)
+    case .text, .time, nil:
+      bytes.append(39)
+      if value.contains(where: { $0 == 39 || $0 == 92 || $0 == 0 }) {
+        for byte in value { bytes += byte == 0 ? [92, 48] : byte == 39 || byte == 92 ? [92, byte] : [byte] }
+      } else {
+        bytes += value
+      }
+      bytes.append(39)
+    }
+  }
+
+  func condition(forOneOf row: [Field], in table: ImportedTable) -> [UInt8] {
+    let tests = zip(table.stored, row).map { column, value -> [UInt8] in
+      let name = quoted(column.name)
+      // Its collation may call other texts equal.
+      guard column.kind == .text else {
+        return Array("\(column.expression(name)) <=> ".utf8) + literal(value, of: column)
+      }
+      return Array("CAST(CONVERT(\(name) USING utf8mb4) AS BINARY) <=> ".utf8)
+        + literal(value, of: .init(name: "", type: "blob"))
+    }
+    return Array("WHERE ".utf8) + tests.joined(separator: " AND ".utf8) + " LIMIT 1".utf8
+  }
+
+  func withForeignKeys(_ body: () throws -> Void) throws {
+    try run("SET foreign_key_checks = 1")
+    try body()
+    try run("SET foreign_key_checks = 0")
+  }
+
+  // MARK: Rows
+
+  var loadBytes: Int { 512 << 10 }
+
+  /// `(1,'a'),`
+  func line(_ row: [Field], of table: ImportedTable) -> [UInt8] { Self.line(row, table.stored.map(\.kind)) }
+
+  private static func line(_ row: [Field], _ kinds: [ImportedTable.Column.Kind?]) -> [UInt8] {
+    var line: [UInt8] = [40]
+    line.reserveCapacity(row.reduce(3) { $0 + ($1?.count ?? 1) + 3 })
+    for (value, kind) in zip(row, kinds) {
+      append(value, kind, to: &line)
+      line.append(44)
+    }
+    line[line.count - 1] = 41
+    line.append(44)
+    return line
+  }
+
+  func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws {
+    let (list, kinds) = (
+      table.stored.map { $0.expression(quoted($0.name)) }.joined(separator: ", "), table.stored.map(\.kind)
+    )
+    try connection.run(Array("SELECT \(list) FROM \(name(of: table))".utf8)) { try each(Self.line($0, kinds)) }
+  }
+
+  func load(_ lines: [UInt8], into table: ImportedTable) throws {
+    try run(Array("INSERT INTO \(name(of: table)) (\(columnList(table))) VALUES ".utf8) + lines.dropLast())
+    guard connection.warningCount > 0 else { return }
+    // The empty label of an ENUM comes with a warning too.
+    let labelled = table.stored.filter { $0.baseType == "enum" }.map { "'\($0.name)'" }
+    for warning in try texts("SHOW WARNINGS")
+    where warning[0] != "Note" && !labelled.contains(where: warning[2].contains) {
+      throw ImportFailure("a value would change: \(warning[2])")
+    }
+  }
+
+  // MARK: The log
+
+  /// The binlog's present file, and its end.
+  func binlogStatus() throws -> (file: String, offset: UInt64) {
+    // MySQL 8.4 has renamed it.
+    let version = try text("SELECT version()")
+    let numbers = version.split(separator: ".").prefix(2).compactMap { Int($0) }
+    let isNew = !version.contains("MariaDB") && !numbers.lexicographicallyPrecedes([8, 4])
+    guard let row = try texts(isNew ? "SHOW BINARY LOG STATUS" : "SHOW MASTER STATUS").first,
+      let offset = UInt64(row[1])
+    else {
+      throw ImportFailure("\(address.text) writes no binlog")
+    }
+    return (row[0], offset)
+  }
+
+  func endOfLog() throws -> UInt64 {
+    let (file, offset) = try binlogStatus()
+    return BinlogFeed.position(file: file, offset: offset)
+  }
+
+  func snapshot(_ plan: ImportPlan, _ tables: [ImportedTable], readers count: Int, isFirst: Bool) throws -> Snapshot {
+    let (holder, readers) = (
+      try MySQLDatabase(address, sockets), try (0..<count).map { _ in try MySQLDatabase(address, sockets) }
+    )
+    for reader in readers { try reader.run("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ") }
+    // Commits wait for these few milliseconds. The lock ends with its connection.
+    try holder.run("FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK")
+    // The snapshot would lack its rows, and the binlog from here has only its commit.
+    if let prepared = try holder.texts("XA RECOVER").first {
+      throw ImportFailure(
+        "\(address.text) has the prepared XA transaction \(prepared.last ?? ""); commit it or roll it back", .retry)
+    }
+    for reader in readers { try reader.run("START TRANSACTION WITH CONSISTENT SNAPSHOT") }
+    let position = LogPosition(try holder.endOfLog())
+    try holder.run("UNLOCK TABLES")
+    return Snapshot(readers: readers, position: position)
+  }
+
+  func feed(_ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition) throws -> any ChangeFeed {
+    try BinlogFeed(self, plan, tables, from: position)
+  }
+
+  // MARK: Stopping writes
+
+  func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) {}
+
+  func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    try rename(tables, from: "", to: Self.stoppedSuffix)
+  }
+
+  func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    // A RENAME of a connection that has broken may still wait for its locks.
+    let own = "SELECT 1 FROM information_schema.processlist WHERE info LIKE 'RENAME \(Self.mark)%'"
+    while try !texts(own).isEmpty { try sockets.sleep(milliseconds: 20) }
+    try rename(stopped(tables), from: Self.stoppedSuffix, to: "")
+  }
+
+  private func stopped(_ tables: [ImportedTable]) throws -> [ImportedTable] {
+    let names = Set(try texts("SHOW TABLES").map { $0[0] })
+    return tables.filter { names.contains($0.name + Self.stoppedSuffix) && !names.contains($0.name) }
+  }
+
+  func findTables(_ tables: [ImportedTable]) throws { suffix = try stopped(tables).isEmpty ? "" : Self.stoppedSuffix }
+
+  /// For a standby.
+  func awaitStop(of tables: [ImportedTable]) throws {
+    while try stopped(tables).isEmpty { try sockets.sleep(milliseconds: 10) }
+  }
+
+  private func rename(_ tables: [ImportedTable], from old: String, to new: String) throws {
+    let pairs = tables.map { "\(quoted($0.name + old)) TO \(quoted($0.name + new))" }
+    if !pairs.isEmpty { try run("RENAME \(Self.mark) TABLE \(pairs.joined(separator: ", "))") }
+    suffix = new
+  }
+
+  /// Triggers are created at the cut.
+  func becomeWriter() throws { try run("SET foreign_key_checks = 0, lock_wait_timeout = 600") }
+}

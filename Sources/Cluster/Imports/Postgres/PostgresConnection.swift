@@ -1,0 +1,126 @@
+import CLibPQ
+import Glibc
+
+/// A connection of libpq.
+final class PostgresConnection {
+  /// Values are written alike on all servers.
+  private static let settings =
+    "-c DateStyle=ISO -c IntervalStyle=postgres -c extra_float_digits=3 -c TimeZone=UTC -c bytea_output=hex "
+    + "-c standard_conforming_strings=on -c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c row_security=off"
+
+  private let handle: OpaquePointer
+  private let address: ServerAddress
+  private let sockets: Sockets
+  private var socket: Int32 = -1
+
+  /// As libpq names them, without the password.
+  static func parameters(_ address: ServerAddress) -> [(name: String, value: String)] {
+    [
+      ("host", address.host), ("port", "\(address.port)"), ("user", address.user), ("dbname", address.database),
+      ("client_encoding", "UTF8"), ("application_name", "kunlog import"), ("connect_timeout", "10"),
+      ("keepalives_idle", "10"),
+      ("keepalives_interval", "5"), ("keepalives_count", "4"),
+    ] + address.options.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+  }
+
+  init(_ address: ServerAddress, _ sockets: Sockets, replicates: Bool = false) throws {
+    let all =
+      Self.parameters(address) + [
+        ("password", address.password), ("options", Self.settings), ("replication", replicates ? "database" : ""),
+      ]
+    let (names, values) = (all.map { strdup($0.name) }, all.map { strdup($0.value) })
+    defer { for text in names + values { free(text) } }
+    guard
+      let opened = PQconnectdbParams(
+        names.map { UnsafePointer($0) } + [nil], values.map { UnsafePointer($0) } + [nil], 0)
+    else {
+      throw ImportFailure("out of memory", .retry)
+    }
+    (handle, self.address, self.sockets) = (opened, address, sockets)
+    guard PQstatus(handle) == CONNECTION_OK else { throw failure(nil) }
+    PQsetNoticeProcessor(handle, { _, _ in }, nil)
+    socket = try sockets.add(PQsocket(handle))
+  }
+
+  deinit {
+    sockets.remove(socket)
+    PQfinish(handle)
+  }
+
+  private func failure(_ result: OpaquePointer?) -> ImportFailure {
+    func field(_ code: Unicode.Scalar) -> String? {
+      PQresultErrorField(result, Int32(code.value)).map { String(cString: $0) }
+    }
+    guard let state = field("C") else {
+      let text = String(cString: PQerrorMessage(handle)).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+      return ImportFailure("\(address.text): \(text)", .retry)
+    }
+    let passes = ["08", "40", "53", "57", "55006", "55P03", "72000"].contains { state.hasPrefix($0) }
+    return ImportFailure(
+      "\(address.text): " + ["M", "D", "H"].compactMap(field).joined(separator: "; ") + " (\(state))",
+      passes ? .retry : .resume)
+  }
+
+  /// Also starts a COPY or a stream.
+  @discardableResult
+  func run(_ sql: [UInt8]) throws -> (rows: [[Field]], count: Int) {
+    try take((sql + [0]).withUnsafeBytes { PQexec(handle, $0.baseAddress?.assumingMemoryBound(to: CChar.self)) })
+  }
+
+  private func take(_ result: OpaquePointer?) throws -> (rows: [[Field]], count: Int) {
+    defer { PQclear(result) }
+    guard result != nil, PQresultStatus(result) != PGRES_FATAL_ERROR else { throw failure(result) }
+    let rows = (0..<PQntuples(result)).map { row in
+      (0..<PQnfields(result)).map { column -> Field in
+        guard PQgetisnull(result, row, column) == 0 else { return nil }
+        return Array(
+          UnsafeRawBufferPointer(start: PQgetvalue(result, row, column), count: Int(PQgetlength(result, row, column))))
+      }
+    }
+    return (rows, Int(String(cString: PQcmdTuples(result))) ?? 0)
+  }
+
+  /// Takes the outcome of a COPY.
+  private func finish() throws {
+    _ = try take(PQgetResult(handle))
+    while let more = PQgetResult(handle) { PQclear(more) }
+  }
+
+  enum Received {
+    case data([UInt8])
+    case nothing, end
+  }
+
+  /// The next CopyData message.
+  func receive(waitingMilliseconds: Int32) throws -> Received {
+    var hasWaited = false
+    while true {
+      var buffer: UnsafeMutablePointer<CChar>?
+      let count = PQgetCopyData(handle, &buffer, 1)
+      defer { PQfreemem(buffer) }
+      if count > 0 { return .data(Array(UnsafeRawBufferPointer(start: buffer, count: Int(count)))) }
+      guard count == 0 else {
+        try finish()
+        return .end
+      }
+      guard !hasWaited else { return .nothing }
+      var wanted = pollfd(fd: socket, events: Int16(POLLIN), revents: 0)
+      hasWaited = poll(&wanted, 1, waitingMilliseconds) <= 0
+      guard PQconsumeInput(handle) == 1 else { throw failure(nil) }
+    }
+  }
+
+  func send(_ bytes: [UInt8]) throws {
+    for start in stride(from: 0, to: bytes.count, by: 1 << 16) {
+      let sent = bytes[start...].prefix(1 << 16).withUnsafeBytes {
+        PQputCopyData(handle, $0.baseAddress?.assumingMemoryBound(to: CChar.self), Int32($0.count))
+      }
+      guard sent == 1, PQflush(handle) == 0 else { throw failure(nil) }
+    }
+  }
+
+  func endCopy() throws {
+    guard PQputCopyEnd(handle, nil) == 1 else { throw failure(nil) }
+    try finish()
+  }
+}

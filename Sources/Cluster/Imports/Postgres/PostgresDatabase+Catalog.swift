@@ -1,0 +1,135 @@
+import Metadata
+import SQLTypes
+
+// What a PostgreSQL source has, and how the cluster gets the same.
+extension PostgresDatabase {
+  /// The relations of users as `c`, in their schemas `n`.
+  private static let relations = """
+    pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+      AND n.nspname !~ '^(pg_|information_schema$|kunlog_import_)'
+    """
+
+  func tables(_ plan: ImportPlan) throws -> [ImportedTable] {
+    let rows = try texts(
+      """
+      SELECT n.nspname, c.relname, pg_relation_size(c.oid), a.attname, format_type(a.atttypid, a.atttypmod), a.attgenerated <> '',
+        a.attnum = ANY (i.indkey[0:i.indnkeyatts - 1])
+      FROM \(Self.relations)
+      JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
+      LEFT JOIN pg_index i ON i.indrelid = c.oid AND i.indimmediate
+        AND (i.indisreplident OR i.indisprimary AND c.relreplident IN ('d', 'f'))
+      WHERE c.relkind = 'r' ORDER BY 1, 2, a.attnum
+      """)
+    var tables: [ImportedTable] = []
+    for row in rows {
+      if tables.last?.schema != row[0] || tables.last?.name != row[1] {
+        tables.append(ImportedTable(schema: row[0], name: row[1], columns: [], sizeBytes: UInt64(row[2]) ?? 0))
+      }
+      let last = tables.count - 1
+      if row[6] == "t", row[5] != "t" { tables[last].key.append(tables[last].stored.count) }
+      tables[last].columns.append(.init(name: row[3], type: row[4], isGenerated: row[5] == "t"))
+    }
+    return tables.filter { $0.isNamed(by: plan.tables) }
+  }
+
+  func findings(_ plan: ImportPlan) throws -> [ImportFinding] {
+    var findings: [ImportFinding] = []
+    let state = try texts(
+      """
+      SELECT current_setting('wal_level'), rolsuper OR rolreplication, pg_is_in_recovery(), rolsuper,
+        current_setting('server_version_num')::int < 140000
+      FROM pg_roles WHERE rolname = current_user
+      """)[0]
+    if state[0] != "logical" {
+      findings.append(.obstacle("The source has wal_level = \(state[0]). Set it to logical, and restart the source."))
+    }
+    if state[1] != "t" {
+      findings.append(.obstacle("The user may not replicate: ALTER ROLE \(address.user) REPLICATION."))
+    }
+    if state[2] == "t" { findings.append(.obstacle("The source is a standby. Name its primary.")) }
+    if state[3] != "t", plan.keepsSource {
+      findings.append(.obstacle("--keep-source needs a superuser, to write without triggers."))
+    }
+    if state[4] == "t" { findings.append(.obstacle("The source is older than PostgreSQL 14.")) }
+    if let problem = PostgresDump.problem(for: address) { findings.append(.obstacle(problem)) }
+    let tables = try tables(plan)
+    let others = try texts(
+      """
+      SELECT n.nspname, c.relname, CASE WHEN c.relkind = 'f' THEN 'is a foreign table'
+        WHEN c.relpersistence = 'u' THEN 'is unlogged, so its changes cannot be followed' ELSE 'belongs to another role' END
+      FROM \(Self.relations)
+      WHERE c.relkind = 'f' OR c.relkind = 'r' AND (c.relpersistence = 'u' OR NOT pg_has_role(c.relowner, 'USAGE')) ORDER BY 1, 2
+      """)
+    for row in others where ImportedTable(schema: row[0], name: row[1], columns: []).isNamed(by: plan.tables) {
+      findings.append(.obstacle("The table \(row[0]).\(row[1]) \(row[2])."))
+    }
+    for table in tables where table.key.isEmpty {
+      findings.append(.note("The \(table.text) gets REPLICA IDENTITY FULL at the source."))
+    }
+    return try findings + missingTypes(in: tables) + (plan.tables.isEmpty ? missingObjects() : [])
+  }
+
+  private func missingTypes(in tables: [ImportedTable]) throws -> [ImportFinding] {
+    try texts(
+      """
+      SELECT n.nspname, c.relname, a.attname, coalesce(e.typname, t.typname) FROM \(Self.relations)
+      JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped JOIN pg_type t ON t.oid = a.atttypid
+      LEFT JOIN pg_type e ON e.oid = t.typelem AND t.typcategory = 'A'
+      WHERE c.relkind = 'r' AND coalesce(e.typtype, t.typtype) IN ('b', 'r', 'm') ORDER BY 1, 2, 3
+      """
+    ).filter { row in SQLType.named(row[3]) == nil && tables.contains { $0.schema == row[0] && $0.name == row[1] } }.map
+    {
+      .obstacle("The column \($0[2]) of table \($0[0]).\($0[1]) has the type \($0[3]), which Kunlog lacks.")
+    }
+  }
+
+  private func missingObjects() throws -> [ImportFinding] {
+    let known = BuiltInExtension.all.map(\.name) + ["plpgsql"]
+    let extensions = try texts("SELECT extname FROM pg_extension ORDER BY 1").map { $0[0] }.filter {
+      !known.contains($0)
+    }
+    let functions = try texts(
+      """
+      SELECT p.oid::regprocedure, lanname FROM pg_proc p JOIN pg_language l ON l.oid = prolang
+      WHERE p.oid >= 16384 AND prokind <> 'a' AND lanname NOT IN ('sql', 'plpgsql')
+        AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = p.oid AND deptype IN ('e', 'i')) ORDER BY 1
+      """)
+    let hasLargeObjects = try text("SELECT EXISTS (SELECT FROM pg_largeobject_metadata)") == "t"
+    return extensions.map { .obstacle("Kunlog lacks the extension \($0).") }
+      + functions.map { .obstacle("The function \($0[0]) is written in \($0[1]), which Kunlog lacks.") }
+      + (hasLargeObjects
+        ? [.obstacle("The source has large objects, which Kunlog lacks. Name the tables with --table.")] : [])
+  }
+
+  func creation(ofDatabase name: String) throws -> String {
+    let locale = try texts("SELECT datcollate, datctype FROM pg_database WHERE datname = current_database()")[0]
+    return
+      "CREATE DATABASE \(quoted(name)) TEMPLATE template0 LC_COLLATE \(literal(locale[0])) LC_CTYPE \(literal(locale[1]))"
+  }
+
+  func define(
+    _ stage: DefinitionStage, _ plan: ImportPlan, _ tables: [ImportedTable], _ snapshot: String, in target: any Database
+  ) throws {
+    guard stage != .atCut else { return }
+    let chosen = plan.tables.isEmpty ? [] : tables
+    for schema in Set(chosen.map(\.schema)).sorted() { try target.run("CREATE SCHEMA IF NOT EXISTS \(quoted(schema))") }
+    let options =
+      ["--snapshot=\(snapshot)", "--section=\(stage == .beforeRows ? "pre" : "post")-data"]
+      + chosen.map { "--table=" + name(of: $0) }
+    // The script changes the settings of its session.
+    let session = try target.address.connect(sockets)
+    for (subject, sql) in try PostgresDump.objects(of: address, options) {
+      try ImportFailure.about(subject) { _ = try session.run(sql) }
+    }
+  }
+
+  func copyCounters(_ plan: ImportPlan, _ tables: [ImportedTable], to target: any Database) throws {
+    let list =
+      "SELECT quote_ident(n.nspname) || '.' || quote_ident(c.relname) FROM \(Self.relations) WHERE c.relkind = 'S'"
+    let wanted = Set(try target.texts(list).map { $0[0] })
+    for name in try texts(list).map({ $0[0] }) where wanted.contains(name) {
+      let state = try texts("SELECT last_value, is_called FROM \(name)")[0]
+      try target.run("SELECT setval(\(literal(name)), \(state[0]), '\(state[1])'::bool)")
+    }
+  }
+}

@@ -1,0 +1,194 @@
+import Metadata
+import SQLTypes
+
+/// A database in PostgreSQL's dialect.
+final class PostgresDatabase: Database {
+  let address: ServerAddress
+  let sockets: Sockets
+  private let connection: PostgresConnection
+
+  init(_ address: ServerAddress, _ sockets: Sockets) throws {
+    (self.address, self.sockets, connection) = (address, sockets, try PostgresConnection(address, sockets))
+    // Then the catalog's functions write all names with their schemas.
+    try run("SET search_path = pg_catalog")
+  }
+
+  @discardableResult
+  func run(_ sql: [UInt8]) throws -> (rows: [[Field]], count: Int) { try connection.run(sql) }
+
+  // MARK: SQL
+
+  func quoted(_ name: String) -> String { name.quoted(with: "\"") }
+
+  func name(of table: ImportedTable) -> String { quoted(table.schema) + "." + quoted(table.name) }
+
+  func literal(_ value: Field, of column: ImportedTable.Column) -> [UInt8] {
+    guard let value else { return Array("NULL".utf8) }
+    let quote = UInt8(ascii: "'")
+    return [quote] + (value.contains(quote) ? value.flatMap { $0 == quote ? [$0, $0] : [$0] } : value) + [quote]
+  }
+
+  func condition(forOneOf row: [Field], in table: ImportedTable) -> [UInt8] {
+    // Not all types have an equality, and equal values may differ.
+    let tests = zip(table.stored, row).map { column, value in
+      Array("\(quoted(column.name))::text IS NOT DISTINCT FROM (".utf8) + literal(value, of: column)
+        + "::\(column.type))::text".utf8
+    }
+    return Array("WHERE ctid = (SELECT ctid FROM ONLY \(name(of: table)) WHERE ".utf8)
+      + tests.joined(separator: " AND ".utf8) + " LIMIT 1)".utf8
+  }
+
+  /// The log has what foreign keys have changed.
+  func withForeignKeys(_ body: () throws -> Void) throws { try body() }
+
+  // MARK: Rows
+
+  var loadBytes: Int { 4 << 20 }
+
+  /// In the text format of COPY.
+  func line(_ row: [Field], of table: ImportedTable) -> [UInt8] {
+    var line: [UInt8] = []
+    for (place, value) in row.enumerated() {
+      if place > 0 { line.append(9) }
+      guard let value else {
+        line += "\\N".utf8
+        continue
+      }
+      for byte in value {
+        switch byte {
+        case 9: line += "\\t".utf8
+        case 10: line += "\\n".utf8
+        case 13: line += "\\r".utf8
+        case 92: line += [92, 92]
+        default: line.append(byte)
+        }
+      }
+    }
+    return line + [10]
+  }
+
+  private func copy(_ table: ImportedTable) -> String {
+    "COPY \(name(of: table)) " + (table.stored.isEmpty ? "" : "(\(columnList(table)))")
+  }
+
+  func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws {
+    try run(copy(table) + " TO STDOUT")
+    while true {
+      switch try connection.receive(waitingMilliseconds: 1000) {
+      case .data(let line): try each(line)
+      case .nothing: break
+      case .end: return
+      }
+    }
+  }
+
+  func load(_ lines: [UInt8], into table: ImportedTable) throws {
+    try run(copy(table) + " FROM STDIN")
+    try connection.send(lines)
+    try connection.endCopy()
+  }
+
+  // MARK: The log
+
+  /// Makes the server log the tables' changes for the import, and drops its earlier slot.
+  func publish(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    try unpublish(plan)
+    // Otherwise the publication would make the application's updates fail.
+    for table in tables where table.key.isEmpty { try run("ALTER TABLE \(name(of: table)) REPLICA IDENTITY FULL") }
+    try run(
+      "CREATE PUBLICATION \(plan.ownName) FOR TABLE " + tables.map { "ONLY " + name(of: $0) }.joined(separator: ", "))
+  }
+
+  func unpublish(_ plan: ImportPlan) throws {
+    if try !texts("SELECT 1 FROM pg_replication_slots WHERE slot_name = '\(plan.ownName)'").isEmpty {
+      try PostgresConnection(address, sockets, replicates: true).run(
+        Array("DROP_REPLICATION_SLOT \(plan.ownName) WAIT".utf8))
+    }
+    try run("DROP PUBLICATION IF EXISTS \(plan.ownName)")
+  }
+
+  func snapshot(_ plan: ImportPlan, _ tables: [ImportedTable], readers count: Int, isFirst: Bool) throws -> Snapshot {
+    if isFirst { try publish(plan, tables) }
+    let holder = try PostgresConnection(address, sockets, replicates: true)
+    let slot = isFirst ? plan.ownName : "\(plan.ownName)_\(nowMilliseconds % 1_000_000) TEMPORARY"
+    let row =
+      try holder.run(Array("CREATE_REPLICATION_SLOT \(slot) LOGICAL pgoutput EXPORT_SNAPSHOT".utf8)).rows.first ?? []
+    let texts = row.map { String(decoding: $0 ?? [], as: UTF8.self) }
+    guard texts.count > 2, let lsn = LSNText.value(texts[1]) else {
+      throw ImportFailure("\(address.text) has made no slot")
+    }
+    let readers = try (0..<count).map { _ -> any Database in
+      let reader = try PostgresDatabase(address, sockets)
+      try reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY")
+      try reader.run("SET TRANSACTION SNAPSHOT \(literal(texts[2]))")
+      return reader
+    }
+    return Snapshot(readers: readers, position: LogPosition(lsn), name: texts[2], holder: holder)
+  }
+
+  func endOfLog() throws -> UInt64 {
+    guard let lsn = LSNText.value(try text("SELECT pg_current_wal_flush_lsn()")) else {
+      throw ImportFailure("\(address.text) does not tell the end of its log")
+    }
+    return lsn
+  }
+
+  func feed(_ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition) throws -> any ChangeFeed {
+    try PostgresFeed(self, plan, tables, from: position)
+  }
+
+  // MARK: Stopping writes
+
+  // Each table gets a trigger whose function does nothing. Replacing that function needs no lock of a table, and stops all
+  // writes at once. Reads go on, and so do writes with session_replication_role = replica.
+
+  private func setTrigger(_ plan: ImportPlan, refuses: Bool) throws {
+    let body =
+      refuses
+      ? "RAISE read_only_sql_transaction USING MESSAGE = 'this database has moved: import \(plan.name)';"
+      : "RETURN NULL;"
+    try run(
+      "SET synchronous_commit = on; CREATE SCHEMA IF NOT EXISTS \(plan.ownName); "
+        + "CREATE OR REPLACE FUNCTION \(plan.ownName).stop() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN \(body) END$$")
+  }
+
+  func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    try setTrigger(plan, refuses: false)
+    try run("SET lock_timeout = '1s'")
+    // A statement fires only the triggers of the table that it names.
+    let parents = try texts(
+      "SELECT inhrelid::regclass::text, inhparent::regclass::text FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE relkind IN ('p', 'r')"
+    )
+    var names = try tables.map { try text("SELECT \(literal(name(of: $0)))::regclass::text") }
+    while let row = parents.first(where: { names.contains($0[0]) && !names.contains($0[1]) }) { names.append(row[1]) }
+    for name in names {
+      try run(
+        "CREATE OR REPLACE TRIGGER \(plan.ownName) BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON \(name) "
+          + "FOR EACH STATEMENT EXECUTE FUNCTION \(plan.ownName).stop()")
+    }
+  }
+
+  func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    try setTrigger(plan, refuses: true)
+    // One by one, so that it holds nothing for which a writer waits.
+    for table in tables { try run("BEGIN; LOCK TABLE ONLY \(name(of: table)) IN SHARE MODE; COMMIT") }
+    // This commit also makes durable what others have committed asynchronously.
+    try setTrigger(plan, refuses: true)
+  }
+
+  func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
+    let own = "pg_proc p JOIN pg_namespace n ON n.oid = pronamespace AND nspname = '\(plan.ownName)'"
+    guard try !texts("SELECT 1 FROM \(own)").isEmpty else { return }
+    try setTrigger(plan, refuses: false)
+    // A long query may be in the way. The triggers do nothing any more, and the end of the import drops them.
+    try run("SET lock_timeout = '200ms'")
+    for row in try texts("SELECT tgrelid::regclass::text FROM \(own) JOIN pg_trigger ON tgfoid = p.oid") {
+      _ = try? run("DROP TRIGGER \(plan.ownName) ON \(row[0])")
+    }
+    try run("SET lock_timeout = 0")
+  }
+
+  func findTables(_ tables: [ImportedTable]) {}
+
+  func becomeWriter() throws { try run("SET session_replication_role = replica") }
+}

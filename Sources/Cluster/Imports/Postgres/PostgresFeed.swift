@@ -1,0 +1,110 @@
+import Glibc
+import Metadata
+import SQLTypes
+import StreamFormats
+
+/// Reads an import's replication slot, of PostgreSQL or of the cluster.
+final class PostgresFeed: ChangeFeed {
+  private static let waitMilliseconds: Int32 = 10
+  /// It asks for a sign of life each second.
+  private static let silenceMilliseconds: UInt64 = 30_000
+
+  private let connection: PostgresConnection
+  private let address: ServerAddress
+  private let tables: [ImportedTable]
+  /// Turns a value of the stream into one of the tables' dialect.
+  private let convert: ([UInt8], ImportedTable.Column) -> [UInt8]
+  /// The places of the tables, by their oids.
+  private var places: [UInt32: Int] = [:]
+  private var truncated: [Int] = []
+  private var isInTransaction = false
+  private var confirmed: UInt64
+  private var last = (heard: nowMilliseconds, told: UInt64(0))
+
+  init(
+    _ database: PostgresDatabase, _ plan: ImportPlan, _ tables: [ImportedTable], from position: LogPosition,
+    convert: @escaping ([UInt8], ImportedTable.Column) -> [UInt8] = { value, _ in value }
+  ) throws {
+    (address, self.tables, self.convert, confirmed) = (database.address, tables, convert, position.value)
+    let slot = try database.texts("SELECT wal_status FROM pg_replication_slots WHERE slot_name = '\(plan.ownName)'")
+    guard slot.first?.first ?? "lost" != "lost" else {
+      throw ImportFailure(
+        "\(address.text) has lost the replication slot \(plan.ownName), or the log that it needs", .copyAgain)
+    }
+    connection = try PostgresConnection(address, database.sockets, replicates: true)
+    let start =
+      "START_REPLICATION SLOT \(plan.ownName) LOGICAL \(LSNText.text(position.value)) (proto_version '1', publication_names '\(plan.ownName)')"
+    // The server takes a moment to notice that the slot's last reader has gone.
+    for _ in 0..<20 {
+      if (try? connection.run(Array(start.utf8))) != nil { return }
+      try database.sockets.sleep(milliseconds: 50)
+    }
+    try connection.run(Array(start.utf8))
+  }
+
+  func confirm(_ position: LogPosition) { confirmed = position.value }
+
+  func next(before limit: UInt64) throws -> FeedItem? {
+    while true {
+      if let table = truncated.popLast() { return .truncate(table) }
+      // The reply tells how far the server has read.
+      if nowMilliseconds - last.told > (limit == .max ? 1000 : 20) { try tell(wantsReply: true) }
+      switch try connection.receive(waitingMilliseconds: Self.waitMilliseconds) {
+      case .end: throw ImportFailure("\(address.text) has ended the stream", .retry)
+      case .nothing:
+        guard nowMilliseconds - last.heard > Self.silenceMilliseconds else { return nil }
+        throw ImportFailure("\(address.text) has been silent for 30 s", .retry)
+      case .data(let bytes):
+        last.heard = nowMilliseconds
+        if let item = try item(ReplicationFrame(bytes), before: limit) { return item }
+      }
+    }
+  }
+
+  private func tell(wantsReply: Bool) throws {
+    last.told = nowMilliseconds
+    let clock = (Int64(time(nil)) - 946_684_800) * 1_000_000
+    try connection.send(ReplicationFrame.status(flushedLSN: confirmed, wantsReply: wantsReply).bytes(at: clock))
+  }
+
+  private func item(_ frame: ReplicationFrame, before limit: UInt64) throws -> FeedItem? {
+    if case .keepalive(let lsn, let wantsReply) = frame {
+      if wantsReply { try tell(wantsReply: false) }
+      return isInTransaction ? nil : .position(LogPosition(min(lsn, limit)))
+    }
+    guard case .data(_, let bytes) = frame else { return nil }
+    switch try LogicalMessage(bytes) {
+    case .begin(let lsn, _, _):
+      isInTransaction = true
+      return lsn < limit ? nil : .position(LogPosition(limit))
+    case .commit(_, let end, _):
+      isInTransaction = false
+      return .position(LogPosition(end))
+    case .relation(let id, let schema, let name, _, let columns):
+      guard let place = tables.firstIndex(where: { $0.schema == schema && $0.name == name }),
+        tables[place].stored.map(\.name) == columns.map(\.name)
+      else {
+        throw ImportFailure(
+          "the name or the columns of table \(schema).\(name) have changed at \(address.text)", .copyAgain)
+      }
+      places[id] = place
+    case .insert(let id, let new): return try change(id, nil, new)
+    case .update(let id, let old, let new): return try change(id, old?.values ?? new, new)
+    case .delete(let id, let old): return try change(id, old.values, nil)
+    case .truncate(let ids): truncated = ids.compactMap { places[$0] }
+    case .type, .origin: break
+    }
+    return nil
+  }
+
+  private func change(_ id: UInt32, _ old: [LogicalMessage.Value]?, _ new: [LogicalMessage.Value]?) throws -> FeedItem {
+    guard let place = places[id], case let columns = tables[place].stored,
+      [old, new].allSatisfy({ $0?.count ?? columns.count == columns.count })
+    else { throw ImportFailure("\(address.text) has sent a row that fits no table") }
+    func fields(_ values: [LogicalMessage.Value]) -> [Field] {
+      zip(values, columns).map { if case .text(let bytes) = $0 { convert(bytes, $1) } else { nil } }
+    }
+    let unchanged = new.map { values in values.indices.filter { values[$0] == .unchanged } } ?? []
+    return .change(place, RowChange(old: old.map(fields), new: new.map(fields), unchanged: unchanged))
+  }
+}

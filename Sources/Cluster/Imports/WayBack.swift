@@ -1,0 +1,75 @@
+import Metadata
+
+/// With `--keep-source`: applies the cluster's change stream to the source, and hands the writes back.
+struct WayBack {
+  private let run: ImportRun
+  private var plan: ImportPlan { run.plan }
+
+  init(_ run: ImportRun) { self.run = run }
+
+  private func cluster() throws -> PostgresDatabase { try PostgresDatabase(run.streamAddress, run.sockets) }
+
+  /// As PostgreSQL's dialect sees them in the cluster.
+  private func streamed(_ tables: [ImportedTable]) -> [ImportedTable] {
+    tables.map { table in
+      var table = table
+      if run.isMySQL { table.schema = plan.database }
+      return table
+    }
+  }
+
+  /// Creates the slot, which may have to wait for transactions.
+  func prepare(_ tables: [ImportedTable]) throws {
+    _ = try cluster().snapshot(plan, streamed(tables), readers: 0, isFirst: true)
+  }
+
+  /// Both sides have the same rows now.
+  func begin(at source: any Database, _ tables: [ImportedTable]) throws {
+    try Bookmark(plan, in: source).start(at: LogPosition(cluster().endOfLog()), tables)
+  }
+
+  /// Applies changes until an operator asks for the way back, or for the end.
+  func follow() throws {
+    let (source, cluster, target) = (
+      try Sources(plan, run.sockets).primary, try cluster(), try run.targetAddress.connect(run.sockets)
+    )
+    let tables = try source.tables(plan)
+    // The source would keep its log for the slot.
+    try (source as? PostgresDatabase)?.unpublish(plan)
+    try run.handOver()
+    try source.becomeWriter()
+    try source.findTables(tables)
+    let follower = try Follower(Bookmark(plan, in: source), tables, endOfLog: cluster.endOfLog) {
+      [isMySQL = run.isMySQL] in
+      try PostgresFeed(cluster, plan, streamed(tables), from: $0) { value, column in
+        isMySQL ? column.fromPostgres(value) : value
+      }
+    }
+    try run.follow(follower, in: .cut) { run.control.state.request != nil }
+    guard run.control.state.request == .reverse else { return }
+    try run.control.report(.reversing)
+    try target.prepareStop(plan, tables)
+    try run.follow(follower, in: .reversing) { true }
+    try Cut.limited(run, stopping: run.targetAddress, tables) {
+      try target.stopWrites(plan, tables)
+      try follower.finish(at: cluster.endOfLog())
+      try target.copyCounters(plan, tables, to: source)
+    }
+    // This decides it: see `settle`.
+    try Bookmark(plan, in: source).drop()
+    try source.resumeWrites(plan, tables)
+  }
+
+  /// Goes on after `follow` has ended or failed in the phase `reversing`. The source's bookmark says on which side the
+  /// writes belong.
+  func settle(problem: String) throws {
+    let source = try Sources(plan, run.sockets).primary
+    let (tables, target) = (try source.tables(plan), try run.targetAddress.connect(run.sockets))
+    guard try !Bookmark(plan, in: source).exists() else {
+      try target.resumeWrites(plan, tables)
+      return try run.control.report(.cut, problem: Cut.failureText + problem)
+    }
+    try source.resumeWrites(plan, tables)
+    try run.end(.reversed)
+  }
+}

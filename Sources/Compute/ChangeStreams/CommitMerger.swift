@@ -1,0 +1,220 @@
+import Coordination
+import EventLoop
+import Metadata
+import MetadataClient
+import SQLTypes
+
+/// Merges the commits of all shards, and the records of the metadata log, in the order of their timestamps. Commits with equal
+/// timestamps are one transaction.
+@LoopActor
+final class CommitMerger {
+  struct Commit {
+    var timestamp: Timestamp
+    var lsn: UInt64
+    /// Microseconds since 1970.
+    var time: Int64
+    /// About the size of its changes.
+    var lengthBytes: UInt64
+    /// The tables with rows that it empties before its changes.
+    var truncated: [ObjectID]
+    /// The metadata after it, and as the shards knew them when it wrote.
+    var image: Image
+    var writtenImage: Image
+  }
+
+  /// With this many records waiting, it makes the shards pass them.
+  private static let waitingRecords = 128
+
+  let changed = WakeUp()
+  private let shards: ShardStreams
+  private let start: StreamPosition
+  private var tails: [ShardTail] = []
+  private var records: ArraySlice<MetadataClient.Change> = []
+  private let room = WakeUp()
+  private var reading: Task<Void, Never>?
+  private var failure: SQLError?
+  /// The metadata as of the commits so far, and the last record of them.
+  private var image: Image
+  private var last: MetadataClient.Change?
+  private var truncated: [ObjectID] = []
+  /// All commits up to it have been taken, and later ones get at least this LSN.
+  private var through: Timestamp
+  private(set) var nextLSN: UInt64
+
+  /// - Parameter image: at the position's timestamp.
+  init(after position: StreamPosition, _ image: Image, _ shards: ShardStreams) {
+    (self.shards, self.image, start, through, nextLSN) = (shards, image, position, position.timestamp, position.lsn)
+    followShards()
+    reading = LoopActor.start { [self] in await readRecords() }
+  }
+
+  func stop() {
+    reading?.cancel()
+    room.wake()
+    for tail in tails { tail.stop() }
+  }
+
+  /// Where to start again for the commits that have not been taken.
+  var position: StreamPosition {
+    var places = start.places.filter { image.shards[$0.key] != nil }
+    for tail in tails { places[tail.shard] = tail.place(after: through) }
+    return StreamPosition(lsn: nextLSN, timestamp: through, places: places)
+  }
+
+  /// The next commit; nil if it is not known yet. Take all its pieces before the next call.
+  func next() throws(SQLError) -> Commit? {
+    if let failure { throw failure }
+    try dropRemovedShards()
+    while true {
+      let known =
+        tails.compactMap(\.firstTimestamp) + (truncated.isEmpty ? [] : [Timestamp(metadataIndex: image.index)])
+      let (first, record) = (known.min(), records.first.map { Timestamp(metadataIndex: $0.after.index) })
+      if let record, record <= first ?? .never {
+        let isUrgent = first != nil || records.count >= Self.waitingRecords || records.contains(where: matters)
+        guard haveReached(record, closes: isUrgent) else { break }
+        try take(records.removeFirst())
+      } else {
+        guard let first, first.metadataIndex <= image.index, haveReached(first, closes: true) else { break }
+        return commit(at: first)
+      }
+    }
+    passIdleTime()
+    return nil
+  }
+
+  /// The next piece of the commit, with its shard; nil after the last.
+  func nextPiece(of commit: Commit, waiting: () async throws(SQLError) -> Void) async throws(SQLError)
+    -> (shard: ShardID, piece: ShardTail.Piece)?
+  {
+    for tail in busyTails {
+      while tail.first == nil, tail.closed < commit.timestamp {
+        guard !tail.isLost else { throw lost(tail.shard) }
+        try await waiting()
+      }
+      guard let piece = tail.first, tail.firstTimestamp == commit.timestamp else { continue }
+      tail.removeFirst()
+      return (tail.shard, piece)
+    }
+    (through, nextLSN) = (max(through, commit.timestamp), commit.lsn + 1)
+    return nil
+  }
+
+  /// Whether all shards have reached the timestamp.
+  private func haveReached(_ timestamp: Timestamp, closes: Bool) -> Bool {
+    let behind = busyTails.filter { !$0.hasReached(timestamp) }
+    guard closes, !behind.isEmpty else { return behind.isEmpty }
+    let latest = tails.reduce(max(timestamp, Timestamp(metadataIndex: records.last?.after.index ?? 0))) {
+      max($0, $1.latest)
+    }
+    for tail in behind { tail.close(at: latest) }
+    return false
+  }
+
+  private func commit(at timestamp: Timestamp) -> Commit {
+    let isDecided = timestamp.microseconds == 0
+    let time = isDecided ? last?.record?.timeMicroseconds ?? 0 : Int64(clamping: timestamp.microseconds)
+    let before = isDecided ? last?.before ?? image : image
+    defer { truncated = [] }
+    return Commit(
+      timestamp: timestamp, lsn: max(nextLSN, timestamp.lsn(recordMicroseconds: time)), time: time,
+      lengthBytes: tails.reduce(0) { $0 + ($1.firstTimestamp == timestamp ? $1.first?.commitBytes ?? 0 : 0) },
+      truncated: truncated, image: image,
+      writtenImage: before.transactions.definitions.isEmpty ? before : before.withTabletsOfTransactions)
+  }
+
+  /// Moves on to where all shards are known to have no commits.
+  private func passIdleTime() {
+    guard truncated.isEmpty, tails.allSatisfy({ $0.first == nil }), let closed = busyTails.map(\.closed).min(), closed > through,
+      closed.metadataIndex == image.index
+    else { return }
+    (through, nextLSN) = (closed, max(nextLSN, closed.lsn(recordMicroseconds: last?.record?.timeMicroseconds ?? 0) + 1))
+  }
+
+  // MARK: Shards
+
+  /// A shard that has lost all its tablets is not waited for.
+  private var busyTails: [ShardTail] { tails.filter { $0.first != nil || image.tabletCounts[$0.shard] != nil } }
+
+  /// A shard is read from the time at which it has had tablets.
+  private func followShards() {
+    for shard in image.tabletCounts.keys.sorted() where !tails.contains(where: { $0.shard == shard }) {
+      let position = StreamPosition(lsn: nextLSN, timestamp: through, places: start.places)
+      tails.append(ShardTail(shard, after: position, shards, changed: changed))
+    }
+    tails.sort { $0.shard < $1.shard }
+  }
+
+  private func dropRemovedShards() throws(SQLError) {
+    for tail in tails where tail.isLost || shards.client.image.shards[tail.shard] == nil {
+      guard image.tabletCounts[tail.shard] == nil, !tail.isLost else { throw lost(tail.shard) }
+      tail.stop()
+      tails.removeAll { $0 === tail }
+    }
+  }
+
+  private func lost(_ shard: ShardID) -> SQLError { .lostChanges("shard \(shard) no longer has the log that it needs") }
+
+  // MARK: Records
+
+  private func readRecords() async {
+    var iterator = shards.client.records(from: .after(image.index), bufferedSteps: 16).makeAsyncIterator()
+    do throws(MetadataError) {
+      while let change = try await iterator.next(isolation: #isolation) {
+        records.append(change)
+        changed.wake()
+        while records.count >= 2 * Self.waitingRecords, !Task.isCancelled { await room.wait(milliseconds: 1000) }
+      }
+    } catch {
+      failure = SQLError(.connectionFailure, "the metadata log cannot be read", detail: "\(error)")
+    }
+  }
+
+  /// Whether the stream must pass a record although no commit waits.
+  private func matters(_ change: MetadataClient.Change) -> Bool {
+    guard change.record?.isOnlyOutcomes != true else { return false }
+    return !change.truncatedTables.isEmpty
+      || Set(change.after.tabletCounts.keys) != Set(change.before.tabletCounts.keys)
+  }
+
+  private func take(_ change: MetadataClient.Change) throws(SQLError) {
+    guard change.record != nil else { throw .lostChanges("the metadata log no longer has the records that it needs") }
+    (image, last, truncated) = (change.after, change, change.truncatedTables)
+    if !change.after.hasCatalog(of: change.before) { followShards() }
+    if records.count <= Self.waitingRecords { room.wake() }
+  }
+}
+
+extension MetadataClient.Change {
+  /// TRUNCATE clears a table's tablets, or in a transaction block gives it new ones. So does a split, which is a migration.
+  fileprivate var truncatedTables: [ObjectID] {
+    let events = record?.events ?? []
+    let tablets = events.compactMap { event -> TabletID? in
+      switch event {
+      case .tabletCleared(let id, _): id
+      case .tabletDropped(let id): id
+      default: nil
+      }
+    }
+    guard !tablets.isEmpty else { return [] }
+    let reshaped = events.compactMap { event -> ObjectID? in
+      guard case .migration(let step) = event, after.migrations.open[step.migrationID]?.phase != .failed else {
+        return nil
+      }
+      return before.migrations.open[step.migrationID]?.plan.options.reshaping?.tableID
+    }
+    return Set(tablets.compactMap { before.tablets[$0]?.tableID }).subtracting(reshaped).filter {
+      after.tables[$0] != nil
+    }.sorted()
+  }
+}
+
+extension SQLError {
+  static let lostChangesMessage = "the replication slot has lost changes"
+
+  /// The error after which a slot is invalid.
+  static func lostChanges(_ reason: String) -> SQLError {
+    SQLError(
+      .objectNotInPrerequisiteState, lostChangesMessage, detail: reason,
+      hint: "Drop the slot, create a new one, and copy the tables again.")
+  }
+}

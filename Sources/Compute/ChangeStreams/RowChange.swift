@@ -1,0 +1,44 @@
+import Metadata
+import SQLTypes
+import StorageEngine
+
+/// A logged change with whole rows, by attribute number. An insert has no old row, a delete no new one.
+struct RowChange {
+  var old: [StoredValue]?
+  var new: [StoredValue]?
+
+  /// Reads changes in `ChangeFormat`.
+  static func all(_ changes: [UInt8], of table: TableDefinition) throws(SQLError) -> [RowChange] {
+    let result = changes.withUnsafeBytes { bytes in Result { try read(bytes, table) } }
+    do { return try result.get() } catch {
+      throw .lostChanges("changes of table \"\(table.name)\" do not fit its definition")
+    }
+  }
+
+  private struct Mismatch: Error {}
+
+  private static func read(_ bytes: UnsafeRawBufferPointer, _ table: TableDefinition) throws -> [RowChange] {
+    var (reader, places) = (try ChangeReader(bytes), [Range<Int>]())
+    // A table without a primary key has a hidden one first.
+    let hidden = reader.columnCount - table.attributeCount
+    guard hidden == 0 || hidden == 1 else { throw Mismatch() }
+    func row(after old: [StoredValue]?) throws -> [StoredValue] {
+      try reader.nextRow(into: &places)
+      return try places.dropFirst(hidden).enumerated().map { attribute, range in
+        guard bytes[range.lowerBound] == ChangeFormat.unchangedTag else {
+          var values = RowReader(Array(bytes[range]))
+          return try values.next()
+        }
+        guard let old else { throw Mismatch() }
+        return old[attribute]
+      }
+    }
+    var changes: [RowChange] = []
+    while let kind = try reader.nextKind() {
+      guard kind != .definition else { throw Mismatch() }
+      let old = kind == .insert ? nil : try row(after: nil)
+      changes.append(RowChange(old: old, new: kind == .delete ? nil : try row(after: old)))
+    }
+    return changes
+  }
+}

@@ -1,0 +1,32 @@
+import Execution
+import Metadata
+import SQLTypes
+
+extension TableAlteration {
+  /// REPLICA IDENTITY. A cluster that is too old for options has no streams either.
+  func setReplicaIdentity(_ letter: String, index name: String) throws(SQLError) {
+    guard after.featureLevel >= FeatureLevel.routines else { return }
+    let identity: ReplicaIdentity =
+      switch letter {
+      case "f": .full
+      case "n": .nothing
+      case "i": .index(try identityIndex(name))
+      default: .primaryKey
+      }
+    for command in after.setting(OptionName.replicaIdentity, of: id, to: identity.option) { try add(command) }
+  }
+
+  private func identityIndex(_ name: String) throws(SQLError) -> ObjectID {
+    guard let index = after.indexes(of: id).first(where: { $0.name == name }) else {
+      throw SQLError(.undefinedObject, "index \"\(name)\" for table \"\(table.name)\" does not exist")
+    }
+    guard index.isUnique, index.options.condition == nil, index.options.deferral == nil,
+      index.parts.allSatisfy({ $0.expression == nil && table.columns[$0.column - 1].isNotNull })
+    else {
+      throw SQLError(
+        .wrongObjectType, "cannot use index \"\(name)\" as replica identity",
+        detail: "It must be unique, immediate and whole, and have only columns that are NOT NULL.")
+    }
+    return index.id
+  }
+}

@@ -1,0 +1,87 @@
+import SQLTypes
+
+/// What an operator has ordered to be imported.
+package struct ImportPlan: Sendable, Hashable {
+  package var name: String
+  /// URLs, without passwords. The standby may be empty.
+  package var source: String
+  package var standby = ""
+  /// A file of the managers' machines; empty: their environment has the password.
+  package var passwordFile = ""
+  /// The database that the import creates, and its owner.
+  package var database: String
+  package var owner: String
+  /// None: the whole database.
+  package var tables: [String] = []
+  package var maximumLagMilliseconds: UInt32 = 3000
+  /// 0: no limit.
+  package var bytesPerSecond: UInt64 = 0
+  /// Whether changes flow back to the source after the cut.
+  package var keepsSource = false
+
+  package init(name: String, source: String, database: String, owner: String) {
+    (self.name, self.source, self.database, self.owner) = (name, source, database, owner)
+  }
+
+  /// The name of the import's role, and of what it creates for itself on both servers.
+  package var ownName: String { "kunlog_import_" + name }
+}
+
+/// The move of a database from a MySQL or PostgreSQL server into the cluster. Since feature level 16.
+package struct Import: Sendable, Hashable {
+  package enum Phase: String, Sendable, Hashable, CaseIterable {
+    case planned, copying
+    case catchingUp = "catching up"
+    case comparing, ready
+    /// Writes at the source may be stopped. Whoever finds this phase lets them go on.
+    case cutting
+    /// The cluster takes the writes.
+    case cut
+    /// As `cutting`, with the cluster as the source.
+    case reversing
+    case completed, reversed, aborted
+
+    package var hasEnded: Bool { [.completed, .reversed, .aborted].contains(self) }
+    package var isBeforeCut: Bool { [.planned, .copying, .catchingUp, .comparing, .ready].contains(self) }
+  }
+
+  package enum Request: String, Sendable, Hashable, CaseIterable { case pause, resume, cut, reverse, finish, abort }
+
+  package struct Progress: Sendable, Hashable {
+    package var bytes: UInt64 = 0
+    /// An estimate.
+    package var totalBytes: UInt64 = 0
+    package var rows: UInt64 = 0
+    package var bytesPerSecond: UInt64 = 0
+    package var lagMilliseconds: UInt64 = 0
+    /// How long writes stood at the last cut.
+    package var stopMilliseconds: UInt64 = 0
+    package init() {}
+  }
+
+  /// Most imports that the image keeps, with those that have ended.
+  package static let maximumCount = 100
+
+  package var plan: ImportPlan
+  package var phase = Phase.planned
+  /// What an operator has asked for and the manager has not done yet.
+  package var request: Request?
+  package var isPaused = false
+  /// Why the last attempt has failed; empty if it has not.
+  package var problem = ""
+  package var progress = Progress()
+
+  package init(_ plan: ImportPlan) { self.plan = plan }
+
+  /// Of the snapshot. Its size is an estimate, so this stays below 100 until it is loaded.
+  package var percent: Int {
+    guard phase == .copying else { return phase == .planned || phase == .aborted ? 0 : 100 }
+    return Int(min(99, Double(progress.bytes) * 100 / Double(max(1, progress.totalBytes))))
+  }
+
+  /// Until the snapshot is loaded; nil if that is not known.
+  package var secondsLeft: UInt64? {
+    guard phase == .copying, progress.bytesPerSecond > 0, progress.totalBytes > progress.bytes else { return nil }
+    return (progress.totalBytes - progress.bytes) / progress.bytesPerSecond
+  }
+}

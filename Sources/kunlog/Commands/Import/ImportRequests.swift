@@ -1,0 +1,96 @@
+import ArgumentParser
+import EventLoop
+import Metadata
+import MetadataClient
+
+/// The import that a request is for.
+struct ImportChoice: ParsableArguments {
+  @OptionGroup var cluster: ClusterOptions
+
+  @Argument(help: "The import's name.")
+  var name: String
+
+  /// Records the request, and waits until the manager has done it.
+  @LoopActor
+  func ask(_ request: Import.Request) async throws {
+    let client = try await cluster.connect(principal: "operator")
+    defer { client.stop() }
+    do throws(MetadataError) { _ = try await client.append([.stream(.requestImport(name, request))]) } catch {
+      throw CommandFailure(description: "Cannot \(request.rawValue) import \(name): \(error.forOperators)")
+    }
+    guard request != .pause, request != .resume else {
+      return print("Import \(name) \(request == .pause ? "is paused" : "goes on").")
+    }
+    let state = try await ImportWatch.watch(name, client) { $0.request != request }
+    let stood = "Writes stood for \(state.progress.stopMilliseconds) ms."
+    switch request {
+    case .cut where !state.phase.isBeforeCut:
+      print("\(stood) Point the application at database \(state.plan.database) of the cluster.")
+    case .reverse where state.phase == .reversed: print("\(stood) Point the application at \(state.plan.source) again.")
+    case .cut, .reverse: throw CommandFailure(description: "Writes stay where they were: \(state.problem)")
+    default: break
+    }
+  }
+}
+
+/// `kunlog import pause`.
+struct ImportPause: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "pause", abstract: "Stop an import for a while. The source keeps its log meanwhile.")
+
+  @OptionGroup var choice: ImportChoice
+
+  func run() async throws { try await choice.ask(.pause) }
+}
+
+/// `kunlog import resume`.
+struct ImportResume: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "resume", abstract: "Go on with an import that was paused, or that a problem has stopped.")
+
+  @OptionGroup var choice: ImportChoice
+
+  func run() async throws { try await choice.ask(.resume) }
+}
+
+/// `kunlog import abort`.
+struct ImportAbort: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "abort", abstract: "End an import before its cut, and drop what it has copied.")
+
+  @OptionGroup var choice: ImportChoice
+
+  func run() async throws { try await choice.ask(.abort) }
+}
+
+/// `kunlog import cut`.
+struct ImportCut: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "cut", abstract: "Stop writes at the source, apply the rest, and hand the writes to the cluster.")
+
+  @OptionGroup var choice: ImportChoice
+
+  func run() async throws { try await choice.ask(.cut) }
+}
+
+/// `kunlog import reverse`.
+struct ImportReverse: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "reverse",
+    abstract: "With --keep-source: stop writes at the cluster, and hand them back to the source.")
+
+  @OptionGroup var choice: ImportChoice
+
+  func run() async throws { try await choice.ask(.reverse) }
+}
+
+/// `kunlog import finish`.
+struct ImportFinish: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "finish",
+    abstract: "With --keep-source: stop the flow back to the source, which gives up the way back.")
+
+  @OptionGroup var choice: ImportChoice
+
+  func run() async throws { try await choice.ask(.finish) }
+}

@@ -1,0 +1,125 @@
+import ArgumentParser
+import Coordination
+import EventLoop
+import Foundation
+import Imports
+import Metadata
+import MetadataClient
+
+/// What to import.
+struct ImportOptions: ParsableArguments {
+  @Argument(help: "mysql://USER@HOST:PORT/DATABASE, or postgresql://USER@HOST:PORT/DATABASE.")
+  var source: String
+
+  @Option(
+    name: .long,
+    help:
+      "A file with the password, which the managers must find too. Otherwise: KUNLOG_IMPORT_PASSWORD, also in their environment."
+  )
+  var passwordFile: String?
+
+  @Option(name: .customLong("table"), help: "Only this table; may be repeated.")
+  var tables: [String] = []
+
+  @Option(name: .long, help: "Read rows and binlog from this replica of a MySQL source, as a URL.")
+  var standby: String?
+
+  @Flag(name: .long, help: "After the cut, changes flow back to the source, so that the application can return.")
+  var keepSource = false
+
+  func plan(name: String? = nil, database: String? = nil, owner: String) throws -> ImportPlan {
+    let database = try database ?? ServerAddress(url: source).database
+    let standard = String(
+      database.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" }.prefix(40))
+    var plan = ImportPlan(name: name ?? standard, source: source, database: database, owner: owner)
+    (plan.standby, plan.tables, plan.keepsSource) = (standby ?? "", tables, keepSource)
+    plan.passwordFile = passwordFile.map { URL(fileURLWithPath: $0).path } ?? ""
+    return plan
+  }
+}
+
+/// `kunlog import check`.
+struct ImportCheck: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "check",
+    abstract: "Tell what cannot be carried over, and which setting the source lacks. It changes nothing.")
+
+  @OptionGroup var options: ImportOptions
+
+  @LoopActor
+  func run() async throws {
+    try await Self.check(options.plan(owner: "one role"))
+    print("Nothing is in the way. Next: kunlog import start")
+  }
+
+  /// Prints the findings, and throws if one is an obstacle.
+  @LoopActor
+  static func check(_ plan: ImportPlan) async throws {
+    let thread = WorkerThread(name: "check")
+    defer { thread.shutdown() }
+    let (findings, tables, bytes) = try await thread.run { try ImportFinding.all(of: plan) }
+    print("\(tables) tables, about \(ByteText.size(bytes))")
+    for finding in findings { print("\(finding.isObstacle ? "obstacle" : "note"): \(finding.text)") }
+    guard findings.contains(where: \.isObstacle) else { return }
+    throw CommandFailure(description: "The import cannot work until the obstacles are removed.")
+  }
+}
+
+/// `kunlog import start`.
+struct ImportStart: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "start", abstract: "Copy a database into a new one of the cluster, and follow its changes.",
+    discussion:
+      "The manager does the work, so it goes on if this command is interrupted. The source serves until kunlog import cut."
+  )
+
+  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var options: ImportOptions
+
+  @Option(name: .long, help: "The database to create; by default it has the source's name.")
+  var database: String?
+
+  @Option(name: .long, help: "The import's name; by default that of the database.")
+  var name: String?
+
+  @Option(name: .long, help: "The role that gets all objects; by default the first superuser.")
+  var owner: String?
+
+  @Option(name: .long, help: "The import is ready when it is less behind than this.")
+  var maxLag = TimeArgument(milliseconds: 3000)
+
+  @Option(name: .long, help: "Copy rows no faster than this, in bytes per second: 500kB, 48MiB; 0: as fast as it goes.")
+  var throttle = SizeArgument(bytes: 0)
+
+  @Flag(name: .long, help: "Return once the import is recorded.")
+  var noWait = false
+
+  func validate() throws {
+    guard throttle.bytes == 0 || throttle.bytes >= 1000 else {
+      throw ValidationError("--throttle must be at least 1kB.")
+    }
+  }
+
+  @LoopActor
+  func run() async throws {
+    let client = try await cluster.connect(principal: "operator")
+    defer { client.stop() }
+    try await client.catchUp()
+    let image = client.image
+    let superuser = image.roles.values.filter { $0.isSuperuser && $0.canLogin }.min { $0.id < $1.id }
+    var plan = try options.plan(name: name, database: database, owner: owner ?? superuser?.name ?? "")
+    (plan.maximumLagMilliseconds, plan.bytesPerSecond) = (maxLag.milliseconds, throttle.bytes)
+    let isMySQL = try ServerAddress(url: plan.source).dialect == .mysql
+    guard isMySQL ? image.schema(named: plan.database) == nil : image.database(named: plan.database) == nil else {
+      throw CommandFailure(
+        description: "The cluster has a database \(plan.database) already. Name a new one with --database.")
+    }
+    try await ImportCheck.check(plan)
+    do throws(MetadataError) { _ = try await client.append([.stream(.planImport(plan))]) } catch {
+      throw CommandFailure(description: "Cannot start the import: \(error.forOperators)")
+    }
+    print("Import \(plan.name) has begun. To follow it: kunlog import watch \(plan.name)")
+    fflush(nil)
+    if !noWait { try await ImportWatch.untilReady(plan.name, client) }
+  }
+}

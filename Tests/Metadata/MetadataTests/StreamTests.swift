@@ -1,0 +1,70 @@
+import Metadata
+import MetadataWire
+import Testing
+
+struct StreamTests {
+  private let one = SessionReference(nodeID: NodeID(rawValue: 1), incarnation: 1, number: 1)
+  private let other = SessionReference(nodeID: NodeID(rawValue: 1), incarnation: 1, number: 2)
+  private let position = StreamPosition(
+    lsn: 5, timestamp: Timestamp(metadataIndex: 3, microseconds: 4), places: [ShardID(rawValue: 1): .init(index: 9)])
+
+  private func plan(_ source: String = "mysql://ada@host/shop", in fixture: Fixture) -> Command {
+    let owner = fixture.image.roles.values.first?.name ?? ""
+    return .stream(.planImport(ImportPlan(name: "shop", source: source, database: "shop", owner: owner)))
+  }
+
+  private func report(_ phase: Import.Phase, problem: String = "", pauses: Bool = false) -> Command {
+    .stream(.reportImport("shop", phase, Import.Progress(), problem: problem, pauses: pauses))
+  }
+
+  @Test func onlyItsHolderMovesASlotAndNeverBackwards() throws {
+    var fixture = try Fixture.cluster()
+    let slot = ReplicationSlot(
+      name: "s", databaseID: WellKnown.firstDatabase, isTemporary: false, holder: .init(one, processID: 7))
+    try fixture.append(.stream(.createSlot(slot)), .stream(.advanceSlot("s", position, confirmedLSN: 6, by: one)))
+    #expect(try fixture.append(.stream(.advanceSlot("s", position, confirmedLSN: 5, by: one))) == [])
+    for command: StreamCommand in [
+      .advanceSlot("s", position, confirmedLSN: 9, by: other), .dropSlot("s", former: nil),
+    ] {
+      #expect(fixture.rejection(.stream(command))?.message == "replication slot \"s\" is active for PID 7")
+    }
+    try fixture.append(.stream(.holdSlot("s", .init(other, processID: 8), former: one)), plan(in: fixture))
+    #expect(fixture.rejection(.stream(.holdSlot("s", nil, former: one))) != nil)
+    var decoder = ImageDecoder()
+    for part in try ImageEncoder.parts(of: fixture.image) { try decoder.add(part) }
+    #expect(decoder.finished?.streams == fixture.image.streams)
+    #expect(fixture.image.streams.slots["s"]?.position == position)
+  }
+
+  @Test func aPasswordNeverReachesTheLog() throws {
+    let fixture = try Fixture.cluster()
+    for url in ["mysql://ada:secret@host/shop", "postgresql://ada@host/shop?password=secret"] {
+      #expect(fixture.rejection(plan(url, in: fixture))?.message == "the URL of a source must not contain a password")
+    }
+  }
+
+  @Test func aCutIsTriedOnceForEachRequestAndExcludesAnAbort() throws {
+    var fixture = try Fixture.cluster()
+    try fixture.append(plan(in: fixture), report(.ready))
+    #expect(fixture.rejection(report(.cutting))?.sqlState == .serializationFailure)
+    try fixture.append(.stream(.requestImport("shop", .cut)), report(.cutting))
+    #expect(fixture.rejection(.stream(.requestImport("shop", .abort)))?.message == "import shop cannot abort now")
+    try fixture.append(report(.ready, problem: "too late"))
+    #expect(fixture.image.streams.imports["shop"]?.request == nil)
+    try fixture.append(.stream(.requestImport("shop", .abort)), report(.ready, problem: "gone", pauses: true))
+    #expect(fixture.image.streams.imports["shop"]?.isPaused == false)
+    #expect(fixture.rejection(report(.cutting)) != nil)
+  }
+
+  @Test func aRestoredClusterHasNoSlotsAndLeavesTheSourceAlone() throws {
+    var fixture = try Fixture.cluster()
+    let slot = ReplicationSlot(name: "s", databaseID: WellKnown.firstDatabase, isTemporary: false, holder: nil)
+    try fixture.append(.stream(.createSlot(slot)), plan(in: fixture))
+    var image = fixture.image
+    let id = try #require(image.clusterID)
+    image.apply(
+      .clusterRestored(RestoredCluster(clusterID: id, name: "b", originID: id, originIndex: 1, originHash: .zero)),
+      at: 9)
+    #expect(image.streams.slots.isEmpty && image.streams.imports["shop"]?.phase == .aborted)
+  }
+}

@@ -1,1 +1,0 @@
-#include <mariadb/mysql.h>

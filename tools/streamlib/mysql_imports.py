@@ -1,0 +1,152 @@
+"""Imports from MariaDB."""
+
+import os
+import subprocess
+from collections.abc import Callable
+from functools import partial
+
+from benchlib.common import Failure, run
+
+from .site import Site, expect, expect_failure, load, wait_until
+
+Client = Callable[[str], str]
+
+
+def query(port: int, database: str, sql: str) -> str:
+    command = ["mariadb", "--no-defaults", "-BN", "--default-character-set=utf8mb4", "-h127.0.0.1", f"-P{port}", "-uabc", database]
+    return run(command, input="SET time_zone = '+00:00', sql_mode = '';\n" + sql, env=dict(os.environ, MYSQL_PWD="abc")).strip()
+
+
+def pair(site: Site, name: str) -> tuple[Client, Client, str]:
+    site.mariadb.query(f"CREATE DATABASE {name}")
+    return partial(query, site.mariadb.port, name), partial(query, site.port + 3, name), f"mysql://abc@127.0.0.1:{site.mariadb.port}/{name}"
+
+
+def expect_same(stopped: Client, serving: Client, tables: dict[str, str]) -> None:
+    """By the columns of each table."""
+    for table, columns in tables.items():
+        left = sorted(stopped(f"SELECT {columns} FROM {table}__moved").splitlines())
+        right = sorted(serving(f"SELECT {columns} FROM {table}").splitlines())
+        expect(f"rows of {table} that only one side has", sorted(set(left) ^ set(right))[:6], [])
+        expect(f"rows of {table}", len(left), len(right))
+
+
+def crash(site: Site) -> None:
+    server = site.mariadb
+    server.process.kill()
+    server.process.wait()
+    server.process = subprocess.Popen(server.process.args, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    server.wait()
+
+
+def under_load(site: Site) -> None:
+    source, target, url = pair(site, "sbtest")
+    tables = {"sbtest1": "*", "sbtest2": "*"}
+
+    def sysbench(port: int, *words: str) -> list[str]:
+        return [
+            "sysbench", "oltp_write_only", "--mysql-host=127.0.0.1", f"--mysql-port={port}", "--mysql-user=abc", "--mysql-password=abc",
+            "--tables=2", "--table-size=10000", "--threads=4", "--time=600", *words]
+    run(sysbench(site.mariadb.port, "prepare"))
+    with load(sysbench(site.mariadb.port, "--rate=200", "run")):
+        site.start_import(url, "--keep-source")
+        for disturb in (lambda: site.kill("manager-1"), lambda: site.kill_leader(1), lambda: crash(site)):
+            disturb()
+            site.pause()
+        site.hand_over("cut", "sbtest")
+        expect_same(source, target, tables)
+    before = target("SELECT sum(k) FROM sbtest1")
+    with load(sysbench(site.port + 3, "--rate=100", "run")):
+        site.pause()
+        site.kill_leader(2)
+        site.pause()
+        site.hand_over("reverse", "sbtest")
+        expect_same(target, source, tables)
+    expect("rows were written meanwhile", source("SELECT sum(k) FROM sbtest1") != before, True)
+
+
+KINDS = """
+    CREATE TABLE kinds (
+      id int PRIMARY KEY AUTO_INCREMENT, big bigint unsigned, small tinyint, medium mediumint, price decimal(20,5), f float, d double,
+      bits bit(12), y year, day date, moment datetime(6), stamp timestamp(3) NULL, span time(2), old varchar(20) CHARSET latin1,
+      wide char(100), note text, fixed binary(4), bytes blob, mood enum('sad','it''s ok'), tags set('a','b','c'), doc json,
+      twice bigint AS (medium * 2) STORED);
+    CREATE TABLE child (a int, b varchar(5), u int UNIQUE, PRIMARY KEY (a, b), FOREIGN KEY (a) REFERENCES kinds (id) ON DELETE CASCADE);
+    CREATE TABLE keyless (a int, t varchar(5)); CREATE VIEW few AS SELECT id FROM kinds;"""
+ROWS = r"""
+    INSERT INTO kinds (big, small, medium, price, f, d, bits, y, day, moment, stamp, span, old, wide, note, fixed, bytes, mood, tags, doc)
+    VALUES (18446744073709551615, -128, -8388608, -123456789012345.00001, 1.2345678, 1e300, 4095, 2155, '2024-02-29',
+      '9999-12-31 23:59:59.999999', '2038-01-01 01:02:03.045', '-838:59:58.01', 'Grüße €', '😀 a', 'q''\\ \0 \n', 'a', x'00ff27',
+      'it''s ok', 'a,c', '{"a": [1, "é"]}'),
+    (0, 0, 0, 0.5, 0, -0.1, 0, 0, '0000-00-00', '0000-00-00 00:00:00', '0000-00-00 00:00:00', '-00:00:00.50', '', '', '', '', '', 'sad', '', NULL);
+    SET @last = last_insert_id(); INSERT INTO child VALUES (@last, 'x', @last), (@last, 'y', -@last);
+    INSERT INTO keyless VALUES (1, 'a'), (1, 'A'), (1, 'A'), (2, NULL);"""
+COLUMNS = {
+    "kinds": "id, big, small, medium, price, f + 0e0, d, bits + 0, y, day, moment, stamp, span, old, wide, hex(note), hex(fixed), "
+    "hex(bytes), mood, tags, doc, twice", "child": "*", "keyless": "*"}
+
+
+def values(site: Site) -> None:
+    source, target, url = pair(site, "kinds")
+    source(KINDS + ROWS)
+    site.start_import(url, "--keep-source")
+    changes = ROWS + """
+        UPDATE kinds SET small = 1 WHERE id = @last; UPDATE child SET b = 'X' WHERE b = 'x'; DELETE FROM kinds ORDER BY id LIMIT 1;
+        DELETE FROM keyless WHERE hex(t) = '41' LIMIT 1; UPDATE keyless SET a = a + 1;"""
+    source("TRUNCATE keyless;" + changes + "INSERT INTO kinds (id) VALUES (5000); DELETE FROM kinds WHERE id = 5000;")
+    site.hand_over("cut", "kinds")
+    expect_same(source, target, COLUMNS)
+    expect("the next id", target(changes + "SELECT @last > 5000, count(*) > 0 FROM few"), "1\t1")
+    site.hand_over("reverse", "kinds")
+    expect_same(target, source, COLUMNS)
+    source(changes)
+
+
+def faults(site: Site) -> None:
+    source, target, url = pair(site, "faults")
+    source("""
+        CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE audit (v int); CREATE TABLE flat (a int) ENGINE = MyISAM;
+        CREATE TRIGGER noted AFTER INSERT ON t FOR EACH ROW INSERT INTO audit VALUES (NEW.v); INSERT INTO t VALUES (1, 1);
+        CREATE FUNCTION double_of(a int) RETURNS int DETERMINISTIC RETURN 2 * a; SET GLOBAL binlog_format = STATEMENT""")
+    check = subprocess.run(
+        [site.program, "import", "check", url, "--password-file", str(site.password_file)], capture_output=True, text=True, check=False)
+    source("SET GLOBAL binlog_format = ROW; DROP TABLE flat")
+    expect("obstacles", [check.returncode, "binlog_format = STATEMENT" in check.stdout, "table flat" in check.stdout], [1, True, True])
+    expect_failure("--password-file", lambda: site.start_import(url.replace("abc@", "abc:abc@")))
+
+    def stops_for(words: str) -> None:
+        wait_until("the import stops", lambda: site.state("faults")["is_paused"])
+        expect(f"{words!r} is in: {site.state('faults')['problem']}", words in str(site.state("faults")["problem"]), True)
+        site.kunlog("import", "resume", "faults")
+        site.kunlog("import", "watch", "faults")
+    source("XA START 'a'; INSERT INTO t VALUES (2, 2); XA END 'a'; XA PREPARE 'a'")
+    site.start_import(url, "--no-wait")
+    wait_until("the import names the XA transaction", lambda: "prepared XA" in str(site.state("faults")["problem"]))
+    source("XA COMMIT 'a'")
+    site.kunlog("import", "watch", "faults")
+    source("ALTER TABLE t ADD COLUMN w int")
+    stops_for("table faults.t")
+    site.kunlog("import", "pause", "faults")
+    site.pause()
+    source("INSERT INTO t VALUES (3, 3, 3); FLUSH LOGS")
+
+    def is_purged() -> bool:
+        source(f"PURGE BINARY LOGS TO '{source('SHOW MASTER STATUS').split()[0]}'")
+        return len(source("SHOW BINARY LOGS").splitlines()) == 1
+    wait_until("the binlog is purged", is_purged)
+    site.kunlog("import", "resume", "faults")
+    stops_for("no longer has the binlog")
+    # A prepared transaction blocks the RENAME, so the cut is given up. Its rows come with its commit, also after a new start.
+    source("XA START 'b'; INSERT INTO t VALUES (4, 4, 4); XA END 'b'; XA PREPARE 'b'")
+    source("XA START 'c'; INSERT INTO t VALUES (5, 5, 5); XA END 'c'; XA PREPARE 'c'")
+    try:
+        expect_failure("Writes stay where they were", lambda: site.kunlog("import", "cut", "faults"))
+        expect("rows of prepared transactions", target("SELECT count(*) FROM t WHERE id > 3"), "0")
+    except Failure:
+        source("XA ROLLBACK 'b'; XA ROLLBACK 'c'")
+        raise
+    source("INSERT INTO t VALUES (6, 6, 6); XA COMMIT 'b'; XA ROLLBACK 'c'")
+    site.hand_over("cut", "faults")
+    expect_same(source, target, {"t": "*", "audit": "*"})
+    wait_until("the import ends", lambda: site.state("faults")["state"] == "completed")
+    expect("trigger and function", target("INSERT INTO t VALUES (7, 7, 7); SELECT double_of(max(v)) FROM audit; SHOW TABLES"), "14\naudit\nt")
