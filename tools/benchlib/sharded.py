@@ -175,7 +175,8 @@ def require_mariadb():
 class MariaDBServer:
     """One server with a data directory of its own."""
 
-    def __init__(self, directory, name, host, options):
+    def __init__(self, directory, name, host, options, mysqld=None):
+        """With mysqld, the path of that program, it is a MySQL."""
         self.log, self.host, self.port = os.path.join(directory, f"{name}.log"), host, free_ports(1)[0]
         data, scratch = os.path.join(directory, name), os.path.join(directory, f"{name}-tmp")
         account = None
@@ -188,12 +189,11 @@ class MariaDBServer:
             shutil.chown(scratch, account, account)
         user = [f"--user={account}"] if account else []
         environment = dict(os.environ, TMPDIR=scratch)
-        run([
-            "mariadb-install-db", "--no-defaults", *user, f"--datadir={data}", "--auth-root-authentication-method=normal",
-            "--skip-test-db"], env=environment, timeout=120)
+        own = ["--initialize-insecure"] if mysqld else ["--auth-root-authentication-method=normal", "--skip-test-db"]
+        run([mysqld or "mariadb-install-db", "--no-defaults", *user, f"--datadir={data}", *own], env=environment, timeout=120)
         with open(self.log, "w", encoding="utf-8") as log:
             self.process = subprocess.Popen(
-                ["mariadbd", "--no-defaults", *user, f"--datadir={data}", f"--port={self.port}", f"--bind-address={host}",
+                [mysqld or "mariadbd", "--no-defaults", *user, f"--datadir={data}", f"--port={self.port}", f"--bind-address={host}",
                  f"--socket={scratch}/socket", "--innodb-flush-log-at-trx-commit=1", *options(data)],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment, preexec_fn=end_with_parent)
         self.wait()

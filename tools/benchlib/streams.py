@@ -108,8 +108,9 @@ def catching_up(site: Site, seconds: int) -> None:
     count = int(re.findall(r"transactions:\s*(\d+)", run([*sysbench, "run"]))[0])
     query(site.mariadb.port, "sbtest", "INSERT INTO sbtest1 (id) VALUES (-1)")
     site.kunlog("import", "resume", "sbtest")
-    needed = timed(lambda: wait_until("the last row", lambda: query(site.port + 3, "sbtest", "SELECT id FROM sbtest1 WHERE id = -1"), 600))
-    print(f"sysbench has made {count / seconds:.0f} transactions a second; the import applies {count / needed:.0f}: {seconds / needed:.2f} times")
+    needed = timed(
+        lambda: wait_until("the last row", lambda: query(site.port + 3, "sbtest", "SELECT id FROM sbtest1 WHERE id = -1"), 600))
+    print(f"transactions a second: {count / seconds:.0f} made, {count / needed:.0f} applied: {seconds / needed:.2f} times")
     site.kunlog("import", "abort", "sbtest")
 
 
@@ -146,17 +147,18 @@ def subscriber(site: Site, seconds: int) -> None:
     update = "UPDATE {} SET stamp = 'at ' || extract(epoch FROM now()) || '!' WHERE id = :id;\n"
     script.write_text("\\set id random(1, 10000)\n" + update.format("s1") + update.format("s2"))
 
-    def rate(*options: str) -> float:
-        report = run(["pgbench", "-n", "-Mprepared", "-c16", f"-T{seconds}", "-f", str(script), *options], env=cluster.environment())
+    def rate() -> float:
+        report = run(["pgbench", "-n", "-Mprepared", "-c16", f"-T{seconds}", "-f", str(script)], env=cluster.environment())
         return 2 * float(re.findall(r"tps = ([\d.]+)", report)[0])
     alone, followed, delays = [], [], list[float]()
     for _ in range(5):
         alone.append(rate())
         with subscribed(cluster, delays):
             followed.append(rate())
-    print(f"updates a second: {median(alone):.0f} alone, {median(followed):.0f} with a stream: {median(followed) / median(alone):.2f} times")
+    without, beside = median(alone), median(followed)
+    print(f"updates a second: {without:.0f} alone, {beside:.0f} with a stream: {beside / without:.2f} times")
     delays.sort()
-    print(f"from the start of an update to the subscriber: p50 {percentile(delays, 0.5):.0f} ms, p99 {percentile(delays, 0.99):.0f} ms")
+    print(f"from an update to the subscriber: p50 {percentile(delays, 0.5):.0f} ms, p99 {percentile(delays, 0.99):.0f} ms")
 
 
 def benchmark(arguments: argparse.Namespace) -> None:

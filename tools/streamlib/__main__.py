@@ -15,7 +15,8 @@ from .site import Site
 CHECKS: dict[str, Callable[[Site], None]] = {
     "subscription": subscribers.subscription, "messages": subscribers.messages, "slots": subscribers.slots,
     "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
-    "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults}
+    "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
+    "mydumper": mysql_imports.dump}
 # These need more than the tests install.
 NAMED_ONLY: dict[str, Callable[[Site], None]] = {"debezium": subscribers.debezium}
 
@@ -26,11 +27,12 @@ def main() -> int:
         "names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(CHECKS)}; or debezium, which needs Java 17")
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.add_argument("--seconds", type=float, default=2, help="how long each load runs between two disturbances (2)")
+    parser.add_argument("--mysqld", help="this MySQL server instead of MariaDB, for mariadb and mariadb-values")
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - set(CHECKS | NAMED_ONLY):
         parser.error(f"unknown checks: {', '.join(sorted(unknown))}")
     failed = 0
-    with Site(find_kunlog(arguments.kunlog, ROOT), arguments.seconds) as site:
+    with Site(find_kunlog(arguments.kunlog, ROOT), arguments.seconds, arguments.mysqld) as site:
         for name in arguments.names or CHECKS:
             began = time.monotonic()
             try:

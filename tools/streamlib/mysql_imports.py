@@ -19,7 +19,8 @@ def query(port: int, database: str, sql: str) -> str:
 
 def pair(site: Site, name: str) -> tuple[Client, Client, str]:
     site.mariadb.query(f"CREATE DATABASE {name}")
-    return partial(query, site.mariadb.port, name), partial(query, site.port + 3, name), f"mysql://abc@127.0.0.1:{site.mariadb.port}/{name}"
+    url = f"mysql://abc@127.0.0.1:{site.mariadb.port}/{name}"
+    return partial(query, site.mariadb.port, name), partial(query, site.port + 3, name), url
 
 
 def expect_same(stopped: Client, serving: Client, tables: dict[str, str]) -> None:
@@ -35,7 +36,8 @@ def crash(site: Site) -> None:
     server = site.mariadb
     server.process.kill()
     server.process.wait()
-    server.process = subprocess.Popen(server.process.args, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    server.process = subprocess.Popen(
+        server.process.args, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     server.wait()
 
 
@@ -45,8 +47,8 @@ def under_load(site: Site) -> None:
 
     def sysbench(port: int, *words: str) -> list[str]:
         return [
-            "sysbench", "oltp_write_only", "--mysql-host=127.0.0.1", f"--mysql-port={port}", "--mysql-user=abc", "--mysql-password=abc",
-            "--tables=2", "--table-size=10000", "--threads=4", "--time=600", *words]
+            "sysbench", "oltp_write_only", "--mysql-host=127.0.0.1", f"--mysql-port={port}", "--mysql-user=abc",
+            "--mysql-password=abc", "--tables=2", "--table-size=10000", "--threads=4", "--time=600", *words]
     run(sysbench(site.mariadb.port, "prepare"))
     with load(sysbench(site.mariadb.port, "--rate=200", "run")):
         site.start_import(url, "--keep-source")
@@ -67,18 +69,24 @@ def under_load(site: Site) -> None:
 
 KINDS = """
     CREATE TABLE kinds (
-      id int PRIMARY KEY AUTO_INCREMENT, big bigint unsigned, small tinyint, medium mediumint, price decimal(20,5), f float, d double,
-      bits bit(12), y year, day date, moment datetime(6), stamp timestamp(3) NULL, span time(2), old varchar(20) CHARSET latin1,
+      id int PRIMARY KEY AUTO_INCREMENT, big bigint unsigned, small tinyint, medium mediumint, price decimal(20,5), f float,
+      d double, bits bit(12), y year, day date, moment datetime(6), stamp timestamp(3) NULL, span time(2),
+      old varchar(20) CHARSET latin1,
       wide char(100), note text, fixed binary(4), bytes blob, mood enum('sad','it''s ok'), tags set('a','b','c'), doc json,
       twice bigint AS (medium * 2) STORED);
-    CREATE TABLE child (a int, b varchar(5), u int UNIQUE, PRIMARY KEY (a, b), FOREIGN KEY (a) REFERENCES kinds (id) ON DELETE CASCADE);
+    CREATE TABLE child (a int, b varchar(5), u int UNIQUE, PRIMARY KEY (a, b),
+      FOREIGN KEY (a) REFERENCES kinds (id) ON DELETE CASCADE);
     CREATE TABLE keyless (a int, t varchar(5)); CREATE VIEW few AS SELECT id FROM kinds;"""
 ROWS = r"""
-    INSERT INTO kinds (big, small, medium, price, f, d, bits, y, day, moment, stamp, span, old, wide, note, fixed, bytes, mood, tags, doc)
+    INSERT INTO kinds (big, small, medium, price, f, d, bits, y, day, moment, stamp, span, old, wide, note, fixed, bytes, mood,
+      tags, doc)
     VALUES (18446744073709551615, -128, -8388608, -123456789012345.00001, 1.2345678, 1e300, 4095, 2155, '2024-02-29',
       '9999-12-31 23:59:59.999999', '2038-01-01 01:02:03.045', '-838:59:58.01', 'Grüße €', '😀 a', 'q''\\ \0 \n', 'a', x'00ff27',
       'it''s ok', 'a,c', '{"a": [1, "é"]}'),
-    (0, 0, 0, 0.5, 0, -0.1, 0, 0, '0000-00-00', '0000-00-00 00:00:00', '0000-00-00 00:00:00', '-00:00:00.50', '', '', '', '', '', 'sad', '', NULL);
+    (0, 0, 0, 0.5, 0, -0.1, 0, 0, '0000-00-00', '0000-00-00 00:00:00', '0000-00-00 00:00:00', '-00:00:00.50', '', '', '', '',
+      '', 'sad', '', NULL),
+    (7, 1, 2, 3.25, 1.1, 1e-7, 5, 1999, '2024-02-29', '2024-01-02 03:04:05.6', '2024-01-02 03:04:05.6', '23:59:59.99', 'ä\t',
+      'N', '\\N', 'abc', x'5c00', 'sad', 'b', '[]');
     SET @last = last_insert_id(); INSERT INTO child VALUES (@last, 'x', @last), (@last, 'y', -@last);
     INSERT INTO keyless VALUES (1, 'a'), (1, 'A'), (1, 'A'), (2, NULL);"""
 COLUMNS = {
@@ -102,6 +110,23 @@ def values(site: Site) -> None:
     source(changes)
 
 
+def dump(site: Site) -> None:
+    """The rows come from mydumper's folder, and later changes from the binlog."""
+    source, target, url = pair(site, "dumped")
+    folder = str(site.folder / "dump")
+    source(KINDS + ROWS + "INSERT INTO kinds (old) SELECT concat('é', seq) FROM seq_1_to_3000")
+    mydumper = [
+        "mydumper", "-h", "127.0.0.1", "-P", str(site.mariadb.port), "-u", "abc", "-B", "dumped", "-r", "1000", "-o", folder]
+    run(mydumper, env=dict(os.environ, MYSQL_PWD="abc"))
+    expect_failure("The import cannot work", lambda: site.start_import(url, "--dump", folder))
+    source("ALTER TABLE kinds MODIFY f double")
+    run(mydumper, env=dict(os.environ, MYSQL_PWD="abc"))
+    source(ROWS + "DELETE FROM kinds WHERE id % 7 = 0")
+    site.start_import(url, "--dump", folder)
+    site.hand_over("cut", "dumped")
+    expect_same(source, target, COLUMNS)
+
+
 def faults(site: Site) -> None:
     source, target, url = pair(site, "faults")
     source("""
@@ -109,9 +134,11 @@ def faults(site: Site) -> None:
         CREATE TRIGGER noted AFTER INSERT ON t FOR EACH ROW INSERT INTO audit VALUES (NEW.v); INSERT INTO t VALUES (1, 1);
         CREATE FUNCTION double_of(a int) RETURNS int DETERMINISTIC RETURN 2 * a; SET GLOBAL binlog_format = STATEMENT""")
     check = subprocess.run(
-        [site.program, "import", "check", url, "--password-file", str(site.password_file)], capture_output=True, text=True, check=False)
+        [site.program, "import", "check", url, "--password-file", str(site.password_file)], capture_output=True, text=True,
+        check=False)
     source("SET GLOBAL binlog_format = ROW; DROP TABLE flat")
-    expect("obstacles", [check.returncode, "binlog_format = STATEMENT" in check.stdout, "table flat" in check.stdout], [1, True, True])
+    expect(
+        "obstacles", [check.returncode, "binlog_format = STATEMENT" in check.stdout, "table flat" in check.stdout], [1, True, True])
     expect_failure("--password-file", lambda: site.start_import(url.replace("abc@", "abc:abc@")))
 
     def stops_for(words: str) -> None:
@@ -149,4 +176,5 @@ def faults(site: Site) -> None:
     site.hand_over("cut", "faults")
     expect_same(source, target, {"t": "*", "audit": "*"})
     wait_until("the import ends", lambda: site.state("faults")["state"] == "completed")
-    expect("trigger and function", target("INSERT INTO t VALUES (7, 7, 7); SELECT double_of(max(v)) FROM audit; SHOW TABLES"), "14\naudit\nt")
+    found = target("INSERT INTO t VALUES (7, 7, 7); SELECT double_of(max(v)) FROM audit; SHOW TABLES")
+    expect("trigger, function and tables", found, "14\naudit\nt")

@@ -13,7 +13,9 @@ PGBENCH = ["pgbench_accounts", "pgbench_branches", "pgbench_tellers", "pgbench_h
 
 
 def rows(database: Database, tables: list[str]) -> dict[str, list[str]]:
-    return {table: sorted(database.psql(f"SET TimeZone = UTC; COPY (SELECT * FROM {table}) TO STDOUT; SELECT 1").splitlines()) for table in tables}
+    # The last line keeps the spaces at the end of a row from being cut off.
+    sql = "SET TimeZone = UTC; COPY (SELECT * FROM {}) TO STDOUT; SELECT 1"
+    return {table: sorted(database.psql(sql.format(table)).splitlines()) for table in tables}
 
 
 def expect_same(one: Database, other: Database, tables: list[str]) -> None:
@@ -25,7 +27,8 @@ def expect_same(one: Database, other: Database, tables: list[str]) -> None:
 
 def crash(server: Database) -> None:
     """PostgreSQL ends all sessions and recovers from its log if one of them is killed."""
-    with subprocess.Popen(["psql", "-XAt"], env=server.environment(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as psql:
+    pipe = subprocess.PIPE
+    with subprocess.Popen(["psql", "-XAt"], env=server.environment(), stdin=pipe, stdout=pipe, text=True) as psql:
         assert psql.stdin and psql.stdout
         print("SELECT pg_backend_pid();", file=psql.stdin, flush=True)
         os.kill(int(psql.stdout.readline()), signal.SIGKILL)
@@ -79,15 +82,18 @@ def values(site: Site) -> None:
         CREATE TABLE parts (id int PRIMARY KEY, v text) PARTITION BY RANGE (id);
         CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (10); CREATE TABLE high PARTITION OF parts DEFAULT;
         CREATE TABLE audit (id serial PRIMARY KEY, note text); CREATE VIEW glad AS SELECT id FROM kinds WHERE m = 'glad';
-        CREATE FUNCTION noted() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN INSERT INTO audit (note) VALUES (TG_OP); RETURN NULL; END$$;
+        CREATE FUNCTION noted() RETURNS trigger LANGUAGE plpgsql
+          AS $$BEGIN INSERT INTO audit (note) VALUES (TG_OP); RETURN NULL; END$$;
         CREATE TRIGGER noted AFTER INSERT OR UPDATE ON kinds FOR EACH ROW EXECUTE FUNCTION noted();
         CREATE UNLOGGED TABLE cache (a int)""")
     expect_failure("The import cannot work", lambda: site.start_import(url))
     source.psql("DROP TABLE cache")
     insert = r"""
         INSERT INTO kinds (t, b, f, n, z, i, j, a, m) VALUES
-          (E'tab\t ''q'' \\ é\n', '\x00ff', 0.1, 1.50, '2024-02-29 01:02:03.456+05', '1 mon 2 days 00:00:03', '{"a": [1]}', '{1,NULL}', 'glad'),
-          ((SELECT string_agg(md5(g::text), '') FROM generate_series(1, 2000) g), '', 'NaN', NULL, 'infinity', NULL, NULL, '{}', NULL)"""
+          (E'tab\t ''q'' \\ é\n', '\x00ff', 0.1, 1.50, '2024-02-29 01:02:03.456+05', '1 mon 2 days 00:00:03',
+            '{"a": [1]}', '{1,NULL}', 'glad'),
+          ((SELECT string_agg(md5(g::text), '') FROM generate_series(1, 2000) g), '', 'NaN', NULL,
+            'infinity', NULL, NULL, '{}', NULL)"""
     source.psql(insert + """; INSERT INTO "Other"."Child" VALUES (1, 'x', 1), (2, 'y', 2); INSERT INTO parts VALUES (1, 'a')""")
     site.start_import(url, "--keep-source")
     source.psql("ALTER TABLE keyless ADD COLUMN late int; INSERT INTO keyless VALUES (0)")

@@ -61,9 +61,9 @@ def load(command: list[str], environment: dict[str, str] | None = None) -> Itera
 
 
 class Site(ExitStack):
-    def __init__(self, program: str, seconds: float) -> None:
+    def __init__(self, program: str, seconds: float, mysqld: str | None = None) -> None:
         super().__init__()
-        self.program, self.seconds = program, seconds
+        self.program, self.seconds, self.mysqld = program, seconds, mysqld
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-streams-", dir="/var/tmp")))
         self.folder.chmod(0o755)
         self.data, self.port = self.enter_context(quick_start(program, str(self.folder)))
@@ -79,7 +79,8 @@ class Site(ExitStack):
     @cached_property
     def mariadb(self) -> MariaDBServer:
         options = ["--log-bin=log", "--binlog-format=ROW", "--server-id=1", "--sync-binlog=1", "--character-set-server=utf8mb4"]
-        server = MariaDBServer(str(self.folder), "mariadb", "127.0.0.1", lambda _: options)
+        options += ["--mysqlx=OFF", "--gtid-mode=ON", "--enforce-gtid-consistency"] if self.mysqld else []
+        server = MariaDBServer(str(self.folder), "mariadb", "127.0.0.1", lambda _: options, self.mysqld)
         self.callback(server.stop)
         server.query("CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc")
         return server

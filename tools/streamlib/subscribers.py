@@ -5,6 +5,7 @@ import struct
 import subprocess
 import sys
 import threading
+from functools import partial
 from pathlib import Path
 
 from benchlib.common import Failure, run
@@ -33,11 +34,13 @@ def subscription(site: Site) -> None:
     subscriber = other_database(site.postgresql, "subscriber")
     tables = """
         CREATE TABLE east (id int PRIMARY KEY, balance int, visits int) {}; CREATE TABLE west (id int PRIMARY KEY, balance int) {};
-        CREATE TABLE journal (id bigserial PRIMARY KEY, a int, b int); CREATE TABLE chosen (id int PRIMARY KEY, v int, secret text)"""
+        CREATE TABLE journal (id bigserial PRIMARY KEY, a int, b int);
+        CREATE TABLE chosen (id int PRIMARY KEY, v int, secret text)"""
     cluster.psql(tables.format("WITH (shard = 1)", "WITH (shard = 2)"))
     subscriber.psql(tables.format("", ""))
     cluster.psql("""
-        INSERT INTO east SELECT g, 100, 0 FROM generate_series(1, 100) g; INSERT INTO west SELECT g, 100 FROM generate_series(1, 100) g;
+        INSERT INTO east SELECT g, 100, 0 FROM generate_series(1, 100) g;
+        INSERT INTO west SELECT g, 100 FROM generate_series(1, 100) g;
         INSERT INTO chosen VALUES (1, 1, 's'), (2, 20, 's'), (3, 30, 's');
         CREATE PUBLICATION bank FOR TABLE east, west, journal, chosen (id, v) WHERE (v > 10)""")
     script = site.folder / "transfer.sql"
@@ -52,12 +55,14 @@ def subscription(site: Site) -> None:
     with load(["pgbench", "-n", "-c4", "-T600", "-R200", "-f", str(script)], cluster.environment()):
         site.pause()
         subscriber.psql(f"CREATE SUBSCRIPTION bank CONNECTION '{hosts} user=abc password=abc dbname=postgres' PUBLICATION bank")
-        wait_until("the tables are copied", lambda: subscriber.psql("SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel") == "t")
+        wait_until(
+            "the tables are copied", lambda: subscriber.psql("SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel") == "t")
         reader.start()
         try:
             cluster.psql("UPDATE chosen SET v = 13 - v WHERE id < 3")
             for disturb in (
-                    lambda: site.kill_leader(1), lambda: site.kill("compute-2"), lambda: site.kunlog("table", "move", "west", "--to", "1"),
+                    lambda: site.kill_leader(1), lambda: site.kill("compute-2"),
+                    lambda: site.kunlog("table", "move", "west", "--to", "1"),
                     lambda: site.kunlog("table", "split", "east"), lambda: site.kill_leader(2)):
                 disturb()
                 site.pause()
@@ -66,7 +71,8 @@ def subscription(site: Site) -> None:
             reader.join()
     expect("totals", totals, {"20000"})
     end = cluster.psql("SELECT pg_current_wal_lsn()")
-    wait_until("the subscriber confirms all", lambda: cluster.psql(f"SELECT confirmed_flush_lsn >= '{end}' FROM pg_replication_slots") == "t")
+    is_confirmed = f"SELECT confirmed_flush_lsn >= '{end}' FROM pg_replication_slots"
+    wait_until("the subscriber confirms all", lambda: cluster.psql(is_confirmed) == "t")
     expect_same(cluster, subscriber, ["east", "west", "journal"])
     expect("the filtered table", subscriber.psql("TABLE chosen ORDER BY 1"), "1|12|\n3|30|")
     subscriber.psql("DROP SUBSCRIPTION bank")
@@ -75,10 +81,10 @@ def subscription(site: Site) -> None:
 
 def receive(database: Database, slot: str, end: str) -> list[str]:
     """What pg_recvlogical gets up to an LSN, one line for each message."""
-    output = subprocess.run(
-        [f"{newest_postgresql(None)}/pg_recvlogical", "-d", database.database, "-S", slot, "--start", "--no-loop", "-E", end, "-f", "-",
-         "-o", "proto_version=1", "-o", "publication_names=everything"], env=database.environment(), capture_output=True, timeout=60,
-        check=False)
+    command = [
+        f"{newest_postgresql(None)}/pg_recvlogical", "-d", database.database, "-S", slot, "--start", "--no-loop", "-E", end,
+        "-f", "-", "-o", "proto_version=1", "-o", "publication_names=everything"]
+    output = subprocess.run(command, env=database.environment(), capture_output=True, timeout=60, check=False)
     if output.returncode:
         raise Failure(output.stderr.decode())
     return Messages(output.stdout).lines()
@@ -102,7 +108,8 @@ class Messages:
 
     def row(self) -> str:
         kind = self.take(1).decode()
-        return kind + ",".join(self.take(self.number("!I")).decode() if self.take(1) == b"t" else "-" for _ in range(self.number("!H")))
+        count = self.number("!H")
+        return kind + ",".join(self.take(self.number("!I")).decode() if self.take(1) == b"t" else "-" for _ in range(count))
 
     def line(self, tag: bytes) -> str:
         if tag in b"BC":
@@ -129,21 +136,26 @@ class Messages:
 
 
 STATEMENTS = [
-    "INSERT INTO plain VALUES (1, 'a', 1.5), (2, NULL, 2)", "UPDATE plain SET n = n + 1 WHERE id = 1", "UPDATE plain SET id = 3 WHERE id = 2",
+    "INSERT INTO plain VALUES (1, 'a', 1.5), (2, NULL, 2)", "UPDATE plain SET n = n + 1 WHERE id = 1",
+    "UPDATE plain SET id = 3 WHERE id = 2",
     "UPDATE plain SET t = t WHERE id = 1", "BEGIN; DELETE FROM plain WHERE id = 1; ROLLBACK", "DELETE FROM plain WHERE id = 3",
     "BEGIN; INSERT INTO plain VALUES (4); SAVEPOINT s; INSERT INTO plain VALUES (5); ROLLBACK TO s; COMMIT",
-    "INSERT INTO parts VALUES (1, 1)", "UPDATE parts SET id = 20 WHERE id = 1", "UPDATE parts SET id = 2 WHERE id = 20", "TRUNCATE parts",
+    "INSERT INTO parts VALUES (1, 1)", "UPDATE parts SET id = 20 WHERE id = 1", "UPDATE parts SET id = 2 WHERE id = 20",
+    "TRUNCATE parts",
     "INSERT INTO keyless VALUES (1, 2)", "UPDATE keyless SET b = 3", "DELETE FROM keyless", "INSERT INTO mirrored VALUES (1)",
     "BEGIN; TRUNCATE plain; INSERT INTO plain VALUES (6); COMMIT", "ALTER TABLE plain DROP COLUMN t", "UPDATE plain SET n = 0",
-    "BEGIN; INSERT INTO plain VALUES (7, 7); ALTER TABLE plain ADD COLUMN c int DEFAULT 9; UPDATE plain SET n = 8 WHERE id = 6; COMMIT",
-    "BEGIN; CREATE TABLE late (a int); INSERT INTO late VALUES (1); ALTER TABLE late ADD PRIMARY KEY (a); INSERT INTO late VALUES (2); COMMIT",
+    "BEGIN; INSERT INTO plain VALUES (7, 7); ALTER TABLE plain ADD COLUMN c int DEFAULT 9; "
+    "UPDATE plain SET n = 8 WHERE id = 6; COMMIT",
+    "BEGIN; CREATE TABLE late (a int); INSERT INTO late VALUES (1); ALTER TABLE late ADD PRIMARY KEY (a); "
+    "INSERT INTO late VALUES (2); COMMIT",
     "INSERT INTO plain SELECT g, g, g FROM generate_series(100, 30000) g"]
 
 
 def messages(site: Site) -> None:
     """The same statements must give the same messages as on PostgreSQL, also after a pause."""
     streams = []
-    for server, options in ((site.postgresql, ["", "", ""]), (site.cluster, ["WITH (shard = 1)", "WITH (shard = 2)", "WITH (shard = all)"])):
+    places = [f"WITH (shard = {shard})" for shard in (1, 2, "all")]
+    for server, options in ((site.postgresql, ["", "", ""]), (site.cluster, places)):
         server.psql("CREATE DATABASE messages")
         database = other_database(server, "messages")
         database.psql("""
@@ -151,7 +163,7 @@ def messages(site: Site) -> None:
             CREATE TABLE parts (id int PRIMARY KEY, v int) PARTITION BY RANGE (id);
             CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (10) {}; CREATE TABLE high PARTITION OF parts DEFAULT {};
             CREATE TABLE mirrored (id int PRIMARY KEY) {}; CREATE PUBLICATION everything FOR ALL TABLES""".format(*options))
-        expect_failure("replica identity", lambda database=database: database.psql("UPDATE keyless SET a = 1"))  # type: ignore[misc]
+        expect_failure("replica identity", partial(database.psql, "UPDATE keyless SET a = 1"))
         database.psql("ALTER TABLE keyless REPLICA IDENTITY FULL")
         database.psql("SELECT * FROM pg_create_logical_replication_slot('messages', 'pgoutput')")
         lines = []
@@ -171,7 +183,8 @@ def slots(site: Site) -> None:
     """A slot that falls behind shows its lag, and is invalidated at the limit."""
     site.cluster.psql("CREATE DATABASE slots")
     database = other_database(site.cluster, "slots")
-    database.psql("CREATE TABLE filler (t text); CREATE PUBLICATION everything FOR ALL TABLES; CREATE ROLE plain LOGIN PASSWORD 'abc'")
+    database.psql("CREATE TABLE filler (t text); CREATE PUBLICATION everything FOR ALL TABLES")
+    database.psql("CREATE ROLE plain LOGIN PASSWORD 'abc'")
     plain = Database("kunlog", database.host, database.port, "plain", "abc", "slots")
     expect_failure("replication role", lambda: plain.psql("SELECT pg_create_logical_replication_slot('behind', 'pgoutput')"))
     expect_failure("Use pgoutput", lambda: database.psql("SELECT pg_create_logical_replication_slot('behind', 'wal2json')"))
@@ -188,9 +201,10 @@ def slots(site: Site) -> None:
 
 
 def debezium(site: Site) -> None:
-    environment = ROOT / ".build/debezium"
+    environment = Path(ROOT, ".build/debezium")
     if not (environment / "bin/python").exists():
         run([sys.executable, "-m", "venv", str(environment)])
     run([str(environment / "bin/python"), "-m", "pip", "install", "-q", "pydbzengine", "psycopg[binary]"])
     site.cluster.psql("CREATE DATABASE debezium")
-    run([str(environment / "bin/python"), str(Path(__file__).with_name("debezium_job.py")), str(site.port), str(site.folder)], timeout=300)
+    job = Path(__file__).with_name("debezium_job.py")
+    run([str(environment / "bin/python"), str(job), str(site.port), str(site.folder)], timeout=300)

@@ -103,6 +103,8 @@ protocol Database: AnyObject {
   func line(_ row: [Field], of table: ImportedTable) -> [UInt8]
   /// Passes on the line of each row.
   func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws
+  /// The same for the first copy. As far as the rows allow, the lines are those of COPY, which the cluster loads fastest.
+  func export(_ table: ImportedTable, each: ([UInt8], _ isForCopy: Bool) throws -> Void) throws
   /// Inserts lines, which follow each other without a separator.
   func load(_ lines: [UInt8], into table: ImportedTable) throws
   /// How many bytes `load` takes best.
@@ -159,4 +161,13 @@ extension Database {
   }
 
   func columnList(_ table: ImportedTable) -> String { table.stored.map { quoted($0.name) }.joined(separator: ", ") }
+}
+
+extension [UInt8] {
+  /// Like `contains(where:)`, but a loop that the compiler makes fast also where it optimizes for size.
+  @inline(__always) func hasByte(where test: (UInt8) -> Bool) -> Bool {
+    var place = 0
+    while place < count, !test(self[place]) { place += 1 }
+    return place < count
+  }
 }

@@ -23,10 +23,11 @@ final class ImportControl: Sendable {
   let plan: ImportPlan
   let sockets = Sockets()
   private let services: Services
+  private let firstRequest: Import.Request?
   private let shared: Mutex<(state: Import, progress: Import.Progress, reportedAt: UInt64)>
 
   init(_ state: Import, _ services: Services) {
-    (plan, self.services) = (state.plan, services)
+    (plan, self.services, firstRequest) = (state.plan, services, state.request)
     shared = Mutex((state, state.progress, 0))
   }
 
@@ -35,6 +36,9 @@ final class ImportControl: Sendable {
     get { shared.withLock { $0.state } }
     set { shared.withLock { $0.state = newValue } }
   }
+
+  /// Whether an operator has asked for the end since the run began, which interrupts it.
+  var isCalledOff: Bool { state.request != firstRequest && [.abort, .finish].contains(state.request) }
 
   var progress: Import.Progress { shared.withLock { $0.progress } }
 

@@ -22,6 +22,12 @@ package struct ImportFinding: Sendable, Equatable {
     for name in plan.tables where !tables.contains(where: { $0.isNamed(by: [name]) }) {
       findings.append(.obstacle("The source has no table \(name) with rows that this user can see."))
     }
+    if !plan.dumpFolder.isEmpty {
+      guard case let address = sources.reader.address, address.dialect == .mysql else {
+        throw ImportFailure("--dump is for MySQL sources")
+      }
+      findings += try DumpFolder(plan.dumpFolder).obstacles(to: tables, of: address.database)
+    }
     if tables.isEmpty, plan.tables.isEmpty {
       findings.append(.obstacle("The source has no tables that this user can see."))
     }

@@ -21,10 +21,12 @@ final class ImportRun {
       return true
     } catch {
       let (state, failure) = (control.state, error as? ImportFailure ?? ImportFailure("\(error)"))
-      guard !state.isPaused || !state.phase.isBeforeCut else { return true }
+      guard !state.isPaused || !state.phase.isBeforeCut, !control.isCalledOff else { return true }
       let restarts = failure.remedy == .copyAgain && state.phase.isBeforeCut
       let advice =
-        restarts ? ". To copy everything again: " : failure.remedy == .resume ? ". Once that is mended: " : ""
+        restarts
+        ? ". To copy everything again\(state.plan.dumpFolder.isEmpty ? "" : ", replace the dump with a new one, then"): "
+        : failure.remedy == .resume ? ". Once that is mended: " : ""
       try? control.report(
         restarts ? .copying : state.phase,
         problem: "\(failure)" + (advice.isEmpty ? "" : advice + "kunlog import resume \(state.plan.name)"),
@@ -65,10 +67,21 @@ final class ImportRun {
   }
 
   /// A connection for the imported rows.
-  func writer() throws -> any Database {
-    let database = try targetAddress.connect(sockets)
+  func writer() throws -> any Database { try writer(to: targetAddress) }
+
+  private func writer(to address: ServerAddress) throws -> any Database {
+    let database = try address.connect(sockets)
     try database.becomeWriter()
     return database
+  }
+
+  /// As PostgreSQL's dialect sees them in the cluster.
+  func streamed(_ tables: [ImportedTable]) -> [ImportedTable] {
+    tables.map { table in
+      var table = table
+      if isMySQL { table.schema = plan.database }
+      return table
+    }
   }
 
   /// Gives the owner what the import's role has created.
@@ -115,7 +128,9 @@ final class ImportRun {
     let snapshot = try source.snapshot(plan, tables, readers: min(TableCopies.threads, tables.count), isFirst: true)
     try control.report(.copying)
     try source.define(.beforeRows, plan, tables, snapshot.name, in: target)
-    try TableCopies(control: control, tables: tables, snapshot: snapshot, connect: writer).copy()
+    try TableCopies(control: control, tables: streamed(tables), snapshot: snapshot, connect: writer).copy { [self] in
+      try writer(to: streamAddress)
+    }
     try source.define(.afterRows, plan, tables, snapshot.name, in: target)
     try Bookmark(plan, in: target).start(at: snapshot.position, tables)
     try handOver()

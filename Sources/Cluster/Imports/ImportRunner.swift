@@ -50,9 +50,8 @@ package final class ImportRunner {
         if let epoch, !state.phase.hasEnded, !state.isPaused || isStopping { start(state, in: epoch) }
         continue
       }
-      let isCalledOff = state.request != control.state.request && [.abort, .finish].contains(state.request)
       control.state = state
-      if state.isPaused && !isStopping || isCalledOff { control.sockets.interrupt() }
+      if state.isPaused && !isStopping || control.isCalledOff { control.sockets.interrupt() }
     }
   }
 

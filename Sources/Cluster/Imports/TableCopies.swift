@@ -11,34 +11,34 @@ struct TableCopies {
   /// Opens another connection to the cluster.
   let connect: () throws -> any Database
 
-  func copy() throws {
+  /// - Parameter connectForCopy: opens a connection to the cluster in PostgreSQL's dialect.
+  func copy(_ connectForCopy: @escaping () throws -> any Database) throws {
     let began = nowMilliseconds
     try control.advance {
       $0 = Import.Progress()
       $0.totalBytes = tables.reduce(0) { $0 + $1.sizeBytes }
     }
     try eachTable { table, source, target in
-      var (lines, rows) = ([UInt8](), UInt64(0))
-      func load() throws {
-        if !lines.isEmpty { try target.load(lines, into: table) }
+      var batches = [target, target is PostgresDatabase ? target : try connectForCopy()].map { Batch(target: $0) }
+      func load(_ batch: inout Batch) throws {
+        if !batch.lines.isEmpty { try batch.target.load(batch.lines, into: table) }
         try control.advance {
-          ($0.bytes, $0.rows) = ($0.bytes + UInt64(lines.count), $0.rows + rows)
+          ($0.bytes, $0.rows) = ($0.bytes + UInt64(batch.lines.count), $0.rows + batch.rows)
           $0.bytesPerSecond = $0.bytes * 1000 / max(1, nowMilliseconds - began)
         }
-        (lines, rows) = ([], 0)
+        batch = Batch(target: batch.target)
         guard case let limit = control.plan.bytesPerSecond, limit > 0 else { return }
         try control.sockets.sleep(
           milliseconds: Int(control.progress.bytes * 1000 / limit) - Int(nowMilliseconds - began))
       }
-      let limit =
-        control.plan.bytesPerSecond > 0
-        ? min(target.loadBytes, Int(clamping: control.plan.bytesPerSecond / 8)) : target.loadBytes
-      try source.scan(table) { line in
-        lines += line
-        rows += 1
-        if lines.count >= limit { try load() }
+      let limit = control.plan.bytesPerSecond > 0 ? Int(clamping: control.plan.bytesPerSecond / 8) : .max
+      try source.export(table) { line, isForCopy in
+        let place = isForCopy ? 1 : 0
+        batches[place].lines += line
+        batches[place].rows += 1
+        if batches[place].lines.count >= min(limit, batches[place].target.loadBytes) { try load(&batches[place]) }
       }
-      try load()
+      for place in batches.indices { try load(&batches[place]) }
     }
   }
 
@@ -86,6 +86,12 @@ struct TableCopies {
     }
     for thread in threads { try thread.value() }
     if let failure = queue.state.withLock({ $0.failure }) { throw failure }
+  }
+
+  private struct Batch {
+    let target: any Database
+    var lines: [UInt8] = []
+    var rows: UInt64 = 0
   }
 
   private final class Queue: Sendable {

@@ -9,18 +9,9 @@ struct WayBack {
 
   private func cluster() throws -> PostgresDatabase { try PostgresDatabase(run.streamAddress, run.sockets) }
 
-  /// As PostgreSQL's dialect sees them in the cluster.
-  private func streamed(_ tables: [ImportedTable]) -> [ImportedTable] {
-    tables.map { table in
-      var table = table
-      if run.isMySQL { table.schema = plan.database }
-      return table
-    }
-  }
-
   /// Creates the slot, which may have to wait for transactions.
   func prepare(_ tables: [ImportedTable]) throws {
-    _ = try cluster().snapshot(plan, streamed(tables), readers: 0, isFirst: true)
+    _ = try cluster().snapshot(plan, run.streamed(tables), readers: 0, isFirst: true)
   }
 
   /// Both sides have the same rows now.
@@ -41,7 +32,7 @@ struct WayBack {
     try source.findTables(tables)
     let follower = try Follower(Bookmark(plan, in: source), tables, endOfLog: cluster.endOfLog) {
       [isMySQL = run.isMySQL] in
-      try PostgresFeed(cluster, plan, streamed(tables), from: $0) { value, column in
+      try PostgresFeed(cluster, plan, run.streamed(tables), from: $0) { value, column in
         isMySQL ? column.fromPostgres(value) : value
       }
     }

@@ -124,8 +124,8 @@ final class CommitMerger {
 
   /// Moves on to where all shards are known to have no commits.
   private func passIdleTime() {
-    guard truncated.isEmpty, tails.allSatisfy({ $0.first == nil }), let closed = busyTails.map(\.closed).min(), closed > through,
-      closed.metadataIndex == image.index
+    guard truncated.isEmpty, tails.allSatisfy({ $0.first == nil }), let closed = busyTails.map(\.closed).min(),
+      closed > through, closed.metadataIndex == image.index
     else { return }
     (through, nextLSN) = (closed, max(nextLSN, closed.lsn(recordMicroseconds: last?.record?.timeMicroseconds ?? 0) + 1))
   }

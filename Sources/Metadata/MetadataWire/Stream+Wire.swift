@@ -146,6 +146,7 @@ extension ImportPlan {
   fileprivate var wire: Kunlog_Metadata_V1_ImportPlan {
     .with {
       ($0.name, $0.source, $0.standby, $0.passwordFile) = (name, source, standby, passwordFile)
+      $0.dumpFolder = dumpFolder
       ($0.database, $0.owner, $0.tables, $0.keepsSource) = (database, owner, tables, keepsSource)
       ($0.maximumLagMilliseconds, $0.bytesPerSecond) = (maximumLagMilliseconds, bytesPerSecond)
     }
@@ -154,6 +155,7 @@ extension ImportPlan {
   fileprivate init(wire: Kunlog_Metadata_V1_ImportPlan) {
     self.init(name: wire.name, source: wire.source, database: wire.database, owner: wire.owner)
     (standby, passwordFile, tables, keepsSource) = (wire.standby, wire.passwordFile, wire.tables, wire.keepsSource)
+    dumpFolder = wire.dumpFolder
     (maximumLagMilliseconds, bytesPerSecond) = (wire.maximumLagMilliseconds, wire.bytesPerSecond)
   }
 }

@@ -224,6 +224,7 @@ private let goldenStreams: [StreamEvent] = {
     name: "feed", databaseID: WellKnown.firstDatabase, isTemporary: true, holder: .init(session, processID: 11))
   (slot.position, slot.confirmedLSN, slot.invalidation) = (position, 600, "too far behind")
   var state = Import(ImportPlan(name: "shop", source: "mysql://ada@one/shop", database: "store", owner: "ada"))
+  state.plan.dumpFolder = "/srv/dump"
   (state.plan.standby, state.plan.passwordFile, state.plan.tables) = (
     "mysql://ada@two/shop", "/etc/password", ["orders"]
   )

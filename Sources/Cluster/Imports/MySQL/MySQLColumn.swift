@@ -4,7 +4,7 @@ import StreamFormats
 
 // The values of MySQL's columns.
 extension ImportedTable.Column {
-  enum Kind { case integer, float, bits, binary, time, text }
+  enum Kind { case integer, float, bits, binary, time, text, label }
 
   /// `int` for `int(10) unsigned`.
   var baseType: String { String(type.prefix { $0.isLetter || $0.isNumber }) }
@@ -16,7 +16,7 @@ extension ImportedTable.Column {
     uniqueKeysWithValues: [
       (Kind.integer, "tinyint smallint mediumint int bigint decimal year"), (.float, "float double"), (.bits, "bit"),
       (.binary, "binary varbinary tinyblob blob mediumblob longblob"), (.time, "date time datetime timestamp"),
-      (.text, "char varchar tinytext text mediumtext longtext enum set json"),
+      (.text, "char varchar tinytext text mediumtext longtext json"), (.label, "enum set"),
     ].flatMap { kind, names in names.split(separator: " ").map { (String($0), kind) } })
 
   /// What a SELECT must ask for: a FLOAT is written with six digits only, and ZEROFILL and YEAR add zeros.
@@ -33,7 +33,7 @@ extension ImportedTable.Column {
     var column = BinlogColumn()
     column.isUnsigned = kind == .integer && type.contains("unsigned")
     if baseType == "binary" { column.fixedBytes = Int(type.filter(\.isNumber)) ?? 1 }
-    if baseType == "enum" || baseType == "set" { column.labels = labels }
+    if kind == .label { column.labels = labels }
     return column
   }
 
@@ -70,6 +70,34 @@ extension ImportedTable.Column {
   }
 }
 
+extension ImportedTable.Column.Kind {
+  /// The value in PostgreSQL's dialect; nil unless it is an ordinary one, which both dialects read alike.
+  func forPostgres(_ value: [UInt8]) -> [UInt8]? {
+    switch self {
+    case .integer, .bits: value.count < 19 || value.contains(46) ? value : nil
+    case .float: value
+    case .text: value.hasByte { $0 == 0 } ? nil : value
+    case .label: value.isEmpty ? nil : value
+    case .binary: [92, 120] + value.hexadecimal
+    case .time where value.count < 8 || value[0] == 45: nil
+    case .time where value.count >= 10 && value[4] == 45:
+      value[0] == 48 || value[5...6] == [48, 48] || value[8...9] == [48, 48] ? nil : value
+    case .time: value[2] == 58 && value[..<2].lexicographicallyPrecedes([50, 52]) ? value : nil
+    }
+  }
+}
+
+extension [UInt8] {
+  var hexadecimal: [UInt8] {
+    var digits = [UInt8](repeating: 0, count: 2 * count)
+    for place in digits.indices {
+      let half = place & 1 == 0 ? self[place / 2] >> 4 : self[place / 2] & 15
+      digits[place] = half + (half < 10 ? 48 : 87)
+    }
+    return digits
+  }
+}
+
 /// Converts texts of the binlog to UTF-8.
 final class CharacterSets {
   /// MySQL's names, and those of iconv.
@@ -88,7 +116,7 @@ final class CharacterSets {
   deinit { for converter in converters.values { iconv_close(converter) } }
 
   func utf8(_ value: [UInt8], of column: ImportedTable.Column) throws -> [UInt8] {
-    guard let name = Self.names[column.characterSet], !value.isEmpty, !["enum", "set"].contains(column.baseType) else {
+    guard let name = Self.names[column.characterSet], !value.isEmpty, column.kind != .label else {
       return value
     }
     guard let converter = converters[name] ?? iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else {

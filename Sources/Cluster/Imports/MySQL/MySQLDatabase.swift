@@ -13,6 +13,8 @@ final class MySQLDatabase: Database {
   private let connection: MySQLConnection
   /// Of the tables' present names.
   private var suffix = ""
+  /// If it is set, rows are read there.
+  private var dump: DumpFolder?
 
   init(_ address: ServerAddress, _ sockets: Sockets) throws {
     (self.address, self.sockets, connection) = (address, sockets, try MySQLConnection(address, sockets))
@@ -49,12 +51,10 @@ final class MySQLDatabase: Database {
       let text = Double(String(decoding: value, as: UTF8.self)).map { "\($0)" } ?? "NULL"
       bytes += (text.contains("e") ? text : text + "e0").utf8
     case .binary:
-      bytes += "x'".utf8
-      for byte in value { bytes += [byte >> 4, byte & 15].lazy.map { $0 + ($0 < 10 ? 48 : 87) } }
+      bytes += "x'".utf8 + value.hexadecimal + [39]
+    case .text, .label, .time, nil:
       bytes.append(39)
-    case .text, .time, nil:
-      bytes.append(39)
-      if value.contains(where: { $0 == 39 || $0 == 92 || $0 == 0 }) {
+      if value.hasByte(where: { $0 == 39 || $0 == 92 || $0 == 0 }) {
         for byte in value { bytes += byte == 0 ? [92, 48] : byte == 39 || byte == 92 ? [92, byte] : [byte] }
       } else {
         bytes += value
@@ -67,7 +67,7 @@ final class MySQLDatabase: Database {
     let tests = zip(table.stored, row).map { column, value -> [UInt8] in
       let name = quoted(column.name)
       // Its collation may call other texts equal.
-      guard column.kind == .text else {
+      guard column.kind == .text || column.kind == .label else {
         return Array("\(column.expression(name)) <=> ".utf8) + literal(value, of: column)
       }
       return Array("CAST(CONVERT(\(name) USING utf8mb4) AS BINARY) <=> ".utf8)
@@ -102,10 +102,27 @@ final class MySQLDatabase: Database {
   }
 
   func scan(_ table: ImportedTable, each: ([UInt8]) throws -> Void) throws {
-    let (list, kinds) = (
-      table.stored.map { $0.expression(quoted($0.name)) }.joined(separator: ", "), table.stored.map(\.kind)
-    )
-    try connection.run(Array("SELECT \(list) FROM \(name(of: table))".utf8)) { try each(Self.line($0, kinds)) }
+    let kinds = table.stored.map(\.kind)
+    try rows(of: table) { try each(Self.line($0, kinds)) }
+  }
+
+  func export(_ table: ImportedTable, each: ([UInt8], _ isForCopy: Bool) throws -> Void) throws {
+    let kinds = table.stored.map(\.kind)
+    try rows(of: table) { row in
+      var plain = row
+      for place in row.indices {
+        guard let value = row[place] else { continue }
+        plain[place] = kinds[place]?.forPostgres(value)
+        if plain[place] == nil { return try each(Self.line(row, kinds), false) }
+      }
+      try each(PostgresDatabase.line(plain), true)
+    }
+  }
+
+  private func rows(of table: ImportedTable, each: ([Field]) throws -> Void) throws {
+    if let dump { return try dump.rows(of: table, in: address.database, each: each) }
+    let list = table.stored.map { $0.expression(quoted($0.name)) }.joined(separator: ", ")
+    try connection.run(Array("SELECT \(list) FROM \(name(of: table))".utf8), each: each)
   }
 
   func load(_ lines: [UInt8], into table: ImportedTable) throws {
@@ -144,6 +161,11 @@ final class MySQLDatabase: Database {
     let (holder, readers) = (
       try MySQLDatabase(address, sockets), try (0..<count).map { _ in try MySQLDatabase(address, sockets) }
     )
+    if isFirst, !plan.dumpFolder.isEmpty {
+      let dump = try DumpFolder(plan.dumpFolder)
+      for reader in readers { reader.dump = dump }
+      return Snapshot(readers: readers, position: dump.position)
+    }
     for reader in readers { try reader.run("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ") }
     // Commits wait for these few milliseconds. The lock ends with its connection.
     try holder.run("FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK")
@@ -164,7 +186,8 @@ final class MySQLDatabase: Database {
 
   // MARK: Stopping writes
 
-  func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) {}
+  /// A RENAME waits this long for a prepared XA transaction, and all writers wait for the RENAME.
+  func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws { try run("SET innodb_lock_wait_timeout = 2") }
 
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try rename(tables, from: "", to: Self.stoppedSuffix)
@@ -172,8 +195,12 @@ final class MySQLDatabase: Database {
 
   func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     // A RENAME of a connection that has broken may still wait for its locks.
-    let own = "SELECT 1 FROM information_schema.processlist WHERE info LIKE 'RENAME \(Self.mark)%'"
-    while try !texts(own).isEmpty { try sockets.sleep(milliseconds: 20) }
+    let own = "SELECT id FROM information_schema.processlist WHERE db = database() AND info LIKE 'RENAME \(Self.mark)%'"
+    while let id = try texts(own).first?.first {
+      // It may have ended just now.
+      _ = try? run("KILL QUERY \(id)")
+      try sockets.sleep(milliseconds: 20)
+    }
     try rename(stopped(tables), from: Self.stoppedSuffix, to: "")
   }
 

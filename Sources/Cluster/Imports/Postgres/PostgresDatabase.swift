@@ -46,12 +46,19 @@ final class PostgresDatabase: Database {
   var loadBytes: Int { 4 << 20 }
 
   /// In the text format of COPY.
-  func line(_ row: [Field], of table: ImportedTable) -> [UInt8] {
+  func line(_ row: [Field], of table: ImportedTable) -> [UInt8] { Self.line(row) }
+
+  static func line(_ row: [Field]) -> [UInt8] {
     var line: [UInt8] = []
+    line.reserveCapacity(row.reduce(1) { $0 + ($1?.count ?? 2) + 1 })
     for (place, value) in row.enumerated() {
       if place > 0 { line.append(9) }
       guard let value else {
         line += "\\N".utf8
+        continue
+      }
+      guard value.hasByte(where: { $0 <= 13 || $0 == 92 }) else {
+        line += value
         continue
       }
       for byte in value {
@@ -64,7 +71,8 @@ final class PostgresDatabase: Database {
         }
       }
     }
-    return line + [10]
+    line.append(10)
+    return line
   }
 
   private func copy(_ table: ImportedTable) -> String {
@@ -80,6 +88,10 @@ final class PostgresDatabase: Database {
       case .end: return
       }
     }
+  }
+
+  func export(_ table: ImportedTable, each: ([UInt8], _ isForCopy: Bool) throws -> Void) throws {
+    try scan(table) { try each($0, true) }
   }
 
   func load(_ lines: [UInt8], into table: ImportedTable) throws {

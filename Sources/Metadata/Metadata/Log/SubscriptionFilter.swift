@@ -109,7 +109,7 @@ extension SubscriptionFilter {
           : "there is no shard \(shard); there are \(Self.list(known))")
     }
     for table in objects?.tables.sorted() ?? [] where image.tables[table] == nil {
-      if let problem = image.problem(ofTable: table) { return UnknownName(description: problem) }
+      if let problem = table.problem(asTableOf: image) { return UnknownName(description: problem) }
     }
     if let tablet = objects?.tablets.sorted().first(where: { $0 >= image.nextTabletID }) {
       return UnknownName(
@@ -123,17 +123,18 @@ extension SubscriptionFilter {
   }
 }
 
-extension Image {
-  /// Why an id is not a table's; nil if it may be that of a dropped table.
-  fileprivate func problem(ofTable id: ObjectID) -> String? {
-    switch relation(id) {
+extension ObjectID {
+  /// Why it is not a table's; nil if it may be that of a dropped table.
+  fileprivate func problem(asTableOf image: Image) -> String? {
+    let (id, tables) = (self, image.tables)
+    switch image.relation(id) {
     case .index(let index): return "\(id) is the index \(index.name), not a table"
     case .sequence(let sequence): return "\(id) is the sequence \(sequence.name), not a table"
     case .view(let view): return "\(id) is the view \(view.name), not a table"
     case .table: return nil
     case nil: break
     }
-    guard id >= nextObjectID || id < ObjectID.firstUser else { return nil }
+    guard id >= image.nextObjectID || id < ObjectID.firstUser else { return nil }
     // List names, which people recognize, the oldest tables first.
     let known = tables.keys.sorted().prefix(20).compactMap { tables[$0].map { "\($0.id) (\($0.name))" } }
     return "there is no table \(id) and never was"

@@ -8,6 +8,8 @@ package struct ImportPlan: Sendable, Hashable {
   package var standby = ""
   /// A file of the managers' machines; empty: their environment has the password.
   package var passwordFile = ""
+  /// Of mydumper, on the managers' machines; empty: the rows are read from the source.
+  package var dumpFolder = ""
   /// The database that the import creates, and its owner.
   package var database: String
   package var owner: String

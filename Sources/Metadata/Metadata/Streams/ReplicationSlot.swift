@@ -63,13 +63,13 @@ package struct StreamPosition: Sendable, Hashable {
   }
 }
 
-extension Image {
+extension ReplicationSlot {
   /// How much of its log a shard keeps for a slot.
-  package var slotLimitBytes: Int {
-    let text = option(OptionName.setting + ReplicationSlot.limitName, of: WellKnown.catalogSchema) ?? ""
+  package static func limitBytes(in image: Image) -> Int {
+    let text = image.option(OptionName.setting + limitName, of: WellKnown.catalogSchema) ?? ""
     let digits = text.prefix { $0.isNumber }
-    guard let number = Int(digits), number <= ReplicationSlot.limitBytes else { return ReplicationSlot.limitBytes }
+    guard let number = Int(digits), number <= limitBytes else { return limitBytes }
     let shift = ["B": 0, "kB": 10, "GB": 30][String(text.dropFirst(digits.count).drop { $0 == " " })] ?? 20
-    return min(number << shift, ReplicationSlot.limitBytes)
+    return min(number << shift, limitBytes)
   }
 }

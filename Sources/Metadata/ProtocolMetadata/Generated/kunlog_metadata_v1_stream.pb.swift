@@ -246,6 +246,9 @@ package nonisolated struct Kunlog_Metadata_V1_ImportPlan: Sendable {
 
   package var keepsSource: Bool = false
 
+  /// A folder of mydumper on the managers' machines, which has the rows; empty: the source has them.
+  package var dumpFolder: String = String()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -704,7 +707,7 @@ nonisolated extension Kunlog_Metadata_V1_InvalidateSlot: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ImportPlan"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}source\0\u{1}standby\0\u{3}password_file\0\u{1}database\0\u{1}owner\0\u{1}tables\0\u{3}maximum_lag_milliseconds\0\u{3}bytes_per_second\0\u{3}keeps_source\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}source\0\u{1}standby\0\u{3}password_file\0\u{1}database\0\u{1}owner\0\u{1}tables\0\u{3}maximum_lag_milliseconds\0\u{3}bytes_per_second\0\u{3}keeps_source\0\u{3}dump_folder\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -722,6 +725,7 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
       case 8: try { try decoder.decodeSingularUInt32Field(value: &self.maximumLagMilliseconds) }()
       case 9: try { try decoder.decodeSingularUInt64Field(value: &self.bytesPerSecond) }()
       case 10: try { try decoder.decodeSingularBoolField(value: &self.keepsSource) }()
+      case 11: try { try decoder.decodeSingularStringField(value: &self.dumpFolder) }()
       default: break
       }
     }
@@ -758,6 +762,9 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
     if self.keepsSource != false {
       try visitor.visitSingularBoolField(value: self.keepsSource, fieldNumber: 10)
     }
+    if !self.dumpFolder.isEmpty {
+      try visitor.visitSingularStringField(value: self.dumpFolder, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -772,6 +779,7 @@ nonisolated extension Kunlog_Metadata_V1_ImportPlan: SwiftProtobuf.Message, Swif
     if lhs.maximumLagMilliseconds != rhs.maximumLagMilliseconds {return false}
     if lhs.bytesPerSecond != rhs.bytesPerSecond {return false}
     if lhs.keepsSource != rhs.keepsSource {return false}
+    if lhs.dumpFolder != rhs.dumpFolder {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -1,4 +1,5 @@
 import Metadata
+import MySQLValues
 import SQLTree
 import SQLTypes
 
@@ -12,6 +13,8 @@ final class Analyzer: AnalyzerPart {
   var mysql: MySQLMode?
   /// The types of the user variables that the statement has assigned so far, by their names as literals.
   var variableTypes: [TypedExpression: SQLType] = [:]
+  /// What `MySQLTable.declared` says for each column. Every value of an INSERT asks for it.
+  var declaredTypes: [ObjectID: [MySQLType?]] = [:]
   var rangeTable = RangeTable()
   /// The types of $1, $2 …: `unknown` until determined by a context.
   var parameterTypes: [SQLType]

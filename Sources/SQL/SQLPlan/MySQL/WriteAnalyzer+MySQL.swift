@@ -16,7 +16,7 @@ extension WriteAnalyzer {
     }
     let seen = MySQLTable(table, planner.image)
     // As in MariaDB, NULL means now.
-    if column.isNotNull, seen.declared(index)?.name == .timestamp {
+    if column.isNotNull, declared(index, of: seen)?.name == .timestamp {
       let now = try typing.converted(typing.builtIn("statement_timestamp"), to: column.type)
       return value.isNullLiteral ? now : .coalesce([try fitted(value, to: index, of: seen, mode), now], now.type)
     }
@@ -40,15 +40,22 @@ extension WriteAnalyzer {
     if case .column(let relation, index, _) = value, case .excluded = analyzer.rangeTable[relation].source {
       return value
     }
-    if let declared = seen.declared(index), declared == typing.declaredType(of: value), value.type == stored {
-      return value
-    }
+    let declared = declared(index, of: seen)
+    if let declared, declared == typing.declaredType(of: value), value.type == stored { return value }
     let hasTwin =
-      seen.declared(index) != nil || MySQLValue.Kind(stored) != .other && ![.bool, .numeric, .name].contains(stored)
+      declared != nil || MySQLValue.Kind(stored) != .other && ![.bool, .numeric, .name].contains(stored)
     let fitting =
       try hasTwin
-      ? typing.fitted(value, seen.type(index), stored, column: column.name, mode) : typing.converted(value, to: stored)
+      ? typing.fitted(value, declared ?? seen.type(index), stored, column: column.name, mode)
+      : typing.converted(value, to: stored)
     return try typing.coerce(fitting, to: column.type, .assignment)
+  }
+
+  private func declared(_ index: Int, of seen: MySQLTable) -> MySQLType? {
+    guard analyzer.clause == .values else { return seen.declared(index) }
+    let types = analyzer.declaredTypes[seen.table.id] ?? seen.table.columns.indices.map(seen.declared)
+    analyzer.declaredTypes[seen.table.id] = types
+    return types[index]
   }
 
   /// PostgreSQL's dialect keeps to the limits of UNSIGNED, ENUM and the like too.

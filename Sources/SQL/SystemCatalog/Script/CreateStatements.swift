@@ -251,16 +251,42 @@ struct CreateStatements: CatalogPart {
       actions += table.foreignKeys.compactMap { key in
         text.foreignKeyDefinition(key.id.rawValue).map { "ADD CONSTRAINT \(Quoting.name(key.name)) \($0)" }
       }
+      switch objects.publications.identity(of: id) {
+      case .primaryKey: break
+      case .full: actions.append("REPLICA IDENTITY FULL")
+      case .nothing: actions.append("REPLICA IDENTITY NOTHING")
+      case .index(let index):
+        actions += image.indexes[index].map { ["REPLICA IDENTITY USING INDEX " + Quoting.name($0.name)] } ?? []
+      }
       if image.option(OptionName.rowSecurity, of: id) != nil { actions.append("ENABLE ROW LEVEL SECURITY") }
       if image.option(OptionName.forcedRowSecurity, of: id) != nil { actions.append("FORCE ROW LEVEL SECURITY") }
     }
     return actions.map { "ALTER TABLE \(name(id)) \($0)" } + (image.attachments[id] ?? []).flatMap(creation(of:))
   }
 
+  private func member(_ member: Attachment) -> String {
+    guard let table = image.tables[member.parentID], let membership = member.membership else {
+      return "TABLES IN SCHEMA " + Quoting.name(image.schemas[member.parentID]?.name ?? "")
+    }
+    let columns = membership.attributes.compactMap(table.column(ofAttribute:)).map {
+      Quoting.name(table.columns[$0 - 1].name)
+    }
+    return "TABLE ONLY " + name(table.id) + (columns.isEmpty ? "" : " (\(columns.joined(separator: ", ")))")
+      + (membership.filter.isEmpty ? "" : " WHERE (\(sql(membership.filter)))")
+  }
+
   func creation(of attachment: Attachment) -> [String] {
     let (own, table) = (Quoting.name(attachment.name), name(attachment.parentID))
     switch attachment.content {
-    case .option, .publication, .membership: return []
+    case .option, .membership: return []
+    case .publication(let publication):
+      let actions = Publication.Action.allCases.filter(publication.actions.contains).map(\.rawValue)
+      let members = objects.publications.members(of: attachment).map(member).joined(separator: ", ")
+      let scope = publication.hasAllTables ? " FOR ALL TABLES" : members.isEmpty ? "" : " FOR " + members
+      return [
+        "CREATE PUBLICATION \(own)\(scope) WITH (publish = '\(actions.joined(separator: ", "))', "
+          + "publish_via_partition_root = \(publication.usesPartitionRoot))"
+      ]
     case .trigger(let trigger):
       let state = ["D": "DISABLE", "R": "ENABLE REPLICA", "A": "ENABLE ALWAYS"][trigger.firing]
       let rule = text.definition(ofRule: attachment).map { String($0.dropLast()) }

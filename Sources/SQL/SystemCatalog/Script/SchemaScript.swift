@@ -28,6 +28,7 @@ package struct SchemaScript {
     all += (schemas + image.extensions.keys.sorted() + ordered).flatMap(statements.creation)
     all += objects.sequences.flatMap(statements.ownership) + objects.tables.flatMap(statements.indexes)
     all += objects.indexes.compactMap(statements.attachment) + ordered.flatMap(statements.rules)
+    all += objects.publications.all.flatMap(statements.creation(of:))
     all += (schemas + ordered + objects.indexes.map(\.id) + objects.attachments.map(\.id)).flatMap(statements.comments)
     if withRoles {
       all += (schemas + ordered + objects.sequences.filter(statements.isIdentity).map(\.id)).flatMap(access.privileges)

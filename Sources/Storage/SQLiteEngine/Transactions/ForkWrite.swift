@@ -1,3 +1,4 @@
+import Glibc
 import Metadata
 import SQLTypes
 import StorageEngine
@@ -40,7 +41,9 @@ struct ForkWrite: Sendable {
     maximumRowBytes: Int
   ) -> Result<ForkWrite, Failure> {
     connection.recorder?.notesUnchangedRows = locksRows
-    if locksRows, fragment.isInsert, fragment.sql.contains("ON CONFLICT") { connection.recorder?.noteProposedRows() }
+    if locksRows, fragment.isInsert, strstr(fragment.sql, "ON CONFLICT") != nil {
+      connection.recorder?.noteProposedRows()
+    }
     do throws(EngineFailure) {
       return .success(
         try connection.inTransaction { () throws(EngineFailure) in
@@ -65,7 +68,7 @@ struct ForkWrite: Sendable {
       obstacles = try connection.locks(of: LargeBytes(proposed)).rows
       for place in obstacles.indices { obstacles[place].strength = .keyShare }
       // DO UPDATE also locks the rows that its WHERE leaves alone.
-      if fragment.counting == nil, fragment.sql.contains("DO UPDATE") {
+      if fragment.counting == nil, strstr(fragment.sql, "DO UPDATE") != nil {
         otherLocks = try locking.rows(inTheWayOf: proposed, on: connection).map { TabletLocks.Row($0, .noKeyUpdate) }
         locks = otherLocks
       }

@@ -77,7 +77,8 @@ final class StreamSource {
   private func limitSlots() {
     guard machine.isLeader else { return }
     let (image, shard) = (service.feed.image, service.configuration.shardID)
-    for (name, bytes) in lagBytes where bytes > image.slotLimitBytes && image.streams.slots[name]?.position != nil {
+    let limit = ReplicationSlot.limitBytes(in: image)
+    for (name, bytes) in lagBytes where bytes > limit && image.streams.slots[name]?.position != nil {
       let reason =
         "it needed \(ByteText.size(bytes)) of the log of shard \(shard), more than \(ReplicationSlot.limitName) allows"
       LoopActor.start { [feed = service.feed] in _ = await feed.record([.stream(.invalidateSlot(name, reason: reason))])

@@ -24,6 +24,11 @@ struct ImportOptions: ParsableArguments {
   @Option(name: .long, help: "Read rows and binlog from this replica of a MySQL source, as a URL.")
   var standby: String?
 
+  @Option(
+    name: .long, help: "Read the rows of a MySQL source from this folder of mydumper, which the managers must find too."
+  )
+  var dump: String?
+
   @Flag(name: .long, help: "After the cut, changes flow back to the source, so that the application can return.")
   var keepSource = false
 
@@ -34,6 +39,7 @@ struct ImportOptions: ParsableArguments {
     var plan = ImportPlan(name: name ?? standard, source: source, database: database, owner: owner)
     (plan.standby, plan.tables, plan.keepsSource) = (standby ?? "", tables, keepSource)
     plan.passwordFile = passwordFile.map { URL(fileURLWithPath: $0).path } ?? ""
+    plan.dumpFolder = dump.map { URL(fileURLWithPath: $0).path } ?? ""
     return plan
   }
 }

@@ -42,6 +42,9 @@ package enum PlannerFunctions {
     pg_current_wal_lsn => pg_lsn volatile pg_current_wal_lsn
     pg_current_wal_flush_lsn => pg_lsn volatile pg_current_wal_lsn
     pg_current_wal_insert_lsn => pg_lsn volatile pg_current_wal_lsn
+    pg_last_wal_receive_lsn => pg_lsn stable nonstrict NULL
+    pg_last_wal_replay_lsn => pg_lsn stable nonstrict NULL
+    pg_last_xact_replay_timestamp => timestamptz stable nonstrict NULL
     pg_trigger_depth => int4 volatile pg_trigger_depth
     txid_current_if_assigned => int8 stable pg_txid_current
     pg_current_xact_id => int8 stable pg_txid_current

@@ -13,8 +13,8 @@ extension TypeResolver {
       throw failure(
         .undefinedObject, "type \"\(words.joined(separator: "."))\" does not exist", at: name.location)
     }
-    // An unqualified "char" must have been written in quotes: CHAR is pg_catalog.bpchar.
-    guard var type = last == "char" ? .char : SQLType.named(last), !type.isOfExtension else {
+    // An unqualified "char" must have been written in quotes: CHAR is pg_catalog.bpchar. Ids of transactions are bigints.
+    guard var type = ["char": .char, "xid8": .int8][last] ?? SQLType.named(last), !type.isOfExtension else {
       throw failure(.undefinedObject, "type \"\(last)\" does not exist", at: name.location)
     }
 
