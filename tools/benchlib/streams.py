@@ -68,6 +68,8 @@ def snapshots(site: Site, megabytes: int) -> None:
         values = "seq, seq % 1000, concat(" + ", ".join(f"md5(concat(seq, '{letter}'))" for letter in "abcdef") + ")"
         source.psql(f"{TABLE.format(table)}; INSERT INTO {table} SELECT {values} FROM generate_series(1, {rows}) seq")
         query(site.mariadb.port, "big", f"{TABLE.format(table)}; INSERT INTO {table} SELECT {values} FROM seq_1_to_{rows}")
+    source.psql("VACUUM")
+    source.psql("CHECKPOINT")
     source.psql(f"\\copy t0 TO {file}")
     site.kunlog("rebalance", "--automatic", "off")
     print("| Load | Time | MB/s | Of COPY's rate | Largest process |\n|---|--:|--:|--:|---|")

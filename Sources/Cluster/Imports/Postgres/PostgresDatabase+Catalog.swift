@@ -113,12 +113,17 @@ extension PostgresDatabase {
     guard stage != .atCut else { return }
     let chosen = plan.tables.isEmpty ? [] : tables
     for schema in Set(chosen.map(\.schema)).sorted() { try target.run("CREATE SCHEMA IF NOT EXISTS \(quoted(schema))") }
-    let options =
-      ["--snapshot=\(snapshot)", "--section=\(stage == .beforeRows ? "pre" : "post")-data"]
-      + chosen.map { "--table=" + name(of: $0) }
+    func objects(_ section: String) throws -> [(subject: String, sql: String)] {
+      try PostgresDump.objects(
+        of: address, ["--snapshot=\(snapshot)", "--section=\(section)"] + chosen.map { "--table=" + name(of: $0) })
+    }
+    // A primary key that came after the rows would make the cluster write them again.
+    let later = try objects("post-data").filter {
+      ($0.subject.hasPrefix("constraint ") && $0.sql.contains(" PRIMARY KEY (")) == (stage == .beforeRows)
+    }
     // The script changes the settings of its session.
     let session = try target.address.connect(sockets)
-    for (subject, sql) in try PostgresDump.objects(of: address, options) {
+    for (subject, sql) in try (stage == .beforeRows ? objects("pre-data") : []) + later {
       try ImportFailure.about(subject) { _ = try session.run(sql) }
     }
   }
