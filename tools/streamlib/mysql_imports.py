@@ -4,8 +4,10 @@ import os
 import subprocess
 from collections.abc import Callable
 from functools import partial
+from pathlib import Path
 
 from benchlib.common import Failure, run
+from benchlib.sharded import MariaDBServer
 
 from .site import Site, expect, expect_failure, load, wait_until
 
@@ -122,9 +124,34 @@ def dump(site: Site) -> None:
     source("ALTER TABLE kinds MODIFY f double")
     run(mydumper, env=dict(os.environ, MYSQL_PWD="abc"))
     source(ROWS + "DELETE FROM kinds WHERE id % 7 = 0")
-    site.start_import(url, "--dump", folder)
+    start = [site.program, "import", "start", url, "--dump", folder, "--data", site.data]
+    run(start, env=dict(os.environ, KUNLOG_IMPORT_PASSWORD="abc"), timeout=120)
     site.hand_over("cut", "dumped")
     expect_same(source, target, COLUMNS)
+    wait_until("the password's file is gone", lambda: not list(Path(site.data).glob("*.password")))
+
+
+def standby(site: Site) -> None:
+    """Rows and binlog come from a replica. The cut stops the primary, and waits for the replica."""
+    source, target, url = pair(site, "primary_db")
+    options = ["--log-bin=log", "--binlog-format=ROW", "--server-id=2", "--log-slave-updates"]
+    replica = MariaDBServer(str(site.folder), "replica", "127.0.0.1", lambda _: options)
+    site.callback(replica.stop)
+    file, offset = source("SHOW MASTER STATUS").split()[:2]
+    replica.query(f"""
+        CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc; CREATE DATABASE primary_db;
+        CHANGE MASTER TO master_host = '127.0.0.1', master_port = {site.mariadb.port}, master_user = 'abc', master_password = 'abc',
+          master_log_file = '{file}', master_log_pos = {offset}; START SLAVE""")
+    source("CREATE TABLE t (id int PRIMARY KEY AUTO_INCREMENT, v int); INSERT INTO t (v) SELECT seq FROM seq_1_to_1000")
+    wait_until("the replica has the table", lambda: query(replica.port, "primary_db", "SELECT id FROM t LIMIT 1"))
+    insert = [
+        "mariadb", "--no-defaults", "-h127.0.0.1", f"-P{site.mariadb.port}", "-uabc", "primary_db",
+        "-e", "INSERT INTO t (v) VALUES (0)"]
+    with load(insert, dict(os.environ, MYSQL_PWD="abc")):
+        site.start_import(url, "--standby", f"mysql://abc@127.0.0.1:{replica.port}/primary_db")
+        site.hand_over("cut", "primary_db")
+        expect_same(source, target, {"t": "*"})
+    replica.stop()
 
 
 def faults(site: Site) -> None:

@@ -1,3 +1,4 @@
+import Glibc
 import Metadata
 import SQLTypes
 
@@ -187,6 +188,7 @@ final class ImportRun {
     try handOver()
     _ = try control.admit(ends: true)
     try control.report(phase, problem: problem)
+    if plan.passwordFile.hasSuffix("/" + plan.ownPasswordFile) { unlink(plan.passwordFile) }
   }
 
   private func cleanSource(_ phase: Import.Phase) throws {

@@ -1,4 +1,5 @@
 import Glibc
+import Metadata
 import SQLTypes
 
 /// A database on a server: `mysql://USER@HOST:PORT/DATABASE` or `postgresql://…`.
@@ -78,6 +79,7 @@ package struct ServerAddress: Sendable, Equatable {
     address.password = getenv(Self.passwordVariable).map { String(cString: $0) } ?? ""
     guard !file.isEmpty else { return address }
     guard let stream = fopen(file, "re") else {
+      if errno == ENOENT, !address.password.isEmpty { return address }
       throw ImportFailure("cannot read the password's file \(file): \(String(cString: strerror(errno)))")
     }
     defer { fclose(stream) }
@@ -100,4 +102,9 @@ package struct ServerAddress: Sendable, Equatable {
   func connect(_ sockets: Sockets) throws -> any Database {
     dialect == .mysql ? try MySQLDatabase(self, sockets) : try PostgresDatabase(self, sockets)
   }
+}
+
+extension ImportPlan {
+  /// The name of a file with the password that is made for the import, and removed at its end.
+  package var ownPasswordFile: String { ownName + ".password" }
 }

@@ -97,6 +97,7 @@ extension CatalogView {
       "pg_publication_rel": { PostgresCatalog($0).publishedRelations() },
       "pg_publication_namespace": { PostgresCatalog($0).publishedSchemas() },
       "pg_publication_tables": { PostgresCatalog($0).publicationTablesView() },
+      "pg_stat_replication": { PostgresCatalog($0).senderRows() },
       "pg_replication_slots": { PostgresCatalog($0).slotRows() },
       "pg_db_role_setting": { PostgresCatalog($0).storedSettings() },
       "pg_operator": { PostgresCatalog($0).operators() + PostgresCatalog($0).userOperators() },

@@ -22,13 +22,13 @@ struct WritesInWith {
     var main = tree
     var changed: [AnalyzedStatement] = []
     var clashes: Set<ObjectID?> = []
-    try await replace(&main, text: text, &types) { (part) throws(AttemptFailure) in
-      clashes.insert(clash(part, changed))
+    let skipped = try await replace(&main, text: text, &types) { (part, skipped) throws(AttemptFailure) in
+      clashes.insert(clash(part, changed, skipped))
       if case .write = part.plan { changed.append(part) }
       return nil
     }
     let analyzed = try await plan(main, text: text, &types)
-    clashes.insert(clash(analyzed, changed))
+    clashes.insert(clash(analyzed, changed, skipped))
     let reads = EarlierReads(parts: self, text: text, types: types, changed: Set(clashes.compactMap(\.self)))
     return PreparedCommand(
       text: text, tree: await reads.moved(in: tree), declaredTypes: declaredTypes,
@@ -46,8 +46,9 @@ struct WritesInWith {
       var types = command.parameterTypes.map(\.oid)
       var main = tree
       var changed: [AnalyzedStatement] = []
-      try await self.replaceAttempt(&main, text: command.text, &types) { (analyzed) throws(AttemptFailure) in
-        try failing { () throws(SQLError) in try check(analyzed, changed) }
+      let skipped = try await self.replaceAttempt(&main, text: command.text, &types) {
+        (analyzed, skipped) throws(AttemptFailure) in
+        try failing { () throws(SQLError) in try check(analyzed, changed, skipped) }
         switch analyzed.plan {
         case .query(let plan):
           let source = try await session.queries.open(plan, of: analyzed, parameters, scope)
@@ -66,7 +67,7 @@ struct WritesInWith {
       let analyzed = try await failingAsync { () throws(SQLError) in
         var types = types
         let analyzed = try await self.plan(main, text: text, &types)
-        try check(analyzed, changed)
+        try check(analyzed, changed, skipped)
         return analyzed
       }
       let columns = analyzed.columns.map(\.resultColumn)
@@ -95,19 +96,23 @@ struct WritesInWith {
   }
 
   /// A table that the part reads and an earlier one has changed.
-  private func clash(_ analyzed: AnalyzedStatement, _ changed: [AnalyzedStatement]) -> ObjectID? {
+  ///
+  /// - Parameter skipped: the number of earlier updates whose rows it skips; see `UpdatedRows`.
+  private func clash(_ analyzed: AnalyzedStatement, _ changed: [AnalyzedStatement], _ skipped: Int) -> ObjectID? {
     // UPDATE and DELETE skip rows that an earlier part has deleted, in PostgreSQL too.
     let target = [.update, .delete].contains(analyzed.command) ? analyzed.writtenTable : nil
+    let skipsUpdates = skipped == changed.count { $0.command == .update && shareRows($0.writtenTable, target) }
     let writer = changed.first { earlier in
       analyzed.readTables.count { shareRows($0, earlier.writtenTable) }
-        > (earlier.command == .delete && shareRows(earlier.writtenTable, target) ? 1 : 0)
+        > ((earlier.command == .delete || earlier.command == .update && skipsUpdates)
+          && shareRows(earlier.writtenTable, target) ? 1 : 0)
     }
     return writer?.writtenTable
   }
 
-  private func check(_ analyzed: AnalyzedStatement, _ changed: [AnalyzedStatement]) throws(SQLError) {
+  private func check(_ analyzed: AnalyzedStatement, _ changed: [AnalyzedStatement], _ skipped: Int) throws(SQLError) {
     try session.admit(analyzed.dependencies)
-    guard let id = clash(analyzed, changed) else { return }
+    guard let id = clash(analyzed, changed, skipped) else { return }
     throw SQLError(
       .featureNotSupported,
       "reading table \"\(session.image.tables[id]?.name ?? "")\", which WITH changes, is not supported",
@@ -118,10 +123,10 @@ struct WritesInWith {
 
   private func replace(
     _ tree: inout Statement, text: String, _ types: inout [UInt32],
-    _ run: (AnalyzedStatement) async throws(AttemptFailure) -> RowStore?
-  ) async throws(SQLError) {
+    _ run: (AnalyzedStatement, _ skipped: Int) async throws(AttemptFailure) -> RowStore?
+  ) async throws(SQLError) -> Int {
     do throws(AttemptFailure) {
-      try await replaceAttempt(&tree, text: text, &types, run)
+      return try await replaceAttempt(&tree, text: text, &types, run)
     } catch {
       if case .failed(let error) = error { throw error }
       throw SQLError(.serializationFailure, "a table moved while the statement was planned", hint: "Repeat it.")
@@ -131,14 +136,18 @@ struct WritesInWith {
   /// Replaces each writing part of WITH by its rows.
   ///
   /// - Parameter run: runs a part and returns its rows; nil for none.
+  /// - Returns: the number of updates whose rows the main statement skips.
   private func replaceAttempt(
     _ tree: inout Statement, text: String, _ types: inout [UInt32],
-    _ run: (AnalyzedStatement) async throws(AttemptFailure) -> RowStore?
-  ) async throws(AttemptFailure) {
-    guard var with = tree.with else { return }
+    _ run: (AnalyzedStatement, _ skipped: Int) async throws(AttemptFailure) -> RowStore?
+  ) async throws(AttemptFailure) -> Int {
+    guard var with = tree.with else { return 0 }
+    var updated = UpdatedRows(session)
     with.tables = with.ordered
     for index in with.tables.indices {
       var part = with.tables[index].statement
+      let skipped = updated.skip(in: &part)
+      let key = updated.addKey(to: &part, before: with.tables[(index + 1)...].map(\.statement) + [tree])
       let own = part.with
       part.with = WithClause(
         isRecursive: with.isRecursive || own?.isRecursive == true,
@@ -157,13 +166,16 @@ struct WritesInWith {
         return (try await self.plan(statement, text: text, &types), types)
       }
       types = found
-      let rows = try await run(analyzed)
+      let rows = try await run(analyzed, skipped)
       let names = with.tables[index].columnNames
-      with.tables[index].columnNames = names + analyzed.columns.dropFirst(names.count).map(\.name)
+      with.tables[index].columnNames =
+        names + analyzed.columns.dropLast(key?.columns.count ?? 0).dropFirst(names.count).map(\.name)
+      let all = try await failingAsync { () throws(SQLError) in try await query(of: rows, analyzed.columns) }
       with.tables[index].statement = .select(
-        try await failingAsync { () throws(SQLError) in try await query(of: rows, analyzed.columns) })
+        key.map { updated.take($0, from: all, width: analyzed.columns.count) } ?? all)
     }
     tree.with = with
+    return updated.skip(in: &tree)
   }
 
   /// Plans a part. The types of parameters that only other parts use stay open.

@@ -75,6 +75,23 @@ extension PostgresCatalog {
     }
   }
 
+  /// What the metadata log knows of the streams that are being read.
+  func senderRows() -> [CatalogRow] {
+    image.streams.sortedSlots.compactMap { slot in
+      guard let holder = slot.holder, slot.position != nil else { return nil }
+      var row: CatalogRow = [
+        "pid": .number(Int(holder.processID)), "state": .text("streaming"), "sync_state": .text("async"),
+        "flush_lsn": .lsn(slot.confirmedLSN),
+      ]
+      let unknown = """
+        usesysid usename application_name client_addr client_hostname client_port backend_start backend_xmin sent_lsn \
+        write_lsn replay_lsn write_lag flush_lag replay_lag reply_time
+        """
+      for name in unknown.split(separator: " ") { row[String(name)] = .null }
+      return row
+    }
+  }
+
   func slotRows() -> [CatalogRow] {
     image.streams.sortedSlots.map { slot in
       [

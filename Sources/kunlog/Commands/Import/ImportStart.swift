@@ -14,7 +14,7 @@ struct ImportOptions: ParsableArguments {
   @Option(
     name: .long,
     help:
-      "A file with the password, which the managers must find too. Otherwise: KUNLOG_IMPORT_PASSWORD, also in their environment."
+      "A file with the password, which the managers must find too. Otherwise: KUNLOG_IMPORT_PASSWORD; managers on other machines need it too."
   )
   var passwordFile: String?
 
@@ -64,7 +64,7 @@ struct ImportCheck: AsyncParsableCommand {
     let thread = WorkerThread(name: "check")
     defer { thread.shutdown() }
     let (findings, tables, bytes) = try await thread.run { try ImportFinding.all(of: plan) }
-    print("\(tables) tables, about \(ByteText.size(bytes))")
+    print("\(tables) table\(tables == 1 ? "" : "s"), about \(ByteText.size(bytes))")
     for finding in findings { print("\(finding.isObstacle ? "obstacle" : "note"): \(finding.text)") }
     guard findings.contains(where: \.isObstacle) else { return }
     throw CommandFailure(description: "The import cannot work until the obstacles are removed.")
@@ -121,6 +121,13 @@ struct ImportStart: AsyncParsableCommand {
         description: "The cluster has a database \(plan.database) already. Name a new one with --database.")
     }
     try await ImportCheck.check(plan)
+    // The managers of a cluster on this machine were started without this environment.
+    if plan.passwordFile.isEmpty, let data = cluster.data, image.streams.imports[plan.name]?.phase.hasEnded != false,
+      let password = ProcessInfo.processInfo.environment[ServerAddress.passwordVariable]
+    {
+      plan.passwordFile = URL(fileURLWithPath: data).appending(path: plan.ownPasswordFile).path
+      try FileSystem.write(plan.passwordFile, Array(password.utf8))
+    }
     do throws(MetadataError) { _ = try await client.append([.stream(.planImport(plan))]) } catch {
       throw CommandFailure(description: "Cannot start the import: \(error.forOperators)")
     }

@@ -52,3 +52,29 @@ WITH gone AS (DELETE FROM drawn WHERE id = 1 RETURNING id), kept AS (UPDATE draw
 --> 1 | 2
 DROP TABLE drawn;
 --> DROP TABLE
+-- A statement changes each row once: later parts skip what an earlier one has updated.
+CREATE TABLE flow (id int, step int, state text, waiters int[], PRIMARY KEY (id, step));
+--> CREATE TABLE
+INSERT INTO flow VALUES (1, 1, 'running', '{1,2}'), (2, 1, 'waiting', NULL), (3, 1, 'waiting', NULL);
+--> INSERT 0 3
+WITH done AS (UPDATE flow SET state = 'done' WHERE id = 1 RETURNING waiters),
+  woken AS (UPDATE flow f SET state = 'woken' WHERE id IN (SELECT unnest(waiters) FROM done) RETURNING id)
+--> ERROR 42601: syntax error at end of input
+SELECT * FROM done, woken;
+--> ERROR 42P01: relation "done" does not exist
+SELECT id, state FROM flow ORDER BY id;
+--> [id int4 | state text]
+--> 1 | running
+--> 2 | waiting
+--> 3 | waiting
+WITH first AS (UPDATE flow SET state = 'waiting' WHERE id = 2 RETURNING *)
+--> ERROR 42601: syntax error at end of input
+DELETE FROM flow WHERE state = 'waiting' AND EXISTS (SELECT FROM first) RETURNING id;
+--> ERROR 42P01: relation "first" does not exist
+WITH first AS (UPDATE flow SET state = 'a' WHERE id = 1) UPDATE flow SET state = 'b' WHERE id = 2;
+--> UPDATE 1
+SELECT id, state FROM flow ORDER BY id;
+--> [id int4 | state text]
+--> 1 | a
+--> 2 | b
+--> 3 | waiting
