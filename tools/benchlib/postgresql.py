@@ -53,8 +53,10 @@ def newest_postgresql(given):
 
 
 @contextlib.contextmanager
-def scratch_postgresql(binaries, scratch, options=()):
-    """A PostgreSQL of its own, with default settings but for `options` (-c name=value), that is gone afterwards."""
+def scratch_postgresql(binaries, scratch, options=(), primary=None):
+    """A PostgreSQL of its own, with default settings but for `options` (-c name=value), that is gone afterwards.
+
+    With `primary`, it is a standby of that server."""
     # PostgreSQL refuses to run as root.
     prefix = []
     if os.geteuid() == 0:
@@ -74,9 +76,12 @@ def scratch_postgresql(binaries, scratch, options=()):
         if prefix:
             shutil.chown(password_file, "postgres", "postgres")
         progress("starting a scratch PostgreSQL …")
-        run(prefix + [
-            f"{binaries}/initdb", "-D", data, "-U", "abc", "-A", "scram-sha-256", f"--pwfile={password_file}",
-            "-E", "UTF8", "--locale=C.UTF-8"], cwd="/")
+        if primary:
+            run(prefix + [f"{binaries}/pg_basebackup", "-D", data, "-R", "-c", "fast"], cwd="/", env=primary.environment())
+        else:
+            run(prefix + [
+                f"{binaries}/initdb", "-D", data, "-U", "abc", "-A", "scram-sha-256", f"--pwfile={password_file}",
+                "-E", "UTF8", "--locale=C.UTF-8"], cwd="/")
         with open(f"{directory}/log", "w", encoding="utf-8") as log:
             server = subprocess.Popen(
                 prefix + [

@@ -16,7 +16,8 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "subscription": subscribers.subscription, "messages": subscribers.messages, "slots": subscribers.slots,
     "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
     "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
-    "mydumper": mysql_imports.dump, "standby": mysql_imports.standby}
+    "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
+    "postgresql-standby": postgresql_imports.standby}
 # These need more than the tests install.
 NAMED_ONLY: dict[str, Callable[[Site], None]] = {"debezium": subscribers.debezium}
 

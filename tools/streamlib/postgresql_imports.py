@@ -5,7 +5,7 @@ import signal
 import subprocess
 
 from benchlib.common import run
-from benchlib.postgresql import Database
+from benchlib.postgresql import Database, newest_postgresql, scratch_postgresql
 
 from .site import Site, expect, expect_failure, load, other_database, wait_until
 
@@ -69,6 +69,22 @@ def under_load(site: Site) -> None:
     left = "SELECT count(*) FROM (SELECT slot_name FROM pg_replication_slots UNION ALL SELECT pubname FROM pg_publication) x"
     expect("slots and publications", [source.psql(left), target.psql(left)], ["0", "0"])
     expect("the import's role", target.psql("SELECT count(*) FROM pg_roles WHERE rolname = 'kunlog_import_bench'"), "0")
+
+
+def standby(site: Site) -> None:
+    """The snapshot comes from a standby, and the changes from its primary."""
+    source, target, url = pair(site, "copied")
+    run(["pgbench", "-i", "-q", "-I", "dtp"], env=source.environment())
+    source.psql("""
+        INSERT INTO pgbench_branches VALUES (1, 0); INSERT INTO pgbench_tellers SELECT g, 1, 0 FROM generate_series(1, 10) g;
+        INSERT INTO pgbench_accounts SELECT g, 1, 0 FROM generate_series(1, 5000) g""")
+    standby = scratch_postgresql(newest_postgresql(None), "/var/tmp", ["-c", "hot_standby_feedback=on"], source)
+    with standby as replica, load(["pgbench", "-n", "-c2", "-T600"], source.environment()):
+        expect_failure("The import cannot work", lambda: site.start_import(url, "--standby", url))
+        site.start_import(url, "--standby", f"postgresql://abc@127.0.0.1:{replica.port}/copied")
+        site.hand_over("cut", "copied")
+        expect_same(source, target, PGBENCH)
+        expect("the replay stands", replica.psql("SELECT pg_is_wal_replay_paused()"), "f")
 
 
 def values(site: Site) -> None:

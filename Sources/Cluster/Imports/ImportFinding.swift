@@ -43,7 +43,7 @@ package struct ImportFinding: Sendable, Equatable {
 struct Sources {
   /// Has the application's writes.
   let primary: any Database
-  /// Gives the snapshot and the log: the standby, if there is one.
+  /// Gives the snapshot and the log. That is MySQL's standby; PostgreSQL's has no slots, so it only helps the primary.
   let reader: any Database
 
   init(_ plan: ImportPlan, _ sockets: Sockets) throws {
@@ -54,11 +54,11 @@ struct Sources {
       return
     }
     let standby = try ServerAddress(url: plan.standby).withPassword(from: plan.passwordFile)
-    guard address.dialect == .mysql, standby.dialect == .mysql, standby.database == address.database else {
-      throw ImportFailure(
-        "--standby needs two URLs of MySQL with the same database; PostgreSQL 15 has no slots on a standby")
+    guard standby.dialect == address.dialect, standby.database == address.database else {
+      throw ImportFailure("the URL of --standby must name the same kind of server and the same database as the source")
     }
-    reader = try standby.connect(sockets)
+    (primary as? PostgresDatabase)?.standby = try (address.dialect == .mysql ? nil : PostgresStandby(standby, sockets))
+    reader = address.dialect == .mysql ? try standby.connect(sockets) : primary
   }
 }
 

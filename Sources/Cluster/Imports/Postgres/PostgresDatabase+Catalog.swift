@@ -46,11 +46,14 @@ extension PostgresDatabase {
     if state[1] != "t" {
       findings.append(.obstacle("The user may not replicate: ALTER ROLE \(address.user) REPLICATION."))
     }
-    if state[2] == "t" { findings.append(.obstacle("The source is a standby. Name its primary.")) }
+    if state[2] == "t" {
+      findings.append(.obstacle("The source is a standby. Name its primary, and it with --standby."))
+    }
     if state[3] != "t", plan.keepsSource {
       findings.append(.obstacle("--keep-source needs a superuser, to write without triggers."))
     }
     if state[4] == "t" { findings.append(.obstacle("The source is older than PostgreSQL 14.")) }
+    findings += try standby?.findings(of: self) ?? []
     if let problem = PostgresDump.problem(for: address) { findings.append(.obstacle(problem)) }
     let tables = try tables(plan)
     let others = try texts(
@@ -115,7 +118,8 @@ extension PostgresDatabase {
     for schema in Set(chosen.map(\.schema)).sorted() { try target.run("CREATE SCHEMA IF NOT EXISTS \(quoted(schema))") }
     func objects(_ section: String) throws -> [(subject: String, sql: String)] {
       try PostgresDump.objects(
-        of: address, ["--snapshot=\(snapshot)", "--section=\(section)"] + chosen.map { "--table=" + name(of: $0) })
+        of: snapshotAddress,
+        ["--snapshot=\(snapshot)", "--section=\(section)"] + chosen.map { "--table=" + name(of: $0) })
     }
     // A primary key that came after the rows would make the cluster write them again.
     let later = try objects("post-data").filter {

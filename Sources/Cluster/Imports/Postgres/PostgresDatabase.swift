@@ -5,7 +5,11 @@ import SQLTypes
 final class PostgresDatabase: Database {
   let address: ServerAddress
   let sockets: Sockets
+  var standby: PostgresStandby?
   private let connection: PostgresConnection
+
+  /// Where its snapshots are.
+  var snapshotAddress: ServerAddress { standby?.database.address ?? address }
 
   init(_ address: ServerAddress, _ sockets: Sockets) throws {
     (self.address, self.sockets, connection) = (address, sockets, try PostgresConnection(address, sockets))
@@ -129,13 +133,14 @@ final class PostgresDatabase: Database {
     guard texts.count > 2, let lsn = LSNText.value(texts[1]) else {
       throw ImportFailure("\(address.text) has made no slot")
     }
+    let moment = try standby?.snapshot(after: lsn) ?? (name: texts[2], lsn: lsn, holder: holder)
     let readers = try (0..<count).map { _ -> any Database in
-      let reader = try PostgresDatabase(address, sockets)
+      let reader = try PostgresDatabase(snapshotAddress, sockets)
       try reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY")
-      try reader.run("SET TRANSACTION SNAPSHOT \(literal(texts[2]))")
+      try reader.run("SET TRANSACTION SNAPSHOT \(literal(moment.name))")
       return reader
     }
-    return Snapshot(readers: readers, position: LogPosition(lsn), name: texts[2], holder: holder)
+    return Snapshot(readers: readers, position: LogPosition(moment.lsn), name: moment.name, holder: moment.holder)
   }
 
   func endOfLog() throws -> UInt64 {

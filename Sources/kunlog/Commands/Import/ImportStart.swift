@@ -21,7 +21,7 @@ struct ImportOptions: ParsableArguments {
   @Option(name: .customLong("table"), help: "Only this table; may be repeated.")
   var tables: [String] = []
 
-  @Option(name: .long, help: "Read rows and binlog from this replica of a MySQL source, as a URL.")
+  @Option(name: .long, help: "Read the rows from this replica of the source, as a URL; from MySQL's also the binlog.")
   var standby: String?
 
   @Option(
