@@ -32,6 +32,7 @@ final class ShardTail {
   /// No replica has the log any more.
   private(set) var isLost = false
   private var isClosing = false
+  private var lastPiece: UInt64 = 0
   private var task: Task<Void, Never>?
   private var reader: RPCReader<Kunlog_Storage_V1_StreamResponse>?
 
@@ -72,8 +73,10 @@ final class ShardTail {
     guard !isClosing else { return }
     isClosing = true
     LoopActor.start { [self] in
-      try? await shards.close(shard, at: timestamp)
-      try? await loopSleep(milliseconds: Self.closingMilliseconds)
+      // The next commit of a busy shard says the same for free.
+      let isBusy = Loop.now - lastPiece < UInt64(Self.closingMilliseconds) * 1_000_000
+      if !isBusy { try? await shards.close(shard, at: timestamp) }
+      try? await loopSleep(milliseconds: isBusy ? Self.closingMilliseconds / 2 : Self.closingMilliseconds)
       isClosing = false
       changed.wake()
     }
@@ -121,6 +124,7 @@ final class ShardTail {
   private func take(_ response: Kunlog_Storage_V1_StreamResponse, skipping repeated: Int) {
     for piece in response.pieces.dropFirst(repeated) {
       pieces.append(piece)
+      lastPiece = Loop.now
       bufferedBytes += piece.changes.count
       unclosed.append(Timestamp(wire: piece.timestamp))
     }

@@ -22,6 +22,8 @@ package struct PlanDependencies: Sendable, Hashable {
   package var types: [ObjectID: UInt64] = [:]
   /// How names were resolved; nil: no such relation existed, and a later schema of the search path was used.
   package var names: [RelationKey: ObjectID?] = [:]
+  /// The names by which it has found the oids of schemas and roles.
+  package var registered: [ObjectID: String] = [:]
   /// What roles must be allowed for the plan to run.
   package var access: [RequiredAccess] = []
   /// Whether it reads `mysql.user`, which not every role may.
@@ -75,6 +77,7 @@ package struct PlanDependencies: Sendable, Hashable {
       && sequences.allSatisfy { image.sequences[$0] != nil }
       && types.allSatisfy { image.versions[$0.key] == $0.value }
       && indexes.allSatisfy { image.indexes[$0.key] == $0.value }
+      && registered.allSatisfy { image.schemas[$0.key]?.name ?? image.roles[$0.key]?.name == $0.value }
       && names.allSatisfy { image.relationNames[$0.key] == $0.value }
   }
 }

@@ -413,3 +413,32 @@ select * from unnest(array['p','q']) with ordinality as t(v, n);
 --> q | 2
 drop table labels;
 --> DROP TABLE
+-- A kept plan must not keep the oid of a schema or role that was made again.
+CREATE SCHEMA again;
+--> CREATE SCHEMA
+SELECT nspname FROM pg_namespace WHERE oid = 'again'::regnamespace;
+--> [nspname name]
+--> again
+DROP SCHEMA again;
+--> DROP SCHEMA
+CREATE SCHEMA again;
+--> CREATE SCHEMA
+SELECT nspname FROM pg_namespace WHERE oid = 'again'::regnamespace;
+--> [nspname name]
+--> again
+DROP SCHEMA again;
+--> DROP SCHEMA
+CREATE ROLE again;
+--> CREATE ROLE
+SELECT rolname FROM pg_roles WHERE oid = 'again'::regrole;
+--> [rolname name]
+--> again
+DROP ROLE again;
+--> DROP ROLE
+CREATE ROLE again;
+--> CREATE ROLE
+SELECT rolname FROM pg_roles WHERE oid = 'again'::regrole;
+--> [rolname name]
+--> again
+DROP ROLE again;
+--> DROP ROLE

@@ -212,12 +212,15 @@ extension TypeResolver {
       guard let schema = schemaOID(name) else {
         throw failure(.invalidSchemaName, "schema \"\(name)\" does not exist", at: location)
       }
+      analyzer.dependencies.registered[ObjectID(rawValue: schema)] =
+        planner.image.schemas[ObjectID(rawValue: schema)]?.name
       return oid(schema)
     case SQLType.regrole.oid:
       let name = try qualifiedName(literal, at: location)[0]
       guard let role = planner.image.role(named: name) else {
         throw failure(.undefinedObject, "role \"\(name)\" does not exist", at: location)
       }
+      analyzer.dependencies.registered[role.id] = planner.image.roles[role.id]?.name
       return oid(role.id.rawValue)
     default: return nil
     }
