@@ -126,6 +126,7 @@ def dump(site: Site) -> None:
     source(ROWS + "DELETE FROM kinds WHERE id % 7 = 0")
     start = [site.program, "import", "start", url, "--dump", folder, "--data", site.data]
     run(start, env=dict(os.environ, KUNLOG_IMPORT_PASSWORD="abc"), timeout=120)
+    expect("its metric", 'kunlog_manager_import_lag_milliseconds{import="dumped"}' in site.metrics("manager-1"), True)
     site.hand_over("cut", "dumped")
     expect_same(source, target, COLUMNS)
     wait_until("the password's file is gone", lambda: not list(Path(site.data).glob("*.password")))

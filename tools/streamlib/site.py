@@ -6,6 +6,7 @@ import signal
 import subprocess
 import tempfile
 import time
+import urllib.request
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from functools import cached_property
@@ -98,6 +99,12 @@ class Site(ExitStack):
             return next(one.get("pid") for one in processes if one["name"] == name)
         wait_until(f"{name} runs", pid)
         os.kill(pid() or 1 << 30, signal.SIGKILL)
+
+    def metrics(self, name: str) -> str:
+        processes = json.loads(self.kunlog("quickstart", "status", "--json"))["processes"]
+        port = next(one["ports"]["metrics"] for one in processes if one["name"] == name)
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=10) as answer:
+            return str(answer.read().decode())
 
     def kill_leader(self, shard: int) -> None:
         def leader() -> str:

@@ -193,6 +193,7 @@ def slots(site: Site) -> None:
     wait_until("the temporary slot is gone", lambda: database.psql("SELECT slot_name FROM pg_replication_slots") == "behind")
     database.psql("INSERT INTO filler SELECT repeat('x', 1000) FROM generate_series(1, 2000)")
     expect("its lag", json.loads(site.kunlog("cluster", "status", "--json"))["slots"][0]["lag_bytes"] // 1_000_000, 2)
+    expect("its metric", 'kunlog_storage_slot_lag_bytes{slot="behind"}' in site.metrics("storage-1-1"), True)
     database.psql("ALTER SYSTEM SET max_slot_wal_keep_size = '1MB'")
     wait_until("the slot is lost", lambda: database.psql("SELECT wal_status FROM pg_replication_slots") == "lost")
     database.psql("ALTER SYSTEM RESET max_slot_wal_keep_size")

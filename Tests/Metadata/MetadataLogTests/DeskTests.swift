@@ -198,18 +198,18 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(15), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(16), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(16)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(17)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 15, not 16",
+            .featureNotSupported, "the leader understands feature level 16, not 17",
             hint: "Run a newer version of kunlog.")))
   }
 

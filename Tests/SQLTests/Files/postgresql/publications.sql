@@ -53,8 +53,6 @@ SELECT indexrelid::regclass::text FROM pg_index WHERE indisreplident;
 ALTER TABLE item REPLICA IDENTITY DEFAULT;
 --> ALTER TABLE
 -- Changes of the table.
-ALTER TABLE item RENAME COLUMN name TO title;
---> ALTER TABLE
 ALTER TABLE item DROP COLUMN amount;
 --> ALTER TABLE
 ALTER PUBLICATION few DROP TABLE keyless;
@@ -65,7 +63,11 @@ ALTER PUBLICATION few RENAME TO some_rows;
 --> ALTER PUBLICATION
 SELECT pubname, tablename, attnames, rowfilter FROM pg_publication_tables;
 --> [pubname name | tablename name | attnames name[] | rowfilter text]
---> some_rows | item | {id,title} | (id > 10)
+--> some_rows | item | {id,name} | (id > 10)
+ALTER TABLE item RENAME COLUMN name TO title;
+--> ALTER TABLE
+-- differs: a publication keeps the names of its columns
+--< ERROR 2BP01: cannot drop or rename column name because publication some_rows on table item depends on it
 DROP TABLE item;
 --> DROP TABLE
 SELECT count(*) FROM pg_publication_rel;
