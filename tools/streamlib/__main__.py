@@ -1,6 +1,7 @@
 """Checks change streams and imports with real servers, under load and while processes are killed."""
 
 import argparse
+import signal
 import sys
 import time
 from collections.abc import Callable
@@ -32,6 +33,8 @@ def main() -> int:
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - set(CHECKS | NAMED_ONLY):
         parser.error(f"unknown checks: {', '.join(sorted(unknown))}")
+    # Ended from outside, it must still end its servers.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     failed = 0
     with Site(find_kunlog(arguments.kunlog, ROOT), arguments.seconds, arguments.mysqld) as site:
         for name in arguments.names or CHECKS:
