@@ -190,13 +190,20 @@ final class MySQLDatabase: Database {
   func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws { try run("SET innodb_lock_wait_timeout = 2") }
 
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
-    try rename(tables, from: "", to: Self.stoppedSuffix)
+    // It may lose a deadlock with a writer of two tables. The cut's limit ends this.
+    while true {
+      do { return try rename(tables, from: "", to: Self.stoppedSuffix) } catch let failure as ImportFailure {
+        guard failure.description.hasSuffix("(1213)") else { throw failure }
+      }
+    }
   }
 
   func resumeWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     // A RENAME of a connection that has broken may still wait for its locks.
-    let own = "SELECT id FROM information_schema.processlist WHERE db = database() AND info LIKE 'RENAME \(Self.mark)%'"
-    while let id = try texts(own).first?.first {
+    func isOwn(_ row: [String]) -> Bool {
+      row.contains(address.database) && row.contains { $0.hasPrefix("RENAME \(Self.mark)") }
+    }
+    while let id = try texts("SHOW FULL PROCESSLIST").first(where: isOwn)?.first {
       // It may have ended just now.
       _ = try? run("KILL QUERY \(id)")
       try sockets.sleep(milliseconds: 20)
