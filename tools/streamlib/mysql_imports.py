@@ -6,6 +6,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
+import pymysql
 from benchlib.common import Failure, run
 from benchlib.sharded import MariaDBServer
 
@@ -107,6 +108,11 @@ def values(site: Site) -> None:
     site.hand_over("cut", "kinds")
     expect_same(source, target, COLUMNS)
     expect("the next id", target(changes + "SELECT @last > 5000, count(*) > 0 FROM few"), "1\t1")
+    # An open transaction blocks the RENAME, so the cluster keeps the writes.
+    with pymysql.connect(host="127.0.0.1", port=site.port + 3, user="abc", password="abc", database="kinds") as blocker:
+        blocker.cursor().execute("UPDATE keyless SET a = 0")
+        expect_failure("Writes stay where they were", lambda: site.kunlog("import", "reverse", "kinds"))
+    target("INSERT INTO keyless VALUES (9, 'z')")
     site.hand_over("reverse", "kinds")
     expect_same(target, source, COLUMNS)
     source(changes)

@@ -91,10 +91,12 @@ final class ImportRun {
     try cluster.run("REASSIGN OWNED BY \(plan.ownName) TO \(cluster.quoted(plan.owner))")
   }
 
-  private func targetExists() throws -> Bool {
+  private func targetExists() throws -> Bool { try targetOwner() != nil }
+
+  private func targetOwner() throws -> String? {
     let cluster = try admin.connect(sockets)
-    let list = isMySQL ? "pg_namespace WHERE nspname" : "pg_database WHERE datname"
-    return try !cluster.texts("SELECT 1 FROM \(list) = \(cluster.literal(plan.database))").isEmpty
+    let list = isMySQL ? "(nspowner) FROM pg_namespace WHERE nspname" : "(datdba) FROM pg_database WHERE datname"
+    return try cluster.texts("SELECT pg_get_userbyid\(list) = \(cluster.literal(plan.database))").first?.first
   }
 
   // MARK: Phases
@@ -109,8 +111,9 @@ final class ImportRun {
 
   /// Drops what an earlier attempt has copied. False: a database of that name is somebody else's.
   private func dropTarget() throws -> Bool {
-    guard try targetExists() else { return true }
-    guard try Bookmark(plan, in: targetAddress.connect(sockets)).exists() else { return false }
+    guard let owner = try targetOwner() else { return true }
+    // It belongs to the import's role before it has the bookmark.
+    guard try owner == plan.ownName || Bookmark(plan, in: targetAddress.connect(sockets)).exists() else { return false }
     let cluster = try (isMySQL ? targetAddress : admin).connect(sockets)
     try cluster.run("DROP DATABASE \(cluster.quoted(plan.database))" + (isMySQL ? "" : " WITH (FORCE)"))
     return true
