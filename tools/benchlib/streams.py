@@ -119,6 +119,7 @@ def catching_up(site: Site, seconds: int) -> None:
 @contextmanager
 def subscribed(database: Database, delays: list[float]) -> Iterator[None]:
     """Adds the age of each time stamp that arrives, in milliseconds."""
+    database.psql("CREATE PUBLICATION everything FOR TABLE s1, s2")
     database.psql("SELECT pg_create_logical_replication_slot('bench', 'pgoutput')")
     command = [
         f"{newest_postgresql(None)}/pg_recvlogical", "-d", "postgres", "-S", "bench", "--start", "--no-loop", "-f", "-", "-F0",
@@ -137,6 +138,7 @@ def subscribed(database: Database, delays: list[float]) -> Iterator[None]:
             process.terminate()
             reader.join()
     wait_until("the slot is dropped", lambda: database.psql("SELECT pg_drop_replication_slot('bench'); SELECT 1"))
+    database.psql("DROP PUBLICATION everything")
 
 
 def subscriber(site: Site, seconds: int) -> None:
@@ -145,7 +147,6 @@ def subscriber(site: Site, seconds: int) -> None:
         cluster.psql(
             f"CREATE TABLE s{shard} (id int PRIMARY KEY, stamp text, filler text) WITH (shard = {shard}); "
             f"INSERT INTO s{shard} SELECT g, '', repeat('x', 100) FROM generate_series(1, 10000) g")
-    cluster.psql("CREATE PUBLICATION everything FOR TABLE s1, s2")
     update = "UPDATE {} SET stamp = 'at ' || extract(epoch FROM now()) || '!' WHERE id = :id;\n"
     script.write_text("\\set id random(1, 10000)\n" + update.format("s1") + update.format("s2"))
 
@@ -153,7 +154,7 @@ def subscriber(site: Site, seconds: int) -> None:
         report = run(["pgbench", "-n", "-Mprepared", "-c16", f"-T{seconds}", "-f", str(script)], env=cluster.environment())
         return 2 * float(re.findall(r"tps = ([\d.]+)", report)[0])
     alone, followed, delays = [], [], list[float]()
-    for _ in range(5):
+    for _ in range(9):
         alone.append(rate())
         with subscribed(cluster, delays):
             followed.append(rate())

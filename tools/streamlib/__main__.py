@@ -18,7 +18,7 @@ CHECKS: dict[str, Callable[[Site], None]] = {
     "postgresql": postgresql_imports.under_load, "postgresql-values": postgresql_imports.values,
     "mariadb": mysql_imports.under_load, "mariadb-values": mysql_imports.values, "mariadb-faults": mysql_imports.faults,
     "mydumper": mysql_imports.dump, "mariadb-standby": mysql_imports.standby,
-    "postgresql-standby": postgresql_imports.standby}
+    "mariadb-failover": mysql_imports.failover, "postgresql-standby": postgresql_imports.standby}
 # These need more than the tests install.
 NAMED_ONLY: dict[str, Callable[[Site], None]] = {"debezium": subscribers.debezium}
 
@@ -29,7 +29,7 @@ def main() -> int:
         "names", nargs="*", metavar="NAME", help=f"only these of: {', '.join(CHECKS)}; or debezium, which needs Java 17")
     parser.add_argument("--kunlog", help="the executable (.build/release/kunlog)")
     parser.add_argument("--seconds", type=float, default=2, help="how long each load runs between two disturbances (2)")
-    parser.add_argument("--mysqld", help="this MySQL server instead of MariaDB, for mariadb and mariadb-values")
+    parser.add_argument("--mysqld", help="this MySQL server instead of MariaDB, for mariadb, mariadb-values, mariadb-failover")
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - set(CHECKS | NAMED_ONLY):
         parser.error(f"unknown checks: {', '.join(sorted(unknown))}")

@@ -35,12 +35,14 @@ def expect_same(stopped: Client, serving: Client, tables: dict[str, str]) -> Non
         expect(f"rows of {table}", len(left), len(right))
 
 
-def crash(site: Site) -> None:
-    server = site.mariadb
+def crash(server: MariaDBServer, port: int | None = None) -> None:
+    """It starts again, at the port if one is named."""
     server.process.kill()
     server.process.wait()
+    server.port = port or server.port
     server.process = subprocess.Popen(
-        server.process.args, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        [*server.process.args, f"--port={server.port}"], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL)
     server.wait()
 
 
@@ -55,7 +57,7 @@ def under_load(site: Site) -> None:
     run(sysbench(site.mariadb.port, "prepare"))
     with load(sysbench(site.mariadb.port, "--rate=200", "run")):
         site.start_import(url, "--keep-source")
-        for disturb in (lambda: site.kill("manager-1"), lambda: site.kill_leader(1), lambda: crash(site)):
+        for disturb in (lambda: site.kill("manager-1"), lambda: site.kill_leader(1), lambda: crash(site.mariadb)):
             disturb()
             site.pause()
         site.hand_over("cut", "sbtest")
@@ -141,12 +143,10 @@ def dump(site: Site) -> None:
 def standby(site: Site) -> None:
     """Rows and binlog come from a replica. The cut stops the primary, and waits for the replica."""
     source, target, url = pair(site, "primary_db")
-    options = ["--log-bin=log", "--binlog-format=ROW", "--server-id=2", "--log-slave-updates"]
-    replica = MariaDBServer(str(site.folder), "replica", "127.0.0.1", lambda _: options)
-    site.callback(replica.stop)
+    replica = site.start_mariadb("replica", 2)
     file, offset = source("SHOW MASTER STATUS").split()[:2]
     replica.query(f"""
-        CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc; CREATE DATABASE primary_db;
+        CREATE DATABASE primary_db;
         CHANGE MASTER TO master_host = '127.0.0.1', master_port = {site.mariadb.port}, master_user = 'abc', master_password = 'abc',
           master_log_file = '{file}', master_log_pos = {offset}; START SLAVE""")
     source("CREATE TABLE t (id int PRIMARY KEY AUTO_INCREMENT, v int); INSERT INTO t (v) SELECT seq FROM seq_1_to_1000")
@@ -159,6 +159,36 @@ def standby(site: Site) -> None:
         site.hand_over("cut", "primary_db")
         expect_same(source, target, {"t": "*"})
     replica.stop()
+
+
+def failover(site: Site) -> None:
+    """A replica, whose binlog has other positions, takes the source's address while an XA transaction is prepared."""
+    old, new = site.start_mariadb("old", 3), site.start_mariadb("new", 4)
+    link = (
+        f"REPLICATION SOURCE TO source_host = '127.0.0.1', source_port = {old.port}, source_user = 'abc', source_password = 'abc', "
+        "source_auto_position = 1, source_ssl = 1" if site.mysqld else
+        f"MASTER TO master_host = '127.0.0.1', master_port = {old.port}, master_user = 'abc', master_password = 'abc', "
+        "master_use_gtid = slave_pos")
+    new.query(f"CHANGE {link}; START REPLICA")
+    old.query("CREATE DATABASE failover; FLUSH LOGS; FLUSH LOGS")
+    source, target = partial(query, old.port, "failover"), partial(query, site.port + 3, "failover")
+    source("CREATE TABLE t (v int); INSERT INTO t VALUES (1)")
+    site.start_import(f"mysql://abc@127.0.0.1:{old.port}/failover")
+    source("XA START 'a'; INSERT INTO t VALUES (2); XA END 'a'; XA PREPARE 'a'")
+    source("INSERT INTO t VALUES (3)")
+    wait_until("the import has a later row", lambda: target("SELECT v FROM t WHERE v = 3"))
+    site.kunlog("import", "pause", "failover")
+    site.pause()
+    source("INSERT INTO t VALUES (4)")
+    wait_until("the replica has all rows", lambda: query(new.port, "failover", "SELECT v FROM t WHERE v = 4"))
+    new.query("STOP REPLICA; RESET REPLICA ALL")
+    old.stop()
+    crash(new, old.port)
+    source("XA COMMIT 'a'; INSERT INTO t VALUES (5)")
+    site.kunlog("import", "resume", "failover")
+    site.hand_over("cut", "failover")
+    expect("each row, once", target("SELECT v FROM t ORDER BY v").split(), list("12345"))
+    new.stop()
 
 
 def faults(site: Site) -> None:

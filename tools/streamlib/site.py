@@ -79,11 +79,16 @@ class Site(ExitStack):
 
     @cached_property
     def mariadb(self) -> MariaDBServer:
-        options = ["--log-bin=log", "--binlog-format=ROW", "--server-id=1", "--sync-binlog=1", "--character-set-server=utf8mb4"]
+        return self.start_mariadb("mariadb", 1)
+
+    def start_mariadb(self, name: str, server_id: int) -> MariaDBServer:
+        options = [
+            "--log-bin=log", "--binlog-format=ROW", f"--server-id={server_id}", "--sync-binlog=1", "--log-slave-updates",
+            "--character-set-server=utf8mb4"]
         options += ["--mysqlx=OFF", "--gtid-mode=ON", "--enforce-gtid-consistency"] if self.mysqld else []
-        server = MariaDBServer(str(self.folder), "mariadb", "127.0.0.1", lambda _: options, self.mysqld)
+        server = MariaDBServer(str(self.folder), name, "127.0.0.1", lambda _: options, self.mysqld)
         self.callback(server.stop)
-        server.query("CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc")
+        server.query("SET sql_log_bin = 0; CREATE USER abc IDENTIFIED BY 'abc'; GRANT ALL ON *.* TO abc")
         return server
 
     def kunlog(self, *arguments: str) -> str:

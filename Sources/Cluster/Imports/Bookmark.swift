@@ -24,9 +24,8 @@ struct Bookmark {
     if database.address.dialect == .postgresql {
       try database.run("CREATE SCHEMA IF NOT EXISTS \(name.prefix { $0 != "." })")
     }
-    try database.run(
-      "CREATE TABLE IF NOT EXISTS \(name) (id int PRIMARY KEY, place varchar(50), digests \(database.address.dialect == .mysql ? "longtext" : "text"))"
-    )
+    let text = database.address.dialect == .mysql ? "longtext" : "text"
+    try database.run("CREATE TABLE IF NOT EXISTS \(name) (id int PRIMARY KEY, place \(text), digests \(text))")
   }
 
   func exists() throws -> Bool {
@@ -38,13 +37,13 @@ struct Bookmark {
     try create()
     try database.run("DELETE FROM \(name)")
     let digests = tables.map { "\(Self.digest($0))" }.joined(separator: " ")
-    try database.run("INSERT INTO \(name) VALUES (1, '\(Self.text(position))', '\(digests)')")
+    try database.run("INSERT INTO \(name) VALUES (1, '\(position.text)', '\(digests)')")
   }
 
   /// Throws if the source's tables are others than at the start.
   func position(of tables: [ImportedTable]) throws -> LogPosition {
     guard let row = try database.texts("SELECT place, digests FROM \(name)").first,
-      case let numbers = row[0].split(separator: " ").compactMap({ UInt64($0) }), numbers.count == 2
+      let position = LogPosition(text: row[0])
     else { throw ImportFailure("the table \(name) has lost the import's position", .copyAgain) }
     let digests = Set(row[1].split(separator: " ").compactMap { UInt64($0) })
     if let changed = tables.first(where: { !digests.contains(Self.digest($0)) }) {
@@ -52,12 +51,12 @@ struct Bookmark {
         "\(changed.text) was created or altered at the source, which an import cannot follow", .copyAgain)
     }
     guard digests.count == tables.count else { throw ImportFailure("a table was dropped at the source", .copyAgain) }
-    return LogPosition(numbers[0], restart: numbers[1])
+    return position
   }
 
   func move(from old: LogPosition, to new: LogPosition) throws {
     guard
-      try database.run("UPDATE \(name) SET place = '\(Self.text(new))' WHERE id = 1 AND place = '\(Self.text(old))'")
+      try database.run("UPDATE \(name) SET place = '\(new.text)' WHERE id = 1 AND place = '\(old.text)'")
         .count == 1
     else {
       throw ImportFailure("another manager has applied these changes", .retry)
@@ -65,6 +64,4 @@ struct Bookmark {
   }
 
   func drop() throws { try database.run("DROP TABLE IF EXISTS \(name)") }
-
-  private static func text(_ position: LogPosition) -> String { "\(position.value) \(position.restart)" }
 }

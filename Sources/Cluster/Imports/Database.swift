@@ -29,15 +29,6 @@ struct ImportedTable: Sendable, Equatable {
   var text: String { "table \(schema).\(name)" }
 }
 
-/// A place between two transactions of a server's log.
-struct LogPosition: Sendable, Equatable {
-  var value: UInt64
-  /// Where reading must begin to find the XA transactions that are prepared at `value`.
-  var restart: UInt64
-
-  init(_ value: UInt64, restart: UInt64? = nil) { (self.value, self.restart) = (value, restart ?? value) }
-}
-
 /// A changed row, with the values of its table's `stored` columns.
 struct RowChange {
   /// nil for an insert. Of a table with a key it may have only that.

@@ -16,6 +16,8 @@ final class ShardTail {
   private static let silenceMilliseconds = 2500
   /// An idle shard logs at most one entry in this time for the stream.
   private static let closingMilliseconds = 20
+  /// A shard that is being written sends more often than this.
+  private static let busyMilliseconds = 35
 
   let shard: ShardID
   private let shards: ShardStreams
@@ -74,7 +76,7 @@ final class ShardTail {
     isClosing = true
     LoopActor.start { [self] in
       // The next commit of a busy shard says the same for free.
-      let isBusy = Loop.now - lastPiece < UInt64(Self.closingMilliseconds) * 1_000_000
+      let isBusy = Loop.now - lastPiece < UInt64(Self.busyMilliseconds) * 1_000_000
       if !isBusy { try? await shards.close(shard, at: timestamp) }
       try? await loopSleep(milliseconds: isBusy ? Self.closingMilliseconds / 2 : Self.closingMilliseconds)
       isClosing = false

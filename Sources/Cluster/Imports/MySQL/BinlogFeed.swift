@@ -2,7 +2,7 @@ import Metadata
 import SQLTypes
 import StreamFormats
 
-/// Reads the row binlog of MariaDB or MySQL.
+/// Reads the row binlog of MariaDB or MySQL: by GTIDs if the position has them, which also works on another server.
 final class BinlogFeed: ChangeFeed {
   /// Statements that change neither rows nor definitions that are imported.
   private static let harmless = [
@@ -22,20 +22,36 @@ final class BinlogFeed: ChangeFeed {
   private let isWholeDatabase: Bool
   private var decoder: BinlogDecoder
   private let characterSets = CharacterSets()
+  private let server: UInt64?
   /// What ends before it has been applied already.
   private let applied: UInt64
-  /// Behind the last event, and where the last transaction has begun.
+  /// The same by GTIDs, until all of them have come again.
+  private var replayed: GTIDSet?
+  /// Behind the last event.
   private var position: UInt64
+  /// Up to the last whole transaction.
+  private var gtids: GTIDSet?
+  /// Where the open transaction has begun.
   private var begun: UInt64?
   private var items: ArraySlice<FeedItem> = []
   /// The changes of an XA transaction wait for its commit.
   private var branch: (id: String, items: [FeedItem])?
-  private var prepared: [String: (begun: UInt64, items: [FeedItem])] = [:]
+  private var prepared: [String: (begun: UInt64, gtids: GTIDSet?, items: [FeedItem])] = [:]
 
   init(_ database: MySQLDatabase, _ plan: ImportPlan, _ tables: [ImportedTable], from start: LogPosition) throws {
     (address, self.tables, isWholeDatabase, applied, position) = (
       database.address, tables, plan.tables.isEmpty, start.value, start.restart
     )
+    (server, gtids) = (try database.serverID, start.gtids?.restart)
+    if let wanted = start.gtids?.applied {
+      guard try database.loggedGTIDs()?.contains(wanted) == true else {
+        throw ImportFailure("\(address.text) lacks transactions that have been imported (\(wanted.text))", .copyAgain)
+      }
+      if wanted != gtids { replayed = wanted }
+    } else if let former = start.server, former != server {
+      throw ImportFailure(
+        "\(address.text) is no longer the server with server_id \(former), and the import has no GTIDs", .copyAgain)
+    }
     let checksum = try database.text("SELECT @@global.binlog_checksum")
     decoder = BinlogDecoder(
       database: address.database,
@@ -47,10 +63,16 @@ final class BinlogFeed: ChangeFeed {
       "@\($0)_binlog_checksum = '\(checksum)', @\($0)_heartbeat_period = 20000000, "
     }
     try connection.run(Array("SET \(settings.joined())@mariadb_slave_capability = 4, net_write_timeout = 3600".utf8))
-    let (base, number) = (try database.binlogStatus().file.split(separator: ".").dropLast(), "\(start.restart >> 32)")
-    try connection.requestBinlog(
-      file: base.joined(separator: ".") + "." + String(repeating: "0", count: max(0, 6 - number.count)) + number,
-      offset: start.restart & 0xFFFF_FFFF, serverID: .random(in: 1 << 30..<1 << 31))
+    let reader = UInt32.random(in: 1 << 30..<1 << 31)
+    if let gtids {
+      try connection.run(Array("SET @slave_connect_state = '\(gtids.text)'".utf8))
+      try connection.request(BinlogRequest(after: gtids, reader: reader))
+    } else {
+      let (base, number) = (try database.binlogStatus().file.split(separator: ".").dropLast(), "\(start.restart >> 32)")
+      let file = base.joined(separator: ".") + "." + String(repeating: "0", count: max(0, 6 - number.count)) + number
+      try connection.request(
+        BinlogRequest(file: file, offset: UInt32(truncatingIfNeeded: start.restart), reader: reader))
+    }
   }
 
   /// The server does not keep its binlog for readers.
@@ -63,19 +85,40 @@ final class BinlogFeed: ChangeFeed {
       do { (event, next) = try decoder.decode(connection.nextEvent()) } catch let error as FormatError {
         throw ImportFailure("\(address.text): \(error)", .copyAgain)
       }
-      if event == .heartbeat { return nil }
       let before = position
       if next > 0 { position = max(position, position & ~0xFFFF_FFFF | next) }
+      // A heartbeat also tells how far the server has skipped.
+      if event == .heartbeat, position == before { return nil }
       try take(event, after: before)
-      if begun == nil, position >= applied { items.append(reached) }
+      if begun == nil { end(with: event) }
+      if begun == nil, position >= applied, replayed == nil { items.append(reached) }
     }
     return items.popFirst()
   }
 
-  private var reached: FeedItem { .position(LogPosition(position, restart: prepared.values.map(\.begun).min())) }
+  private var reached: FeedItem {
+    let oldest = prepared.values.min { $0.begun < $1.begun }
+    return .position(
+      LogPosition(
+        position, restart: oldest?.begun, server: server,
+        gtids: gtids.map { .init(applied: $0, restart: oldest?.gtids ?? $0) }))
+  }
+
+  /// Whether the last event has not been applied before.
+  private var isNew: Bool { position > applied && decoder.gtid.flatMap { replayed?.contains($0) } != true }
+
+  private func end(with event: BinlogEvent) {
+    switch event {
+    case .commit, .prepare, .statement:
+      // After a transaction without a name, only the position is left.
+      if let id = decoder.gtid { gtids?.insert(id) } else { gtids = nil }
+      if let wanted = replayed, gtids?.contains(wanted) != false { replayed = nil }
+    default: break
+    }
+  }
 
   private func add(_ new: [FeedItem]) {
-    if branch != nil { branch?.items += new } else if position > applied { items += new }
+    if branch != nil { branch?.items += new } else if isNew { items += new }
   }
 
   private func take(_ event: BinlogEvent, after before: UInt64) throws {
@@ -86,7 +129,7 @@ final class BinlogFeed: ChangeFeed {
       add(branch.take()?.items ?? [])
       begun = nil
     case .prepare:
-      if let (id, items) = branch.take(), let begun, !items.isEmpty { prepared[id] = (begun, items) }
+      if let (id, items) = branch.take(), let begun, !items.isEmpty { prepared[id] = (begun, gtids, items) }
       begun = nil
     case .rows(let name, let old, let new, let checksForeignKeys):
       guard let place = tables.firstIndex(where: { $0.name == name }) else { return }
@@ -129,7 +172,7 @@ final class BinlogFeed: ChangeFeed {
     }
     // A table that cannot roll back has made the server log changes that it has then undone.
     let isUndone = start.hasPrefix("rollback")
-    guard position > applied, !text.contains(MySQLDatabase.mark),
+    guard isNew, !text.contains(MySQLDatabase.mark),
       !words.contains(where: { $0.hasPrefix("kunlog_import_") }),
       !Self.harmless.contains(where: start.hasPrefix) || start == "drop database" && words.contains(address.database),
       isUndone || !named.isEmpty || isWholeDatabase && (isHere || words.contains(address.database))

@@ -7,7 +7,7 @@ struct DumpFolder {
   private let path: String
   private let files: [String]
   /// Where the binlog goes on after these rows.
-  let position: LogPosition
+  let position: UInt64
 
   init(_ path: String) throws {
     guard let folder = opendir(path) else { throw ImportFailure("\(path): \(String(cString: strerror(errno)))") }
@@ -28,7 +28,7 @@ struct DumpFolder {
     guard let file = found["log"] ?? found["file"] ?? found["source_log_file"],
       let offset = (found["pos"] ?? found["position"] ?? found["source_log_pos"]).flatMap({ UInt64($0) })
     else { throw ImportFailure("\(path)/metadata names no position in the binlog") }
-    (self.path, files, position) = (path, names.sorted(), LogPosition(BinlogFeed.position(file: file, offset: offset)))
+    (self.path, files, position) = (path, names.sorted(), BinlogFeed.position(file: file, offset: offset))
   }
 
   func obstacles(to tables: [ImportedTable], of database: String) -> [ImportFinding] {

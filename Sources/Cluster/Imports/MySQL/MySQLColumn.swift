@@ -78,23 +78,12 @@ extension ImportedTable.Column.Kind {
     case .float: value
     case .text: value.hasByte { $0 == 0 } ? nil : value
     case .label: value.isEmpty ? nil : value
-    case .binary: [92, 120] + value.hexadecimal
+    case .binary: [92, 120] + ByteaText.hexadecimal(value).utf8
     case .time where value.count < 8 || value[0] == 45: nil
     case .time where value.count >= 10 && value[4] == 45:
       value[0] == 48 || value[5...6] == [48, 48] || value[8...9] == [48, 48] ? nil : value
     case .time: value[2] == 58 && value[..<2].lexicographicallyPrecedes([50, 52]) ? value : nil
     }
-  }
-}
-
-extension [UInt8] {
-  var hexadecimal: [UInt8] {
-    var digits = [UInt8](repeating: 0, count: 2 * count)
-    for place in digits.indices {
-      let half = place & 1 == 0 ? self[place / 2] >> 4 : self[place / 2] & 15
-      digits[place] = half + (half < 10 ? 48 : 87)
-    }
-    return digits
   }
 }
 

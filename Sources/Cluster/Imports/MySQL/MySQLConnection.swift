@@ -1,5 +1,6 @@
 import CMariaDB
 import Glibc
+import StreamFormats
 
 /// A connection of libmariadb.
 final class MySQLConnection {
@@ -85,9 +86,14 @@ final class MySQLConnection {
     return 0
   }
 
-  /// From now on the server sends its binlog. The library only asks for it; `BinlogDecoder` reads the events.
-  func requestBinlog(file: String, offset: UInt64, serverID: UInt32) throws {
-    guard kunlog_request_binlog(handle, file, UInt(offset), serverID) == 0 else { throw failure() }
+  /// From now on the server sends its binlog. The library cannot ask MySQL by GTIDs, so it only sends the command.
+  func request(_ request: BinlogRequest) throws {
+    let status = request.body.withUnsafeBytes {
+      handle.pointee.methods.pointee.db_command(
+        handle, enum_server_command(request.command), $0.baseAddress?.assumingMemoryBound(to: CChar.self), $0.count, 1,
+        nil)
+    }
+    guard status == 0 else { throw failure() }
   }
 
   func nextEvent() throws -> [UInt8] {

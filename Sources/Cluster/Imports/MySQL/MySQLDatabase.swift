@@ -1,5 +1,6 @@
 import Metadata
 import SQLTypes
+import StreamFormats
 
 /// A database in MySQL's dialect.
 final class MySQLDatabase: Database {
@@ -51,7 +52,7 @@ final class MySQLDatabase: Database {
       let text = Double(String(decoding: value, as: UTF8.self)).map { "\($0)" } ?? "NULL"
       bytes += (text.contains("e") ? text : text + "e0").utf8
     case .binary:
-      bytes += "x'".utf8 + value.hexadecimal + [39]
+      bytes += "x'\(ByteaText.hexadecimal(value))'".utf8
     case .text, .label, .time, nil:
       bytes.append(39)
       if value.hasByte(where: { $0 == 39 || $0 == 92 || $0 == 0 }) {
@@ -157,6 +158,16 @@ final class MySQLDatabase: Database {
     return BinlogFeed.position(file: file, offset: offset)
   }
 
+  var serverID: UInt64? { get throws { UInt64(try text("SELECT @@global.server_id")) } }
+
+  /// What the binlog has; nil if the server names no transactions.
+  func loggedGTIDs() throws -> GTIDSet? {
+    let isMariaDB = try text("SELECT version()").contains("MariaDB")
+    return GTIDSet(
+      try text(
+        isMariaDB ? "SELECT @@gtid_binlog_pos" : "SELECT @@global.gtid_executed FROM DUAL WHERE @@gtid_mode = 'ON'"))
+  }
+
   func snapshot(_ plan: ImportPlan, _ tables: [ImportedTable], readers count: Int, isFirst: Bool) throws -> Snapshot {
     let (holder, readers) = (
       try MySQLDatabase(address, sockets), try (0..<count).map { _ in try MySQLDatabase(address, sockets) }
@@ -164,7 +175,7 @@ final class MySQLDatabase: Database {
     if isFirst, !plan.dumpFolder.isEmpty {
       let dump = try DumpFolder(plan.dumpFolder)
       for reader in readers { reader.dump = dump }
-      return Snapshot(readers: readers, position: dump.position)
+      return Snapshot(readers: readers, position: LogPosition(dump.position, server: try serverID))
     }
     for reader in readers { try reader.run("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ") }
     // Commits wait for these few milliseconds. The lock ends with its connection.
@@ -175,7 +186,9 @@ final class MySQLDatabase: Database {
         "\(address.text) has the prepared XA transaction \(prepared.last ?? ""); commit it or roll it back", .retry)
     }
     for reader in readers { try reader.run("START TRANSACTION WITH CONSISTENT SNAPSHOT") }
-    let position = LogPosition(try holder.endOfLog())
+    let position = LogPosition(
+      try holder.endOfLog(), server: try holder.serverID,
+      gtids: try holder.loggedGTIDs().map { .init(applied: $0, restart: $0) })
     try holder.run("UNLOCK TABLES")
     return Snapshot(readers: readers, position: position)
   }

@@ -31,8 +31,8 @@ package final class ComputeSession: SessionBackend {
     return knownSuperuser.value
   }
   private var knownSuperuser: (index: UInt64, role: ObjectID?, value: Bool) = (0, nil, false)
-  /// The index of the metadata at which its database was found to have no publications.
-  var indexWithoutPublications: UInt64 = 0
+  /// The tables whose changes subscribers can apply, as of an index of the catalog.
+  var identified: (index: UInt64, updated: Set<ObjectID>, deleted: Set<ObjectID>) = (0, [], [])
   /// The running statement writes rows that the role may not read, so errors must not show them.
   var hidesRows = false
   /// What a role may do with the relations that the session has used, at one index of the metadata.

@@ -170,13 +170,13 @@ extension ComputeSession {
 extension ComputeSession {
   /// Throws 55000 for an update or delete that subscribers could not apply.
   fileprivate func checkReplicaIdentity(_ analyzed: AnalyzedStatement) throws(SQLError) {
-    let index = services.metadata.catalogIndex
-    guard indexWithoutPublications != index || hasOwnCatalog, !isAltering, let table = analyzed.writtenTable else {
-      return
-    }
-    let publications = Publications(of: databaseID, image)
-    if publications.all.isEmpty, !hasOwnCatalog { indexWithoutPublications = index }
-    try publications.checkIdentity(of: table, for: analyzed.command == .delete ? .delete : .update)
+    guard !isAltering, let table = analyzed.writtenTable else { return }
+    let (index, deletes) = (services.metadata.catalogIndex, analyzed.command == .delete)
+    if identified.index != index { identified = (index, [], []) }
+    guard hasOwnCatalog || !(deletes ? identified.deleted : identified.updated).contains(table) else { return }
+    try Publications(of: databaseID, image).checkIdentity(of: table, for: deletes ? .delete : .update)
+    guard !hasOwnCatalog else { return }
+    if deletes { identified.deleted.insert(table) } else { identified.updated.insert(table) }
   }
 
   /// Throws 42809 for a write to a materialized view, except by REFRESH.

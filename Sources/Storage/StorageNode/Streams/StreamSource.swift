@@ -16,7 +16,7 @@ final class StreamSource {
   /// Of the log that is read at a time, and of a piece of a large commit.
   private nonisolated static let batchBytes = 256 << 10
   /// After new entries, it waits this long for more.
-  private static let gatherMilliseconds = 10
+  private static let gatherMilliseconds = 25
   private static let heartbeatMilliseconds = 1000
 
   private unowned let service: StorageService

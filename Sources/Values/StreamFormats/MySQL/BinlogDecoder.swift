@@ -37,6 +37,8 @@ package struct BinlogDecoder: Sendable {
   private let database: String
   private let tables: [String: [BinlogColumn]]
   private var hasChecksums: Bool
+  /// Of the transaction of the last event; nil if it has none, or one with a tag.
+  package private(set) var gtid: GTID?
   /// Of the wanted tables.
   private var maps: [UInt64: TableMap] = [:]
 
@@ -51,16 +53,18 @@ package struct BinlogDecoder: Sendable {
   package mutating func decode(_ bytes: [UInt8]) throws(FormatError) -> (event: BinlogEvent, next: UInt64) {
     var header = ByteCursor(bytes.dropFirst(4))
     let kind = try header.byte()
-    _ = try header.take(8)
+    let (server, _) = (try header.littleEndian(4), try header.take(4))
     let next = try header.littleEndian(4)
     _ = try header.take(2)
     if kind == 15 { hasChecksums = bytes.dropLast(4).last == 1 }
     var body = ByteCursor(header.rest.dropLast(hasChecksums ? 4 : 0))
-    let event = try event(kind, &body)
-    return (event, event == .heartbeat || kind == 4 ? 0 : next)
+    let event = try event(kind, of: server, &body)
+    return (event, kind == 4 ? 0 : next)
   }
 
-  private mutating func event(_ kind: UInt8, _ body: inout ByteCursor) throws(FormatError) -> BinlogEvent {
+  private mutating func event(_ kind: UInt8, of server: UInt64, _ body: inout ByteCursor) throws(FormatError)
+    -> BinlogEvent
+  {
     switch kind {
     case 2:
       _ = try body.take(8)
@@ -81,12 +85,20 @@ package struct BinlogDecoder: Sendable {
     case 30...32: return try rows(&body, hasOld: kind != 30, hasNew: kind != 32, hasExtra: true)
     case 27, 41: return .heartbeat
     case 38: return .prepare(isOnePhase: try body.byte() != 0)
+    case 33:
+      let (_, source, number) = (try body.take(1), try body.take(16), try body.littleEndian(8))
+      gtid = number <= Int64.max ? .mysql(source: Array(source), number: number) : nil
+      return .other
+    case 34, 42:
+      gtid = nil
+      return .other
     case 162:
+      let (number, domain, flags) = (try body.littleEndian(8), try body.littleEndian(4), try body.byte())
+      gtid = .mariadb(domain: domain, server: server, number: number)
       // MariaDB's GTID stands for BEGIN, unless its statement stands alone.
-      guard let flags = try body.take(13).last, flags & 1 == 0 else { return .other }
-      return .begin(isXA: flags & 64 != 0)
-    // Stop, values of a statement, format, its text, MySQL's GTIDs, and MariaDB's checkpoint, list of GTIDs and encryption.
-    case 3, 5, 13, 14, 15, 28, 29, 33...37, 42, 160, 161, 163, 164: return .other
+      return flags & 1 == 0 ? .begin(isXA: flags & 64 != 0) : .other
+    // Stop, values of a statement, format, its text, lists of GTIDs, group replication; MariaDB's checkpoint and encryption.
+    case 3, 5, 13, 14, 15, 28, 29, 35...37, 160, 161, 163, 164: return .other
     case 17, 18: throw FormatError("the binlog has LOAD DATA as a statement; set binlog_format = ROW in all sessions")
     case 26: throw FormatError("the binlog reports an incident: it lacks changes")
     case 39: throw FormatError("the binlog has partial updates of JSON; set binlog_row_value_options = ''")
