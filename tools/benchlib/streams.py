@@ -12,8 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from statistics import median
 
-from streamlib.mysql_imports import query
-from streamlib.site import Site, other_database, wait_until
+from streamlib.site import Site, other_database, query, wait_until
 
 from .clusters import find_kunlog
 from .common import percentile, progress, run

@@ -10,14 +10,9 @@ import pymysql
 from benchlib.common import Failure, run
 from benchlib.sharded import MariaDBServer
 
-from .site import Site, expect, expect_failure, load, wait_until
+from .site import Site, expect, expect_failure, load, query, wait_until
 
 Client = Callable[[str], str]
-
-
-def query(port: int, database: str, sql: str) -> str:
-    command = ["mariadb", "--no-defaults", "-BN", "--default-character-set=utf8mb4", "-h127.0.0.1", f"-P{port}", "-uabc", database]
-    return run(command, input="SET time_zone = '+00:00', sql_mode = '';\n" + sql, env=dict(os.environ, MYSQL_PWD="abc")).strip()
 
 
 def pair(site: Site, name: str) -> tuple[Client, Client, str]:

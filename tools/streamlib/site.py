@@ -45,6 +45,11 @@ def wait_until(what: str, condition: Callable[[], object], seconds: float = 60) 
     raise Failure(f"not within {seconds:.0f} s: {what} {reason}")
 
 
+def query(port: int, database: str, sql: str) -> str:
+    command = ["mariadb", "--no-defaults", "-BN", "--default-character-set=utf8mb4", "-h127.0.0.1", f"-P{port}", "-uabc", database]
+    return run(command, input="SET time_zone = '+00:00', sql_mode = '';\n" + sql, env=dict(os.environ, MYSQL_PWD="abc")).strip()
+
+
 def other_database(server: Database, name: str) -> Database:
     return Database(server.name, server.host, server.port, server.user, server.password, name)
 
