@@ -1,3 +1,5 @@
+import SQLTypes
+
 /// The shards' name for a transaction. A compute node's names consist of its id, its start time and a counter, 8 bytes
 /// each, and are never reused. Others are local to a shard, for single writes that it batches.
 package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConvertible {
@@ -20,6 +22,8 @@ package struct TransactionName: Hashable, Comparable, Sendable, CustomStringConv
   }
 
   package func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+
+  package func _rawHashValue(seed: Int) -> Int { bytes.withUnsafeBytes { QuickHash.of($0, seed: seed) } }
 
   package static func < (left: Self, right: Self) -> Bool { left.bytes.lexicographicallyPrecedes(right.bytes) }
 }

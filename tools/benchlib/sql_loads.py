@@ -70,8 +70,13 @@ def clean(database: Database) -> None:
 def statements(
     database: Database, load: str, clients: int, arguments: argparse.Namespace, directory: Path
 ) -> dict[str, Any]:
-    """One round of pgbench."""
-    text, counter = STATEMENTS[load]
+    return pgbench(database, *STATEMENTS[load], clients, arguments, directory)
+
+
+def pgbench(
+    database: Database, text: str, counter: str | None, clients: int, arguments: argparse.Namespace, directory: Path
+) -> dict[str, Any]:
+    """One round. The counter's result must grow by one with each run of the script."""
     script = directory / "script.sql"
     script.write_text(text + "\n")
     before = int(database.psql(counter)) if counter else 0

@@ -61,13 +61,13 @@ extension MySQLSession {
     }
     guard let bound, backend.variables.isAutocommit else { return inTask() }
     if case .cursor = destination { return inTask() }
-    let isStarted = backend.session.lookUp(bound.command, parameters: bound.parameters) { [self] answer in
+    let take: @LoopActor (ShortAnswer) -> Void = { [self] answer in
       switch answer {
-      case .again: return inTask()
+      case .unfinished, .done(_, nil): return inTask()
       case .failed(let error):
         listener.statistics.ended(.select, error, startedAt: startedAt)
         fail(error)
-      case .rows(let columns, let rows):
+      case .done(_, let (columns, rows)?):
         backend.lookedUp(rows: rows.rowCount)
         let format = beginRows(columns, backend)
         for row in 0..<rows.rowCount { stream.send(format.message(rows[row])) }
@@ -76,7 +76,11 @@ extension MySQLSession {
       }
       commandEnded()
     }
-    if !isStarted { inTask() }
+    switch backend.session.runShort(query: bound.command, parameters: bound.parameters, then: take) {
+    case nil: break
+    case .failed(let error)?: work { [self] in fail(error) }
+    default: inTask()
+    }
   }
 
   private func work(_ command: ClientCommand, _ backend: MySQLBackend) {

@@ -77,7 +77,8 @@ extension PostgresSession {
       if replication != nil, let result = try await runReplication(text.text) {
         return try await deliver(result, formats: [], rowLimit: 0, portal: nil, backend)
       }
-      let statement = try await backend.parse(text.text, parameterTypes: [])
+      let statement =
+        if let known = knownStatement.take() { known } else { try await backend.parse(text.text, parameterTypes: []) }
       if isGone { return nil }
       kind = statement.kind
       // A simple query cannot bind parameters.

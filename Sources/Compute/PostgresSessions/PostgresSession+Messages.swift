@@ -49,11 +49,19 @@ extension PostgresSession {
         if hasUnreadOutput { return .unread }
       case .close: return .end
       case .commit:
-        guard let backend, !backend.isInTransaction || backend.transactionStatus != .idle else {
-          return .effect(.commit)
-        }
+        guard let backend, backend.commitsAtOnce() else { return .effect(.commit) }
         nextStep = machine.transactionEnded(status: backend.transactionStatus)
-      case .execute(let request) where lookUp(request): return .waiting
+      case .split(let sql) where replication == nil:
+        guard let statement = backend?.knownStatement(sql) else { return .effect(step.effect) }
+        (simpleStatements, knownStatement) = ([StatementText(text: sql, characterOffset: 0)], statement)
+        nextStep = machine.querySplit(count: 1)
+      case .runSimple:
+        if let halt = runShort(knownStatement, [], formats: [], endsTransaction: true, step.effect) { return halt }
+      case .execute(let request) where request.rowLimit == 0:
+        let halt = runShort(
+          statements[request.statement], request.parameters, formats: request.resultFormats,
+          endsTransaction: decoder.nextIsSync, step.effect)
+        if let halt { return halt }
       default: return .effect(step.effect)
       }
     }
@@ -65,39 +73,50 @@ extension PostgresSession {
     cursors.removeValue(forKey: id)?.close()
   }
 
-  // MARK: Queries
+  // MARK: Statements
 
-  /// Starts a query without the task, if the backend can; `resume` goes on when it has its rows.
-  private func lookUp(_ request: SessionMachine.ExecuteRequest) -> Bool {
-    guard request.rowLimit == 0, decoder.nextIsSync, let backend,
-      let statement = statements[request.statement]
-    else {
-      return false
-    }
+  /// Runs a statement without the task, if the backend can. nil: it has ended; otherwise the task or `resume` goes on.
+  private func runShort(
+    _ statement: (any ParsedStatement)?, _ parameters: [StoredValue], formats: [FormatCode], endsTransaction: Bool,
+    _ effect: SessionMachine.Effect
+  ) -> Halt? {
+    guard let statement, let backend, !isOutputFull else { return .effect(effect) }
     let startedAt = Loop.now
-    isLookingUp = backend.lookUp(statement, parameters: request.parameters) { [self] answer in
-      isLookingUp = false
+    let answer = backend.runShort(statement, parameters: parameters, endsTransaction: endsTransaction) {
+      [self] answer in
+      isRunningShort = false
       guard !isGone else { return }
-      let result: Result<(columns: [ResultColumn], rows: RowBatch), SQLError>
-      switch answer {
-      case .again: return resume(at: .effect(.execute(request)))
-      case .failed(let error): result = .failure(error)
-      case .rows(let columns, let rows): result = .success((columns, rows))
-      }
-      do throws(SQLError) {
-        let (columns, rows) = try result.get()
-        for message in try machine.rowsBegin(columns) { output.append(message) }
-        let encoder = DataRowEncoder(
-          columns: columns, formats: request.resultFormats, context: backend.conversionContext)
-        for row in 0..<rows.rowCount { try encoder.append(rows[row], to: &output) }
-        nextStep = machine.rowsEnded(.selected(rows: rows.rowCount), status: backend.transactionStatus)
-        listener.statistics.ended(statement.kind, nil, startedAt: startedAt)
-      } catch {
-        listener.statistics.ended(statement.kind, error, startedAt: startedAt)
-        nextStep = error.endsSession ? machine.fatal(error) : machine.failed(error)
-      }
-      resume(at: proceed())
+      resume(at: take(answer, of: statement, formats, since: startedAt, backend) ? proceed() : .effect(effect))
     }
-    return isLookingUp
+    guard let answer else {
+      isRunningShort = true
+      return .waiting
+    }
+    return take(answer, of: statement, formats, since: startedAt, backend) ? nil : .effect(effect)
+  }
+
+  /// false: the statement is unfinished.
+  private func take(
+    _ answer: ShortAnswer, of statement: any ParsedStatement, _ formats: [FormatCode], since startedAt: UInt64,
+    _ backend: any SessionBackend
+  ) -> Bool {
+    do throws(SQLError) {
+      switch answer {
+      case .unfinished: return false
+      case .failed(let error): throw error
+      case .done(let outcome, nil): nextStep = machine.completed(outcome, status: backend.transactionStatus)
+      case .done(let outcome, let (columns, rows)?):
+        for message in try machine.rowsBegin(columns) { output.append(message) }
+        let encoder = DataRowEncoder(columns: columns, formats: formats, context: backend.conversionContext)
+        for row in 0..<rows.rowCount { try encoder.append(rows[row], to: &output) }
+        nextStep = machine.rowsEnded(outcome, status: backend.transactionStatus)
+      }
+      listener.statistics.ended(statement.kind, nil, startedAt: startedAt)
+    } catch {
+      listener.statistics.ended(statement.kind, error, startedAt: startedAt)
+      nextStep = error.endsSession ? machine.fatal(error) : machine.failed(error)
+    }
+    knownStatement = nil
+    return true
   }
 }

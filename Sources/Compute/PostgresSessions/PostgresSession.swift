@@ -32,6 +32,8 @@ final class PostgresSession: ClientSession {
   var statements: [Int: any ParsedStatement] = [:]
   var cursors: [Int: RowCursor] = [:]
   var simpleStatements: [StatementText] = []
+  /// The only one of them, if it has not had to be parsed.
+  var knownStatement: (any ParsedStatement)?
   var copy: CopyInProgress?
   /// Set if the client has asked for a replication connection.
   var replication: ReplicationSession?
@@ -44,8 +46,8 @@ final class PostgresSession: ClientSession {
   private var isReadingPaused = false
   /// What the machine wants done next.
   var nextStep: SessionMachine.Step?
-  /// Whether a query runs without the task.
-  var isLookingUp = false
+  /// Whether a statement runs without the task.
+  var isRunningShort = false
   /// Whether messages may be handled without the task: the client is authenticated.
   var isServing = false
   /// Where the task has to go on, after messages were handled without it.
@@ -102,7 +104,7 @@ final class PostgresSession: ClientSession {
   private func received(_ bytes: UnsafeRawBufferPointer) {
     guard !isGone else { return }
     decoder.append(bytes)
-    if inputWaiter != nil, !isLookingUp {
+    if inputWaiter != nil, !isRunningShort {
       // An idle session's timeout starts anew with each message, which the task sees to.
       if isServing, idleTimer == nil, !isReadingPaused {
         resume(at: proceed())
@@ -136,7 +138,7 @@ final class PostgresSession: ClientSession {
   func resume(at halt: Halt) {
     switch halt {
     case .waiting:
-      if isLookingUp { return }
+      if isRunningShort { return }
       flush()
       if !isReadingPaused, !hasUnreadOutput, backend?.idleLimit == nil { return }
     // What is written already leaves together with the effect's answer.
@@ -195,8 +197,8 @@ final class PostgresSession: ClientSession {
     guard await drain() else { return false }
     resumeReading()
     // Meanwhile a query may have ended, and input may have come.
-    if halt == nil, decoder.bufferedBytes == before || isLookingUp {
-      idleTimer = isLookingUp ? nil : makeIdleTimer()
+    if halt == nil, decoder.bufferedBytes == before || isRunningShort {
+      idleTimer = isRunningShort ? nil : makeIdleTimer()
       await withUnsafeContinuation { inputWaiter = $0 }
       idleTimer?.cancel()
       idleTimer = nil

@@ -34,7 +34,9 @@ package struct TableLockQueue<Owner: Hashable & Sendable>: Sendable {
   package init() {}
 
   /// Whether no weak lock has to wait, as is usual.
-  package var isQuiet: Bool { strongHolders.isEmpty && entries.isEmpty }
+  package var isQuiet: Bool {
+    @specialized(where Owner == SessionReference) get { strongHolders.isEmpty && entries.isEmpty }
+  }
 
   /// Whether the owner holds or wants anything.
   package func knows(_ owner: Owner) -> Bool { held[owner] != nil || entries.contains { $0.owner == owner } }
@@ -45,7 +47,9 @@ package struct TableLockQueue<Owner: Hashable & Sendable>: Sendable {
   package func isGranted(to owner: Owner) -> Bool { entries.first { $0.owner == owner }?.isGranted == true }
 
   /// Whether a request for these locks would be granted at once.
+  @specialized(where Owner == SessionReference)
   package func admits(_ locks: [TableLock], _ owner: Owner) -> Bool {
+    if isQuiet, !locks.contains(where: \.mode.isStrong) { return true }
     let locks = TableLockSet(locks.filter { !holds($0, owner) })
     return holders(against: locks, owner).isEmpty && requests(against: locks, owner, place: entries.count).isEmpty
   }

@@ -30,7 +30,7 @@ extension Replica {
   package func propose(
     _ payload: [UInt8], onAppended: (@LoopActor (UInt64) -> Void)? = nil
   ) async throws(ReplicaError) -> Machine.Output {
-    let result: Result<Machine.Output, ReplicaError> = await withCheckedContinuation { continuation in
+    let result: Result<Machine.Output, ReplicaError> = await withUnsafeContinuation { continuation in
       propose(payload, onAppended: onAppended) { continuation.resume(returning: $0) }
     }
     return try result.get()

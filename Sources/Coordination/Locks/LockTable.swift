@@ -18,6 +18,9 @@ package struct LockTable: Sendable {
 
     fileprivate var goesFirst: Bool { transaction == nil }
     package var transaction: TransactionName? { if case .transaction(let id) = self { id } else { nil } }
+    package func _rawHashValue(seed: Int) -> Int {
+      transaction?._rawHashValue(seed: seed) ?? QuickHash.slowly(self, seed: seed)
+    }
   }
 
   /// The mode of a tablet lock. Each allows what those before it allow.

@@ -1,3 +1,5 @@
+import SQLTypes
+
 /// The id of a catalog object (database, schema, table, index, sequence, view, role), as in `pg_class.oid`.
 /// All kinds share one counter; the first object of a user gets `ObjectID.firstUser`.
 package struct ObjectID: RawRepresentable, Sendable, Hashable, Comparable, CustomStringConvertible {
@@ -6,6 +8,7 @@ package struct ObjectID: RawRepresentable, Sendable, Hashable, Comparable, Custo
   package static let firstUser = ObjectID(rawValue: 16384)
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
   package var description: String { String(rawValue) }
+  package func _rawHashValue(seed: Int) -> Int { QuickHash.of(UInt64(rawValue), seed: seed) }
 }
 
 /// A tablet: the rows of one table or partition, in one file of a storage node. Never reused.
@@ -14,6 +17,7 @@ package struct TabletID: RawRepresentable, Sendable, Hashable, Comparable, Custo
   package init(rawValue: UInt64) { self.rawValue = rawValue }
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
   package var description: String { String(rawValue) }
+  package func _rawHashValue(seed: Int) -> Int { QuickHash.of(UInt64(rawValue), seed: seed) }
 }
 
 /// A shard, numbered from 1, as in `pg_class.relshardid`.
@@ -22,6 +26,7 @@ package struct ShardID: RawRepresentable, Sendable, Hashable, Comparable, Custom
   package init(rawValue: UInt32) { self.rawValue = rawValue }
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
   package var description: String { String(rawValue) }
+  package func _rawHashValue(seed: Int) -> Int { QuickHash.of(UInt64(rawValue), seed: seed) }
 }
 
 /// A process of the cluster, of any role. Never reused, so that an empty disk cannot return under an old id.
@@ -30,6 +35,7 @@ package struct NodeID: RawRepresentable, Sendable, Hashable, Comparable, CustomS
   package init(rawValue: UInt64) { self.rawValue = rawValue }
   package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
   package var description: String { String(rawValue) }
+  package func _rawHashValue(seed: Int) -> Int { QuickHash.of(UInt64(rawValue), seed: seed) }
 }
 
 /// The cluster's random id, 16 bytes. It is sent on every connection and stored in every data directory.

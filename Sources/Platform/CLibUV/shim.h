@@ -30,3 +30,11 @@ static inline unsigned kunlog_crc32c_update(unsigned state, const void *bytes, u
 // Lowers the priority of the calling thread (on Linux, priorities are per thread): it gets about a tenth of what another one
 // gets where both want to run.
 static inline void kunlog_thread_lower_priority(void) { setpriority(PRIO_PROCESS, 0, 10); }
+
+// Swift's runtime passes each job for its pool of threads to this hook, with the function that puts it there. For such
+// functions, Swift's calling convention is that of C.
+typedef void (*kunlog_job_hook)(void *job, void (*enqueue)(void *job));
+extern kunlog_job_hook swift_task_enqueueGlobal_hook;
+static inline void kunlog_set_job_hook(kunlog_job_hook hook) {
+  __atomic_store_n(&swift_task_enqueueGlobal_hook, hook, __ATOMIC_RELEASE);
+}

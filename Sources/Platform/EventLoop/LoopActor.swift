@@ -17,14 +17,10 @@ package actor LoopActor {
 
   /// Runs the closure with the actor's isolation, for C callbacks that arrive on the loop's thread. Traps on any other
   /// thread.
-  @inlinable
-  nonisolated package static func assumeIsolated<T>(_ body: @LoopActor () throws -> T) rethrows -> T {
+  nonisolated package static func assumeIsolated<Value: Sendable>(_ body: @LoopActor () -> Value) -> Value {
     precondition(isCurrent, "not on the event loop's thread")
-    return try withoutActuallyEscaping(body) { (isolated: @escaping @LoopActor () throws -> T) throws -> T in
-      // The two types differ only in their isolation, which was just checked.
-      let plain = unsafeBitCast(isolated, to: (() throws -> T).self)
-      return try plain()
-    }
+    func run(_ entry: some LoopEntry) -> Value { entry.run(body) }
+    return run(IsolatedEntry())
   }
 
   /// Runs the closure on the loop soon, without the cost of a task. Callable from any thread; closures run in order.
@@ -34,15 +30,23 @@ package actor LoopActor {
 
   /// Starts an async operation on the loop, as `Task` does; use this for frequent ones.
   ///
-  /// The runtime resumes continuations through the task's executor, which then switches to the actor's. For a plain
-  /// task that is the global pool: two thread switches per wait. A task started here stays on the loop's thread.
+  /// The runtime resumes a task in its pool of threads, from where it switches to the actor: two thread switches per wait. A
+  /// task started here stays on the loop's thread.
   @discardableResult
   nonisolated package static func start<Success: Sendable>(
     _ operation: @escaping @LoopActor @Sendable () async -> Success
   ) -> Task<Success, Never> {
-    // Not isolated itself, so that its first job goes through the task's executor too.
-    Task(executorPreference: LoopTaskExecutor.shared) { await operation() }
+    Task(priority: LoopExecutor.priority, operation: operation)
   }
+}
+
+/// A conformance that leaves the check of the isolation to its caller. Casting the closure would allocate.
+private protocol LoopEntry {
+  func run<Value: Sendable>(_ body: @LoopActor () -> Value) -> Value
+}
+
+private struct IsolatedEntry: @preconcurrency LoopEntry {
+  @LoopActor func run<Value: Sendable>(_ body: @LoopActor () -> Value) -> Value { body() }
 }
 
 /// Collects work during a turn of the loop and does it once, at the end of the turn.

@@ -15,8 +15,6 @@ final class LoopExecutor: SerialExecutor, @unchecked Sendable {
 
   enum Item {
     case job(UnownedJob)
-    /// A job of a task started by `LoopActor.start`.
-    case task(UnownedJob)
     case body(@LoopActor @Sendable () -> Void)
   }
 
@@ -25,6 +23,11 @@ final class LoopExecutor: SerialExecutor, @unchecked Sendable {
     /// Whether the loop has already been woken for the inbox.
     var isAwake = false
   }
+
+  /// Marks the tasks of `LoopActor.start`, whose jobs all run here. No other task has it: `Task.init` inherits a lower one.
+  ///
+  /// A task executor would do the same, but the runtime takes a lock to look for it at each call of an async function.
+  static let priority = TaskPriority(rawValue: 33)
 
   /// Rounds of jobs in one turn, so that jobs that enqueue more jobs cannot starve the sockets.
   private static let maximumRounds = 8
@@ -70,6 +73,14 @@ final class LoopExecutor: SerialExecutor, @unchecked Sendable {
     precondition(failure == 0, "cannot start the event loop's thread: \(String(cString: strerror(failure)))")
     pthread_attr_destroy(&attributes)
     thread = created
+    kunlog_set_job_hook { pointer, enqueueInPool in
+      let job = unsafeBitCast(pointer, to: UnownedJob.self)
+      if job.priority.rawValue == LoopExecutor.priority.rawValue {
+        LoopExecutor.shared.enqueue(.job(job))
+      } else {
+        enqueueInPool?(pointer)
+      }
+    }
   }
 
   private static func threadBody() -> UnsafeMutableRawPointer? {
@@ -134,9 +145,6 @@ final class LoopExecutor: SerialExecutor, @unchecked Sendable {
       for item in items {
         switch item {
         case .job(let job): job.runSynchronously(on: asUnownedSerialExecutor())
-        case .task(let job):
-          job.runSynchronously(
-            isolatedTo: asUnownedSerialExecutor(), taskExecutor: LoopTaskExecutor.shared.asUnownedTaskExecutor())
         case .body(let body): body()
         }
       }
@@ -177,18 +185,6 @@ final class LoopExecutor: SerialExecutor, @unchecked Sendable {
     guard list.isEmpty, taken.capacity > 0 else { return }
     taken.removeAll(keepingCapacity: taken.capacity <= 4096)
     swap(&list, &taken)
-  }
-}
-
-/// Keeps tasks started by `LoopActor.start` on the loop's thread.
-///
-/// Separate from `LoopExecutor`, because their jobs must run under both executors, and all others under the loop's
-/// alone: the runtime makes a job switch executors at every call if it runs under another task executor than its own.
-final class LoopTaskExecutor: TaskExecutor {
-  static let shared = LoopTaskExecutor()
-
-  func enqueue(_ job: consuming ExecutorJob) {
-    LoopExecutor.shared.enqueue(.task(UnownedJob(job)))
   }
 }
 

@@ -81,7 +81,8 @@ struct HTTP2Callbacks: @unchecked Sendable {
 
 /// Calls the closure with the session in nghttp2's user data. nghttp2 calls back on the loop, where it is called.
 @inline(__always)
-private func onSession<R>(_ reference: UnsafeMutableRawPointer?, _ body: @LoopActor (HTTP2Session) -> R) -> R {
+private func onSession<R: Sendable>(_ reference: UnsafeMutableRawPointer?, _ body: @LoopActor (HTTP2Session) -> R) -> R
+{
   let session = Unmanaged<HTTP2Session>.fromOpaque(reference!).takeUnretainedValue()
   return LoopActor.assumeIsolated { body(session) }
 }

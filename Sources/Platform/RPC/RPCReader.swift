@@ -121,8 +121,10 @@ package final class RPCReader<Element: Message & Sendable> {
     deliver()
   }
 
-  private func deliver() {
-    guard first < queue.count || end != nil else { return }
+  /// Apart from the rest, which first looks its generic types up.
+  @inline(__always) private func deliver() { if stream.isBacklogged || end != nil { deliverAll() } }
+
+  @inline(never) private func deliverAll() {
     while !isPaused, let onMessage, let element = takeFirst() { onMessage(element) }
     guard !isPaused, first == queue.count, let end, let onEnd, !isEndDelivered else { return }
     isEndDelivered = true

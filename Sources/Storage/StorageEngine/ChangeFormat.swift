@@ -119,6 +119,7 @@ package struct ChangeReader {
   /// Stores the byte ranges of the next row's values in `places`.
   package mutating func nextRow(into places: inout [Range<Int>]) throws(Failure) {
     places.removeAll(keepingCapacity: true)
+    places.reserveCapacity(min(columnCount, bytes.count - offset))
     for _ in 0..<columnCount {
       let start = offset
       let isUnchanged = start < bytes.count && bytes[start] == ChangeFormat.unchangedTag

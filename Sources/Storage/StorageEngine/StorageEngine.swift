@@ -39,7 +39,9 @@ package protocol StorageEngine: AnyObject {
   ) async throws(EngineFailure) -> UInt64
   /// Reads committed rows of one tablet on the calling thread, if the engine knows that this takes microseconds. nil:
   /// `execute` has to do it.
-  func lookUp(_ fragment: ShardFragment, session: ShardSession) -> EncodedRows?
+  ///
+  /// - Parameter id: nil: outside of transactions. A transaction gets the rows only if it would see just these.
+  func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?) -> EncodedRows?
   /// Sets which commits the transaction's next fragments see. A REPEATABLE READ transaction keeps its first snapshot, and
   /// takes the present one at its first fragment if it was given none.
   ///
@@ -203,8 +205,6 @@ extension StorageEngine {
   package func changes(of id: TransactionName) async throws(SQLError) -> [TabletChangeset] {
     try await changes(of: id, isAlone: true)
   }
-
-  package func lookUp(_ fragment: ShardFragment, session: ShardSession) -> EncodedRows? { nil }
 }
 
 /// The commits that a fragment sees. It gets 40001 if it writes or locks a row that another commit has changed, and 72000

@@ -10,6 +10,8 @@ package enum StorageMethods {
     service: service, method: "ExecuteSeries")
   /// Most plans that a call of `ExecuteSeries` keeps.
   package static let seriesPlans = 64
+  /// The most fragments of such a plan.
+  package static let seriesFragments = 16
   package static let commit = RPCMethod<Kunlog_Storage_V1_CommitRequest, Kunlog_Storage_V1_CommitResponse>(
     service: service, method: "Commit")
   package static let prepare = RPCMethod<Kunlog_Storage_V1_PrepareRequest, Kunlog_Storage_V1_PrepareResponse>(

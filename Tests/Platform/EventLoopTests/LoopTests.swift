@@ -14,6 +14,16 @@ struct LoopTests {
     #expect(!LoopActor.isCurrent)
   }
 
+  @Test("A task that was started on the loop stays there, also in functions that are not isolated")
+  func tasksStay() async {
+    @Sendable func isOnLoop() async -> Bool {
+      await Task.yield()
+      return LoopActor.isCurrent
+    }
+    #expect(await LoopActor.start { await isOnLoop() }.value)
+    #expect(await !isOnLoop())
+  }
+
   @Test("Bodies posted from one thread run in order, and a callback may assume the isolation")
   @LoopActor
   func postsInOrder() async {

@@ -13,6 +13,7 @@ package struct ExpressionEvaluation {
   /// Evaluates the parameters of a plan. The local SQLite evaluates all scalar expressions in one call, and equal
   /// stable ones once. Sequences advance in the order of the parameters.
   func evaluate(_ parameters: [PlanParameter]) async throws(SQLError) -> [StoredValue] {
+    if let values = Self.constants(parameters) { return values }
     var values = [StoredValue](repeating: .null, count: parameters.count)
     var scalars: [LocalScalar] = []
     var places: [(place: Int, scalar: Int)] = []
@@ -49,6 +50,35 @@ package struct ExpressionEvaluation {
       }
     }
     if !scalars.isEmpty { try await evaluateScalars() }
+    return values
+  }
+
+  private static func constants(_ parameters: [PlanParameter]) -> [StoredValue]? {
+    var values: [StoredValue] = []
+    values.reserveCapacity(parameters.count)
+    for parameter in parameters {
+      guard case .constant(let value) = parameter else { return nil }
+      values.append(value)
+    }
+    return values
+  }
+
+  /// The same for constants and brief expressions of them, which have no effects; nil for others.
+  func evaluateAtOnce(_ parameters: [PlanParameter]) -> [StoredValue]? {
+    var values: [StoredValue] = []
+    values.reserveCapacity(parameters.count)
+    for parameter in parameters {
+      switch parameter {
+      case .constant(let value): values.append(value)
+      case .expression(let expression):
+        guard let inner = evaluateAtOnce(expression.parameters),
+          let value = session.services.briefExpressions.evaluate(
+            [LocalScalar(sql: expression.sql, values: inner)], session)
+        else { return nil }
+        values += value
+      case .parameter, .patternBound, .mysqlCall, .nextValue: return nil
+      }
+    }
     return values
   }
 

@@ -86,6 +86,9 @@ package final class SequenceCache {
     return value
   }
 
+  /// What `cached` would return.
+  func upcoming(_ id: ObjectID) -> Int64? { available(id) > 0 ? ranges[id]?.next : nil }
+
   /// The next value.
   ///
   /// - Parameter demand: how many values the statement needs; they are reserved together.

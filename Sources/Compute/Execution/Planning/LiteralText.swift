@@ -1,7 +1,10 @@
+import SQLTypes
+
 /// A statement with its literals replaced by parameters. Statements that differ only in literals can then share a plan.
 ///
-/// Only literals that mean the same as a parameter are replaced: whole values in the rows of INSERT … VALUES, and the
-/// right side of a comparison. Other statements than SELECT, INSERT, UPDATE and DELETE are left alone, and so are texts
+/// Only literals that mean the same as a parameter are replaced: whole values in the rows of INSERT … VALUES, the right
+/// side of a comparison, and a number that an assignment of UPDATE adds or subtracts last.
+/// Other statements than SELECT, INSERT, UPDATE and DELETE are left alone, and so are texts
 /// with comments, escapes, dollar quotes or parameters, which this scanner does not read.
 package struct LiteralText: Equatable {
   /// A replaced literal.
@@ -11,6 +14,8 @@ package struct LiteralText: Equatable {
     package var isNumber: Bool
     /// Whether it is a value in a row of VALUES rather than in a comparison.
     package var isRowValue: Bool
+    /// Of an operand, whose type decides that of the result. Others take the type that their place asks for.
+    package var type = SQLType.unknown
   }
 
   /// The text with `$1`, `$2` … in place of the literals.
@@ -19,9 +24,7 @@ package struct LiteralText: Equatable {
 
   /// The key of the shared plan. It includes which literals are numbers, because a number and a string can mean
   /// different things in the same place.
-  var key: String {
-    text + "\0" + String(decoding: literals.map { $0.isNumber ? 0x6e : 0x73 } as [UInt8], as: UTF8.self)
-  }
+  let key: String
 
   /// Texts with more literals rarely share a plan.
   private static let maximumLiterals = 64
@@ -39,6 +42,8 @@ package struct LiteralText: Equatable {
     guard let (text, literals) = scanned ?? nil else { return nil }
     self.text = text
     self.literals = literals
+    let kinds: [UInt8] = literals.map { $0.type.oid == SQLType.int4.oid ? 0x69 : $0.isNumber ? 0x6e : 0x73 }
+    key = text + "\0" + String(decoding: kinds, as: UTF8.self)
   }
 }
 
@@ -51,6 +56,11 @@ private struct LiteralScanner {
     case opening
     /// A minus sign after an opening parenthesis or comma, not copied yet.
     case sign
+    /// The same after a comparison.
+    case comparedSign
+    /// Plus or minus after a name, in an assignment of UPDATE.
+    case addition
+    case name
     case other
   }
 
@@ -58,7 +68,9 @@ private struct LiteralScanner {
   private var place = 0
   private var depth = 0
   private var isInsert = false
+  private var isUpdate = false
   private var isInValues = false
+  private var isInAssignments = false
   private var before = Before.other
   private(set) var output: [UInt8] = []
   private(set) var literals: [LiteralText.Literal] = []
@@ -74,7 +86,8 @@ private struct LiteralScanner {
     guard let command = takeWord() else { return false }
     switch command {
     case "insert": isInsert = true
-    case "select", "update", "delete": break
+    case "update": isUpdate = true
+    case "select", "delete": break
     default: return false
     }
     while true {
@@ -114,7 +127,8 @@ private struct LiteralScanner {
       // E'…', B'…', date'…' and U&'…' are not plain strings.
       if let next = peek(0), next == UInt8(ascii: "'") || next == UInt8(ascii: "&") { return false }
       if depth == 0 { isInValues = isInsert && word == "values" }
-      before = .other
+      if depth == 0, isUpdate, ["set", "from", "where", "returning"].contains(word) { isInAssignments = word == "set" }
+      before = .name
       return true
     }
   }
@@ -138,9 +152,16 @@ private struct LiteralScanner {
     }
     // A comment.
     for pair in zip(text, text.dropFirst()) where pair == (0x2d, 0x2d) || pair == (0x2f, 0x2a) { return false }
+    let symbol = String(decoding: text, as: UTF8.self)
+    if peek(0).map(Self.isDigit) == true, symbol == "=-" || symbol == "-" && before == .comparison {
+      output.append(contentsOf: text.dropLast())
+      before = .comparedSign
+      return true
+    }
     output.append(contentsOf: text)
-    switch String(decoding: text, as: UTF8.self) {
+    switch symbol {
     case "=", "<", ">", "<=", ">=", "<>", "!=": before = .comparison
+    case "+", "-": before = before == .name && isInAssignments && depth == 0 ? .addition : .other
     default: before = .other
     }
     return true
@@ -191,16 +212,21 @@ private struct LiteralScanner {
     // Only the parser handles exponents and trailing junk.
     if let byte = peek(0), Self.isName(byte) || byte == UInt8(ascii: ".") || byte == UInt8(ascii: "'") { return false }
     let digits = String(decoding: bytes[start..<place], as: UTF8.self)
-    take(start, before == .sign ? "-" + digits : digits, isNumber: true)
+    take(start, before == .sign || before == .comparedSign ? "-" + digits : digits, isNumber: true)
     return true
   }
 
   /// Replaces a literal if it is a whole value, else copies it.
   private mutating func take(_ start: Int, _ text: String, isNumber: Bool) {
-    let wasSigned = before == .sign
-    let isRowValue = isInValues && depth == 1 && (before == .opening || wasSigned) && endsRowValue()
-    if isRowValue || (before == .comparison && endsComparison()) {
-      literals.append(LiteralText.Literal(text: text, isNumber: isNumber, isRowValue: isRowValue))
+    let wasSigned = before == .sign || before == .comparedSign
+    let isRowValue = isInValues && depth == 1 && (before == .opening || before == .sign) && endsRowValue()
+    let type: SQLType =
+      before != .addition || !isNumber
+      ? .unknown : Int32(text) != nil ? .int4 : text.utf8.contains(0x2e) ? .numeric : .unknown
+    if isRowValue
+      || (before == .comparison || before == .comparedSign || type.oid != SQLType.unknown.oid) && endsComparison()
+    {
+      literals.append(LiteralText.Literal(text: text, isNumber: isNumber, isRowValue: isRowValue, type: type))
       output.append(UInt8(ascii: "$"))
       output.append(contentsOf: String(literals.count).utf8)
     } else {
@@ -231,7 +257,7 @@ private struct LiteralScanner {
     default:
       var end = place
       while end < bytes.count, Self.isName(bytes[end]) { end += 1 }
-      switch String(decoding: bytes[place..<end], as: UTF8.self).lowercased() {
+      switch lowercased(place..<end) {
       case "and", "or", "where", "order", "group", "limit", "offset", "returning", "for", "from": return true
       default: return false
       }
@@ -251,7 +277,19 @@ private struct LiteralScanner {
     while place < bytes.count, Self.isName(bytes[place]) { place += 1 }
     guard place > start else { return nil }
     output.append(contentsOf: bytes[start..<place])
-    return String(decoding: bytes[start..<place], as: UTF8.self).lowercased()
+    return lowercased(start..<place)
+  }
+
+  /// As far as it is ASCII, as the words are that matter here.
+  private func lowercased(_ range: Range<Int>) -> String {
+    let count = range.count
+    return String(unsafeUninitializedCapacity: count) { buffer in
+      for offset in 0..<count {
+        let byte = bytes[range.lowerBound + offset]
+        buffer[offset] = (0x41...0x5a).contains(byte) ? byte | 0x20 : byte
+      }
+      return count
+    }
   }
 
   /// Copies a run of blanks as one.

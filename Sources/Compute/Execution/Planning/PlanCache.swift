@@ -3,13 +3,14 @@ import Metadata
 import SQLPlan
 import SQLTree
 import SQLTypes
+import SessionModel
 
 /// Plans by SQL text, declared parameter types and the session state that they depend on. Shared by the sessions of a
 /// node. Each lookup checks the plan against the current image. Evicts the least recently used plans.
 @LoopActor
 package final class PlanCache {
-  struct Key: Hashable {
-    var text: String
+  /// What a plan depends on besides its text and the catalog.
+  struct Context: Equatable {
     var declaredTypes: [UInt32]
     var user: String
     var database: String
@@ -21,13 +22,19 @@ package final class PlanCache {
     var ignoresPolicies = false
     var disabledRules: [Rule] = []
   }
-  struct Entry {
-    var tree: Statement
-    var analyzed: AnalyzedStatement
+
+  @LoopActor
+  final class Entry {
+    let tree: Statement
+    fileprivate(set) var analyzed: AnalyzedStatement
+    let columns: [ResultColumn]?
+    fileprivate let context: Context
     fileprivate var lastUse: UInt64 = 0
-    init(tree: Statement, analyzed: AnalyzedStatement) {
-      self.tree = tree
-      self.analyzed = analyzed
+    /// Shared by the statements that differ only in literals.
+    var tally: StatementTallies.Tally?
+
+    init(tree: Statement, analyzed: AnalyzedStatement, context: Context) {
+      (self.tree, self.analyzed, self.context, columns) = (tree, analyzed, context, analyzed.resultColumns)
     }
   }
 
@@ -35,7 +42,11 @@ package final class PlanCache {
   /// Longer texts are rarely repeated.
   private static let maximumTextBytes = 16 << 10
 
-  private var entries: [Key: Entry] = [:]
+  private var entries: [ExactText: [Entry]] = [:]
+  /// Number of cached plans.
+  package private(set) var count = 0
+  /// BEGIN, COMMIT and ROLLBACK as clients write them. They have no plan, and only need not be parsed again.
+  private(set) var blockStatements: [ExactText: Statement] = [:]
   private var uses: UInt64 = 0
   /// Lookups that found a plan, and lookups that did not.
   package private(set) var hits: UInt64 = 0
@@ -43,37 +54,53 @@ package final class PlanCache {
   /// Texts that need their literals, with the image index at which that was found.
   private var unshared: [ExactText: UInt64] = [:]
 
-  /// The cached plan if it is still valid.
-  func plan(_ key: Key, image: Image) -> Entry? {
-    guard var entry = entries[key] else {
+  /// The cached plan if it is still valid. Most texts with literals are unknown, which needs no context.
+  func plan(_ text: String, _ context: @autoclosure () -> Context, image: @autoclosure () -> Image) -> Entry? {
+    guard let known = entries[text], case let context = context(),
+      let entry = known.first(where: { $0.context == context })
+    else {
       misses &+= 1
       return nil
     }
+    let image = image()
     guard entry.analyzed.isCurrent(in: image) else {
       misses &+= 1
-      entries[key] = nil
+      remove(text) { $0 === entry }
       return nil
     }
     hits &+= 1
     uses += 1
     entry.lastUse = uses
     // Nothing that the plan depends on has changed, so the next check only compares two indexes.
-    entry.analyzed.plannedAtIndex = image.index
-    entries[key] = entry
+    if entry.analyzed.plannedAtIndex != image.index { entry.analyzed = entry.analyzed.planned(at: image.index) }
     return entry
   }
 
-  func insert(_ key: Key, _ entry: Entry) {
-    guard key.text.utf8.count <= Self.maximumTextBytes else { return }
+  func insert(_ text: String, _ entry: Entry) {
+    guard text.utf8.count <= Self.maximumTextBytes else { return }
     uses += 1
-    var entry = entry
     entry.lastUse = uses
-    entries[key] = entry
-    if entries.count > Self.maximumEntries { evict() }
+    remove(text) { $0.context == entry.context }
+    entries[text, default: []].append(entry)
+    count += 1
+    if count > Self.maximumEntries { evict() }
   }
 
-  /// Number of cached plans.
-  package var count: Int { entries.count }
+  private func remove(_ text: String, where isRemoved: (Entry) -> Bool) {
+    guard let known = entries[text] else { return }
+    let kept = known.filter { !isRemoved($0) }
+    count -= known.count - kept.count
+    entries[text] = kept.isEmpty ? nil : kept
+  }
+
+  /// Keeps the statement of a simple query, if it begins or ends a block.
+  func note(_ tree: Statement, text: String) {
+    guard case .transaction(let statement) = tree, [.begin, .commit, .rollback].contains(statement.kind),
+      text.utf8.count <= 100
+    else { return }
+    if blockStatements.count >= Self.maximumEntries { blockStatements = [:] }
+    blockStatements[text] = tree
+  }
 
   /// Whether the text needs its literals, as found at the image's index.
   func isUnshared(_ text: String, image: Image) -> Bool { unshared[text] == image.index }
@@ -86,7 +113,7 @@ package final class PlanCache {
 
   /// Drops the less recently used half. This is rare, so scanning all entries is cheap on average.
   private func evict() {
-    let median = entries.values.map(\.lastUse).sorted()[entries.count / 2]
-    entries = entries.filter { $0.value.lastUse > median }
+    let median = entries.values.joined().map(\.lastUse).sorted()[count / 2]
+    for text in Array(entries.keys) { remove(text.text) { $0.lastUse <= median } }
   }
 }

@@ -7,9 +7,11 @@ package struct Script: Sendable {
   package let texts: [StatementText]
   /// The statement, if the query consists of nothing else.
   package let single: Statement?
+  let first: Statement?
 
   package init(_ sql: String) throws(SQLError) {
     let statements = try SQLParser.parse(sql)
+    first = statements.first?.statement
     if statements.count == 1, statements[0].startByte == 0, statements[0].lengthBytes == sql.utf8.count {
       single = statements[0].statement
       texts = [StatementText(text: sql, characterOffset: 0)]

@@ -6,32 +6,27 @@ import SQLTypes
 
 /// Plans shared by statements that differ only in their literals.
 extension StatementPlans {
-  /// Whether a shared plan exists for the text without its literals. If so, the text is one statement.
-  func hasSharedPlan(_ sql: String) -> Bool {
-    guard !session.hasOwnCatalog, let literals = literalText(sql) else { return false }
-    return session.services.planCache.plan(key(literals.key, []), image: session.image) != nil
-  }
-
   /// The statement with its shared plan. nil if it must be parsed as written: it has no replaceable literals, or it has
   /// an error that should refer to its own text.
-  func sharedCommand(_ sql: String) -> PreparedCommand? {
+  ///
+  /// - Parameter plansAnew: the text is known to be one statement, so a missing plan is made.
+  func sharedCommand(_ sql: String, plansAnew: Bool = true) -> PreparedCommand? {
     guard !session.hasOwnCatalog, let literals = literalText(sql) else { return nil }
-    let key = key(literals.key, [])
     let entry: PlanCache.Entry
-    if let known = session.services.planCache.plan(key, image: session.image) {
+    if let known = session.services.planCache.plan(literals.key, context([]), image: session.image) {
       entry = known
     } else {
-      guard let planned = plan(literals) else { return nil }
+      guard plansAnew, let planned = plan(literals) else { return nil }
       entry = planned
-      session.services.planCache.insert(key, planned)
+      session.services.planCache.insert(literals.key, planned)
     }
     guard session.lockCommands.admits(entry.analyzed.dependencies),
       let values = values(of: literals, entry.analyzed.parameterTypes)
     else { return nil }
     let command = PreparedCommand(
-      text: sql, tree: entry.tree, columns: entry.analyzed.resultColumns, analyzed: entry.analyzed,
+      text: sql, tree: entry.tree, columns: entry.columns, analyzed: entry.analyzed,
       searchPath: session.info.searchPath, literals: values)
-    command.sharedText = literals.text
+    (command.sharedText, command.sharedPlan) = (literals.text, entry)
     return command
   }
 
@@ -45,11 +40,12 @@ extension StatementPlans {
   private func plan(_ literals: LiteralText) -> PlanCache.Entry? {
     guard !session.services.planCache.isUnshared(literals.key, image: session.image) else { return nil }
     if let statements = try? SQLParser.parse(literals.text), statements.count == 1,
-      let analyzed = try? session.planner().analyze(statements[0].statement, text: literals.text, parameterTypes: []),
+      let analyzed = try? session.planner().analyze(
+        statements[0].statement, text: literals.text, parameterTypes: literals.literals.map(\.type)),
       // `LockingSubqueries` may find a better way for the statement as it is written.
       analyzed.subqueryLocks.isEmpty, isShareable(literals, analyzed.parameterTypes)
     {
-      return PlanCache.Entry(tree: statements[0].statement, analyzed: analyzed)
+      return PlanCache.Entry(tree: statements[0].statement, analyzed: analyzed, context: context([]))
     }
     session.services.planCache.refuse(literals.key, image: session.image)
     return nil

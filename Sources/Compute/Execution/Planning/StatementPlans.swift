@@ -20,13 +20,18 @@ package struct StatementPlans {
   func split(_ sql: String) async throws(SQLError) -> [StatementText] {
     try checkStrings(sql)
     session.lastRead.statement = nil
-    // Only single statements have plans.
-    if !isLarge(sql), cached(sql, []) != nil || hasSharedPlan(sql) {
-      return [StatementText(text: sql, characterOffset: 0)]
-    }
     let script = try await read(sql) { () throws(SQLError) in try Script(sql) }
     session.lastRead.statement = script.single.map { (sql, $0) }
+    if let tree = script.first, script.texts.count == 1 { session.services.planCache.note(tree, text: sql) }
     return script.texts
+  }
+
+  /// The statement of a simple query, if it has a plan or needs none. Only single statements have plans.
+  func known(_ sql: String) -> PreparedCommand? {
+    guard !isLarge(sql), (try? checkStrings(sql)) != nil else { return nil }
+    if let tree = session.services.planCache.blockStatements[sql] { return PreparedCommand(text: sql, tree: tree) }
+    return cachedCommand(sql, declaredTypes: []).flatMap { $0.parameterTypes.isEmpty ? $0 : nil }
+      ?? sharedCommand(sql, plansAnew: false)
   }
 
   /// Parses one statement and finds the types of its parameters and columns.
@@ -154,13 +159,10 @@ package struct StatementPlans {
           try planner.analyze(tree, text: text, parameterTypes: types)
         }
       }
-      var analyzed = try await analyze(planner)
+      let analyzed = try await analyze(planner)
       guard let former = session.transactions.imageBeforeSplits(for: analyzed) else { return analyzed }
       planner.image = former
-      analyzed = try await analyze(planner)
-      // It is never current.
-      analyzed.plannedAtIndex = 0
-      return analyzed
+      return try await analyze(planner).planned(at: 0)
     } dependencies: {
       $0.dependencies
     } beforeWaiting: {
@@ -172,16 +174,17 @@ package struct StatementPlans {
   func analyze(_ tree: Statement, text: String, declaredTypes: [UInt32]) async throws(SQLError) -> AnalyzedStatement {
     let analyzed = try await plan(tree, text: text, declaredTypes: declaredTypes)
     if !isLarge(text), !session.hasOwnCatalog {
-      session.services.planCache.insert(key(text, declaredTypes), PlanCache.Entry(tree: tree, analyzed: analyzed))
+      session.services.planCache.insert(
+        text, PlanCache.Entry(tree: tree, analyzed: analyzed, context: context(declaredTypes)))
     }
     return analyzed
   }
 
   /// The plan of a statement that the compute node itself has written, in PostgreSQL's SQL. Takes its table locks.
   package func own(_ sql: String, declaredTypes: [UInt32] = []) async throws(SQLError) -> AnalyzedStatement {
-    var key = key(sql, declaredTypes)
-    (key.variables, key.ignoresPolicies) = (nil, true)
-    if let entry = cached(key) {
+    var context = context(declaredTypes)
+    (context.variables, context.ignoresPolicies) = (nil, true)
+    if let entry = cached(sql, in: context) {
       session.lockCommands.hold(entry.analyzed.dependencies)
       return entry.analyzed
     }
@@ -190,7 +193,7 @@ package struct StatementPlans {
     }
     let analyzed = try await plan(tree, text: sql, declaredTypes: declaredTypes, isOwn: true)
     if !session.hasOwnCatalog {
-      session.services.planCache.insert(key, PlanCache.Entry(tree: tree, analyzed: analyzed))
+      session.services.planCache.insert(sql, PlanCache.Entry(tree: tree, analyzed: analyzed, context: context))
     }
     session.lockCommands.hold(analyzed.dependencies)
     return analyzed
@@ -238,21 +241,22 @@ package struct StatementPlans {
   }
 
   private func cached(_ text: String, _ declaredTypes: [UInt32]) -> PlanCache.Entry? {
-    cached(key(text, declaredTypes))
+    cached(text, in: context(declaredTypes))
   }
 
   /// nil also if the plan has to wait for table locks, after which it may be out of date.
-  private func cached(_ key: PlanCache.Key) -> PlanCache.Entry? {
-    guard !session.hasOwnCatalog, let entry = session.services.planCache.plan(key, image: session.image),
+  private func cached(_ text: String, in context: @autoclosure () -> PlanCache.Context) -> PlanCache.Entry? {
+    guard !session.hasOwnCatalog, let entry = session.services.planCache.plan(text, context(), image: session.image),
       session.transactions.imageBeforeSplits(for: entry.analyzed) == nil
     else { return nil }
     return session.lockCommands.admits(entry.analyzed.dependencies) ? entry : nil
   }
 
-  func key(_ text: String, _ declaredTypes: [UInt32]) -> PlanCache.Key {
-    PlanCache.Key(
-      text: text, declaredTypes: declaredTypes, user: session.user,
-      database: session.database, searchPath: session.info.searchPath, timeZone: session.info.timeZone,
+  func context(_ declaredTypes: [UInt32]) -> PlanCache.Context {
+    let info = session.info
+    return PlanCache.Context(
+      declaredTypes: declaredTypes, user: session.user,
+      database: session.database, searchPath: info.searchPath, timeZone: info.timeZone,
       formats: session.formats, variables: session.routines.statement?.variables, ignoresPolicies: session.isAltering,
       disabledRules: session.statementSettings.disabledRules)
   }

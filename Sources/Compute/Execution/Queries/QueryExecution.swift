@@ -70,12 +70,38 @@ package struct QueryExecution {
   func read(
     _ fragments: [Fragment], columnCount: Int, _ scope: StatementScope
   ) async throws(AttemptFailure) -> any BatchSource {
-    let readers = try await readers(grouped(fragments), scope)
+    try await source(of: readers(grouped(fragments), scope), columnCount: columnCount, scope)
+  }
+
+  private func source(of readers: [ShardReader], columnCount: Int, _ scope: StatementScope)
+    async throws(AttemptFailure) -> any BatchSource
+  {
     // A transaction sends one request at a time to each shard.
     if !isReadAtOnce, readers.contains(where: { !$0.request.transactionID.isEmpty }) {
       return try await stored(readers, columnCount, scope).store.source()
     }
     return FragmentSource(readers, columnCount: columnCount)
+  }
+
+  /// Goes on with a query whose only request has been sent.
+  func resume(_ reader: ShardReader, columnCount: Int, visibleColumns: Int) async throws(AttemptFailure)
+    -> any BatchSource
+  {
+    let (request, scope) = (reader.request, reader.scope)
+    let locks = !request.fragments[0].rowLocks.isEmpty
+    let watched = locks ? session.services.deadlocks.begin(request.transactionID, scope, of: session) : nil
+    defer { if let watched { session.services.deadlocks.end(watched) } }
+    do throws(AttemptFailure) {
+      try await prime(reader)
+      session.transaction?.used(request.fragments)
+      guard locks else { return try await source(of: [reader], columnCount: columnCount, scope) }
+      return try await stored([reader], columnCount, scope).store.source(firstColumns: visibleColumns)
+    } catch {
+      reader.close()
+      // The next attempt locks them in slices.
+      if locks, case .failed(let failure) = error, failure.sqlState == .programLimitExceeded { throw .snapshotLost }
+      throw error
+    }
   }
 
   private func merge(
@@ -135,6 +161,7 @@ package struct QueryExecution {
 
   /// Groups fragments by shard, in the order of shards.
   func grouped(_ fragments: [Fragment]) -> [[Fragment]] {
+    guard fragments.count != 1 else { return [fragments] }
     let byShard = Dictionary(grouping: fragments, by: \.shardID)
     return byShard.keys.sorted().compactMap { byShard[$0] }
   }
@@ -162,19 +189,12 @@ package struct QueryExecution {
       for group in groups {
         let fragments = try await failingAsync { () throws(SQLError) in
           var encoded: [ShardFragment] = []
-          for fragment in group { encoded.append(try await self.encoded(fragment)) }
+          for fragment in group {
+            encoded.append(self.encoded(fragment, try await session.expressions.evaluate(fragment.parameters)))
+          }
           return encoded
         }
-        try checkNotMoved(fragments)
-        var request = request(group[0].shardID, fragments)
-        if let transaction = session.transaction {
-          try transaction.setSnapshot(of: &request, snapshot, isShared: shared != nil)
-        } else {
-          (request.readAt, request.askedTerm) = (snapshot?.timestamp, snapshot?.terms[request.shardID])
-        }
-        readers.append(
-          ShardReader(
-            request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image)))
+        readers.append(try start(fragments, on: group[0].shardID, at: snapshot, scope))
       }
       for reader in readers {
         try await prime(reader)
@@ -185,6 +205,21 @@ package struct QueryExecution {
       for reader in readers { reader.close() }
       throw error
     }
+  }
+
+  /// Sends one request.
+  func start(_ fragments: [ShardFragment], on shard: ShardID, at snapshot: ClusterSnapshot?, _ scope: StatementScope)
+    throws(AttemptFailure) -> ShardReader
+  {
+    try checkNotMoved(fragments)
+    var request = request(shard, fragments)
+    if let transaction = session.transaction {
+      try transaction.setSnapshot(of: &request, snapshot, isShared: shared != nil)
+    } else {
+      (request.readAt, request.askedTerm) = (snapshot?.timestamp, snapshot?.terms[shard])
+    }
+    return ShardReader(
+      request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
   }
 
   /// Fails if a tablet has moved since a REPEATABLE READ transaction used it: its new shard has no snapshot of that
@@ -239,8 +274,8 @@ package struct QueryExecution {
     return request
   }
 
-  private func encoded(_ fragment: Fragment) async throws(SQLError) -> ShardFragment {
-    let values = try await session.expressions.evaluate(fragment.parameters)
+  /// The fragment as it is sent, with the values of its parameters.
+  func encoded(_ fragment: Fragment, _ values: [StoredValue]) -> ShardFragment {
     var encoded = ShardFragment(
       tablets: fragment.tablets.map(\.reference), sql: fragment.sql,
       parameters: RowCodec.encode(values), parameterColumns: values.count, parameterRows: values.isEmpty ? 0 : 1,

@@ -207,6 +207,7 @@ struct StatementSettings {
   let explainMilliseconds: Double
   let isolation: String
   let isReadOnly: Bool
+  let isDeferrable: Bool
   let workMemoryBytes: Int
   let disabledRules: [Rule]
   let replicaReading: ReplicaReading?
@@ -227,5 +228,6 @@ struct StatementSettings {
     slowMilliseconds = min(explainMilliseconds, limit("log_min_duration_statement"))
     isolation = settings.known("default_transaction_isolation")
     isReadOnly = settings.flag("default_transaction_read_only")
+    isDeferrable = settings.flag("default_transaction_deferrable")
   }
 }

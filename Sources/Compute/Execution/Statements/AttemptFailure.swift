@@ -38,6 +38,19 @@ extension ComputeSession {
   /// Maximum number of attempts while tablets keep moving.
   private static let maximumAttempts = 20
 
+  /// Waits for what the next attempt needs. Throws if there is to be none.
+  ///
+  /// - Parameter known: the metadata index of the attempt that has failed.
+  func prepareAttempt(after failure: AttemptFailure, number: Int, known: UInt64) async throws(SQLError) {
+    switch failure {
+    case .failed(let error) where number > 3 || !transactions.dropsReplicaSnapshot(after: error): throw error
+    // The shard knows no newer route, but has not yet made its tablet ready.
+    case .replan(let index) where index <= known && number > 1: try? await loopSleep(milliseconds: number * number)
+    case .replan(let index): try await waitForMetadata(index)
+    case .failed, .snapshotLost: break
+    }
+  }
+
   /// Repeats an attempt as long as it fails because tablets have moved.
   package func withReplanning<Result>(
     _ scope: StatementScope, _ attempt: () async throws(AttemptFailure) -> Result
@@ -50,13 +63,7 @@ extension ComputeSession {
       do {
         return try await attempt()
       } catch {
-        switch error {
-        case .failed(let error) where number > 3 || !transactions.dropsReplicaSnapshot(after: error): throw error
-        // The shard knows no newer route, but has not yet made its tablet ready.
-        case .replan(let index) where index <= known && number > 1: try? await loopSleep(milliseconds: number * number)
-        case .replan(let index): try await waitForMetadata(index)
-        case .failed, .snapshotLost: break
-        }
+        try await prepareAttempt(after: error, number: number, known: known)
         // A second attempt would repeat what routines or a rowwise write have done.
         guard routines.effects == effects else { throw .heldMovingTable }
       }

@@ -165,6 +165,11 @@ package final class ComputeSession: SessionBackend {
     return texts
   }
 
+  package func knownStatement(_ sql: String) -> (any ParsedStatement)? {
+    statementsLeft = 0
+    return plans.known(sql)
+  }
+
   package func parse(_ sql: String, parameterTypes: [UInt32]) async throws(SQLError) -> any ParsedStatement {
     defer { tieLocksToTransaction() }
     return try await plans.command(sql, declaredTypes: parameterTypes) as PreparedCommand
@@ -178,15 +183,16 @@ package final class ComputeSession: SessionBackend {
     }
     guard let tree = command.tree else { return .empty }
     try transactions.refuseWhereFailed(tree)
-    try admitStatement()
+    let begun = scope?.rest == nil ? nil : scope
+    if begun == nil { try admitStatement() }
     defer { tieLocksToTransaction() }
     (routines.mayCommit, routines.hasCommitted) = (tree.runsProcedure && !isInBlock, false)
-    let scope = newScope()
+    let scope = begun ?? newScope()
     self.scope = scope
-    began(command, parameters, scope)
+    if begun == nil { began(command, parameters, scope) }
     // A statement that is a transaction of its own is repeated if a move has ended it: the client has seen nothing yet.
     var repeats =
-      transaction == nil && endsTransaction
+      (transaction == nil || begun != nil && !isInBlock) && endsTransaction
         && ([.select, .insert, .update, .delete].contains(command.kind) || tree.runsProcedure) ? 3 : 0
     while true {
       do {
@@ -211,7 +217,7 @@ package final class ComputeSession: SessionBackend {
   /// committed by itself.
   private func tieLocksToTransaction() { if tableLocks.mark > tableLocks.kept { transactions.beginImplicitly() } }
 
-  /// The checks and the fresh state with which each statement begins, also a `LookUp`.
+  /// The checks and the fresh state with which each statement begins, also on the short path.
   func admitStatement() throws(SQLError) {
     try knownAdvisoryLocks?.check()
     statementMicroseconds = services.now
@@ -220,6 +226,8 @@ package final class ComputeSession: SessionBackend {
   }
 
   package func commitImplicitTransaction() async throws(SQLError) { try await transactions.commitImplicitTransaction() }
+
+  package func commitsAtOnce() -> Bool { transactions.commitsAtOnce() }
 
   package func transactionFailed() async { await transactions.failed() }
 
@@ -230,6 +238,7 @@ package final class ComputeSession: SessionBackend {
     isClosed = true
     onClose?()
     scope?.stop(SQLError(.adminShutdown, "the client has gone"))
+    dropRest()
     scope = nil
     // Does not wait for the shards.
     if let transaction { transactions.rollback(transaction) }
@@ -273,7 +282,9 @@ package final class ComputeSession: SessionBackend {
   ) async throws(SQLError) -> StatementResult {
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
-      transactions.beginStatement(canRestart: true, isLast: endsTransaction)
+      if scope.rest == nil || transaction == nil {
+        transactions.beginStatement(canRestart: true, isLast: endsTransaction)
+      }
       if tree.writesInWith { return try await WritesInWith(session: self).run(command, tree, parameters, scope) }
       return try await runPlanned(command, tree, parameters, scope, endsTransaction: endsTransaction)
     case .block(let text):
@@ -326,16 +337,20 @@ package final class ComputeSession: SessionBackend {
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
     endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
-    try await withReplanning(scope) { () throws(AttemptFailure) in
+    if let rest = scope.rest.take() {
+      // Even a stopped statement must learn what has become of its request.
+      do { return try await rest() } catch { try await prepareAttempt(after: error, number: 1, known: 0) }
+    }
+    return try await withReplanning(scope) { () throws(AttemptFailure) in
       try await transactions.takeSnapshot(scope)
       let (analyzed, parameters) = try await failingAsync { () throws(SQLError) in
         let current = try await plans.current(command, tree, parameters)
         try admit(current.analyzed.dependencies)
         return current
       }
-      let columns = analyzed.columns.map(\.resultColumn)
       switch analyzed.plan {
       case .query(let plan):
+        let columns = analyzed.columns.map(\.resultColumn)
         let source = try await queries.open(
           plan, of: analyzed, parameters, scope, isReadAtOnce: dialect.sendsWholeResults)
         guard analyzed.command == .call else { return .rows(rows(columns, source, scope) { .selected(rows: $0) }) }
@@ -346,11 +361,19 @@ package final class ComputeSession: SessionBackend {
           analyzed, plan, parameters, scope,
           mayCommit: endsTransaction && transaction?.isBlock != true && !hasOwnCatalog
             && !analyzed.dependencies.runsRoutines)
-        let outcome = analyzed.outcome(rows: written.affected, firstID: sequences.firstOfStatement)
-        let source = try await failingAsync { () throws(SQLError) in try await written.result() }
-        return source.map { .rows(rows(columns, $0, scope) { _ in outcome }) } ?? .done(outcome)
+        return try await result(of: written, analyzed, scope)
       }
     }
+  }
+
+  func result(of written: WriteOutcome, _ analyzed: AnalyzedStatement, _ scope: StatementScope)
+    async throws(AttemptFailure) -> StatementResult
+  {
+    let outcome = analyzed.outcome(rows: written.affected, firstID: sequences.firstOfStatement)
+    guard written.rows != nil,
+      let source = try await failingAsync({ () throws(SQLError) in try await written.result() })
+    else { return .done(outcome) }
+    return .rows(rows(analyzed.columns.map(\.resultColumn), source, scope) { _ in outcome })
   }
 
   /// The result of the running statement.

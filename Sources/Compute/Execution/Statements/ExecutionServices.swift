@@ -12,6 +12,7 @@ package final class ExecutionServices {
   let definitions: any DefinitionRunner
   package let sequences: SequenceCache
   package let planCache: PlanCache
+  let keyLookups = KeyLookups()
   let names: TransactionNames
   package let coordinator: TransactionCoordinator
   package let deadlocks: DeadlockDetector

@@ -25,7 +25,12 @@ package final class PreparedCommand: ParsedStatement {
   @LoopActor var validAtIndex: UInt64?
   /// `text` with parameters in place of `literals`.
   @LoopActor var sharedText: String?
-  @LoopActor var tally: StatementTallies.Tally?
+  @LoopActor var sharedPlan: PlanCache.Entry?
+  @LoopActor private var ownTally: StatementTallies.Tally?
+  @LoopActor var tally: StatementTallies.Tally? {
+    get { sharedPlan?.tally ?? ownTally }
+    set { if let sharedPlan { sharedPlan.tally = newValue } else { ownTally = newValue } }
+  }
 
   package init(
     text: String, tree: Statement?, declaredTypes: [UInt32] = [], parameterTypes: [SQLType] = [],

@@ -44,13 +44,19 @@ package protocol SessionBackend: AnyObject {
     _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult
 
-  /// Starts a query without a task, if one request to a shard answers it. `then` is called once, later, unless the
-  /// session is closed before. No other statement follows in the implicit transaction.
+  /// The statement of a simple query, if it is the only one and needs neither the parser nor a wait.
+  func knownStatement(_ sql: String) -> (any ParsedStatement)?
+
+  /// Runs a statement without a task, if one request to a shard, or none, is all that it needs. See `execute`.
   ///
-  /// - Returns: false if `execute` has to run the statement; `then` is not called.
-  func lookUp(
-    _ statement: any ParsedStatement, parameters: [StoredValue], then: @escaping @LoopActor (LookUpAnswer) -> Void
-  ) -> Bool
+  /// - Returns: nil if `then` gets the answer: once and later, unless the session is closed before.
+  func runShort(
+    _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
+    then: @escaping @LoopActor (ShortAnswer) -> Void
+  ) -> ShortAnswer?
+
+  /// Does what `commitImplicitTransaction` does, if that needs no wait. false: nothing was done.
+  func commitsAtOnce() -> Bool
 
   /// Whether there is a transaction, implicit or a block. If not, `commitImplicitTransaction` does nothing.
   var isInTransaction: Bool { get }
@@ -75,19 +81,24 @@ package protocol SessionBackend: AnyObject {
   func close()
 }
 
-/// What `SessionBackend.lookUp` has found.
-package enum LookUpAnswer: Sendable {
-  /// All rows of the query.
-  case rows([ResultColumn], RowBatch)
+/// What `SessionBackend.runShort` has come to.
+package enum ShortAnswer: Sendable {
+  /// With all rows, if the statement returns any.
+  case done(StatementOutcome, (columns: [ResultColumn], rows: RowBatch)?)
   case failed(SQLError)
-  /// Something unusual was met, such as a tablet that has moved: `execute` has to run the statement.
-  case again
+  /// The next call must be `execute` with the same statement, which begins it or goes on with it.
+  case unfinished
 }
 
 extension SessionBackend {
-  package func lookUp(
-    _ statement: any ParsedStatement, parameters: [StoredValue], then: @escaping @LoopActor (LookUpAnswer) -> Void
-  ) -> Bool { false }
+  package func knownStatement(_ sql: String) -> (any ParsedStatement)? { nil }
+
+  package func runShort(
+    _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
+    then: @escaping @LoopActor (ShortAnswer) -> Void
+  ) -> ShortAnswer? { .unfinished }
+
+  package func commitsAtOnce() -> Bool { !isInTransaction || transactionStatus != .idle }
 
   package var isInTransaction: Bool { true }
 

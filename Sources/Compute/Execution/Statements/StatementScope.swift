@@ -32,6 +32,8 @@ package final class StatementScope {
   private var isSettled = false
   /// Set for a client's statement.
   var run: StatementRun?
+  /// Set if the statement has begun without a task: its first attempt goes on with this.
+  var rest: (@LoopActor () async throws(AttemptFailure) -> StatementResult)?
   /// What each shard has done, if EXPLAIN ANALYZE asks.
   var shardWork: [ShardID: (requests: Int, rows: Int, nanoseconds: UInt64)]?
   /// Then also what each fragment of an input has done, by `Fragment.name`.

@@ -21,9 +21,13 @@ final class RequestSeries {
   init(_ channel: RPCChannel) { (writer, reader) = channel.bidirectional(StorageMethods.executeSeries) }
 
   /// Whether a request is small, and likely to come again.
-  static func suits(_ request: ShardRequest) -> Bool {
-    guard request.fragments.count == 1, request.fragments[0].beganAt == nil else { return false }
-    return request.fragments[0].sql.utf8.count <= 4 << 10 && request.fragments[0].parameters.count <= 64 << 10
+  ///
+  /// - Parameter maximumFragments: what the node takes.
+  static func suits(_ request: ShardRequest, maximumFragments: Int) -> Bool {
+    (1...maximumFragments).contains(request.fragments.count)
+      && request.fragments.allSatisfy {
+        $0.beganAt == nil && $0.sql.utf8.count <= 4 << 10 && $0.parameters.count <= 64 << 10
+      }
   }
 
   /// Sends a request that `suits`; false if the call has ended.
@@ -35,6 +39,9 @@ final class RequestSeries {
     swap(&use.statementTimeMicroseconds, &plan.session.statementTimeMicroseconds)
     (use.transactionID, plan.transactionID) = (.init(plan.transactionID), [])
     (use.parameters, plan.fragments[0].parameters) = (.init(plan.fragments[0].parameters), [])
+    for place in plan.fragments.indices.dropFirst() {
+      use.furtherParameters.append(.init(exchange(&plan.fragments[place].parameters, with: [])))
+    }
     plan.isResumable = false
     // In MySQL's dialect, each statement of a transaction has a new savepoint.
     if !plan.savepoints.isEmpty, image().featureLevel >= FeatureLevel.applications {

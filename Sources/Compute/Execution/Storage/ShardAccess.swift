@@ -12,13 +12,6 @@ package protocol ShardAccess: AnyObject {
   /// Sends a request. The call returns its answers.
   func execute(_ request: ShardRequest) -> any ShardCall
 
-  /// Sends a read to the shard's known leader and passes all its answers to `then`, once and later.
-  ///
-  /// - Returns: a closure that cancels it, after which `then` gets a failure; nil if `execute` has to do it.
-  func ask(
-    _ request: ShardRequest, then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>) -> Void
-  ) -> (@LoopActor () -> Void)?
-
   /// Commits what a transaction wrote on a shard. Can be repeated with the same result.
   ///
   /// - Throws: `.transactionLost` if the shard does not know the transaction, because it was rolled back or the leader
@@ -92,6 +85,12 @@ package protocol ShardAccess: AnyObject {
 package protocol ShardCall: AnyObject {
   /// The next answer; nil after the last. The shard pauses while no answer is requested.
   func next() async throws(ShardFailure) -> ShardAnswer?
+
+  /// Instead of a first `next`: calls `then` once and later, with all answers or the shard's refusal. It gets nil if they are
+  /// many, or the request must be sent again. In any case `next` can go on, from the first answer.
+  ///
+  /// - Returns: false if the request has not been sent; `then` is not called.
+  func whenAnswered(_ then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void) -> Bool
 
   /// Ends the call. A waiting `next` throws `.cancelled`. The shard rolls back the statement. Does nothing after the
   /// last answer.

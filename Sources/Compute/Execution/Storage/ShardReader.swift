@@ -47,6 +47,14 @@ final class ShardReader: StatementResource {
     scope.take(self, .shardRequest)
   }
 
+  /// See `ShardCall`. The caller then either goes on with this reader, or calls `takeAnswers`.
+  func whenAnswered(_ then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void) -> Bool {
+    call.whenAnswered(then)
+  }
+
+  /// The answers that `whenAnswered` has passed on are used.
+  func takeAnswers() { end() }
+
   /// Waits for the first answer.
   func prime() async throws(ShardFailure) {
     guard pending.isEmpty, !isOver else { return }

@@ -15,13 +15,18 @@ final class StorageCall: ShardCall {
     case ended
   }
 
+  /// Most bytes of rows that `whenAnswered` takes without waiting for the client to read them.
+  private static let gatheredBytes = 1 << 20
+
   private let client: StorageClient
   private var request: ShardRequest
-  private var search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds)
+  private lazy var search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds)
   private var state = State.created
   /// Received answers that have not been taken.
   private var pending: [ShardAnswer] = []
   private var first = 0
+  /// A message that `whenAnswered` has left for `next`.
+  private var unread: (response: Kunlog_Storage_V1_ExecuteResponse, node: NodeID)?
   /// The result of the call, reported after `pending` is empty.
   private var outcome: Result<Void, ShardFailure>?
   private var isCancelled = false
@@ -49,6 +54,35 @@ final class StorageCall: ShardCall {
       ended(isGood: false)
       throw error
     }
+  }
+
+  func whenAnswered(_ then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void) -> Bool {
+    guard case .open(let answers, let node) = state, request.replicaPoint == nil else { return false }
+    let tell: @LoopActor () -> Void = { [self] in
+      if let outcome { ended(isGood: (try? outcome.get()) != nil) }
+      then(isCancelled ? nil : outcome?.map { pending })
+    }
+    var bytes = 0
+    answers.reader.onMessage = { [self] response in
+      for rows in response.rows { bytes += rows.values.count }
+      let goesOn = !response.isLast && !response.hasNotLeader && !response.hasFailure && !response.hasStaleRoute
+      if goesOn, bytes <= Self.gatheredBytes { return accept(response, refusal: nil, from: node) }
+      (answers.reader.onEnd, answers.reader.onMessage) = (nil, nil)
+      endSeries(at: response, answers)
+      let refusal = StorageMessages.refusal(response)
+      if response.hasNotLeader || refusal == .transactionLost {
+        unread = (response, node)
+      } else {
+        accept(response, refusal: refusal, from: node)
+      }
+      tell()
+    }
+    answers.reader.onEnd = { [self] error in
+      if error == nil { finish(.success(())) }
+      // A call can end while it is being made.
+      LoopActor.post(tell)
+    }
+    return true
   }
 
   /// Counts the call once.
@@ -108,13 +142,15 @@ final class StorageCall: ShardCall {
   private func send() -> Bool {
     // A transaction goes on at the node where it began: any other would say that it is lost.
     let keeper = request.isContinuation ? client.node(of: request.transactionID, on: request.shardID) : nil
-    guard let node = keeper ?? nextReplica() ?? client.leader(of: request.shardID, search),
+    guard
+      let node = keeper ?? nextReplica() ?? client.usableLeader(of: request.shardID)
+        ?? client.leader(of: request.shardID, search),
       let link = client.watchedLink(to: node)
     else {
       return false
     }
     state = .open(link.send(request), node)
-    if !request.commits { client.remember(request.transactionID, on: request.shardID, at: node) }
+    if !request.commits, keeper == nil { client.remember(request.transactionID, on: request.shardID, at: node) }
     return true
   }
 
@@ -142,15 +178,13 @@ final class StorageCall: ShardCall {
 
   /// Reads the next message. Sends the request first if necessary.
   private func advance() async throws(ShardFailure) {
+    if let (response, node) = unread.take() { return await take(response, from: node) }
     switch state {
     case .created: guard send() else { throw .unavailable(search.reason) }
     case .open(let answers, let node):
       do throws(RPCError) {
         guard let response = try await answers.reader.next() else { return finish(.success(())) }
-        if response.isLast {
-          state = .ended
-          answers.finish()
-        }
+        endSeries(at: response, answers)
         await take(response, from: node)
       } catch {
         answers.reader.cancel()
@@ -159,6 +193,12 @@ final class StorageCall: ShardCall {
     case .ended:
       throw .interrupted("the shard ended its answer early")
     }
+  }
+
+  private func endSeries(at response: Kunlog_Storage_V1_ExecuteResponse, _ answers: StorageLink.Answers) {
+    guard response.isLast else { return }
+    state = .ended
+    answers.finish()
   }
 
   private func take(_ response: Kunlog_Storage_V1_ExecuteResponse, from node: NodeID) async {
@@ -176,6 +216,11 @@ final class StorageCall: ShardCall {
       }
       return
     }
+    accept(response, refusal: refusal, from: node)
+  }
+
+  /// Takes a message of the node that answers for the shard.
+  private func accept(_ response: Kunlog_Storage_V1_ExecuteResponse, refusal: ShardFailure?, from node: NodeID) {
     if request.replicaPoint == nil { client.isLeading(node, request.shardID) }
     appliedIndex = response.appliedIndex
     client.observe(Timestamp(wire: response.clock))
@@ -188,7 +233,11 @@ final class StorageCall: ShardCall {
     }
     // The node may lead again, after a time in which it did not.
     if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }
-    pending += StorageMessages.answers(response)
+    if pending.isEmpty {
+      pending = StorageMessages.answers(response)
+    } else {
+      pending += StorageMessages.answers(response)
+    }
     if let refusal { return finish(.failure(refusal)) }
     if response.hasCommitted { pending.append(.committed) }
     if response.isLast { finish(.success(())) }

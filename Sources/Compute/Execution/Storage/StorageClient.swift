@@ -35,7 +35,7 @@ package final class StorageClient: ShardAccess {
   /// The last known leader of each shard.
   private var leaders: [ShardID: NodeID] = [:]
   /// Open transactions by shard, with the node where they run.
-  private var openTransactions: [ShardID: [[UInt8]: NodeID]] = [:]
+  private var openTransactions: [ShardID: [TransactionName: NodeID]] = [:]
   private var keepAliveTimer: LoopTimer?
   /// Shards whose leader is being looked up in advance.
   private var meeting: Set<ShardID> = []
@@ -294,7 +294,7 @@ package final class StorageClient: ShardAccess {
   }
 
   package func rollback(_ transactionID: [UInt8], on shardID: ShardID) {
-    let node = openTransactions[shardID]?[transactionID] ?? leaders[shardID]
+    let node = openTransactions[shardID]?[TransactionName(transactionID)] ?? leaders[shardID]
     forget(transactionID, on: shardID)
     // If the leader has changed, the transaction is already lost. If it cannot be reached, it will time the transaction
     // out.
@@ -334,13 +334,17 @@ package final class StorageClient: ShardAccess {
 
   /// The node to ask next: the known leader, else the replicas in turn.
   func leader(of shardID: ShardID, _ search: LeaderSearch) -> NodeID? {
-    // A new node may be named as leader before the metadata about it have arrived here.
-    if let known = leaders[shardID], links[known] != nil || image().nodes[known] != nil { return known }
+    if let known = usableLeader(of: shardID) { return known }
     guard let shard = image().shards[shardID], !shard.replicas.isEmpty else {
       search.reason = "shard \(shardID) has no replicas"
       return nil
     }
     return search.next(shard.replicas)
+  }
+
+  /// A new node may be named as leader before the metadata about it have arrived here.
+  func usableLeader(of shardID: ShardID) -> NodeID? {
+    leaders[shardID].flatMap { links[$0] != nil || image().nodes[$0] != nil ? $0 : nil }
   }
 
   func knownLeader(of shardID: ShardID) -> NodeID? { leaders[shardID] }
@@ -408,14 +412,16 @@ package final class StorageClient: ShardAccess {
   /// Records that the transaction is open on this node.
   func remember(_ transactionID: [UInt8], on shardID: ShardID, at node: NodeID) {
     guard !transactionID.isEmpty else { return }
-    openTransactions[shardID, default: [:]][transactionID] = node
+    openTransactions[shardID, default: [:]][TransactionName(transactionID)] = node
   }
 
-  func node(of transactionID: [UInt8], on shardID: ShardID) -> NodeID? { openTransactions[shardID]?[transactionID] }
+  func node(of transactionID: [UInt8], on shardID: ShardID) -> NodeID? {
+    openTransactions[shardID]?[TransactionName(transactionID)]
+  }
 
   /// Records that the transaction has ended.
   func forget(_ transactionID: [UInt8], on shardID: ShardID) {
-    openTransactions[shardID]?[transactionID] = nil
+    openTransactions[shardID]?[TransactionName(transactionID)] = nil
   }
 
   private func sendKeepAlive() {
@@ -425,7 +431,7 @@ package final class StorageClient: ShardAccess {
         let request = Kunlog_Storage_V1_KeepAliveRequest.with {
           $0.clusterID = Data(clusterID.rawValue)
           $0.shardID = shardID.rawValue
-          $0.transactionIds = entries.map { Data($0.key) }
+          $0.transactionIds = entries.map { Data($0.key.bytes) }
         }
         // Failures are ignored: the next message follows soon.
         _ = channel.unary(StorageMethods.keepAlive, request, timeoutMilliseconds: Self.keepAliveMilliseconds) { _ in }

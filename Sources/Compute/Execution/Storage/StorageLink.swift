@@ -35,6 +35,8 @@ final class StorageLink {
   private var idle: [RequestSeries] = []
   /// When the next series may be opened, on the loop's clock; `.max` while one is being opened.
   private var nextOpening: UInt64 = 0
+  /// Of a request in a series, as the node has said for the last one that was opened.
+  private var maximumFragments = 1
 
   init(host: String, port: Int, tls: TLSConfiguration?, clusterID: ClusterID, image: @escaping @LoopActor () -> Image) {
     self.host = host
@@ -48,7 +50,7 @@ final class StorageLink {
   var isAwaited: Bool { channel.pendingCalls > idle.count }
 
   func send(_ request: ShardRequest) -> Answers {
-    if RequestSeries.suits(request) {
+    if RequestSeries.suits(request, maximumFragments: maximumFragments) {
       while let series = idle.popLast() {
         if series.send(request, clusterID, image: image) {
           return Answers(reader: series.reader, series: series, link: self)
@@ -72,8 +74,8 @@ final class StorageLink {
     guard Loop.now >= nextOpening, channel.isConnected else { return }
     nextOpening = .max
     let series = RequestSeries(channel)
-    series.reader.onMessage = { [self] _ in
-      nextOpening = 0
+    series.reader.onMessage = { [self] greeting in
+      (nextOpening, maximumFragments) = (0, greeting.takesFragments ? StorageMethods.seriesFragments : 1)
       rest(series)
     }
     series.reader.onEnd = { [self] _ in nextOpening = Loop.now + Self.retryNanoseconds }

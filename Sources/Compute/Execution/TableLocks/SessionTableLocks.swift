@@ -157,6 +157,9 @@ package final class SessionTableLocks {
     if releaseHere(to: mark) || hasDefined { await publish() }
   }
 
+  /// Whether no other node knows of them, or has to.
+  var areAllHere: Bool { strongCount == 0 && !hasNews && (try? checkNotLost()) != nil }
+
   /// The same without waiting for other nodes.
   func releaseSoon() {
     if releaseHere(to: 0) { LoopActor.start { await self.publish() } }

@@ -120,6 +120,14 @@ package struct TableLockCommands {
     for sequence in dependencies.advancedSequences { own.hold(TableLock(sequence, .rowExclusive)) }
   }
 
+  /// Takes a weak lock if it is free.
+  func takesAtOnce(_ lock: TableLock) -> Bool {
+    let missing = lock.withPartitions(in: session.image).filter { !own.holds($0) }
+    guard missing.isEmpty || session.services.tableLocks.queue.admits(missing, own.owner) else { return false }
+    for lock in missing { own.hold(lock) }
+    return true
+  }
+
   /// Locks a sequence that no plan has named, and returns it. A restart in a block replaces it by another one.
   func take(_ sequence: SequenceDefinition) async throws(SQLError) -> SequenceDefinition {
     let lock = TableLock(sequence.id, .rowExclusive)

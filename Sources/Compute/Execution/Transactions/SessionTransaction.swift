@@ -130,9 +130,10 @@ package final class SessionTransaction {
     return try await body()
   }
 
-  /// Whether it is a block whose queries share no snapshot, and see the catalog that all see.
-  var readsAlone: Bool {
-    isBlock && !hasFailed && !isRepeatableRead && !writesNewest && definitions == nil && replicaReading == nil
+  /// Whether it is a block whose next statement needs no snapshot that it lacks, and sees the catalog that all see.
+  var needsOnlyRequests: Bool {
+    isBlock && !hasFailed && !writesNewest && definitions == nil && replicaReading == nil
+      && (!isRepeatableRead || snapshot != nil && announcedTables.isEmpty)
   }
 
   /// Whether a read of the shard must be part of the transaction.

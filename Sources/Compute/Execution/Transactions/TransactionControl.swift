@@ -37,7 +37,7 @@ package struct TransactionControl {
       number: session.services.names.nextNumber(atMicroseconds: session.services.now))
     transaction.setIsolation(session.statementSettings.isolation, session.dialect)
     transaction.replicaReading = session.statementSettings.replicaReading
-    transaction.isDeferrable = session.settings.flag("default_transaction_deferrable")
+    transaction.isDeferrable = session.statementSettings.isDeferrable
     return transaction
   }
 
@@ -56,7 +56,7 @@ package struct TransactionControl {
     }
   }
 
-  private func begin(_ statement: TransactionStatement) throws(SQLError) -> String {
+  func begin(_ statement: TransactionStatement) throws(SQLError) -> String {
     let name = statement.isStart ? "START TRANSACTION" : "BEGIN"
     if let transaction = session.transaction, transaction.isBlock {
       session.report(.warning(.activeSQLTransaction, "there is already a transaction in progress"))
@@ -191,6 +191,20 @@ package struct TransactionControl {
     try await complete(implicit)
     session.transaction = nil
     try await commitAndEnd(implicit)
+  }
+
+  /// The same for one that has left nothing anywhere but weak table locks. false: nothing was done.
+  func commitsAtOnce() -> Bool {
+    guard let implicit = session.transaction, !implicit.isBlock else { return true }
+    guard implicit.joined.isEmpty, implicit.references.isEmpty, implicit.definitions == nil,
+      implicit.definitionCount == 0,
+      implicit.pending.triggers.isEmpty, implicit.pending.isSilent, session.usedAdvisoryLocks == nil,
+      session.temporary.onCommit.isEmpty, session.tableLocks.areAllHere
+    else { return false }
+    session.transaction = nil
+    settingsAfterTransaction(isCommitted: true)
+    session.tableLocks.releaseSoon()
+    return true
   }
 
   private func commitAndEnd(_ transaction: SessionTransaction) async throws(SQLError) {

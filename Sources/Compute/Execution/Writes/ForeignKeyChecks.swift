@@ -19,9 +19,7 @@ struct ForeignKeyChecks {
   /// Checks what a statement has done, or notes it for the end of the transaction.
   func check(_ keys: CheckedKeys, _ scope: StatementScope) async throws(SQLError) {
     try await UniqueKeyChecks(session: session).check(keys, scope)
-    guard let transaction = session.transaction, session.checksForeignKeys, !session.isReplica,
-      session.image.option(OptionName.uncheckedReferences, of: keys.checks.tableID) == nil
-    else { return }
+    guard let transaction = session.transaction, areMade(for: keys.checks) else { return }
     // The statement's changes are there: it cannot begin again if a tablet moves.
     transaction.canRestart = false
     if let place = keys.halfNull { throw halfNull(keys.checks.referencing[place].reference) }
@@ -51,6 +49,12 @@ struct ForeignKeyChecks {
         try await checkNeeded(needed.keys, reference, scope)
       }
     }
+  }
+
+  /// Whether neither the session nor the table has turned them off.
+  func areMade(for checks: ReferenceChecks) -> Bool {
+    session.checksForeignKeys && !session.isReplica
+      && session.image.option(OptionName.uncheckedReferences, of: checks.tableID) == nil
   }
 
   /// A foreign key as it is now; nil if it was dropped. Plans for the referenced table do not follow its changes.
@@ -135,7 +139,7 @@ struct ForeignKeyChecks {
     guard !keys.isEmpty else { return [] }
     try await session.lockCommands.take([TableLock(key.referencedTableID, .rowShare)])
     let found = try await session.withReplanning(scope) { () throws(AttemptFailure) in
-      guard let lookup = KeyLookup(key, image: session.image) else { return Set<[StoredValue]>() }
+      guard let lookup = session.services.keyLookups.lookup(key, .find, session) else { return Set<[StoredValue]>() }
       let fragments = lookup.fragments(keys, near: session.transaction?.joined ?? []).map { part in
         WriteFragment(fragment: part.fragment, rows: part.rows.map { keys[$0] }, isLookup: true)
       }

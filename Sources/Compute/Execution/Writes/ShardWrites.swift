@@ -39,7 +39,7 @@ struct ShardWrites {
       mayCommit && queues.count == 1 && transaction.joined.isEmpty
       && (outcome.rows == nil
         || fragments.allSatisfy { $0.isInsert || $0.isLookup }
-          && fragments.reduce(0) { $0 + $1.rows.count } <= Self.returningRowsWithCommit)
+          && fragments.rowCount <= Self.returningRowsWithCommit)
     var isFirst = isFirst
     outcome.rowNumbers = []
     while let first = queues.firstIndex(where: { !$0.isAtEnd }) {
@@ -120,7 +120,14 @@ struct ShardWrites {
     -> ShardReader
   {
     if !commits { try await session.transactions.takeSnapshot(scope, joins: true) }
-    return start(try request(chunk, transaction, commits: commits), chunk, transaction)
+    return try startAtOnce(chunk, transaction, commits: commits)
+  }
+
+  /// The transaction must have the snapshot that it needs.
+  func startAtOnce(_ chunk: WriteChunk, _ transaction: SessionTransaction, commits: Bool) throws(AttemptFailure)
+    -> ShardReader
+  {
+    start(try request(chunk, transaction, commits: commits), chunk, transaction)
   }
 
   private func request(_ chunk: WriteChunk, _ transaction: SessionTransaction, commits: Bool) throws(AttemptFailure)
@@ -154,7 +161,7 @@ struct ShardWrites {
   }
 
   /// Adds a request's result to the outcome.
-  private func finish(
+  func finish(
     _ reader: ShardReader, _ chunk: WriteChunk, isFirst: Bool, _ outcome: inout WriteOutcome
   ) async throws(AttemptFailure) {
     let request = reader.request
@@ -167,17 +174,11 @@ struct ShardWrites {
     var finished = 0
     do {
       while let answer = try await reader.nextAnswer() {
+        try outcome.add(answer, to: chunk)
         switch answer {
-        case .rows(let fragment, let rowCount, let values):
-          let source = chunk.sources[fragment].fragment
-          guard !source.fragment.isCopy else { continue }
-          try outcome.add(
-            ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values), isNumbered: source.isNumbered)
-          if !source.isNumbered, !request.commits { try await outcome.storeRows() }
-        case .done(let fragment, let affected):
-          let source = chunk.sources[fragment].fragment
-          if source.isLookup { outcome.lookedUp += affected } else { outcome.add(affected, by: source.fragment) }
-          finished += 1
+        case .rows(let fragment, _, _):
+          if !chunk.sources[fragment].fragment.isNumbered, !request.commits { try await outcome.storeRows() }
+        case .done: finished += 1
         case .committed: return scope.settle()
         }
       }

@@ -37,6 +37,10 @@ struct WriteFragment {
   var locking: WriteLocking { isLockOnly ? .tablet : fragment.isKeyed ? .keyedRows : .rows }
 }
 
+extension [WriteFragment] {
+  var rowCount: Int { reduce(0) { $0 + $1.rows.count } }
+}
+
 /// The fragments of one request, with the rows from which they were made, for errors.
 struct WriteChunk {
   var shardID: ShardID

@@ -39,7 +39,7 @@ extension WriteExecution {
     _ scope: StatementScope, mayCommit: Bool
   ) async throws(AttemptFailure) {
     var arbiter = InsertArbiter(plan)
-    let (slices, lastRows) = try await failingAsync { () throws(SQLError) in
+    var (slices, lastRows) = try await failingAsync { () throws(SQLError) in
       var slices: [Slice] = []
       var values: [[StoredValue]] = []
       for start in stride(from: 0, to: rows.count, by: Self.sliceRows) {
@@ -56,6 +56,10 @@ extension WriteExecution {
       try await insertWithReferences(slices[0].fragments, lastRows, plan, &outcome, scope)
     {
       return
+    }
+    if slices.count == 1, let locks = referenceLocks(slices[0].fragments, lastRows, plan) {
+      slices[0].fragments += locks
+      outcome.lookups = locks.rowCount
     }
     for (place, slice) in slices.enumerated() {
       try await send(

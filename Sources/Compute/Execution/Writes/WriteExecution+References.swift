@@ -2,9 +2,9 @@ import EventLoop
 import Metadata
 import SQLPlan
 import SQLTypes
+import TableLocking
 
-/// INSERT of a few rows that refer to rows on their own shard: one request inserts them, locks what they refer to, and
-/// commits.
+/// INSERT of a few rows that refer to rows on their own shard: one request inserts them and locks what they refer to.
 extension WriteExecution {
   private static let maximumRows = 100
   /// So that there is one request (`WriteChunks`).
@@ -17,7 +17,7 @@ extension WriteExecution {
     _ scope: StatementScope
   ) async throws(AttemptFailure) -> Bool {
     guard plan.checks != nil, session.checksForeignKeys, session.transaction?.joined.isEmpty == true,
-      let lookups = lookups(fragments, rows, plan)
+      let lookups = lookups(fragments, rows, plan, for: [.lock, .require])
     else { return false }
     var tried = outcome
     do throws(AttemptFailure) {
@@ -32,9 +32,22 @@ extension WriteExecution {
     return true
   }
 
+  /// The fragments that lock the referenced rows within a transaction; nil if `ForeignKeyChecks` must decide when and whether to.
+  func referenceLocks(_ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan) -> [WriteFragment]? {
+    guard let checks = plan.checks, let transaction = session.transaction,
+      session.foreignKeyChecks.areMade(for: checks),
+      !checks.referencing.contains(where: { transaction.references.defers($0.reference.key) }),
+      let lookups = lookups(fragments, rows, plan, for: [.lock]),
+      checks.referencing.allSatisfy({
+        session.lockCommands.takesAtOnce(TableLock($0.reference.key.referencedTableID, .rowShare))
+      })
+    else { return nil }
+    return lookups
+  }
+
   /// The fragments that lock the referenced rows; nil if more must be done.
   private func lookups(
-    _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan
+    _ fragments: [WriteFragment], _ rows: [[StoredValue]], _ plan: InsertPlan, for purposes: [KeyLookup.Purpose]
   ) -> [WriteFragment]? {
     guard let checks = plan.checks, checks.distinct.isEmpty, plan.isPlain, rows.count <= Self.maximumRows,
       rows.joined().reduce(0, { $0 + $1.memoryBytes }) <= Self.maximumBytes,
@@ -55,8 +68,8 @@ extension WriteExecution {
         }
       }
       guard !needed.keys.isEmpty else { continue }
-      for purpose in [KeyLookup.Purpose.lock, .require] {
-        guard let lookup = KeyLookup(key, image: session.image, purpose) else { return nil }
+      for purpose in purposes {
+        guard let lookup = session.services.keyLookups.lookup(key, purpose, session) else { return nil }
         let parts = lookup.fragments(needed.keys, near: [shard])
         guard parts.allSatisfy({ $0.fragment.shardID == shard }),
           parts.reduce(0, { $0 + $1.rows.count }) == needed.keys.count

@@ -21,11 +21,7 @@ package struct WriteExecution {
     session.transaction?.isWriting = true
     defer { session.transaction?.isWriting = false }
     for locks in analyzed.subqueryLocks { try await lock(locks, parameters, scope) }
-    try failing { () throws(SQLError) in
-      try session.transactions.checkWritable(analyzed.commandName)
-      try session.checkIsNoMaterializedView(analyzed.writtenTable)
-      if analyzed.command != .insert { try session.checkReplicaIdentity(analyzed) }
-    }
+    try failing { () throws(SQLError) in try admit(analyzed) }
     var outcome = WriteOutcome(returning: analyzed.columns.count, checks: plan.checks, session)
     switch plan {
     case .insert(let insert): try await self.insert(insert, parameters, &outcome, scope, mayCommit: mayCommit)
@@ -34,18 +30,35 @@ package struct WriteExecution {
       do throws(AttemptFailure) {
         try await write(modify, parameters, &outcome, scope, mayCommit: mayCommit)
       } catch {
-        guard let reinsertion = modify.reinsertion, case .failed(let failure) = error,
+        guard case .rowwise(let reinsertion)? = modify.reinsertion, case .failed(let failure) = error,
           failure.sqlState == .uniqueViolation
         else { throw error }
         // The shard has undone the statement, which wrote a single tablet.
         return try await write(reinsertion, parameters, analyzed.columns.count, scope)
       }
     }
-    if let keys = outcome.keys {
+    try await conclude(&outcome, scope)
+    return outcome
+  }
+
+  /// Throws if the session may not run the write now.
+  func admit(_ analyzed: AnalyzedStatement) throws(SQLError) {
+    try session.transactions.checkWritable(analyzed.commandName)
+    let table = analyzed.writtenTable
+    try session.checkIsNoMaterializedView(table)
+    if analyzed.command != .insert, let table {
+      try session.checkReplicaIdentity(of: table, deletes: analyzed.command == .delete)
+    }
+  }
+
+  /// Does what is left once the tablets have the rows.
+  func conclude(_ outcome: inout WriteOutcome, _ scope: StatementScope) async throws(AttemptFailure) {
+    if let keys = outcome.uncheckedKeys {
+      session.transaction?.isWriting = true
+      defer { session.transaction?.isWriting = false }
       try await failingAsync { () throws(SQLError) in try await session.foreignKeyChecks.check(keys, scope) }
     }
     session.skippedRows = outcome.offered - outcome.affected
-    return outcome
   }
 
   /// Runs a write that the compute node itself has written, on the newest rows. Returns the number of changed rows.
@@ -169,9 +182,9 @@ extension ComputeSession {
 
 extension ComputeSession {
   /// Throws 55000 for an update or delete that subscribers could not apply.
-  fileprivate func checkReplicaIdentity(_ analyzed: AnalyzedStatement) throws(SQLError) {
-    guard !isAltering, let table = analyzed.writtenTable else { return }
-    let (index, deletes) = (services.metadata.catalogIndex, analyzed.command == .delete)
+  fileprivate func checkReplicaIdentity(of table: ObjectID, deletes: Bool) throws(SQLError) {
+    guard !isAltering else { return }
+    let index = services.metadata.catalogIndex
     if identified.index != index { identified = (index, [], []) }
     guard hasOwnCatalog || !(deletes ? identified.deleted : identified.updated).contains(table) else { return }
     try Publications(of: databaseID, image).checkIdentity(of: table, for: deletes ? .delete : .update)

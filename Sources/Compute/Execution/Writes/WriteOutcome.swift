@@ -12,6 +12,8 @@ package struct WriteOutcome {
   var offered = 0
   /// Rows that lookups have found.
   var lookedUp = 0
+  /// Set if all rows that the new ones refer to were looked up in their request: so many.
+  var lookups: Int?
   /// The last rows that tablets have returned; nil if they return none.
   var rows: RowBatch?
   /// The earlier rows of a statement's RETURNING.
@@ -22,6 +24,9 @@ package struct WriteOutcome {
   var rowNumbers: [Int] = []
   /// For a mirror table, the changed rows of each copy.
   private var affectedByShard: [ShardID: Int] = [:]
+
+  /// What foreign keys still have to check.
+  var uncheckedKeys: CheckedKeys? { lookups == lookedUp ? nil : keys }
 
   /// An empty result.
   ///
@@ -61,6 +66,21 @@ package struct WriteOutcome {
     guard let store, let batch = rows, batch.rowCount >= WriteExecution.sliceRows else { return }
     rows = RowBatch(columnCount: batch.columnCount)
     try await store.append(batch)
+  }
+
+  /// Adds a part of the answer to the chunk's request.
+  mutating func add(_ answer: ShardAnswer, to chunk: WriteChunk) throws(SQLError) {
+    switch answer {
+    case .rows(let fragment, let rowCount, let values):
+      guard !chunk.sources[fragment].fragment.fragment.isCopy else { return }
+      try add(
+        ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values),
+        isNumbered: chunk.sources[fragment].fragment.isNumbered)
+    case .done(let fragment, let affected):
+      let source = chunk.sources[fragment].fragment
+      if source.isLookup { lookedUp += affected } else { add(affected, by: source.fragment) }
+    case .committed: break
+    }
   }
 
   /// Each row has the columns of RETURNING, those that foreign keys check, and its number.

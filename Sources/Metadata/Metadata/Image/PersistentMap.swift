@@ -1,4 +1,5 @@
 import HashTreeCollections
+import SQLTypes
 
 /// A map whose copies share structure, so that an old image costs only the differences. It is unordered.
 ///
@@ -85,6 +86,10 @@ package enum StoredKey: Sendable, Hashable {
   case relation(RelationKey)
   case function(FunctionKey)
   case transaction(GlobalTransactionID)
+
+  package func _rawHashValue(seed: Int) -> Int {
+    if case .number(let number) = self { QuickHash.of(number, seed: seed) } else { QuickHash.slowly(self, seed: seed) }
+  }
 }
 
 extension PersistentKey where Self: RawRepresentable, RawValue: FixedWidthInteger {

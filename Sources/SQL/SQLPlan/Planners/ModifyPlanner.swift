@@ -65,7 +65,7 @@ struct ModifyPlanner {
     guard !byRow, !isWatched, analyzer.mysql?.contains(.warns) != true, var plan = try direct() else {
       return .rowwise(try rowwise())
     }
-    if shiftsKeys { plan.reinsertion = try rowwise() }
+    if shiftsKeys { plan.reinsertion = .rowwise(try rowwise()) }
     return .modify(plan)
   }
 

@@ -103,15 +103,13 @@ package struct Planner: Sendable {
     default: throw SQLError(.featureNotSupported, "this statement cannot be planned")
     }
     try analyzer.checkParameters()
-    var analyzed = AnalyzedStatement(
+    return AnalyzedStatement(
       command: command, parameterTypes: analyzer.parameterTypes,
       columns: columns.map {
         OutputColumn(name: $0.name, type: $0.type, tableOID: $0.tableOID, columnNumber: $0.columnNumber)
       },
-      plan: plan, plannedAtIndex: image.index, dependencies: analyzer.dependencies.withIndexes(in: image))
-    (analyzed.subqueryLocks, analyzed.isVolatile) = (analyzer.subqueryLocks, isVolatile)
-    analyzed.warnings = analyzer.warnings
-    return analyzed
+      plan: plan, plannedAtIndex: image.index, dependencies: analyzer.dependencies.withIndexes(in: image),
+      subqueryLocks: analyzer.subqueryLocks, isVolatile: isVolatile, warnings: analyzer.warnings)
   }
 
   /// The plan for COPY table (columns) FROM: each row has the stored values of these columns, whose types are also

@@ -5,36 +5,41 @@ import TabletSQL
 // The planner's output for the executor. A plan is made once per statement text and parameter types, and cached; `bind`
 // turns it and the parameter values into the fragments to send. These are all values: no I/O happens here.
 
-/// A statement with resolved names and types, and its plan.
-package struct AnalyzedStatement: Sendable {
+/// A statement with resolved names and types, and its plan. A class, because each execution passes it on many times.
+package final class AnalyzedStatement: Sendable {
   /// The command in the CommandComplete tag; for INSERT, the tag also has the oid 0.
   package enum Command: Sendable, Hashable { case select, insert, update, delete, merge, call }
-  package var command: Command
+  package let command: Command
   /// Types of $1, $2 …, given or inferred.
-  package var parameterTypes: [SQLType]
+  package let parameterTypes: [SQLType]
   /// Columns of the result; empty for writes without RETURNING.
-  package var columns: [OutputColumn]
-  package var plan: Plan
-  /// The metadata index that the plan was made at; all its requests carry it.
-  package var plannedAtIndex: UInt64
+  package let columns: [OutputColumn]
+  package let plan: Plan
+  /// The metadata index that the plan was made at; 0 if it was made for a former image, and so is never current.
+  package let plannedAtIndex: UInt64
   /// The objects that the plan depends on; see `isCurrent(in:)`.
-  package var dependencies: PlanDependencies
+  package let dependencies: PlanDependencies
   /// FOR UPDATE in subqueries and views locks whole tablets, before the statement runs.
-  package var subqueryLocks: [TabletLocks] = []
+  package let subqueryLocks: [TabletLocks]
   /// Whether a query's own expressions give other values each time.
-  package var isVolatile = false
+  package let isVolatile: Bool
   /// Of MySQL's dialect: what each execution warns of.
-  package var warnings: [SQLError] = []
+  package let warnings: [SQLError]
+
   package init(
     command: Command, parameterTypes: [SQLType], columns: [OutputColumn], plan: Plan, plannedAtIndex: UInt64,
-    dependencies: PlanDependencies
+    dependencies: PlanDependencies, subqueryLocks: [TabletLocks], isVolatile: Bool, warnings: [SQLError]
   ) {
-    self.command = command
-    self.parameterTypes = parameterTypes
-    self.columns = columns
-    self.plan = plan
-    self.plannedAtIndex = plannedAtIndex
-    self.dependencies = dependencies
+    (self.command, self.parameterTypes, self.columns, self.plan) = (command, parameterTypes, columns, plan)
+    (self.plannedAtIndex, self.dependencies, self.subqueryLocks) = (plannedAtIndex, dependencies, subqueryLocks)
+    (self.isVolatile, self.warnings) = (isVolatile, warnings)
+  }
+
+  /// The same plan, with another `plannedAtIndex`.
+  package func planned(at index: UInt64) -> AnalyzedStatement {
+    AnalyzedStatement(
+      command: command, parameterTypes: parameterTypes, columns: columns, plan: plan, plannedAtIndex: index,
+      dependencies: dependencies, subqueryLocks: subqueryLocks, isVolatile: isVolatile, warnings: warnings)
   }
 
   /// Whether the plan is still valid in this image. If so, requests may carry the image's index.
@@ -161,6 +166,7 @@ package struct SQLTemplate: Sendable, Hashable {
   /// The text for these tablets and values of $1, $2 …
   package func sql(_ tablets: [TabletTarget], _ values: [StoredValue] = [], keys: [String] = []) -> String {
     var text = ""
+    text.reserveCapacity(parts.reduce(0) { if case .text(let piece) = $1 { $0 + piece.utf8.count } else { $0 + 12 } })
     var isSkipped = false
     for part in parts where !isSkipped || part == .end {
       switch part {
@@ -425,7 +431,7 @@ package struct ModifyPlan: Sendable {
   package var isKeyed: Bool
   package var checks: ReferenceChecks?
   /// For an UPDATE that can give a row the key of another one that it changes later: what to run if that happens.
-  package var reinsertion: RowwisePlan?
+  package var reinsertion: WritePlan?
 }
 
 /// The rows that a query locks: those that it returns. It also returns their tablets and keys.

@@ -635,6 +635,7 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: Sendable {
   package var plan: UInt32 = 0
 
   /// A serialized `ExecuteRequest` with one fragment, which the number stands for from now on; empty: as before.
+  /// It may have up to 16 if the call's first answer has `takes_fragments`.
   package var definition: Data = Data()
 
   /// These replace the fields of the same names in the plan, its fragment and its session.
@@ -668,6 +669,9 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: Sendable {
 
   /// Unless it is empty. Since feature level 15.
   package var savepoints: [UInt32] = []
+
+  /// For the fragments after the first.
+  package var furtherParameters: [Data] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -829,6 +833,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
   package var appliedIndex: UInt64 {
     get {_storage._appliedIndex}
     set {_uniqueStorage()._appliedIndex = newValue}
+  }
+
+  /// In the first message of `ExecuteSeries`: plans may have several fragments.
+  package var takesFragments: Bool {
+    get {_storage._takesFragments}
+    set {_uniqueStorage()._takesFragments = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -2367,7 +2377,7 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SeriesRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2385,6 +2395,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       case 8: try { try decoder.decodeSingularMessageField(value: &self._readAt) }()
       case 9: try { try decoder.decodeSingularMessageField(value: &self._clock) }()
       case 10: try { try decoder.decodeRepeatedUInt32Field(value: &self.savepoints) }()
+      case 11: try { try decoder.decodeRepeatedBytesField(value: &self.furtherParameters) }()
       default: break
       }
     }
@@ -2425,6 +2436,9 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     if !self.savepoints.isEmpty {
       try visitor.visitPackedUInt32Field(value: self.savepoints, fieldNumber: 10)
     }
+    if !self.furtherParameters.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.furtherParameters, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2439,6 +2453,7 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     if lhs._readAt != rhs._readAt {return false}
     if lhs._clock != rhs._clock {return false}
     if lhs.savepoints != rhs.savepoints {return false}
+    if lhs.furtherParameters != rhs.furtherParameters {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2571,7 +2586,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -2586,6 +2601,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _clock: Kunlog_Storage_V1_Timestamp? = nil
     var _term: UInt64 = 0
     var _appliedIndex: UInt64 = 0
+    var _takesFragments: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2608,6 +2624,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _clock = source._clock
       _term = source._term
       _appliedIndex = source._appliedIndex
+      _takesFragments = source._takesFragments
     }
   }
 
@@ -2638,6 +2655,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 10: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
         case 11: try { try decoder.decodeSingularUInt64Field(value: &_storage._term) }()
         case 12: try { try decoder.decodeSingularUInt64Field(value: &_storage._appliedIndex) }()
+        case 13: try { try decoder.decodeSingularBoolField(value: &_storage._takesFragments) }()
         default: break
         }
       }
@@ -2686,6 +2704,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       if _storage._appliedIndex != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._appliedIndex, fieldNumber: 12)
       }
+      if _storage._takesFragments != false {
+        try visitor.visitSingularBoolField(value: _storage._takesFragments, fieldNumber: 13)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2707,6 +2728,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._clock != rhs_storage._clock {return false}
         if _storage._term != rhs_storage._term {return false}
         if _storage._appliedIndex != rhs_storage._appliedIndex {return false}
+        if _storage._takesFragments != rhs_storage._takesFragments {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -1,5 +1,6 @@
-import SQLTypes
 import CSQLite
+import Glibc
+import SQLTypes
 import SQLite
 import StorageEngine
 import TabletSQL
@@ -188,7 +189,13 @@ final class ChangeRecorder {
   }
 
   private func recordUpdate() {
-    let isChanged = (0..<columnCount).map { !values[places[$0]].elementsEqual(values[places[columnCount + $0]]) }
+    let isChanged = values.withUnsafeBytes { [places, columnCount] values in
+      (0..<columnCount).map { column in
+        let (old, new) = (places[column], places[columnCount + column])
+        return old.count != new.count
+          || memcmp(values.baseAddress! + old.lowerBound, values.baseAddress! + new.lowerBound, old.count) != 0
+      }
+    }
     guard isChanged.contains(true) else {
       counts.unchanged += 1
       if logsUnchangedRows, let column = plainColumns.min(by: { places[$0].count < places[$1].count }) {

@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLite
@@ -12,8 +13,9 @@ extension SQLiteEngine {
   /// Changesets up to this size are read and applied on the loop.
   static let briefChangeBytes = 2 << 10
 
-  package func lookUp(_ fragment: ShardFragment, session: ShardSession) -> EncodedRows? {
+  package func lookUp(_ fragment: ShardFragment, session: ShardSession, in id: TransactionName?) -> EncodedRows? {
     guard fragment.tablets.count == 1, let tablet = fragment.tablets.first, !fragment.isWrite,
+      id.map({ transactions[$0]?.seesOnlyCommits(of: tablet.id) == true }) ?? true,
       let summary = tablets[tablet.id], summary.isUsable, summary.definitionIndex == tablet.definitionIndex,
       let history = history[tablet.id], let fork = history.readOnlyFork, let connection = pool.takeIdle(.reader, [fork])
     else { return nil }

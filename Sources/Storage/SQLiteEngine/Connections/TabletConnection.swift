@@ -401,6 +401,14 @@ package final class TabletConnection: @unchecked Sendable {
 
 /// The columns of a tablet's table, read from its file.
 struct TabletColumns {
+  /// The SQL that applies changes, as far as it has been needed.
+  final class Texts {
+    var delete: String?
+    /// By the numbers of the changed columns.
+    var updates: [[Int]: String] = [:]
+  }
+
+  let texts = Texts()
   /// In the table's order, including a hidden key.
   let names: [String]
   /// Indexes of the key columns in `names`.

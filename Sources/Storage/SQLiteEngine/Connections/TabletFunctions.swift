@@ -28,9 +28,11 @@ final class TabletFunctions {
   /// Sets what now(), current_user and similar functions return.
   func setSession(_ session: ShardSession) {
     context.leaveRecordedSessions()
-    guard session != self.session else { return }
     context.conversion.transactionTimestamp = session.transactionTimeMicroseconds
     context.statementTimestamp = session.statementTimeMicroseconds
+    self.session?.transactionTimeMicroseconds = session.transactionTimeMicroseconds
+    self.session?.statementTimeMicroseconds = session.statementTimeMicroseconds
+    guard session != self.session else { return }
     if session.timeZone != self.session?.timeZone {
       context.conversion.timeZone = context.conversion.zone(named: session.timeZone) ?? .utc
     }

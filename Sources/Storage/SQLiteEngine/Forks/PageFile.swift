@@ -1,5 +1,6 @@
 import CSQLite
 import Metadata
+import SQLTypes
 import Synchronization
 
 /// A private, writable copy of a tablet. Making one copies nothing.
@@ -14,6 +15,12 @@ struct Fork: Sendable {
 ///
 /// Unchecked: one job at a time uses a file that is written. Many may read one that never is.
 final class PageFile: @unchecked Sendable {
+  private struct Number: Hashable {
+    let value: Int
+    init(_ value: Int) { self.value = value }
+    func _rawHashValue(seed: Int) -> Int { QuickHash.of(UInt64(value), seed: seed) }
+  }
+
   private static let lastStamp = Atomic<UInt64>(0)
 
   /// A number that was never given out before.
@@ -21,7 +28,7 @@ final class PageFile: @unchecked Sendable {
 
   let store: PageStore
   private let base: TabletVersion?
-  private var pages: [Int: PageStore.Page] = [:]
+  private var pages: [Number: PageStore.Page] = [:]
   private(set) var size: Int
   /// Files with the same stamp have the same bytes.
   private(set) var stamp: UInt64
@@ -44,7 +51,7 @@ final class PageFile: @unchecked Sendable {
   func read(into bytes: UnsafeMutableRawPointer, at start: Int, count: Int) -> Int32 {
     let present = max(0, min(count, size - start))
     let result = forEachPage(start, present) { number, offset, count, done in
-      if let page = pages[number] {
+      if let page = pages[Number(number)] {
         return page.read(into: bytes + done, offset: offset, count: count) ? SQLITE_OK : SQLITE_IOERR
       }
       if let base, number < base.pageCount {
@@ -64,8 +71,9 @@ final class PageFile: @unchecked Sendable {
     if base != nil { stamp = Self.newStamp() }
     size = max(size, start + count)
     let result = forEachPage(start, count) { number, offset, count, done in
-      guard let page = pages[number] ?? store.page() else { return SQLITE_FULL }
-      pages[number] = page
+      let known = pages[Number(number)]
+      guard let page = known ?? store.page() else { return SQLITE_FULL }
+      if known == nil { pages[Number(number)] = page }
       return page.write(bytes + done, offset: offset, count: count) ? SQLITE_OK : SQLITE_FULL
     }
     if result != SQLITE_OK { isDamaged = true }
@@ -76,7 +84,7 @@ final class PageFile: @unchecked Sendable {
     for number in stride(
       from: (newSize + PageStore.pageBytes - 1) / PageStore.pageBytes, through: size / PageStore.pageBytes, by: 1)
     {
-      pages[number] = nil
+      pages[Number(number)] = nil
     }
     size = newSize
   }

@@ -49,10 +49,14 @@ final class PageStore: Sendable {
   /// Freeing this many pages takes about a millisecond.
   private static let manyPages = 4096
 
+  private static let maximumSpare = 64
+
   private let file: SlotFile
   private let closer: WorkerThread
   private let maximumPages: Int
   private let pagesInMemory = Atomic(0)
+  /// The addresses of freed pages. Each write needs several for a moment, and malloc is slow for their size.
+  private let spare = Mutex<[UInt]>([])
 
   init(directory: String, memoryBytes: Int, closer: WorkerThread) {
     file = SlotFile(path: "\(directory)/PAGES", slotBytes: Self.pageBytes, closer: closer)
@@ -60,13 +64,16 @@ final class PageStore: Sendable {
     maximumPages = memoryBytes / Self.pageBytes
   }
 
+  deinit { for address in spare.withLock({ $0 }) { UnsafeMutableRawPointer(bitPattern: address)?.deallocate() } }
+
   /// Whether reading a page may wait for the disk.
   var hasSpilled: Bool { file.isInUse }
 
   /// A new page; nil if the file cannot be created.
   func page() -> Page? {
     if pagesInMemory.add(1, ordering: .relaxed).newValue <= maximumPages {
-      return Page(.memory(.allocate(byteCount: Self.pageBytes, alignment: 8)), in: self)
+      let freed = spare.withLock { $0.popLast() }.flatMap { UnsafeMutableRawPointer(bitPattern: $0) }
+      return Page(.memory(freed ?? .allocate(byteCount: Self.pageBytes, alignment: 8)), in: self)
     }
     pagesInMemory.subtract(1, ordering: .relaxed)
     return file.take().map { Page(.file($0), in: self) }
@@ -84,7 +91,13 @@ final class PageStore: Sendable {
   private func free(_ place: Place) {
     switch place {
     case .memory(let page):
-      page.deallocate()
+      let address = UInt(bitPattern: page)
+      let isKept = spare.withLock {
+        guard $0.count < Self.maximumSpare else { return false }
+        $0.append(address)
+        return true
+      }
+      if !isKept { page.deallocate() }
       pagesInMemory.subtract(1, ordering: .relaxed)
     case .file(let slot): file.free(slot)
     }

@@ -8,20 +8,17 @@ import TabletSQL
 struct ChangeApplier {
   private let connection: TabletConnection
   private let tablet: TabletID
-  private let table: String
-  private let texts: Texts
+  private let present: Table
   private let allowsAddedColumns: Bool
-  private var columns: TabletColumns { texts.columns }
+  private var columns: TabletColumns { present.columns }
+  private var table: String { TabletSchema.quoted(TabletSchema.tableName(tablet)) }
   /// Of the definitions among the changes so far.
-  var effect: SchemaEffect { texts.effect }
+  var effect: SchemaEffect { present.effect }
 
-  /// The columns, and SQL texts that are built once and used for all rows.
-  private final class Texts {
+  /// What a definition among the changes replaces.
+  private final class Table {
     var columns: TabletColumns
     var effect = SchemaEffect.keepsRows
-    var delete: String?
-    /// By the numbers of the changed columns.
-    var updates: [[Int]: String] = [:]
     init(_ columns: TabletColumns) { self.columns = columns }
   }
 
@@ -31,17 +28,14 @@ struct ChangeApplier {
   init(_ connection: TabletConnection, allowsAddedColumns: Bool = false) throws(EngineFailure) {
     (self.connection, self.allowsAddedColumns) = (connection, allowsAddedColumns)
     tablet = connection.tablet
-    texts = Texts(try connection.tableColumns())
-    table = TabletSchema.quoted(TabletSchema.tableName(tablet))
+    present = Table(try connection.tableColumns())
   }
 
   /// The transaction has altered the table here.
   private func redefine(_ place: Int) throws(EngineFailure) {
     guard connection.definitions.indices.contains(place) else { throw mismatch("a definition is missing") }
-    texts.effect = max(texts.effect, try connection.redefine(as: connection.definitions[place]))
-    texts.columns = try connection.tableColumns()
-    texts.delete = nil
-    texts.updates = [:]
+    present.effect = max(present.effect, try connection.redefine(as: connection.definitions[place]))
+    present.columns = try connection.tableColumns()
   }
 
   /// Applies a changeset. Throws at the first change that the tablet cannot take.
@@ -125,8 +119,8 @@ struct ChangeApplier {
   }
 
   private func delete(_ row: [Range<Int>], _ bytes: UnsafeRawBufferPointer) throws(EngineFailure) {
-    let text = texts.delete ?? "DELETE FROM \(table) WHERE \(keyCondition(from: 1))"
-    texts.delete = text
+    let text = columns.texts.delete ?? "DELETE FROM \(table) WHERE \(keyCondition(from: 1))"
+    columns.texts.delete = text
     let statement = try connection.prepare(text)
     defer { statement.release() }
     for (place, column) in columns.key.enumerated() { try bind(statement, place + 1, row[column], bytes) }
@@ -147,11 +141,12 @@ struct ChangeApplier {
   }
 
   private func updateText(_ changed: [Int]) -> String {
-    if let text = texts.updates[changed] { return text }
+    if let text = columns.texts.updates[changed] { return text }
     let assignments = changed.enumerated().map { "\(TabletSchema.quoted(columns.names[$1])) = ?\($0 + 1)" }
     let text =
       "UPDATE \(table) SET \(assignments.joined(separator: ", ")) WHERE \(keyCondition(from: changed.count + 1))"
-    texts.updates[changed] = text
+    if columns.texts.updates.count >= 256 { columns.texts.updates = [:] }
+    columns.texts.updates[changed] = text
     return text
   }
 

@@ -68,6 +68,12 @@ final class EngineTransaction {
   /// Whether it has changed the tablet, not only locked it.
   func hasWritten(_ tablet: TabletID) -> Bool { views[tablet]?.own.mark ?? 0 > 0 }
 
+  /// Whether its next statement would read the tablet's newest version as it is.
+  func seesOnlyCommits(of tablet: TabletID) -> Bool {
+    !options.isRepeatableRead && !options.isSerializable && snapshot == nil && doom == nil && !isSealed && !isEntered
+      && !hasWritten(tablet)
+  }
+
   /// The `definitionIndex` of the definition that it has given to the tablet; nil: none.
   func definitionIndex(of tablet: TabletID) -> UInt64? { views[tablet]?.own.definition?.table.definitionIndex }
 

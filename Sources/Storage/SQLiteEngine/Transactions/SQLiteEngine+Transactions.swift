@@ -261,7 +261,7 @@ extension SQLiteEngine {
     return transaction
   }
 
-  func unique(_ tablets: [TabletID]) -> [TabletID] { Array(Set(tablets)).sorted() }
+  func unique(_ tablets: [TabletID]) -> [TabletID] { tablets.count > 1 ? Set(tablets).sorted() : tablets }
 
   func checkUsable(_ tablet: TabletID) throws(EngineFailure) {
     guard let summary = tablets[tablet] else { throw missing(tablet) }

@@ -1,4 +1,5 @@
 import Coordination
+import FoundationEssentials
 import Metadata
 import ProtocolStorage
 import StorageEngine
@@ -26,15 +27,21 @@ struct DecodedRequest {
     clock = Timestamp(wire: message.clock)
   }
 
-  /// Fills a plan, which has one fragment, with the values of one use.
+  /// Fills a plan with the values of one use.
   mutating func fill(with use: Kunlog_Storage_V1_SeriesRequest) {
     metadataIndex = use.metadataIndex
-    transaction = TransactionName(Array(use.transactionID))
+    transaction = TransactionName(use.transactionID.array)
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
-    fragments[0].parameters = Array(use.parameters)
+    fragments[0].parameters = use.parameters.array
+    for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1].array }
     if !use.savepoints.isEmpty { options.savepoints = use.savepoints }
     if use.hasReadAt { readAt = Timestamp(wire: use.readAt) }
     if use.hasClock { clock = Timestamp(wire: use.clock) }
   }
+}
+
+extension Data {
+  /// Quicker than `Array.init`, which treats it as any collection.
+  fileprivate var array: [UInt8] { withUnsafeBytes { [UInt8]($0) } }
 }

@@ -63,9 +63,12 @@ final class ExecuteCall {
 
   /// Answers a read at once, without a task, if nothing is in its way. False: nothing was done, and `run` has to answer.
   func answersAtOnce() -> Bool {
-    guard id.bytes.isEmpty, fragments.count == 1, readAt == nil, !request.hasSnapshot, !request.repeatableRead,
-      let rows = service.readAtOnce(fragments[0], session, metadataIndex: metadataIndex)
+    let open = request.continues && !request.commit && request.rollbackToSavepoint == 0 ? service.transactions[id] : nil
+    guard id.bytes.isEmpty || open?.isBusy == false, fragments.count == 1, readAt == nil, !request.hasSnapshot,
+      !request.repeatableRead,
+      let rows = service.readAtOnce(fragments[0], session, in: open?.id, metadataIndex: metadataIndex)
     else { return false }
+    open?.heard(on: context.connectionProbe)
     if isInSeries {
       (pending.allRowCount, pending.allValues, pending.isLast) = (UInt32(rows.count), Data(rows.bytes), true)
     } else {

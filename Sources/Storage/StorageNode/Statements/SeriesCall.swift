@@ -21,7 +21,7 @@ final class SeriesCall {
     self.writer = writer
     self.context = context
     self.end = end
-    _ = writer.trySend(Kunlog_Storage_V1_ExecuteResponse())
+    _ = writer.trySend(.with { $0.takesFragments = true })
   }
 
   func receive(_ use: Kunlog_Storage_V1_SeriesRequest) {
@@ -29,6 +29,9 @@ final class SeriesCall {
       guard !isBusy else { throw RPCError(.failedPrecondition, "the previous request has not been answered") }
       if !use.definition.isEmpty { try define(use) }
       guard var request = plans[use.plan] else { throw RPCError(.invalidArgument, "plan \(use.plan) is not defined") }
+      guard use.furtherParameters.count == request.fragments.count - 1 else {
+        throw RPCError(.invalidArgument, "plan \(use.plan) has \(request.fragments.count) fragments")
+      }
       request.fill(with: use)
       let call = ExecuteCall(service: service, request, writer: writer, context: context, isInSeries: true)
       isBusy = true
@@ -44,9 +47,13 @@ final class SeriesCall {
 
   private func define(_ use: Kunlog_Storage_V1_SeriesRequest) throws(RPCError) {
     guard use.plan < StorageMethods.seriesPlans,
-      let message = try? Kunlog_Storage_V1_ExecuteRequest(serializedBytes: use.definition), message.fragments.count == 1
+      let message = try? Kunlog_Storage_V1_ExecuteRequest(serializedBytes: use.definition),
+      (1...StorageMethods.seriesFragments).contains(message.fragments.count)
     else {
-      throw RPCError(.invalidArgument, "a plan needs a number below \(StorageMethods.seriesPlans) and one fragment")
+      throw RPCError(
+        .invalidArgument,
+        "a plan needs a number below \(StorageMethods.seriesPlans) and 1 to \(StorageMethods.seriesFragments) fragments"
+      )
     }
     try service.check(message.clusterID, message.shardID)
     plans[use.plan] = DecodedRequest(message)

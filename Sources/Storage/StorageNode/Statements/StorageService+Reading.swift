@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 import Replica
 import SQLTypes
@@ -8,14 +9,18 @@ import StorageModel
 extension StorageService {
   /// Reads rows of one tablet if nothing is in the way: no metadata to catch up with, no move, no prepared transaction, no
   /// question who leads, no long work. nil: `ExecuteCall.run` has to do it; nothing was done.
-  func readAtOnce(_ fragment: ShardFragment, _ session: ShardSession, metadataIndex: UInt64) -> EncodedRows? {
-    guard fragment.tablets.count == 1, !fragment.isWrite, machine.isLeader else { return nil }
+  func readAtOnce(_ fragment: ShardFragment, _ session: ShardSession, in id: TransactionName?, metadataIndex: UInt64)
+    -> EncodedRows?
+  {
+    guard fragment.tablets.count == 1, !fragment.isWrite, fragment.rowLocks.isEmpty, !fragment.locksGaps,
+      fragment.lockWait == .block, machine.isLeader
+    else { return nil }
     let tablet = fragment.tablets[0]
     guard reconciler.hasReached(max(metadataIndex, machine.state.metadataIndex)),
       !moves.refuses(tablet.id, isWrite: false), !prepared.hasUnsettled([tablet.id]), obstacle(to: tablet) == nil,
       replica.mayRead()
     else { return nil }
-    return engine.lookUp(fragment, session: session)
+    return engine.lookUp(fragment, session: session, in: id)
   }
 
   /// Why a request cannot use a tablet as it was planned; nil if it can, or if the tablet is about to get the definition

@@ -16,6 +16,11 @@
     text.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
     hasher.combine(0xFF as UInt8)
   }
+
+  @usableFromInline package func _rawHashValue(seed: Int) -> Int {
+    var text = text
+    return text.withUTF8 { QuickHash.of(UnsafeRawBufferPointer($0), seed: seed) }
+  }
 }
 
 extension Dictionary where Key == ExactText {

@@ -46,14 +46,6 @@ final class ObservedShards: ShardAccess {
     }
   }
 
-  func ask(
-    _ request: ShardRequest, then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>) -> Void
-  ) -> (@LoopActor () -> Void)? {
-    let cancel = real.ask(request, then: then)
-    if cancel != nil { requests.append(request) }
-    return cancel
-  }
-
   func commit(_ transactionID: [UInt8], on shardID: ShardID) async throws(ShardFailure) {
     commits.append(shardID)
     if let commitFailure { throw commitFailure }
@@ -127,6 +119,8 @@ private final class FailingCall: ShardCall {
     guard let answer = try await real?.next(), answer != .committed else { throw failure }
     return answer
   }
+
+  func whenAnswered(_ then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void) -> Bool { false }
 
   func cancel() { real?.cancel() }
 

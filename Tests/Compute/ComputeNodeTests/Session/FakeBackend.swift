@@ -67,23 +67,25 @@ final class FakeBackend: SessionBackend {
   var isInTransaction: Bool { transactionStatus != .idle || !pending.isEmpty }
 
   /// Answers `rows` without a task, as a compute node does with short queries.
-  func lookUp(
-    _ statement: any ParsedStatement, parameters: [StoredValue], then: @escaping @LoopActor (LookUpAnswer) -> Void
-  ) -> Bool {
-    guard let statement = statement as? Statement, statement.words.first == "rows", !isInTransaction else {
-      return false
+  func runShort(
+    _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
+    then: @escaping @LoopActor (ShortAnswer) -> Void
+  ) -> ShortAnswer? {
+    guard let statement = statement as? Statement, statement.words.first == "rows", endsTransaction, !isInTransaction
+    else {
+      return .unfinished
     }
-    factory.lookUps += 1
-    let number = factory.lookUps
+    factory.shortRuns += 1
+    let number = factory.shortRuns
     Task {
       // Now and then something is in the way.
-      guard number % 5 > 0 else { return then(.again) }
+      guard number % 5 > 0 else { return then(.unfinished) }
       let rows = (0..<(Int(statement.words[1]) ?? 0)).map {
         [StoredValue.integer(Int64($0 + 1)), .text("row \($0 + 1)")]
       }
-      then(.rows(statement.columns ?? [], RowBatch(columnCount: 2, rows: rows)))
+      then(.done(.selected(rows: rows.count), (statement.columns ?? [], RowBatch(columnCount: 2, rows: rows))))
     }
-    return true
+    return nil
   }
 
   func execute(
@@ -268,7 +270,7 @@ final class FakeBackendFactory: SessionBackendFactory {
   var cancels = 0
   var closes = 0
   var copiesFailed = 0
-  var lookUps = 0
+  var shortRuns = 0
   var lastWide: FakeRows?
   private let verifier = SCRAMVerifier(
     password: "abc", salt: Array("0123456789abcdef".utf8), iterations: 4096, cryptography: .openSSL)

@@ -1,0 +1,221 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+import SessionModel
+import StorageModel
+
+/// Runs a statement that is one request to one shard, in a block or by itself. Nothing has to be waited for but the answer, so it
+/// needs no task. It makes the request as `QueryExecution` and `WriteExecution` do. If the answer is not the usual one, they take
+/// the request over (`StatementScope.rest`), so errors, redirects and new plans have no code here.
+@LoopActor
+private struct ShortPath {
+  typealias Rest = @LoopActor () async throws(AttemptFailure) -> StatementResult
+
+  let session: ComputeSession
+  let command: PreparedCommand
+  let analyzed: AnalyzedStatement
+  let parameters: [StoredValue]
+  let then: @LoopActor (ShortAnswer) -> Void
+
+  private var values: [StoredValue] { command.literals ?? parameters }
+
+  private func begin() -> StatementScope {
+    if session.transaction != nil {
+      session.transactions.beginStatement(canRestart: true, isLast: true)
+      session.lockCommands.hold(analyzed.dependencies)
+    }
+    let scope = session.newScope()
+    session.began(command, parameters, scope)
+    session.scope = scope
+    return scope
+  }
+
+  /// - Parameter usual: the result; nil if `rest` must find it.
+  private func wait(
+    for reader: ShardReader, mayWaitForLocks: Bool, rest: @escaping Rest,
+    usual: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer?
+  ) -> ShortAnswer? {
+    let (scope, deadlocks) = (reader.scope, session.services.deadlocks)
+    let watched = mayWaitForLocks ? deadlocks.begin(reader.request.transactionID, scope, of: session) : nil
+    let isSent = reader.whenAnswered { answers in
+      if let watched { deadlocks.end(watched) }
+      guard !session.isClosed else { return session.finish(scope) }
+      guard let answer = usual(answers) else {
+        scope.rest = rest
+        return then(.unfinished)
+      }
+      reader.takeAnswers()
+      if case .done(let outcome, _) = answer { scope.run?.outcome = outcome }
+      session.finish(scope)
+      then(answer)
+    }
+    guard !isSent else { return nil }
+    if let watched { deadlocks.end(watched) }
+    scope.rest = rest
+    return .unfinished
+  }
+
+  private func leave(_ failure: AttemptFailure, _ scope: StatementScope) -> ShortAnswer {
+    scope.rest = { () throws(AttemptFailure) in throw failure }
+    return .unfinished
+  }
+
+  // MARK: Queries
+
+  func read(_ plan: QueryPlan) -> ShortAnswer? {
+    let (transaction, queries, locks) = (session.transaction, session.queries, plan.locks != nil)
+    guard let columns = command.columns, !columns.isEmpty, plan.pushdown != nil, plan.rowCounts.isEmpty,
+      !locks || plan.rowLocks?.wait == .block && transaction?.isReadOnly == false
+    else { return .unfinished }
+    let copies: CopyChoice =
+      locks
+      ? .first
+      : transaction == nil ? .nearest(Int(truncatingIfNeeded: session.statementMicroseconds)) : queries.copyChoice
+    guard
+      case .pushdown(let fragment) = plan.bind(values, reading: copies, route: locks ? nil : transaction?.formerRoutes),
+      let bound = session.expressions.evaluateAtOnce(fragment.parameters)
+    else { return .unfinished }
+    let (scope, columnCount) = (begin(), plan.columnCount)
+    let reader: ShardReader
+    do { reader = try queries.start([queries.encoded(fragment, bound)], on: fragment.shardID, at: nil, scope) } catch {
+      return leave(error, scope)
+    }
+    return wait(for: reader, mayWaitForLocks: locks) { () throws(AttemptFailure) in
+      let source = try await queries.resume(reader, columnCount: columnCount, visibleColumns: columns.count)
+      return .rows(session.rows(columns, source, scope) { .selected(rows: $0) })
+    } usual: { answers in
+      if let reason = scope.failure {
+        reader.close()
+        return .failed(reason)
+      }
+      if case .failure(.statement(let error, let violation))? = answers, reader.request.transactionID.isEmpty {
+        return .failed(reader.sqlError(.statement(error, violation)))
+      }
+      guard case .success(let answers)? = answers, let rows = Self.rows(answers, columnCount, visible: columns.count)
+      else { return nil }
+      transaction?.used(reader.request.fragments)
+      return .done(.selected(rows: rows.rowCount), (columns, rows))
+    }
+  }
+
+  private static func rows(_ answers: [ShardAnswer], _ columnCount: Int, visible: Int) -> RowBatch? {
+    var all = RowBatch(columnCount: visible)
+    for case .rows(let fragment, let rowCount, let values) in answers {
+      let encoded = ShardReader.Rows(fragment: fragment, rowCount: rowCount, values: values)
+      guard let batch = try? encoded.batch(columnCount: columnCount) else { return nil }
+      if all.rowCount == 0, visible == columnCount {
+        all = batch
+      } else {
+        for row in 0..<batch.rowCount { all.append(batch[row].prefix(visible)) }
+      }
+    }
+    return all
+  }
+
+  // MARK: Writes
+
+  func write(_ plan: WritePlan) -> ShortAnswer? {
+    let (isAlone, writes, columnCount) = (session.transaction == nil, session.writes, analyzed.columns.count)
+    // The values may name the transaction's time.
+    session.transactions.beginImplicitly()
+    guard let transaction = session.transaction, session.temporary.onCommit.isEmpty,
+      !isAlone || session.usedAdvisoryLocks == nil, (try? writes.admit(analyzed)) != nil,
+      let write = writes.singleRequest(of: plan, values, commits: isAlone, returnsRows: columnCount > 0)
+    else {
+      if isAlone { session.transaction = nil }
+      return .unfinished
+    }
+    let scope = begin()
+    let shards = writes.shards(scope)
+    let reader: ShardReader
+    do { reader = try shards.startAtOnce(write.chunk, transaction, commits: isAlone) } catch {
+      return leave(error, scope)
+    }
+    return wait(for: reader, mayWaitForLocks: !isAlone) { () throws(AttemptFailure) in
+      var outcome = WriteOutcome(returning: columnCount, checks: write.checks, session)
+      (outcome.offered, outcome.lookups) = (write.offered, write.lookups)
+      try await shards.finish(reader, write.chunk, isFirst: true, &outcome)
+      transaction.used(write.chunk.fragments)
+      try await writes.conclude(&outcome, scope)
+      return try await session.result(of: outcome, analyzed, scope)
+    } usual: { answers in
+      var outcome = WriteOutcome(columnCount: columnCount, checks: write.checks)
+      outcome.lookups = write.lookups
+      guard case .success(let answers)? = answers, isAlone ? answers.last == .committed : scope.failure == nil,
+        (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
+      else { return nil }
+      transaction.used(write.chunk.fragments)
+      session.skippedRows = write.offered - outcome.affected
+      return .done(
+        analyzed.outcome(rows: outcome.affected, firstID: nil), outcome.rows.map { (command.columns ?? [], $0) })
+    }
+  }
+}
+
+extension ComputeSession {
+  package func runShort(
+    _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
+    then: @escaping @LoopActor (ShortAnswer) -> Void
+  ) -> ShortAnswer? {
+    guard let command = statement as? PreparedCommand, statementsLeft == 0, statementSettings.replicaReading == nil
+    else { return .unfinished }
+    if case .transaction(let begin)? = command.tree, begin.kind == .begin, begin.options.isEmpty, transaction == nil {
+      return runAtOnce(command) { () throws(SQLError) in try transactions.begin(begin) }
+    }
+    guard
+      transaction?.needsOnlyRequests
+        ?? (endsTransaction && !settings.belongToTransaction && statementSettings.isolation != "serializable"),
+      let analyzed = plans.valid(command), analyzed.subqueryLocks.isEmpty, !analyzed.dependencies.runsRoutines
+    else { return .unfinished }
+    do throws(SQLError) {
+      try admitStatement()
+      guard (try? catalog.checkAccess(analyzed.dependencies)) != nil else { return .unfinished }
+    } catch {
+      return .failed(error)
+    }
+    let path = ShortPath(session: self, command: command, analyzed: analyzed, parameters: parameters, then: then)
+    switch analyzed.plan {
+    case .query(let plan): return analyzed.command == .select ? path.read(plan) : .unfinished
+    case .write(let plan): return path.write(plan)
+    }
+  }
+
+  private func runAtOnce(_ command: PreparedCommand, _ body: () throws(SQLError) -> String) -> ShortAnswer {
+    do throws(SQLError) {
+      try admitStatement()
+      let scope = newScope()
+      began(command, [], scope)
+      defer { finish(scope) }
+      let outcome = StatementOutcome.command(try body())
+      scope.run?.outcome = outcome
+      return .done(outcome, nil)
+    } catch {
+      return .failed(error)
+    }
+  }
+
+  /// The same for a dialect whose `execute` has steps of its own: only queries that join no shard, which can simply run again.
+  package func runShort(
+    query command: PreparedCommand, parameters: [StoredValue], then: @escaping @LoopActor (ShortAnswer) -> Void
+  )
+    -> ShortAnswer?
+  {
+    guard case .query(let plan)? = command.analyzed?.plan, plan.locks == nil,
+      transaction.map({ !$0.isRepeatableRead && $0.written.isEmpty }) ?? true
+    else { return .unfinished }
+    let answer = runShort(command, parameters: parameters, endsTransaction: true) { [self] answer in
+      dropRest()
+      then(answer)
+    }
+    dropRest()
+    return answer
+  }
+
+  /// Ends a statement that `execute` will not go on with.
+  func dropRest() {
+    guard let scope, scope.rest.take() != nil else { return }
+    scope.run = nil
+    finish(scope)
+  }
+}

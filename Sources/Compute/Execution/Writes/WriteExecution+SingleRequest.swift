@@ -1,0 +1,74 @@
+import EventLoop
+import Metadata
+import SQLPlan
+import SQLTypes
+
+/// A write that needs one request, and no waiting before it.
+struct SingleRequest {
+  let chunk: WriteChunk
+  var checks: ReferenceChecks?
+  /// See `WriteOutcome`.
+  var offered = 0
+  var lookups: Int?
+}
+
+extension WriteExecution {
+  private static let maximumRows = 16
+
+  /// nil: `write` has to do it, and nothing was done.
+  ///
+  /// - Parameter commits: the statement is a transaction of its own.
+  func singleRequest(of plan: WritePlan, _ parameters: [StoredValue], commits: Bool, returnsRows: Bool)
+    -> SingleRequest?
+  {
+    switch plan {
+    case .modify(let modify):
+      // Any number of rows could come, which must be safe before a commit.
+      guard modify.checks == nil, modify.reinsertion == nil, !(commits && returnsRows),
+        case let bound = modify.bind(parameters), bound.count == 1,
+        let values = session.expressions.evaluateAtOnce(bound[0].parameters)
+      else { return nil }
+      return chunk([WriteFragment(fragment: bound[0], rows: [values])]).map { SingleRequest(chunk: $0) }
+    case .insert(let insert): return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters)
+    case .rowwise: return nil
+    }
+  }
+
+  private func singleRequest(of plan: InsertPlan, _ parameters: [StoredValue]) -> SingleRequest? {
+    guard case .values(let given) = plan.source, given.count <= Self.maximumRows, plan.isPlain, !plan.numbersRows,
+      plan.autoIncrement == nil, plan.arbiter == nil, plan.guardedKeys.isEmpty
+    else { return nil }
+    // A serial column's value is only looked at, until it is certain that it is used.
+    var sequence: ObjectID?
+    var rows: [[StoredValue]] = []
+    for row in given {
+      var bound = row.map { $0.bound(parameters) }
+      for place in bound.indices {
+        guard case .nextValue(let id) = bound[place] else { continue }
+        guard sequence == nil, (try? session.catalog.checkNextValue(id)) != nil,
+          let value = session.services.sequences.upcoming(id)
+        else { return nil }
+        (sequence, bound[place]) = (id, .constant(.integer(value)))
+      }
+      guard let values = session.expressions.evaluateAtOnce(bound) else { return nil }
+      rows.append(values)
+    }
+    guard let groups = try? plan.route(rows, parameters: parameters), groups.count == 1,
+      let common = session.expressions.evaluateAtOnce(groups[0].fragment.parameters)
+    else { return nil }
+    let inserts = [
+      WriteFragment(
+        fragment: groups[0].fragment, rows: common.isEmpty ? rows : rows.map { $0 + common }, isInsert: true)
+    ]
+    let lookups = plan.checks == nil ? [] : referenceLocks(inserts, rows, plan)
+    guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
+    if let sequence, let value = session.services.sequences.cached(sequence) { session.sequences.gave(value, sequence) }
+    return SingleRequest(chunk: chunk, checks: plan.checks, offered: rows.count, lookups: lookups.rowCount)
+  }
+
+  private func chunk(_ fragments: [WriteFragment]) -> WriteChunk? {
+    var chunks = WriteChunks(fragments, to: fragments[0].fragment.shardID)
+    let chunk = chunks.next()
+    return chunks.isAtEnd ? chunk : nil
+  }
+}
