@@ -56,6 +56,7 @@ extension PostgresSession {
         try await backend.commitImplicitTransaction()
         return machine.transactionEnded(status: backend.transactionStatus)
       case .abort:
+        pipeline = Pipeline()
         await backend.transactionFailed()
         return machine.transactionEnded(status: backend.transactionStatus)
       case .awaitMessage, .flush, .close: preconditionFailure("`proceed` does \(effect)")
@@ -150,6 +151,14 @@ extension PostgresSession {
     let endsTransaction = request.rowLimit == 0 && decoder.nextIsSync
     let startedAt = Loop.now
     do throws(SQLError) {
+      if case let runs = exchange(&pipeline.runs, with: []), !runs.isEmpty {
+        if let answers = try await backend.executeTogether(statement, runs: runs) {
+          pipeline.answers = answers.dropFirst()
+          _ = take(answers[0], of: statement, request.resultFormats, since: startedAt, backend)
+          return nextStep
+        }
+        pipeline.singles = runs.count
+      }
       let result = try await backend.execute(
         statement, parameters: request.parameters, endsTransaction: endsTransaction)
       let step = try await deliver(

@@ -58,6 +58,13 @@ extension PostgresSession {
       case .runSimple:
         if let halt = runShort(knownStatement, [], formats: [], endsTransaction: true, step.effect) { return halt }
       case .execute(let request) where request.rowLimit == 0:
+        if let backend, let statement = statements[request.statement] {
+          if let answer = pipeline.answers.popFirst() {
+            _ = take(answer, of: statement, request.resultFormats, since: Loop.now, backend)
+            continue
+          }
+          if findsRuns(of: statement, from: request, backend) { return .effect(step.effect) }
+        }
         let halt = runShort(
           statements[request.statement], request.parameters, formats: request.resultFormats,
           endsTransaction: decoder.nextIsSync, step.effect)
@@ -74,6 +81,19 @@ extension PostgresSession {
   }
 
   // MARK: Statements
+
+  /// Whether further runs of the statement have come, which the task will execute together with this one.
+  private func findsRuns(
+    of statement: any ParsedStatement, from request: SessionMachine.ExecuteRequest, _ backend: any SessionBackend
+  ) -> Bool {
+    guard pipeline.singles == 0 else {
+      pipeline.singles -= 1
+      return false
+    }
+    guard decoder.bufferedBytes > 0, !decoder.nextIsSync, backend.runsTogether(statement) else { return false }
+    pipeline.find(from: request, decoder, machine)
+    return !pipeline.runs.isEmpty
+  }
 
   /// Runs a statement without the task, if the backend can. nil: it has ended; otherwise the task or `resume` goes on.
   private func runShort(
@@ -96,7 +116,7 @@ extension PostgresSession {
   }
 
   /// false: the statement is unfinished.
-  private func take(
+  func take(
     _ answer: ShortAnswer, of statement: any ParsedStatement, _ formats: [FormatCode], since startedAt: UInt64,
     _ backend: any SessionBackend
   ) -> Bool {

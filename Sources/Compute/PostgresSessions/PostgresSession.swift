@@ -34,6 +34,7 @@ final class PostgresSession: ClientSession {
   var simpleStatements: [StatementText] = []
   /// The only one of them, if it has not had to be parsed.
   var knownStatement: (any ParsedStatement)?
+  var pipeline = Pipeline()
   var copy: CopyInProgress?
   /// Set if the client has asked for a replication connection.
   var replication: ReplicationSession?

@@ -59,10 +59,13 @@ package struct MessageWriter: Sendable {
   /// Appends text and its terminator. Zero bytes within the text would end it early, so they are omitted.
   package mutating func append(terminated text: String) {
     let place = bytes.count
-    if text.utf8.contains(0) {
-      bytes.append(contentsOf: text.utf8.lazy.filter { $0 != 0 })
-    } else {
-      bytes.append(contentsOf: text.utf8)
+    var text = text
+    text.withUTF8 { run in
+      if run.contains(0) {
+        bytes.append(contentsOf: run.lazy.filter { $0 != 0 })
+      } else {
+        bytes.append(contentsOf: run)
+      }
     }
     if encoding.isConverted { encoding.encodeMessage(&bytes, from: place) }
     bytes.append(0)

@@ -13,7 +13,7 @@ extension SecondLane {
   /// Scripts that do what users do. Each says in its first line what it shows.
   @Suite
   struct UsageTests {
-    @Test("Scripts on a shared quick start", arguments: ["watching", "queues", "dumps", "conflicts"])
+    @Test("Scripts on a shared quick start", arguments: ["watching", "queues", "dumps", "conflicts", "pipelines"])
     func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
 
     @Test("Scripts that kill processes of a quick start", arguments: ["orders", "continuous", "followers", "console"])

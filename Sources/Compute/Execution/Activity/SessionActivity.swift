@@ -24,6 +24,8 @@ struct StatementRun {
   var command: PreparedCommand
   var parameters: [StoredValue]
   var start: Int64
+  /// How many runs of a pipeline it stands for.
+  var calls = 1
   /// Set when it has succeeded.
   var outcome: StatementOutcome?
 }
@@ -56,7 +58,9 @@ extension ComputeSession {
         writtenTable(command.tree)
       }
     command.tally = tally
-    tally.add(milliseconds: milliseconds, rows: outcome.rowCount)
+    for _ in 0..<run.calls {
+      tally.add(milliseconds: milliseconds / Double(run.calls), rows: outcome.rowCount / run.calls)
+    }
     guard let id = tally.table, case let table = id.rawValue else { return }
     services.statistics.count(outcome, in: id)
     switch outcome {

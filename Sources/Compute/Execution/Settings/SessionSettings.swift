@@ -32,7 +32,7 @@ package struct SessionSettings {
 
   /// The value; nil if there is no such setting.
   func value(_ name: String) -> String? {
-    let key = name.lowercased()
+    let key = name.utf8.contains { $0 >= 0x80 || (0x41...0x5a).contains($0) } ? name.lowercased() : name
     return local[key] ?? values[key] ?? defaults[key] ?? SettingTable.definitions[key]?.standard
   }
 

@@ -55,6 +55,14 @@ package protocol SessionBackend: AnyObject {
     then: @escaping @LoopActor (ShortAnswer) -> Void
   ) -> ShortAnswer?
 
+  /// Whether `executeTogether` is worth a try.
+  func runsTogether(_ statement: any ParsedStatement) -> Bool
+
+  /// Runs a statement once for each list of parameters, as `execute` would with other statements to follow.
+  ///
+  /// - Returns: an answer for each run; nil if nothing was done, and `execute` has to run them.
+  func executeTogether(_ statement: any ParsedStatement, runs: [[StoredValue]]) async throws(SQLError) -> [ShortAnswer]?
+
   /// Does what `commitImplicitTransaction` does, if that needs no wait. false: nothing was done.
   func commitsAtOnce() -> Bool
 
@@ -97,6 +105,12 @@ extension SessionBackend {
     _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
     then: @escaping @LoopActor (ShortAnswer) -> Void
   ) -> ShortAnswer? { .unfinished }
+
+  package func runsTogether(_ statement: any ParsedStatement) -> Bool { false }
+
+  package func executeTogether(_ statement: any ParsedStatement, runs: [[StoredValue]]) async throws(SQLError)
+    -> [ShortAnswer]?
+  { nil }
 
   package func commitsAtOnce() -> Bool { !isInTransaction || transactionStatus != .idle }
 

@@ -37,7 +37,7 @@ final class RequestSeries {
     swap(&use.metadataIndex, &plan.metadataIndex)
     swap(&use.transactionTimeMicroseconds, &plan.session.transactionTimeMicroseconds)
     swap(&use.statementTimeMicroseconds, &plan.session.statementTimeMicroseconds)
-    (use.transactionID, plan.transactionID) = (.init(plan.transactionID), [])
+    if !plan.transactionID.isEmpty { use.transactionID = .init(exchange(&plan.transactionID, with: [])) }
     (use.parameters, plan.fragments[0].parameters) = (.init(plan.fragments[0].parameters), [])
     for place in plan.fragments.indices.dropFirst() {
       use.furtherParameters.append(.init(exchange(&plan.fragments[place].parameters, with: [])))

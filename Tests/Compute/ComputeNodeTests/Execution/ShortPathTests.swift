@@ -11,11 +11,11 @@ import Testing
     try await cluster.run(
       """
       create table t (id int primary key, name text) with (shard = 1);
-      create table child (id serial primary key, t int references t, made timestamptz default now()) with (shard = 1)
+      create sequence numbers cache 100;
+      create table child (id int primary key default nextval('numbers'), t int references t, made timestamptz default now())
+      with (shard = 1)
       """)
     try await cluster.run("insert into t values (1, 'Ada'), (2, 'Bo'); insert into child (t) values (1)")
-    // The sequence must have reserved values.
-    try await cluster.run("select nextval('child_id_seq')")
     cluster.shards.forgetRequests()
     return cluster
   }
@@ -85,7 +85,7 @@ import Testing
         "update t set name = 'x' where id = 1 returning id": "short: UPDATE 1 1",
         "select name from t where id = 1": "short: SELECT 1 x",
         "select name from t where id = 2 for update": "short: SELECT 1 Bo",
-        "insert into child (t) values (2) returning id": "short: INSERT 0 1 3", "delete from child": "short: DELETE 2",
+        "insert into child (t) values (2) returning id": "short: INSERT 0 1 2", "delete from child": "short: DELETE 2",
       ], cluster)
     #expect(cluster.shards.requests.count == 5)
     try await cluster.run("rollback to first; commit")
@@ -139,6 +139,17 @@ import Testing
     #expect((cluster.session as? ComputeSession)?.tableLocks.mark == 1)
     try await check(
       ["set transaction isolation level serializable": "long: 25001", "rollback": "long: ROLLBACK"], cluster)
+  }
+
+  /// ClusterTests has `pipelines.py` for the answers.
+  @Test func `The runs of a pipeline are one request`() async throws {
+    let cluster = try await cluster()
+    let parsed = try await cluster.session.parse("insert into t values ($1)", parameterTypes: [])
+    #expect(try await cluster.session.executeTogether(parsed, runs: (3...102).map { [.integer($0)] })?.count == 100)
+    #expect(cluster.shards.requests.map { $0.fragments.map(\.parameterRows) } == [[100]])
+    #expect(try await cluster.session.executeTogether(parsed, runs: [[.integer(200)], [.integer(3)]]) == nil)
+    try await cluster.session.commitImplicitTransaction()
+    #expect(try await cluster.query("select count(*) from t") == [["102"]])
   }
 
   @Test func `What needs more than a request takes the long way`() async throws {
