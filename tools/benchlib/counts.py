@@ -113,7 +113,7 @@ def report(counter: Counter) -> None:
     print("|---|--:|--:|--:|--:|")
     for name, (statements, protocol) in LOADS.items():
         row(name, counter.count(name, statements, protocol))
-    blocks = {protocol: counter.count(f"block {protocol}", ["BEGIN;", UPDATE, "COMMIT;"], protocol) for protocol in ("prepared", "simple")}
+    blocks = {way: counter.count(f"block {way}", ["BEGIN;", UPDATE, "COMMIT;"], way) for way in ("prepared", "simple")}
     for name, (statement, protocol) in IN_BLOCK.items():
         longer = counter.count(f"further {name}", ["BEGIN;", UPDATE, *[statement] * REPEATS, "COMMIT;"], protocol)
         row(f"a further {name} in it", [(long - short) / REPEATS for short, long in zip(blocks[protocol], longer, strict=True)])

@@ -28,7 +28,7 @@ def replicated_postgresql(binaries: str, scratch: str) -> Iterator[Database]:
             "-keyout", f"{folder}/key", "-out", f"{folder}/certificate"])
         user = "postgres" if os.geteuid() == 0 else None
         for path in (folder, folder / "key") if user else ():
-            shutil.chown(path, user)
+            shutil.chown(path, "postgres")
         settings = ["shared_buffers=512MB", "ssl=on", f"ssl_cert_file={folder}/certificate", f"ssl_key_file={folder}/key"]
         options = [word for setting in settings for word in ("-c", setting)]
         primary = stack.enter_context(scratch_postgresql(binaries, scratch, options))

@@ -60,9 +60,10 @@ extension TableAlteration {
   }
 
   private var recordedSession: RecordedSession {
-    let shard = session.shardSession
+    let shard = session.shardSession.settings
     return RecordedSession(
-      timeZone: shard.timeZone, formats: shard.formats, transactionMicroseconds: shard.transactionTimeMicroseconds,
+      timeZone: shard.timeZone, formats: shard.formats,
+      transactionMicroseconds: session.shardSession.transactionTimeMicroseconds,
       user: shard.user, sessionUser: shard.sessionUser.isEmpty ? shard.user : shard.sessionUser,
       database: shard.database)
   }

@@ -1,29 +1,47 @@
 import SQLTypes
 
 /// What functions such as now() and current_user return on a shard.
-package struct ShardSession: Sendable, Hashable {
+package struct ShardSession: Sendable, Equatable {
+  /// What stays from one statement to the next. A class, because each request is copied and compared several times.
+  package final class Settings: Sendable, Equatable {
+    package let timeZone: String
+    package let user: String
+    /// Empty unless SET ROLE has made `user` another one.
+    package let sessionUser: String
+    package let database: String
+    package let formats: ValueFormats
+    /// The session's `work_mem`; 0: the default.
+    package let workMemoryBytes: Int
+
+    package init(
+      timeZone: String, user: String, sessionUser: String = "", database: String,
+      formats: ValueFormats = ValueFormats(),
+      workMemoryBytes: Int = 0
+    ) {
+      (self.timeZone, self.user, self.sessionUser, self.database) = (timeZone, user, sessionUser, database)
+      (self.formats, self.workMemoryBytes) = (formats, workMemoryBytes)
+    }
+
+    package static func == (left: Settings, right: Settings) -> Bool {
+      left === right
+        || left.timeZone == right.timeZone && left.user == right.user && left.sessionUser == right.sessionUser
+          && left.database == right.database && left.workMemoryBytes == right.workMemoryBytes
+          && left.formats == right.formats
+    }
+  }
+
   /// Microseconds since 2000-01-01 UTC.
   package var transactionTimeMicroseconds: Int64
   /// Microseconds since 2000-01-01 UTC.
   package var statementTimeMicroseconds: Int64
-  package var timeZone: String
-  package var user: String
-  /// Empty unless SET ROLE has made `user` another one.
-  package var sessionUser = ""
-  package var database: String
-  package var formats = ValueFormats()
-  /// The session's `work_mem`; 0: the default.
-  package var workMemoryBytes = 0
+  package let settings: Settings
   /// Set by the shard: updates are logged with all old values, for change streams.
   package var logsWholeRows = false
-  package init(
-    transactionTimeMicroseconds: Int64, statementTimeMicroseconds: Int64, timeZone: String, user: String,
-    database: String
-  ) {
-    self.transactionTimeMicroseconds = transactionTimeMicroseconds
-    self.statementTimeMicroseconds = statementTimeMicroseconds
-    self.timeZone = timeZone
-    self.user = user
-    self.database = database
+
+  package init(transactionTimeMicroseconds: Int64, statementTimeMicroseconds: Int64, _ settings: Settings) {
+    (self.transactionTimeMicroseconds, self.statementTimeMicroseconds) = (
+      transactionTimeMicroseconds, statementTimeMicroseconds
+    )
+    self.settings = settings
   }
 }

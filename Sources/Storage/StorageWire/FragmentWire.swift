@@ -164,33 +164,34 @@ extension WriteLocking {
 
 extension ShardSession {
   package init(wire: Kunlog_Storage_V1_SessionContext) {
+    var formats = ValueFormats()
+    (formats.dateStyle, formats.intervalStyle, formats.byteaOutput) = (
+      wire.dateStyle, wire.intervalStyle, wire.byteaOutput
+    )
+    (formats.extraFloatDigits, formats.search) = (wire.extraFloatDigits, wire.searchSettings)
     self.init(
       transactionTimeMicroseconds: wire.transactionTimeMicroseconds,
-      statementTimeMicroseconds: wire.statementTimeMicroseconds, timeZone: wire.timeZone, user: wire.user,
-      database: wire.database)
-    sessionUser = wire.sessionUser
-    workMemoryBytes = Int(clamping: wire.workMemoryBytes)
-    formats.dateStyle = wire.dateStyle
-    formats.intervalStyle = wire.intervalStyle
-    formats.byteaOutput = wire.byteaOutput
-    formats.extraFloatDigits = wire.extraFloatDigits
-    formats.search = wire.searchSettings
+      statementTimeMicroseconds: wire.statementTimeMicroseconds,
+      Settings(
+        timeZone: wire.timeZone, user: wire.user, sessionUser: wire.sessionUser, database: wire.database,
+        formats: formats,
+        workMemoryBytes: Int(clamping: wire.workMemoryBytes)))
   }
 
   package var wire: Kunlog_Storage_V1_SessionContext {
     .with {
       $0.transactionTimeMicroseconds = transactionTimeMicroseconds
       $0.statementTimeMicroseconds = statementTimeMicroseconds
-      $0.timeZone = timeZone
-      $0.user = user
-      $0.sessionUser = sessionUser
-      $0.workMemoryBytes = UInt64(clamping: workMemoryBytes)
-      $0.database = database
-      $0.dateStyle = formats.dateStyle
-      $0.intervalStyle = formats.intervalStyle
-      $0.byteaOutput = formats.byteaOutput
-      $0.extraFloatDigits = formats.extraFloatDigits
-      $0.searchSettings = formats.search
+      $0.timeZone = settings.timeZone
+      $0.user = settings.user
+      $0.sessionUser = settings.sessionUser
+      $0.workMemoryBytes = UInt64(clamping: settings.workMemoryBytes)
+      $0.database = settings.database
+      $0.dateStyle = settings.formats.dateStyle
+      $0.intervalStyle = settings.formats.intervalStyle
+      $0.byteaOutput = settings.formats.byteaOutput
+      $0.extraFloatDigits = settings.formats.extraFloatDigits
+      $0.searchSettings = settings.formats.search
     }
   }
 }

@@ -51,7 +51,8 @@ final class EngineFixture {
   }
 
   static let session = ShardSession(
-    transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, timeZone: "UTC", user: "abc", database: "postgres")
+    transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0,
+    .init(timeZone: "UTC", user: "abc", database: "postgres"))
 
   /// id int8 primary key, name text, amount int4 check (amount >= 0), unique (name).
   static let accounts = TableDefinition(

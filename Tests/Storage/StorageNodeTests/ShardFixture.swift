@@ -204,8 +204,10 @@ final class ShardFixture {
           parameterRows: rows.count, isWrite: write, locking: locking, resultColumns: columns)
       ], commits: commits,
       session: ShardSession(
-        transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, timeZone: "UTC", user: "abc",
-        database: "postgres"))
+        transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0,
+        .init(
+          timeZone: "UTC", user: "abc",
+          database: "postgres")))
   }
 
   /// All answers to a request.

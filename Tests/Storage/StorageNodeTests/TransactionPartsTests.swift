@@ -62,7 +62,8 @@ struct TransactionPartsTests {
           tablets: [.init(id: tablet, epoch: 1)], sql: "SELECT a FROM t1 ORDER BY a", isWrite: false, resultColumns: 1),
         in: id,
         session: ShardSession(
-          transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, timeZone: "UTC", user: "a", database: "d"),
+          transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, .init(timeZone: "UTC", user: "a", database: "d")
+        ),
         rows: {
           gathered.bytes += $0.bytes
           return true

@@ -225,12 +225,20 @@ package struct StatementPlans {
     }
     let types = analyzed.resultColumns?.map(\.type)
     guard command.analyzed == nil || types == command.columns?.map(\.type) else { throw SQLError.cachedPlanChanged }
+    // Other plans hold only for this run.
+    if command.analyzed != nil, !command.isInner, analyzed.plannedAtIndex > 0, !session.hasOwnCatalog,
+      !session.isAltering,
+      session.routines.depth == 0
+    {
+      (command.replanned, command.validAtIndex) = ((analyzed, session.info.searchPath), nil)
+    }
     return analyzed
   }
 
   /// The command's own plan if it is still valid, and its table locks are free.
   package func valid(_ command: PreparedCommand) -> AnalyzedStatement? {
-    guard let analyzed = command.analyzed, command.searchPath == session.info.searchPath,
+    guard let analyzed = command.replanned?.analyzed ?? command.analyzed,
+      command.replanned?.searchPath ?? command.searchPath == session.info.searchPath,
       analyzed.dependencies.user ?? session.user == session.user, session.lockCommands.admits(analyzed.dependencies),
       session.transactions.imageBeforeSplits(for: analyzed) == nil
     else { return nil }

@@ -59,7 +59,7 @@ package final class ComputeSession: SessionBackend {
   package var settings = SessionSettings() {
     didSet {
       cachedInfo = nil
-      cachedFormats = nil
+      (cachedFormats, cachedShardSettings) = (nil, nil)
       statementSettings = StatementSettings(settings)
       settingsVersion += 1
       let role = settings.definer ?? settings.role ?? settings.sessionUser ?? login.name
@@ -72,6 +72,7 @@ package final class ComputeSession: SessionBackend {
   private var settingsVersion: UInt64 = 0
   private var cachedInfo: SessionInfo?
   private var cachedFormats: ValueFormats?
+  private var cachedShardSettings: ShardSession.Settings?
   /// With the index of the log's image that it knows.
   private var cachedConversion: (index: UInt64, context: ConversionContext)?
 
@@ -464,13 +465,16 @@ extension ComputeSession {
 
   /// The session's state for functions that run on shards.
   package var shardSession: ShardSession {
-    var session = ShardSession(
-      transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds,
-      timeZone: info.timeZone, user: user, database: database)
-    session.formats = formats
-    session.workMemoryBytes = statementSettings.workMemoryBytes
-    if settings.role != nil || settings.isInFunction { session.sessionUser = settings.sessionUser ?? "" }
-    return session
+    let shared =
+      cachedShardSettings
+      ?? ShardSession.Settings(
+        timeZone: info.timeZone, user: user,
+        sessionUser: settings.role != nil || settings.isInFunction ? settings.sessionUser ?? "" : "",
+        database: database,
+        formats: formats, workMemoryBytes: statementSettings.workMemoryBytes)
+    cachedShardSettings = shared
+    return ShardSession(
+      transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds, shared)
   }
 
   /// The catalog as the session's statements read it.

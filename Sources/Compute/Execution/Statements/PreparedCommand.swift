@@ -13,7 +13,7 @@ package final class PreparedCommand: ParsedStatement {
   let declaredTypes: [UInt32]
   package let parameterTypes: [SQLType]
   package let columns: [ResultColumn]?
-  /// The plan of SELECT, INSERT, UPDATE and DELETE. It is replaced when it becomes invalid.
+  /// The first plan of SELECT, INSERT, UPDATE and DELETE.
   package let analyzed: AnalyzedStatement?
   /// The search path that the plan depends on.
   let searchPath: [String]
@@ -21,7 +21,9 @@ package final class PreparedCommand: ParsedStatement {
   let literals: [StoredValue]?
   /// Whether `text` is that of a statement around it, such as PREPARE. The plan cache must not find it by that text.
   let isInner: Bool
-  /// The last metadata index at which `analyzed` was found to be valid.
+  /// What has taken the place of both, for instance after new statistics.
+  @LoopActor var replanned: (analyzed: AnalyzedStatement, searchPath: [String])?
+  /// The last metadata index at which the plan was found to be valid.
   @LoopActor var validAtIndex: UInt64?
   /// `text` with parameters in place of `literals`.
   @LoopActor var sharedText: String?

@@ -82,6 +82,8 @@ private struct ShortPath {
       return leave(error, scope)
     }
     return wait(for: reader, mayWaitForLocks: locks) { () throws(AttemptFailure) in
+      // By itself it has had no transaction to keep its table locks.
+      if session.lockCommands.admits(analyzed.dependencies) { session.lockCommands.hold(analyzed.dependencies) }
       let source = try await queries.resume(reader, columnCount: columnCount, visibleColumns: columns.count)
       return .rows(session.rows(columns, source, scope) { .selected(rows: $0) })
     } usual: { answers in
@@ -160,7 +162,7 @@ extension ComputeSession {
   ) -> ShortAnswer? {
     guard let command = statement as? PreparedCommand, statementsLeft == 0, statementSettings.replicaReading == nil
     else { return .unfinished }
-    if case .transaction(let begin)? = command.tree, begin.kind == .begin, begin.options.isEmpty, transaction == nil {
+    if case .transaction(let begin)? = command.tree, begin.kind == .begin, transaction == nil {
       return runAtOnce(command) { () throws(SQLError) in try transactions.begin(begin) }
     }
     guard

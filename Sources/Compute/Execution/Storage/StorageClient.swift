@@ -304,7 +304,7 @@ package final class StorageClient: ShardAccess {
       $0.shardID = shardID.rawValue
       $0.transactionID = Data(transactionID)
     }
-    Task {
+    LoopActor.start {
       for _ in 0..<3 {
         if (try? await channel.unary(StorageMethods.rollback, request, timeoutMilliseconds: 5000)) != nil { return }
         try? await loopSleep(milliseconds: 200)

@@ -90,9 +90,9 @@ package struct TableLockCommands {
   // MARK: Queries and writes
 
   /// Whether a plan's locks are free.
-  func admits(_ dependencies: PlanDependencies) -> Bool {
+  func admits(_ dependencies: @autoclosure () -> PlanDependencies) -> Bool {
     session.services.tableLocks.queue.isQuiet
-      || session.services.tableLocks.queue.admits(dependencies.locks, own.owner)
+      || session.services.tableLocks.queue.admits(dependencies().locks, own.owner)
   }
 
   /// Plans a statement whose locks are free. If it has to wait for them, it keeps them and plans again.

@@ -285,7 +285,7 @@ final class ClusterSnapshots {
     var request = ShardRequest(
       shardID: shard, metadataIndex: 0, fragments: [], isReadOnly: true,
       session: ShardSession(
-        transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, timeZone: "", user: "", database: ""))
+        transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0, .init(timeZone: "", user: "", database: "")))
     request.clockQuestion = question
     return request
   }

@@ -304,7 +304,7 @@ package final class TabletConnection: @unchecked Sendable {
   func setSession(_ session: ShardSession) { functions?.setSession(session) }
 
   /// The `work_mem` of the session that was set last.
-  var workMemoryBytes: Int { functions?.session?.workMemoryBytes ?? 0 }
+  var workMemoryBytes: Int { functions?.settings?.workMemoryBytes ?? 0 }
 
   /// Sets which rows SKIP LOCKED leaves out.
   func setHeldRows(_ rows: HeldRows?) { functions?.setHeldRows(rows) }

@@ -10,7 +10,7 @@ import StorageModel
 /// Confined like its connection.
 final class TabletFunctions {
   let context: SessionContext
-  private(set) var session: ShardSession?
+  private(set) var settings: ShardSession.Settings?
 
   init(_ database: SQLiteDatabase) throws(SQLiteError) {
     var conversion = ConversionContext.standard
@@ -30,18 +30,15 @@ final class TabletFunctions {
     context.leaveRecordedSessions()
     context.conversion.transactionTimestamp = session.transactionTimeMicroseconds
     context.statementTimestamp = session.statementTimeMicroseconds
-    self.session?.transactionTimeMicroseconds = session.transactionTimeMicroseconds
-    self.session?.statementTimeMicroseconds = session.statementTimeMicroseconds
-    guard session != self.session else { return }
-    if session.timeZone != self.session?.timeZone {
-      context.conversion.timeZone = context.conversion.zone(named: session.timeZone) ?? .utc
+    let new = session.settings
+    guard new != settings else { return }
+    if new.timeZone != settings?.timeZone {
+      context.conversion.timeZone = context.conversion.zone(named: new.timeZone) ?? .utc
     }
-    if session.formats != self.session?.formats {
-      context.conversion.setFormats(session.formats)
-    }
-    context.user = session.user
-    context.sessionUser = session.sessionUser.isEmpty ? session.user : session.sessionUser
-    context.database = session.database
-    self.session = session
+    if new.formats != settings?.formats { context.conversion.setFormats(new.formats) }
+    context.user = new.user
+    context.sessionUser = new.sessionUser.isEmpty ? new.user : new.sessionUser
+    context.database = new.database
+    settings = new
   }
 }

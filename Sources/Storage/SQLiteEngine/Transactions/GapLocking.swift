@@ -34,7 +34,7 @@ struct GapLocking {
     -> Bool
   {
     guard !engine.gapLocks.covers(fragment, transaction.id) else { return true }
-    let tablets = engine.unique(fragment.tabletIDs)
+    let tablets = fragment.distinctTablets
     for tablet in tablets {
       // This also keeps out single writes, which look at no gaps.
       try await engine.lock(tablet, .shared, transaction)

@@ -20,7 +20,7 @@ extension SQLiteEngine {
     guard fragment.rowLocks.allSatisfy({ fragment.tablets.indices.contains($0.tablet) }),
       fragment.rowLocks.allSatisfy({ $0.keyColumns.allSatisfy { $0 < fragment.resultColumns } })
     else { throw EngineFailure(error: SQLError(.protocolViolation, "a row lock names no tablet or column")) }
-    let tablets = unique(fragment.rowLocks.map { fragment.tablets[$0.tablet].id })
+    let tablets = Set(fragment.rowLocks.map { fragment.tablets[$0.tablet].id }).sorted()
     defer { for tablet in tablets { unlockIfUnused(tablet, transaction) } }
     do throws(EngineFailure) {
       for tablet in tablets {

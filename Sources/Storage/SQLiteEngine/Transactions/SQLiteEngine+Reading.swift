@@ -20,8 +20,7 @@ extension SQLiteEngine {
     guard !fragment.tablets.isEmpty else {
       throw EngineFailure(error: SQLError(.protocolViolation, "a fragment must name the tablets that it reads"))
     }
-    // A self-join names the same tablet twice.
-    let names = unique(fragment.tabletIDs)
+    let names = fragment.distinctTablets
     let (forks, seen) = try await forks(of: names, transaction)
     let connection = try await pool.take(.reader, forks)
     defer { pool.give(connection) }

@@ -261,8 +261,6 @@ extension SQLiteEngine {
     return transaction
   }
 
-  func unique(_ tablets: [TabletID]) -> [TabletID] { tablets.count > 1 ? Set(tablets).sorted() : tablets }
-
   func checkUsable(_ tablet: TabletID) throws(EngineFailure) {
     guard let summary = tablets[tablet] else { throw missing(tablet) }
     guard !summary.isUsable, let error = summary.refusal(of: "tablet \(tablet)", index: { _ in nil }) else {
@@ -275,4 +273,9 @@ extension SQLiteEngine {
     EngineFailure(
       error: SQLError(.undefinedTable, "tablet \(tablet) does not exist on this shard"), tabletID: tablet)
   }
+}
+
+extension ShardFragment {
+  /// Ascending. A self-join names the same tablet twice.
+  var distinctTablets: [TabletID] { tablets.count > 1 ? Set(tabletIDs).sorted() : tabletIDs }
 }

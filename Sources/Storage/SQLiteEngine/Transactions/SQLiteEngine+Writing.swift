@@ -139,7 +139,7 @@ extension SQLiteEngine {
     _ fragment: ShardFragment, _ transaction: EngineTransaction, _ session: ShardSession
   ) async throws(EngineFailure) -> (Result<ForkWrite, ForkWrite.Failure>, Moment) {
     let tablet = fragment.tablets[0].id
-    let others = unique(fragment.tabletIDs).filter { $0 != tablet }
+    let others = fragment.distinctTablets.filter { $0 != tablet }
     let (forks, seen) = try await forks(of: [tablet] + others, transaction, isWrite: true)
     let connection = try await pool.take(.writer, forks)
     defer { pool.give(connection) }

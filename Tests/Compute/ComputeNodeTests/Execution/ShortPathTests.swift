@@ -157,7 +157,7 @@ import Testing
     try await check(
       [
         "select 1": "long: 1", "select id from t where id = 1 for update": "long: 1",
-        "delete from t where id = 2": "long: DELETE 1", "begin read only": "long: BEGIN",
+        "delete from t where id = 2": "long: DELETE 1", "begin read only": "short: BEGIN",
         "update t set name = 'x'": "long: 25006", "rollback": "long: ROLLBACK",
       ], cluster)
     let parsed = try await cluster.session.parse("select name from t where id = 1", parameterTypes: [])
@@ -165,6 +165,19 @@ import Testing
     guard case .unfinished? = cluster.session.runShort(parsed, parameters: [], endsTransaction: true, then: { _ in })
     else {
       throw SQLError(.internalError, "a plan that is out of date has run")
+    }
+    // Once it has been made again, it is as good as the first one.
+    guard case .rows(let source) = try await cluster.session.execute(parsed, parameters: [], endsTransaction: true)
+    else {
+      throw SQLError(.internalError, "no rows")
+    }
+    source.close()
+    try await cluster.session.commitImplicitTransaction()
+    await withCheckedContinuation { continuation in
+      let answer = cluster.session.runShort(parsed, parameters: [], endsTransaction: true) { _ in continuation.resume()
+      }
+      #expect(answer == nil)
+      if answer != nil { continuation.resume() }
     }
     try await cluster.newSession(user: "eve")
     try await check(["select name from t where id = 1": "long: 42501", "update t set age = 1": "long: 42501"], cluster)
