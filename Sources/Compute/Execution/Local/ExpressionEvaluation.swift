@@ -64,19 +64,24 @@ package struct ExpressionEvaluation {
   }
 
   /// The same for constants and brief expressions of them, which have no effects; nil for others.
-  func evaluateAtOnce(_ parameters: [PlanParameter]) -> [StoredValue]? {
+  ///
+  /// - Parameter nextValue: what a sequence will give, if that is known.
+  func evaluateAtOnce(_ parameters: [PlanParameter], nextValue: (ObjectID) -> Int64? = { _ in nil }) -> [StoredValue]? {
     var values: [StoredValue] = []
     values.reserveCapacity(parameters.count)
     for parameter in parameters {
       switch parameter {
       case .constant(let value): values.append(value)
       case .expression(let expression):
-        guard let inner = evaluateAtOnce(expression.parameters),
+        guard let inner = evaluateAtOnce(expression.parameters, nextValue: nextValue),
           let value = session.services.briefExpressions.evaluate(
             [LocalScalar(sql: expression.sql, values: inner)], session)
         else { return nil }
         values += value
-      case .parameter, .patternBound, .mysqlCall, .nextValue: return nil
+      case .nextValue(let id):
+        guard let value = nextValue(id) else { return nil }
+        values.append(.integer(value))
+      case .parameter, .patternBound, .mysqlCall: return nil
       }
     }
     return values

@@ -206,6 +206,12 @@ package struct StatementPlans {
   ) async throws(SQLError) -> (analyzed: AnalyzedStatement, parameters: [StoredValue]) {
     guard let values = command.literals else { return (try await current(command, tree), parameters) }
     if let analyzed = valid(command) { return (analyzed, values) }
+    if let new = sharedCommand(command.text), new.literals == values, new.columns == command.columns,
+      let analyzed = new.analyzed
+    {
+      keep(analyzed, for: command)
+      if let analyzed = valid(command) { return (analyzed, values) }
+    }
     guard let tree = try await singleStatement(command.text) else {
       throw SQLError(.internalError, "the statement is empty")
     }
@@ -225,14 +231,17 @@ package struct StatementPlans {
     }
     let types = analyzed.resultColumns?.map(\.type)
     guard command.analyzed == nil || types == command.columns?.map(\.type) else { throw SQLError.cachedPlanChanged }
-    // Other plans hold only for this run.
-    if command.analyzed != nil, !command.isInner, analyzed.plannedAtIndex > 0, !session.hasOwnCatalog,
+    keep(analyzed, for: command)
+    return analyzed
+  }
+
+  /// Makes a new plan the command's own, unless it holds only for this run.
+  private func keep(_ analyzed: AnalyzedStatement, for command: PreparedCommand) {
+    guard command.analyzed != nil, !command.isInner, analyzed.plannedAtIndex > 0, !session.hasOwnCatalog,
       !session.isAltering,
       session.routines.depth == 0
-    {
-      (command.replanned, command.validAtIndex) = ((analyzed, session.info.searchPath), nil)
-    }
-    return analyzed
+    else { return }
+    (command.replanned, command.validAtIndex) = ((analyzed, session.info.searchPath), nil)
   }
 
   /// The command's own plan if it is still valid, and its table locks are free.

@@ -42,15 +42,11 @@ extension WriteExecution {
     var sequence: ObjectID?
     var rows: [[StoredValue]] = []
     for row in given {
-      var bound = row.map { $0.bound(parameters) }
-      for place in bound.indices {
-        guard case .nextValue(let id) = bound[place] else { continue }
-        guard sequence == nil, (try? session.catalog.checkNextValue(id)) != nil,
-          let value = session.services.sequences.upcoming(id)
-        else { return nil }
-        (sequence, bound[place]) = (id, .constant(.integer(value)))
+      let values = session.expressions.evaluateAtOnce(row.map { $0.bound(parameters) }) { id in
+        guard exchange(&sequence, with: id) == nil, (try? session.catalog.checkNextValue(id)) != nil else { return nil }
+        return session.services.sequences.upcoming(id)
       }
-      guard let values = session.expressions.evaluateAtOnce(bound) else { return nil }
+      guard let values else { return nil }
       rows.append(values)
     }
     guard let groups = try? plan.route(rows, parameters: parameters), groups.count == 1,
