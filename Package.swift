@@ -315,7 +315,7 @@ let package = Package(
           [
             "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MySQLParser", "MySQLSessions",
             "MySQLValues", "MySQLWire", "ProtocolOperations", "SQLParser", "SQLPlan", "SQLTree", "SQLTypes",
-            "SessionModel", "SystemCatalog", "TabletSQL",
+            "SessionModel", "SystemCatalog", "TableLocking", "TabletSQL",
           ], unoptimized),
         target(
           "ComputeNode",

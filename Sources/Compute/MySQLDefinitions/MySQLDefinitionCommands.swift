@@ -8,6 +8,7 @@ import MySQLWire
 import SQLPlan
 import SQLTree
 import SQLTypes
+import TableLocking
 
 /// Carries out a definition of MySQL's dialect by those of PostgreSQL's. Several of them run in one transaction.
 @LoopActor
@@ -70,6 +71,7 @@ struct MySQLDefinitionCommands {
       try await MySQLTableChanges(self, table).apply(changes)
     case .renameTables(let old, let new):
       try await renaming { () throws(SQLError) in
+        try await lockTogether(old)
         for (old, new) in zip(old, new) { try await rename(old, to: new) }
       }
     case .dropTables(let names, let ifExists, let isTemporary):
@@ -149,6 +151,19 @@ struct MySQLDefinitionCommands {
           .alterObject(
             AlterObjectStatement(
               kind: .table, name: name(of: session.image.relation(part.id) ?? part), ifExists: false, change: change)))
+      }
+    }
+  }
+
+  /// One request for all: holding some while it waits for others, a statement would deadlock with their writers.
+  /// A name that is missing or not the user's is left to the statement, which may create or refuse it.
+  private func lockTogether(_ names: [RelationName]) async throws(SQLError) {
+    try await session.lockCommands.take {
+      names.compactMap { name in
+        guard let relation = try? session.catalog.optionalRelation(name), session.image.isShared(relation.id),
+          (try? session.catalog.checkOwner(of: relation)) != nil
+        else { return nil }
+        return TableLock(relation.id, .accessExclusive)
       }
     }
   }

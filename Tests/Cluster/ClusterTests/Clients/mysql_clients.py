@@ -237,6 +237,23 @@ def definitions() -> None:
     same(ask(eve, "SELECT a FROM seen"), [(5000000000,)])
 
 
+def renaming_busy_tables() -> None:
+    """RENAME TABLE holds none of its tables while it waits for one, so their writers do not deadlock with it."""
+    writer, renamer = connect(), connect()
+    for sql in ("CREATE TABLE inbox (id int PRIMARY KEY)", "CREATE TABLE outbox (id int PRIMARY KEY)", "BEGIN",
+                "INSERT INTO outbox VALUES (1)"):
+        ask(writer, sql)
+    with ThreadPoolExecutor() as pool, psycopg.connect(
+            host="127.0.0.1", port=PORT, user="abc", password="abc", dbname="postgres", autocommit=True) as watcher:
+        renamed = pool.submit(ask, renamer, "RENAME TABLE inbox TO old_inbox, outbox TO old_outbox")
+        while not renamed.done() and not watcher.execute("SELECT 1 FROM pg_locks WHERE NOT granted").fetchall():
+            time.sleep(0.02)
+        ask(writer, "INSERT INTO inbox VALUES (2)")
+        ask(writer, "COMMIT")
+        renamed.result()
+    same(ask(writer, "SELECT * FROM old_inbox, old_outbox"), [(2, 1)])
+
+
 def referring_column() -> None:
     """It cannot be dropped before its foreign key. The number is MySQL's; MariaDB has another."""
     session = connect()
@@ -347,6 +364,6 @@ def reflection() -> None:
 
 
 for check in (both_protocols, logins, grants, texts, counters, taken_ids, binary_parameters, definitions, referring_column,
-              references_between_collations, packets, bad_input, stored_programs, reflection):
+              renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs, reflection):
     check()
     print(check.__name__, flush=True)
