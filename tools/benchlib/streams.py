@@ -15,7 +15,7 @@ from statistics import median
 from streamlib.site import Site, other_database, query, wait_until
 
 from .clusters import find_kunlog
-from .common import percentile, progress, run
+from .common import Failure, percentile, progress, run
 from .postgresql import Database, newest_postgresql
 from .sharded import MariaDBServer
 from .watch import ROOT
@@ -116,16 +116,17 @@ def catching_up(site: Site, seconds: int) -> None:
 
 
 @contextmanager
-def subscribed(database: Database, delays: list[float]) -> Iterator[None]:
-    """Adds the age of each time stamp that arrives, in milliseconds."""
+def subscribed(database: Database, delays: list[float] | None = None) -> Iterator[None]:
+    """Adds the age of each time stamp that arrives to `delays`, in milliseconds. Without them, what arrives is thrown away."""
     database.psql("CREATE PUBLICATION everything FOR TABLE s1, s2")
     database.psql("SELECT pg_create_logical_replication_slot('bench', 'pgoutput')")
     command = [
         f"{newest_postgresql(None)}/pg_recvlogical", "-d", "postgres", "-S", "bench", "--start", "--no-loop", "-f", "-", "-F0",
         "-o", "proto_version=1", "-o", "publication_names=everything"]
-    with subprocess.Popen(command, env=database.environment(), stdout=subprocess.PIPE) as process:
+    output = subprocess.DEVNULL if delays is None else subprocess.PIPE
+    with subprocess.Popen(command, env=database.environment(), stdout=output) as process:
         def read() -> None:
-            while process.stdout and (data := os.read(process.stdout.fileno(), 1 << 20)):
+            while delays is not None and process.stdout and (data := os.read(process.stdout.fileno(), 1 << 20)):
                 now = time.time()
                 delays.extend((now - float(stamp)) * 1000 for stamp in re.findall(rb"at (\d{10}\.\d+)!", data))
                 time.sleep(0.002)
@@ -133,6 +134,8 @@ def subscribed(database: Database, delays: list[float]) -> Iterator[None]:
         reader.start()
         try:
             yield
+            if process.poll() is not None:
+                raise Failure("pg_recvlogical has ended early")
         finally:
             process.terminate()
             reader.join()
@@ -155,10 +158,14 @@ def subscriber(site: Site, seconds: int) -> None:
     alone, followed, delays = [], [], list[float]()
     for _ in range(9):
         alone.append(rate())
-        with subscribed(cluster, delays):
+        with subscribed(cluster):
             followed.append(rate())
+    # Looking at each message has a cost of its own, which is not the stream's.
+    with subscribed(cluster, delays):
+        rate()
     without, beside = median(alone), median(followed)
     print(f"updates a second: {without:.0f} alone, {beside:.0f} with a stream: {beside / without:.2f} times")
+    print("of each round:", *(f"{one / other:.2f}" for one, other in zip(followed, alone, strict=True)))
     delays.sort()
     print(f"from an update to the subscriber: p50 {percentile(delays, 0.5):.0f} ms, p99 {percentile(delays, 0.99):.0f} ms")
 
