@@ -44,6 +44,7 @@ def transactions(arguments: argparse.Namespace, systems: list[Database], directo
     if arguments.tpcc:
         progress("filling TPC-C's tables …")
         each(sql_transactions.tpcc, arguments, "--threads=2", "prepare")
+        each(Database.psql, "ANALYZE")
         for level, name in (("RC", "READ COMMITTED"), ("RR", "REPEATABLE READ")):
             yield f"TPC-C, {name}", partial(sql_transactions.tpcc_round, level=level, arguments=arguments)
         if "FAILED" in (report := sql_transactions.tpcc(systems[0], arguments, "check")):
