@@ -14,6 +14,9 @@ let unchecked = inRelease("-enforce-exclusivity=unchecked", "-disable-dynamic-ac
 /// function's body changes. No speed is lost: `package` functions are never inlined into other targets.
 let steadyInterface = inRelease("-disable-cmo", "-Xfrontend", "-import-module", "-Xfrontend", "SwiftOnoneSupport")
 
+/// Lets the linker put the functions that run most often side by side; see `linking`.
+let movableFunctions = inRelease("-Xfrontend", "-function-sections")
+
 /// For what runs seldom. It builds four times as fast as optimized code.
 let unoptimized = inRelease("-Onone")
 
@@ -31,10 +34,12 @@ func named(in variable: String) -> [String] {
 }
 
 /// LLVM's linker needs a tenth of the default one's time. Packed relative relocations and no table of all symbols save
-/// each process 4 MB of memory.
+/// each process 4 MB of memory. `tools/bench order` writes the list of functions (docs/design/platform.md).
 let linking: [LinkerSetting] = [
   .unsafeFlags([
     "-use-ld=lld", "-Xlinker", "--no-export-dynamic", "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs",
+    "-Xlinker", "--symbol-ordering-file=\(Context.packageDirectory)/tools/hot-functions.txt", "-Xlinker",
+    "--no-warn-symbol-ordering",
   ])
 ]
 
@@ -49,7 +54,7 @@ func target(
   let isCovered = named(in: "KUNLOG_COVERED").contains(name)
   return .target(
     name: name, dependencies: dependencies,
-    swiftSettings: strict + unchecked + steadyInterface + settings
+    swiftSettings: strict + unchecked + steadyInterface + movableFunctions + settings
       + (named(in: "KUNLOG_UNOPTIMIZED").contains(name) ? incremental : [])
       + (isCovered ? unoptimized + inRelease("-profile-generate", "-profile-coverage-mapping") : []),
     linkerSettings: isCovered ? [.unsafeFlags(["-profile-generate"])] : [])
@@ -322,7 +327,7 @@ let package = Package(
           [
             "AccessControl", "ClientConnections", "Definitions", "EventLoop", "Execution", "Metadata", "MetadataClient",
             "Metrics", "MySQLDefinitions", "MySQLSessions", "PostgresSessions", "RPC", "SQLPlan", "SQLTypes",
-            "ChangeStreams", "OperationsWire", "Passwords", "ProtocolOperations", logging,
+            "ChangeStreams", "OperationsWire", "Passwords", "ProtocolOperations", "SQLite", logging,
           ]),
         target("PostgresWire", ["BinaryCoding", "SQLTypes", "SessionModel"]),
         target("MySQLWire", ["BinaryCoding", "MySQLValues", "SQLTypes", "SessionModel"]),

@@ -6,6 +6,9 @@ import Metadata
 ///
 /// The coordinator may be about to commit when a shard gives up: the first decision in the log is final, and both
 /// follow it.
+///
+/// A decided commit is final, whether the shard's log has it or not. So a small one is *shown* at once: readers see it, and its rows are
+/// free. The log gets it just before the next transaction, which may build on it, or after a moment.
 package struct CommitParticipant: Sendable, Equatable {
   /// A pending request; chosen by the caller and used once.
   package typealias Waiter = UInt64
@@ -15,7 +18,7 @@ package struct CommitParticipant: Sendable, Equatable {
   package enum Input: Sendable, Equatable {
     /// The transaction is prepared and has changed the tablets; also sent for older ones when this replica starts to
     /// lead.
-    case prepared(GlobalTransactionID, participants: [ShardID], tablets: Set<TabletID>)
+    case prepared(GlobalTransactionID, participants: [ShardID], tablets: Set<TabletID>, mayShow: Bool = false)
     /// The metadata log's transactions, up to the index consumed here.
     case metadata(TransactionTable)
     /// The final decision, from whoever asked the log.
@@ -26,15 +29,19 @@ package struct CommitParticipant: Sendable, Equatable {
     case stillPreparing(GlobalTransactionID)
     /// The log was asked to abort and did not answer.
     case unanswered(GlobalTransactionID)
-    /// The decision could not be written to the shard's log.
+    /// The shard's log is about to get a transaction, or has been idle for a moment: it must get the shown commits now.
+    case logging
+    /// The decision could not be written to the shard's log. For a shown commit, say so before anything else is proposed.
     case notFinished(GlobalTransactionID)
     /// The shard's log has applied the decision; `decisionIndex` is the last one applied by now.
     case finished(GlobalTransactionID, decisionIndex: UInt64)
     /// Wait for the end of a transaction.
     case wait(GlobalTransactionID, Waiter)
-    /// Wait before reading the tablets, until the transactions now prepared there have ended: their commit may already
-    /// have been reported to a client.
+    /// Wait before reading the tablets, until the transactions now prepared there have ended or are shown: their commit may
+    /// already have been reported to a client.
     case settle([TabletID], Waiter)
+    /// Wait until the shard's log has all commits that are shown now.
+    case logShown(Waiter)
     /// A snapshot over several shards begins: let transactions now prepared end, then delay all later commits.
     case hold(HoldName, Waiter)
     /// The snapshot is at a decision: apply all up to it.
@@ -46,6 +53,8 @@ package struct CommitParticipant: Sendable, Equatable {
   }
 
   package enum Effect: Sendable, Equatable {
+    /// Let statements see the transaction's changes, and release its rows.
+    case show(GlobalTransactionID, index: UInt64)
     /// Write the decision to the shard's log. Index 0: the log has forgotten it.
     case finish(GlobalTransactionID, TransactionOutcome, index: UInt64)
     /// Ask the metadata log to decide.
@@ -62,6 +71,8 @@ package struct CommitParticipant: Sendable, Equatable {
   private struct Entry: Equatable {
     var participants: [ShardID]
     var tablets: Set<TabletID>
+    var mayShow: Bool
+    var isShown = false
     /// When it was prepared, the coordinator last asked for patience, or the log was last asked.
     var since: UInt64
     var isAsking = false
@@ -80,6 +91,7 @@ package struct CommitParticipant: Sendable, Equatable {
   private struct Wait: Equatable {
     enum Next: Equatable {
       case ready
+      case read
       case hold(HoldName)
       case held
       case reached(UInt64, HoldName)
@@ -97,6 +109,8 @@ package struct CommitParticipant: Sendable, Equatable {
   private let mutants: CoordinationMutants
   private var entries: [GlobalTransactionID: Entry] = [:]
   private var byTablet: [TabletID: Set<GlobalTransactionID>] = [:]
+  /// Shown commits that are not on their way into the shard's log. No transaction may be proposed while there is one.
+  package private(set) var unlogged: [GlobalTransactionID] = []
   private var waits: [Waiter: Wait] = [:]
   private var waiters: [GlobalTransactionID: [Waiter]] = [:]
   /// Snapshots being taken, and when their holds expire.
@@ -133,22 +147,27 @@ package struct CommitParticipant: Sendable, Equatable {
 
   package mutating func step(_ input: Input, now: UInt64) -> [Effect] {
     switch input {
-    case .prepared(let id, let participants, let tablets): prepared(id, participants, tablets, now)
-    case .metadata(let table): return undecided.flatMap { decide($0, table) }
-    case .decided(let id, let outcome, let index): return decide(id, Decision(outcome: outcome, index: index))
-    case .past(let id): return decide(id, .past)
+    case .prepared(let id, let participants, let tablets, let mayShow):
+      prepared(id, Entry(participants: participants, tablets: tablets, mayShow: mayShow, since: now))
+    case .metadata(let table): return undecided.flatMap { decide($0, table, now) }
+    case .decided(let id, let outcome, let index): return decide(id, Decision(outcome: outcome, index: index), now)
+    case .past(let id): return decide(id, .past, now)
+    case .logging: return unlogged.flatMap { carryOut($0) }
     case .stillPreparing(let id): entries[id]?.since = now
     case .unanswered(let id):
       entries[id]?.isAsking = false
       entries[id]?.since = now
     case .notFinished(let id):
       entries[id]?.isFinishing = false
+      if entries[id]?.isShown == true, !unlogged.contains(id) { unlogged.append(id) }
       return mutants.contains(.forgetsFailedFinish) ? ended(id, now) : []
     case .finished(let id, let index): return finished(id, index, now)
     case .wait(let id, let waiter): return wait(waiter, for: entries[id] == nil ? [] : [id], then: .ready, now)
     case .settle(let tablets, let waiter):
       let unsettled = tablets.reduce(into: Set<GlobalTransactionID>()) { $0.formUnion(byTablet[$1] ?? []) }
-      return wait(waiter, for: mutants.contains(.readsPastPrepared) ? [] : unsettled, then: .ready, now)
+      return wait(waiter, for: mutants.contains(.readsPastPrepared) ? [] : unsettled, then: .read, now)
+    case .logShown(let waiter):
+      return step(.logging, now: now) + wait(waiter, for: Set(entries.filter(\.value.isShown).keys), then: .ready, now)
     case .hold(let name, let waiter): return wait(waiter, for: Set(entries.keys), then: .hold(name), now)
     case .reach(let index, let name, let waiter): return reach(index, name, waiter, now)
     case .release(let name):
@@ -159,34 +178,44 @@ package struct CommitParticipant: Sendable, Equatable {
     return []
   }
 
-  private mutating func prepared(
-    _ id: GlobalTransactionID, _ participants: [ShardID], _ tablets: Set<TabletID>, _ now: UInt64
-  ) {
+  private mutating func prepared(_ id: GlobalTransactionID, _ entry: Entry) {
     guard entries[id] == nil else { return }
-    entries[id] = Entry(participants: participants, tablets: tablets, since: now)
-    for tablet in tablets { byTablet[tablet, default: []].insert(id) }
+    entries[id] = entry
+    for tablet in entry.tablets { byTablet[tablet, default: []].insert(id) }
   }
 
   // MARK: Decisions
 
-  private mutating func decide(_ id: GlobalTransactionID, _ table: TransactionTable) -> [Effect] {
-    if let known = table.open[id] { return decide(id, Decision(outcome: known.outcome, index: known.index)) }
-    return table.isPast(id) ? decide(id, .past) : []
+  private mutating func decide(_ id: GlobalTransactionID, _ table: TransactionTable, _ now: UInt64) -> [Effect] {
+    if let known = table.open[id] { return decide(id, Decision(outcome: known.outcome, index: known.index), now) }
+    return table.isPast(id) ? decide(id, .past, now) : []
   }
 
-  private mutating func decide(_ id: GlobalTransactionID, _ decision: Decision) -> [Effect] {
+  private mutating func decide(_ id: GlobalTransactionID, _ decision: Decision, _ now: UInt64) -> [Effect] {
     guard entries[id] != nil, entries[id]?.decision == nil else { return [] }
     entries[id]?.decision = decision
     entries[id]?.isAsking = false
-    return carryOut(id)
+    guard decision.outcome == .commit, entries[id]?.mayShow == true, holds.isEmpty else { return carryOut(id) }
+    entries[id]?.isShown = true
+    unlogged.append(id)
+    leaveTablets(id)
+    return [.show(id, index: decision.index)] + ended(id, now, onlyForReaders: true)
+  }
+
+  private mutating func leaveTablets(_ id: GlobalTransactionID) {
+    for tablet in entries[id]?.tablets ?? [] {
+      byTablet[tablet]?.remove(id)
+      if byTablet[tablet]?.isEmpty == true { byTablet[tablet] = nil }
+    }
   }
 
   /// Applies a decision, unless it is delayed or already being applied.
   private mutating func carryOut(_ id: GlobalTransactionID) -> [Effect] {
     guard let entry = entries[id], let decision = entry.decision, !entry.isFinishing else { return [] }
-    let isHeld = !holds.isEmpty && decision.index > heldFrom && decision.outcome == .commit
+    let isHeld = !holds.isEmpty && decision.index > heldFrom && decision.outcome == .commit && !entry.isShown
     guard !isHeld || mutants.contains(.holdsNothing) else { return [] }
     entries[id]?.isFinishing = true
+    unlogged.removeAll { $0 == id }
     return [.finish(id, decision.outcome, index: decision.index)]
   }
 
@@ -197,11 +226,9 @@ package struct CommitParticipant: Sendable, Equatable {
 
   private mutating func finished(_ id: GlobalTransactionID, _ index: UInt64, _ now: UInt64) -> [Effect] {
     decisionIndex = max(decisionIndex, index)
-    guard let entry = entries.removeValue(forKey: id) else { return [] }
-    for tablet in entry.tablets {
-      byTablet[tablet]?.remove(id)
-      if byTablet[tablet]?.isEmpty == true { byTablet[tablet] = nil }
-    }
+    leaveTablets(id)
+    guard entries.removeValue(forKey: id) != nil else { return [] }
+    unlogged.removeAll { $0 == id }
     return ended(id, now)
   }
 
@@ -213,7 +240,7 @@ package struct CommitParticipant: Sendable, Equatable {
         continue
       }
       if mutants.contains(.abortsAlone) {
-        effects += decide(id, Decision(outcome: .abort, index: 0))
+        effects += decide(id, Decision(outcome: .abort, index: 0), now)
       } else {
         entries[id]?.isAsking = true
         effects.append(.askToAbort(id, participants: entry.participants))
@@ -232,9 +259,13 @@ package struct CommitParticipant: Sendable, Equatable {
     return transactions.isEmpty ? proceed(waiter, now) : []
   }
 
-  private mutating func ended(_ id: GlobalTransactionID, _ now: UInt64) -> [Effect] {
+  private mutating func ended(_ id: GlobalTransactionID, _ now: UInt64, onlyForReaders: Bool = false) -> [Effect] {
     var effects: [Effect] = []
     for waiter in waiters.removeValue(forKey: id) ?? [] {
+      guard !onlyForReaders || waits[waiter]?.next == .read else {
+        waiters[id, default: []].append(waiter)
+        continue
+      }
       waits[waiter]?.left.remove(id)
       if waits[waiter]?.left.isEmpty == true { effects += proceed(waiter, now) }
     }
@@ -245,7 +276,7 @@ package struct CommitParticipant: Sendable, Equatable {
   private mutating func proceed(_ waiter: Waiter, _ now: UInt64) -> [Effect] {
     guard let wait = waits.removeValue(forKey: waiter) else { return [] }
     switch wait.next {
-    case .ready: return [.ready(waiter)]
+    case .ready, .read: return [.ready(waiter)]
     case .hold(let name):
       if holds.isEmpty { heldFrom = decisionIndex }
       holds[name] = now + Self.holdMilliseconds
@@ -267,6 +298,6 @@ package struct CommitParticipant: Sendable, Equatable {
   }
 
   private var finishing: Set<GlobalTransactionID> {
-    entries.reduce(into: []) { if $1.value.isFinishing { $0.insert($1.key) } }
+    entries.reduce(into: []) { if $1.value.isFinishing || $1.value.isShown { $0.insert($1.key) } }
   }
 }

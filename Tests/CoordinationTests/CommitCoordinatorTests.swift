@@ -180,6 +180,24 @@ import Testing
     #expect(machine.decisionIndex == 5)
   }
 
+  @Test func `A commit is shown before the log has it, and the log gets it before the next transaction`() {
+    let tablet = TabletID(rawValue: 1)
+    var machine = CommitParticipant(patienceMilliseconds: 100, decisionIndex: 3)
+    _ = machine.step(.prepared(id, participants: shards, tablets: [tablet], mayShow: true), now: 0)
+    #expect(machine.step(.settle([tablet], 1), now: 1) + machine.step(.wait(id, 2), now: 1) == [])
+    var aborted = machine
+    #expect(aborted.step(.decided(id, .abort, index: 5), now: 2) == [.finish(id, .abort, index: 5)])
+    #expect(machine.step(.decided(id, .commit, index: 5), now: 2) == [.show(id, index: 5), .ready(1)])
+    #expect(!machine.isUnsettled([tablet]) && machine.unlogged == [id])
+    // A hold waits for it, and does not keep it from the log.
+    #expect(machine.step(.hold([1], 3), now: 2) == [])
+    #expect(machine.step(.logging, now: 3) == [.finish(id, .commit, index: 5)] && machine.unlogged.isEmpty)
+    #expect(machine.step(.notFinished(id), now: 3) == [] && machine.unlogged == [id])
+    #expect(machine.step(.logShown(4), now: 4) == [.finish(id, .commit, index: 5)])
+    #expect(
+      machine.step(.finished(id, decisionIndex: 5), now: 5) == [.ready(2), .held(3, decisionIndex: 5), .ready(4)])
+  }
+
   @Test func `A hold lets end what is prepared, and holds back later commits until it is released`() {
     let later = GlobalTransactionID(coordinator: NodeID(rawValue: 7), incarnation: 1, sequence: 2)
     let doomed = GlobalTransactionID(coordinator: NodeID(rawValue: 7), incarnation: 1, sequence: 3)

@@ -322,7 +322,7 @@ struct CommitModel {
         } else {
           messages.append(.decide(id, .abort, participants, asker: .shard(shard)))
         }
-      case .ready, .held, .reached: break
+      case .show, .ready, .held, .reached: break
       }
     }
   }

@@ -10,7 +10,7 @@ def _load():
     library = ctypes.CDLL(ctypes.util.find_library("pq") or "libpq.so.5")
     for name, result, arguments in (
             ("PQconnectdb", ctypes.c_void_p, [ctypes.c_char_p]), ("PQstatus", ctypes.c_int, [ctypes.c_void_p]),
-            ("PQerrorMessage", ctypes.c_char_p, [ctypes.c_void_p]),
+            ("PQerrorMessage", ctypes.c_char_p, [ctypes.c_void_p]), ("PQsocket", ctypes.c_int, [ctypes.c_void_p]),
             ("PQexec", ctypes.c_void_p, [ctypes.c_void_p, ctypes.c_char_p]),
             ("PQresultStatus", ctypes.c_int, [ctypes.c_void_p]), ("PQntuples", ctypes.c_int, [ctypes.c_void_p]),
             ("PQnfields", ctypes.c_int, [ctypes.c_void_p]),
@@ -33,6 +33,9 @@ class Connection:
 
     def message(self):
         return self.library.PQerrorMessage(self.handle).decode().strip()
+
+    def fileno(self):
+        return self.library.PQsocket(self.handle)
 
     def execute(self, sql):
         """The rows of a statement."""

@@ -84,7 +84,12 @@ package final class ManagerNode {
       self?.migrations.act(in: epoch)
       self?.imports.act(in: epoch)
     }
-    resolver = TransactionResolver(client: client, isServing: { [unowned self] in isServing[$0] }) {
+    resolver = TransactionResolver(
+      client: client,
+      isServing: { [unowned self] in
+        ComputeLoops(client.image)[$0] == nil ? nil : isServing[ComputeLoops(client.image).owner(of: $0)]
+      }
+    ) {
       [unowned self] in channel(to: $0)
     }
   }
@@ -94,23 +99,18 @@ package final class ManagerNode {
     try server.start()
     client.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
     client.start()
-    electionTimer = LoopTimer(
-      afterMilliseconds: Self.electionMilliseconds, repeatMilliseconds: Self.electionMilliseconds
-    ) { [weak self] in
-      guard let self, !self.isElecting else { return }
+    electionTimer = LoopTimer(everyMilliseconds: Self.electionMilliseconds) { [weak self] in
+      guard let self, !self.isElecting, self.election.epoch == nil else { return }
       self.isElecting = true
       LoopActor.start {
         await self.election.run { self.isServing[$0] }
         self.isElecting = false
       }
     }
-    timer = LoopTimer(
-      afterMilliseconds: configuration.probeIntervalMilliseconds,
-      repeatMilliseconds: configuration.probeIntervalMilliseconds
-    ) { [weak self] in
+    timer = LoopTimer(everyMilliseconds: configuration.probeIntervalMilliseconds) { [weak self] in
       guard let self, !self.isProbing else { return }
       self.isProbing = true
-      Task { @LoopActor in
+      LoopActor.start {
         await self.probeAll()
         await self.resolver.resolve()
         if let epoch = self.election.epoch {
@@ -128,14 +128,14 @@ package final class ManagerNode {
   private func keep() {
     guard let epoch = election.epoch, !isKeeping else { return }
     isKeeping = true
-    Task { @LoopActor in
+    LoopActor.start {
       await self.keeper.run(epoch, own: self.configuration.nodeID)
       self.isKeeping = false
     }
   }
 
   /// Interval between checks for an acting manager.
-  private static let electionMilliseconds = 200
+  private static let electionMilliseconds = 250
 
   package func stop() async {
     timer?.cancel()
@@ -202,7 +202,7 @@ package final class ManagerNode {
     }
     let probes = nodes.map { node in
       let channel = channel(to: node)
-      return Task { @LoopActor in
+      return LoopActor.start { [configuration] in
         (try? await RPCHealth.isServing(channel, timeoutMilliseconds: configuration.probeIntervalMilliseconds)) ?? false
       }
     }

@@ -44,14 +44,7 @@ final class MigrationRunner {
     self.epoch = epoch
     drivers = [:]
     (numbers, gate) = ([:], SiblingGate())
-    timer?.cancel()
-    timer = nil
-    guard epoch != nil else { return }
-    timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
-      [weak self] in
-      guard let self else { return }
-      for id in drivers.keys.sorted() { input(.tick, to: id) }
-    }
+    timer.take()?.cancel()
     look()
   }
 
@@ -114,6 +107,13 @@ final class MigrationRunner {
       input(.log(migration, epoch: image.tablets[migration.plan.tabletID]?.epoch ?? 0), to: id)
     }
     for batch in gate.due(image) { append(batch) }
+    if drivers.isEmpty { timer.take()?.cancel() }
+    guard !drivers.isEmpty, timer == nil else { return }
+    timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
+      [weak self] in
+      guard let self else { return }
+      for id in drivers.keys.sorted() { input(.tick, to: id) }
+    }
   }
 
   private func input(_ input: MigrationDriver.Input, to id: MigrationID) {

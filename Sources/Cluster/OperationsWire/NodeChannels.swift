@@ -14,6 +14,7 @@ package final class NodeChannels {
     if let known = channels[node.id], known.host == node.host, known.port == node.port { return known }
     var options = RPCOptions()
     options.maximumBackoffMilliseconds = 300
+    if node.loop > 0 { options.addressee = UInt8(clamping: node.loop) }
     let channel = RPCChannel(host: node.host, port: node.port, tls: tls, options: options)
     channels.updateValue(channel, forKey: node.id)?.close()
     return channel

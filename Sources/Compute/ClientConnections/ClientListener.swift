@@ -27,6 +27,8 @@ package final class ClientListener {
     package var stallTimeoutMilliseconds = 0
     /// Process IDs begin with it, so that they differ from those of other nodes.
     package var nodeNumber: UInt64 = 0
+    /// nil: the node has one loop.
+    package var sharing: (any ClientSharing)?
 
     /// A configuration with the default limits.
     package init(host: String, port: Int, tls: TLSConfiguration? = nil) {
@@ -41,6 +43,7 @@ package final class ClientListener {
   package let statistics = StatementStatistics()
   /// One for each protocol.
   private var listeners: [TCPListener] = []
+  private var sessionMakers: [MakeSession] = []
   /// All open connections.
   private var connections: [ObjectIdentifier: any ClientSession] = [:]
   /// Sessions that have sent the startup packet, by the process ID that cancel requests carry.
@@ -63,15 +66,27 @@ package final class ClientListener {
 
   /// Listens for the clients of one more protocol. Returns the port in use.
   package func listen(host: String, port: Int, makeSession: @escaping MakeSession) throws(NetworkError) -> Int {
-    let listener = try TCPListener(host: host, port: port) { [weak self] connection in
-      if let self { accept(makeSession(connection, self)) }
+    let (number, sharing) = (sessionMakers.count, configuration.sharing)
+    if sharing?.listens != false {
+      listeners.append(
+        try TCPListener(host: host, port: port) { [weak self] connection in
+          if sharing?.handOver(connection, protocolNumber: number) != true {
+            self?.adopt(connection, protocolNumber: number)
+          }
+        })
     }
-    listeners.append(listener)
-    return listener.port
+    sessionMakers.append(makeSession)
+    return listeners.last?.port ?? port
+  }
+
+  /// Serves a new client. Protocols are numbered in the order of `listen`.
+  package func adopt(_ connection: Connection, protocolNumber: Int) {
+    guard sessionMakers.indices.contains(protocolNumber) else { return connection.abort() }
+    accept(sessionMakers[protocolNumber](connection, self))
   }
 
   /// The port in use at the configured address.
-  package var port: Int { listeners.first?.port ?? 0 }
+  package var port: Int { listeners.first?.port ?? (configuration.sharing?.listens == false ? configuration.port : 0) }
 
   /// Number of sessions that have sent the startup packet.
   package var sessionCount: Int { sessions.count }
@@ -114,6 +129,7 @@ package final class ClientListener {
       return session.terminate(Self.tooManyClients)
     }
     connections[ObjectIdentifier(session)] = session
+    publishCounts()
     session.start()
   }
 
@@ -126,17 +142,31 @@ package final class ClientListener {
 
   /// Counts a connection that has its process ID as a session; false if there are too many.
   package func admit(_ session: any ClientSession) -> Bool {
-    guard sessions.count < configuration.maximumSessions else { return false }
+    // Counted first, so that two loops cannot both take the last place.
     sessions[session.processID] = session
-    return true
+    publishCounts()
+    if configuration.sharing?.sessionCount ?? sessions.count <= configuration.maximumSessions { return true }
+    sessions[session.processID] = nil
+    publishCounts()
+    return false
   }
 
-  /// The session that has this process ID.
-  package func session(processID: Int32) -> (any ClientSession)? { sessions[processID] }
+  /// Handles a cancel request. Does nothing unless process ID and key match.
+  package func cancel(processID: Int32, secretKey: Int32) async {
+    guard let session = sessions[processID] else {
+      return await configuration.sharing?.cancelElsewhere(processID: processID, key: secretKey) ?? ()
+    }
+    if session.cancelKey == secretKey { session.cancelStatement() }
+  }
+
+  private func publishCounts() {
+    configuration.sharing?.publish(connections: connections.count, sessions: sessions.count)
+  }
 
   /// The session has ended.
   package func remove(_ session: any ClientSession) {
     connections[ObjectIdentifier(session)] = nil
     if sessions[session.processID] === session { sessions[session.processID] = nil }
+    publishCounts()
   }
 }

@@ -1,6 +1,8 @@
 import ClientConnections
 import Execution
 import Metrics
+import OperationsWire
+import ProtocolOperations
 import RPC
 
 extension ComputeNode {
@@ -32,6 +34,24 @@ extension ComputeNode {
     set.add(metadata.metrics)
     set.add(server.metrics)
     return set
+  }
+
+  /// What the further loops add to them. One that does not answer counts with its last answer, so that counters do not fall.
+  package func metricsOfFurtherLoops() async -> [[UInt8]] {
+    let others = metadata.image.nodes[configuration.nodeID]?.loops.dropFirst() ?? []
+    let answers = await loopChannels.ask(
+      others, OperationMethods.describe, .with { $0.withMetrics = true }, timeoutMilliseconds: 500)
+    for (loop, answer) in answers { loopMetrics[loop.id] = Array(answer.metrics) }
+    return others.compactMap { loopMetrics[$0.id] }
+  }
+
+  /// Whether the node's figure is the sum over its loops.
+  package nonisolated static func isAdditive(_ metric: MetricFamily) -> Bool {
+    metric.kind != .gauge
+      || [
+        "kunlog_sql_sessions", "kunlog_sql_connections", "kunlog_compute_held", "kunlog_sql_plan_cache_plans",
+        "kunlog_network_connections", "process_resident_memory_bytes",
+      ].contains(metric.name)
   }
 
   /// Why the node cannot serve clients; nil if it can.

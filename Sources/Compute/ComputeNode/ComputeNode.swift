@@ -42,6 +42,7 @@ package struct ComputeNodeConfiguration: Sendable {
   package var maximumSessions = Self.standardSessions
   /// The file with the rules for logins; nil: everybody may, with a password.
   package var accessFile: String?
+  package var loops = LoopConfiguration(count: 1, number: 0, commandLine: [])
 
   /// Default of `maximumSessions`.
   package static let standardSessions = SessionFactory.standardSessions
@@ -78,13 +79,19 @@ package final class ComputeNode {
   private let factory: SessionFactory
   private let services: ExecutionServices
   private let slots: ReplicationSlots
+  /// nil if the node has only one.
+  let loops: NodeLoops?
+  private var isSettingLoops = false
+  /// Calls the further loops, and keeps what each has last said of its metrics.
+  let loopChannels: NodeChannels
+  var loopMetrics: [NodeID: [UInt8]] = [:]
   private var mysqlPort = 0
   private let log = Logger(label: "compute")
   private(set) var listener: ClientListener?
   private(set) var isStopped = false
   /// Whether the node stopped because it was removed from the cluster. It cannot be started again.
   package private(set) var isRemoved = false
-  private var departure: LoopTimer?
+  private var housekeeping: LoopTimer?
   /// When this node first saw that it is to leave, in nanoseconds of `Loop.now`.
   private var leavesSince: UInt64?
   private var wasServing = true
@@ -95,6 +102,8 @@ package final class ComputeNode {
 
   package init(_ configuration: ComputeNodeConfiguration) {
     self.configuration = configuration
+    loops = configuration.loops.count > 1 ? NodeLoops(configuration.loops) : nil
+    loopChannels = NodeChannels(tls: configuration.nodeTLS)
     var following = MetadataClient.Configuration(
       endpoints: configuration.metadataEndpoints, tls: configuration.nodeTLS,
       principal: configuration.name, clusterID: configuration.clusterID)
@@ -108,7 +117,7 @@ package final class ComputeNode {
     _ = AccessGuard.install(at: server, role: .compute, tls: configuration.nodeTLS) { metadata.image }
     let services = ExecutionServices(
       metadata: MetadataClientAccess(metadata), shards: storage, local: local,
-      definitions: CatalogDefinitions(), nodeID: configuration.nodeID)
+      definitions: CatalogDefinitions(), nodeID: configuration.nodeID.loop(configuration.loops.number))
     self.services = services
     slots = ReplicationSlots(services, client: metadata, tls: configuration.nodeTLS)
     services.slots = slots
@@ -120,7 +129,11 @@ package final class ComputeNode {
   }
 
   /// The gRPC port; known once the node has started.
-  package var port: Int { server.port }
+  package var port: Int { isFirstLoop ? server.port : metadata.image.nodes[configuration.nodeID]?.port ?? 0 }
+
+  private var isFirstLoop: Bool { configuration.loops.number == 0 }
+
+  private var connectionCount: Int { loops?.connectionCount ?? listener?.connectionCount ?? 0 }
 
   /// The PostgreSQL port; 0 until clients are served.
   package var postgresPort: Int { listener?.port ?? 0 }
@@ -136,8 +149,11 @@ package final class ComputeNode {
     services.activity.serve(on: server, tls: configuration.nodeTLS)
     services.tableLocks.serve(on: server, tls: configuration.nodeTLS)
     server.handle(OperationMethods.admitImport) { [unowned self] request, _ in try await admit(request) }
-    try server.start()
-    metadata.observe(withOutcomes: false) { [weak self] _ in self?.storage.meetTargets() }
+    try startServer()
+    metadata.observe(withOutcomes: false) { [weak self] _ in
+      self?.storage.meetTargets()
+      self?.followLog()
+    }
     metadata.onOutdated = { [weak self] reason in self?.onFailure?(reason) }
     metadata.start()
     await metadata.ready()
@@ -145,12 +161,15 @@ package final class ComputeNode {
     // While a cluster is being set up, the log has no cluster yet, and no role that could log in.
     while metadata.image.clusterID == nil, !isStopped { try await loopSleep(milliseconds: 20) }
     guard !isStopped else { return }
-    coordinator.abandonLeftovers(of: configuration.nodeID)
+    // The first loop has just recorded the node's address and its loops.
+    if !isFirstLoop { try await metadata.catchUp() }
+    coordinator.abandonLeftovers(of: services.nodeID)
     // One that was leaving when it stopped may have given its ports to a successor.
     if metadata.image.nodes[configuration.nodeID]?.drainSeconds == nil {
-      await services.tableLocks.join(host: configuration.host, port: port)
+      await services.tableLocks.join(host: configuration.host, port: port, loop: configuration.loops.number)
       listener = try await listen(gate)
-      try await register()
+      if isFirstLoop { try await register() }
+      if isFirstLoop { await startLoops() }
     }
     slots.releaseFormerSlots()
     do {
@@ -162,15 +181,68 @@ package final class ComputeNode {
     server.health.set("", .serving)
     server.health.set(Self.startedService, .serving)
     services.statistics.dialect = .postgres
-    departure = LoopTimer(afterMilliseconds: Self.departureMilliseconds, repeatMilliseconds: Self.departureMilliseconds)
-    {
-      [weak self] in
-      self?.lookForDeparture()
-      self?.services.failLeftSchemaChanges()
-      self?.services.adjustViewKeepers(dialect: .postgres)
-      self?.tellHealth()
-    }
+    loops?.setServing(listener != nil)
+    keepHouse(everyMilliseconds: Self.housekeepingMilliseconds)
+    followLog()
+    guard isFirstLoop else { return }
     log.info("compute node \(configuration.nodeID) serves PostgreSQL on \(configuration.postgresHost):\(postgresPort)")
+  }
+
+  private func startServer() throws {
+    guard configuration.loops.count > 1 else { return try server.start() }
+    guard let loops else {
+      throw SQLError(.outOfMemory, "the loops of the node cannot share memory", hint: "Use --loops 1.")
+    }
+    loops.cancel = { [unowned self] in await services.activity.cancelAtOtherLoops($0, key: $1) }
+    guard !isFirstLoop else { return try server.start { loops.handOver(peer: $0, to: $1) } }
+    try server.start(listens: false)
+    loops.receive(peer: server.adopt) { [weak self] connection, number in
+      if let listener = self?.listener {
+        listener.adopt(connection, protocolNumber: number)
+      } else {
+        connection.abort()
+      }
+    }
+  }
+
+  /// How long the start waits for further loops. Clients that come before them stay with the first.
+  private static let loopsNanoseconds: UInt64 = 3_000_000_000
+
+  /// Records how many loops the node has, and starts the further ones. Older nodes would not know them, so below their feature
+  /// level the node has one.
+  private func startLoops() async {
+    let count = metadata.image.featureLevel >= FeatureLevel.loops ? configuration.loops.count : 1
+    guard !isSettingLoops, leavesSince == nil, let node = metadata.image.nodes[configuration.nodeID] else { return }
+    isSettingLoops = true
+    defer { isSettingLoops = false }
+    if node.loopCount != count {
+      do { _ = try await metadata.append([.node(.setLoops(node.id, count: count))]) } catch {
+        log.warning("cannot record the loops of this node, and tries again: \(error)")
+        try? await loopSleep(milliseconds: 5000)
+        return
+      }
+    }
+    guard let loops, count > 1, !loops.hasStarted else { return }
+    loops.startOthers()
+    let deadline = Loop.now + Self.loopsNanoseconds
+    while !loops.areServing, Loop.now < deadline, !isStopped { try? await loopSleep(milliseconds: 5) }
+  }
+
+  private func keepHouse(everyMilliseconds interval: Int) {
+    housekeeping?.cancel()
+    housekeeping = LoopTimer(everyMilliseconds: interval) { [weak self] in
+      guard let self else { return }
+      lookForDeparture()
+      services.failLeftSchemaChanges()
+      tellHealth()
+      if isFirstLoop, listener != nil { LoopActor.start { await self.startLoops() } }
+    }
+  }
+
+  private func followLog() {
+    guard housekeeping?.isActive == true else { return }
+    if isFirstLoop { services.adjustViewKeepers(dialect: .postgres) }
+    lookForDeparture()
   }
 
   /// How long a successor waits for the ports of the node that it replaces.
@@ -213,11 +285,13 @@ package final class ComputeNode {
     let isServing = unreadiness == nil && leavesSince == nil
     guard !isStopped, isServing != wasServing else { return }
     wasServing = isServing
+    loops?.setServing(isServing)
     server.health.set("", isServing ? .serving : .notServing)
     if let unreadiness { log.error("compute node \(configuration.nodeID) cannot answer: \(unreadiness)") }
   }
 
-  /// How often the node checks whether it must leave and whether its sessions have ended.
+  private static let housekeepingMilliseconds = 500
+  /// How often a node that leaves checks whether its sessions have ended.
   private static let departureMilliseconds = 100
 
   /// A node that must leave accepts no new clients. It stops when all sessions have ended or their grace period is
@@ -229,6 +303,8 @@ package final class ComputeNode {
     let since = leavesSince ?? Loop.now
     if leavesSince == nil {
       leavesSince = since
+      loops?.isLeaving = true
+      keepHouse(everyMilliseconds: Self.departureMilliseconds)
       server.health.set("", .notServing)
       server.health.set(Self.startedService, .notServing)
       listener?.stopAccepting()
@@ -236,11 +312,12 @@ package final class ComputeNode {
     }
     // A later command may have changed the grace period.
     let grace = UInt64(image.nodes[configuration.nodeID]?.drainSeconds ?? 0) * 1_000_000_000
-    guard isOut || (listener?.connectionCount ?? 0) == 0 || Loop.now - since >= grace else { return }
-    departure?.cancel()
+    // The first loop ends the others.
+    guard isFirstLoop, isOut || connectionCount == 0 || Loop.now - since >= grace else { return }
+    housekeeping?.cancel()
     isRemoved = true
     onFailure?(
-      "node \(configuration.nodeID) was taken out of the cluster; its last \(listener?.connectionCount ?? 0) sessions end"
+      "node \(configuration.nodeID) was taken out of the cluster; its last \(connectionCount) sessions end"
     )
   }
 
@@ -248,7 +325,7 @@ package final class ComputeNode {
     var result = ClientListener.Configuration(
       host: configuration.postgresHost, port: configuration.postgresPort, tls: configuration.clientTLS)
     result.maximumSessions = configuration.maximumSessions
-    result.nodeNumber = configuration.nodeID.rawValue
+    (result.nodeNumber, result.sharing) = (services.nodeID.rawValue, loops)
     return result
   }
 
@@ -278,8 +355,9 @@ package final class ComputeNode {
     let since = Loop.now
     leavesSince = since
     tellHealth()
+    loops?.drainOthers()
     func awaitDepartures(milliseconds: Int) async {
-      while listener?.connectionCount ?? 0 > 0, Loop.now - since < UInt64(milliseconds) * 1_000_000 {
+      while connectionCount > 0, Loop.now - since < UInt64(milliseconds) * 1_000_000 {
         try? await loopSleep(milliseconds: 10)
       }
     }
@@ -294,9 +372,11 @@ package final class ComputeNode {
   package func stop(graceMilliseconds: Int = 1000) async {
     guard !isStopped else { return }
     isStopped = true
-    departure?.cancel()
+    housekeeping?.cancel()
     server.health.set("", .notServing)
+    loops?.setServing(false)
     listener?.close()
+    await loops?.stopOthers(graceMilliseconds: 3 * graceMilliseconds)
     for keeper in services.viewKeepers.values { keeper.stop() }
     services.statistics.stop()
     let deadline = Loop.now + UInt64(max(0, graceMilliseconds)) * 1_000_000
@@ -307,6 +387,7 @@ package final class ComputeNode {
     services.activity.close()
     services.tableLocks.close()
     slots.close()
+    loopChannels.close()
     storage.close()
     metadata.stop()
     local.shutdown()

@@ -36,6 +36,7 @@ extension MySQLSession {
       if try !listener.gate.trusts(self, user: request.user, database: database), try await !authenticate(request) {
         throw SQLError(mysql: 1045, "Access denied for user '\(request.user)'@'\(host)' (using password: YES)")
       }
+      try await logins.factory.checkLimitOfNode(user: request.user)
       try open(user: request.user, database: request.database, request.collation)
     } catch {
       listener.gate.failed(self, error)

@@ -22,12 +22,4 @@ extension ClientListener {
     let logins = PostgresLogins(factory: factory, limits: limits)
     try self.init(configuration: configuration) { PostgresSession(connection: $0, listener: $1, logins: logins) }
   }
-
-  /// Handles a cancel request. Does nothing unless process ID and key match.
-  func cancel(processID: Int32, secretKey: Int32) {
-    guard let session = session(processID: processID) as? PostgresSession, session.secretKey == secretKey else {
-      return
-    }
-    session.cancelStatement()
-  }
 }

@@ -37,7 +37,7 @@ extension PostgresSession {
       case .findVerifier(let user): step = await findVerifier(user, &startup)
       case .openSession(let request): step = await open(request, &startup)
       case .cancel(let processID, let secretKey):
-        listener.cancel(processID: processID, secretKey: secretKey)
+        await listener.cancel(processID: processID, secretKey: secretKey)
         return false
       case .begin:
         decoder.phase = .session

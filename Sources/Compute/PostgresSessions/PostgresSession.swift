@@ -23,6 +23,7 @@ final class PostgresSession: ClientSession {
   let logins: PostgresLogins
   private(set) var processID: Int32 = 0
   let secretKey = SecureRandom.int32()
+  var cancelKey: Int32? { secretKey }
   var decoder: FrontendDecoder
   var output = MessageWriter()
   var machine = SessionMachine()

@@ -38,6 +38,13 @@ package struct RowBatch: Sendable, Equatable {
     rowCount += 1
   }
 
+  /// The same for an array, for which other targets would use the general code above.
+  package mutating func append(_ row: [StoredValue]) {
+    precondition(row.count == columnCount, "a row has a value per column")
+    values += row
+    rowCount += 1
+  }
+
   /// The values of one row.
   package subscript(row: Int) -> ArraySlice<StoredValue> {
     values[row * columnCount..<(row + 1) * columnCount]

@@ -35,7 +35,8 @@ extension Raft {
       // They go with the next round, unless a commit waits too long.
       time = commitIndex == terms.lastIndex ? .max : max(time, commitAwaitedSince + options.spareIntervalMilliseconds)
     }
-    guard now < time, progress[slot].mode == .replicating, progress[slot].nextIndex <= terms.lastIndex, transfer == nil,
+    guard now < time, progress[slot].mode == .replicating, progress[slot].nextIndex <= terms.lastIndex,
+      progress[slot].nextIndex > urgentIndex, transfer == nil,
       uncommitted.sizeBytes < options.maximumAppendBytes / 8, awaitedFollowers <= configuration.voters.count / 2
     else { return nil }
     let isSpare = configuration.hasQuorum { member in
@@ -60,7 +61,9 @@ extension Raft {
   private mutating func sendWithoutEntries(to slot: Int, previousTerm: UInt64) {
     if progress[slot].mode == .probing {
       sendAppend([], to: slot, previousTerm: previousTerm)
-    } else if options.announcesCommits, progress[slot].sentCommitIndex < min(commitIndex, progress[slot].matchIndex) {
+    } else if progress[slot].sentCommitIndex
+      < min(commitIndex, progress[slot].matchIndex, options.announcesCommits ? .max : urgentIndex)
+    {
       progress[slot].sentCommitIndex = min(commitIndex, progress[slot].matchIndex)
       send(.commitAdvanced(commitIndex: progress[slot].sentCommitIndex), to: progress[slot].id)
     }

@@ -21,6 +21,8 @@ package struct Raft: Sendable, ~Copyable {
   package let options: Options
   /// How many followers the leader's clients wait for. If that is more than a quorum needs, no follower is spared.
   package var awaitedFollowers = 0
+  /// Entries up to this one go to all followers at once, and so does the news of their commit, whatever the options say.
+  package var urgentIndex: UInt64 = 0
 
   /// The node's role in its group.
   package internal(set) var role = Role.follower

@@ -184,6 +184,9 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
   /// Says how many followers clients wait for, so that these get new entries at once.
   package func setAwaitedFollowers(_ count: Int) { core.setAwaitedFollowers(count) }
 
+  /// Brings an entry that was just proposed, and the news of its commit, to all followers without delay.
+  package func hurry(through index: UInt64) { core.hurry(through: index) }
+
   /// The last entry that the state machine contains.
   package var appliedIndex: UInt64 { core.appliedIndex }
 

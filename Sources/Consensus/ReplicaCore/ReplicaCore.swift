@@ -165,6 +165,9 @@ package struct ReplicaCore: Sendable, ~Copyable {
   /// See `Raft.awaitedFollowers`.
   package mutating func setAwaitedFollowers(_ count: Int) { raft.awaitedFollowers = count }
 
+  /// See `Raft.urgentIndex`.
+  package mutating func hurry(through index: UInt64) { raft.urgentIndex = index }
+
   /// Size of the state in the latest snapshot. The next one waits for as many bytes of log, so that a large state is not rewritten
   /// after small changes (Ongaro's thesis, 5.1.3). Set it before reporting applied entries.
   package var latestSnapshotBytes = 0

@@ -117,7 +117,8 @@ extension LockTable {
     return release(names, of: tablet, by: owner)
   }
 
-  mutating func releaseAllRows(_ tablet: TabletID, by owner: Owner) -> [Ticket] {
+  /// Releases all rows that the owner has locked. It keeps the tablet.
+  package mutating func releaseAllRows(_ tablet: TabletID, by owner: Owner) -> [Ticket] {
     if rows[tablet]?.many.isEmpty == false { rows[tablet]!.many[owner] = nil }
     return release(rows[tablet]?.names.removeValue(forKey: owner) ?? [], of: tablet, by: owner)
   }

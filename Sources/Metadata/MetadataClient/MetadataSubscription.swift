@@ -87,7 +87,7 @@ package final class MetadataSubscription {
 
   package init(_ request: Request, on channel: RPCChannel) {
     reader = channel.serverStream(MetadataMethods.subscribe, request.wire)
-    watchdog = LoopTimer(afterMilliseconds: 1_000, repeatMilliseconds: 1_000) { [weak self] in self?.checkSilence() }
+    watchdog = LoopTimer(everyMilliseconds: 1_000) { [weak self] in self?.checkSilence() }
   }
 
   /// The next message; nil at the end of a stream that was requested to end.

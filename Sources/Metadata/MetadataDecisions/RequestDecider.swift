@@ -14,6 +14,10 @@ package func decide(
     let decider = RequestDecider(decision)
     try decider.check(request)
     for command in request.commands { try decider.decide(command) }
+    // The most frequent records change nothing that the rest looks at.
+    if decision.events.allSatisfy({ if case .noteRecorded = $0 { true } else { $0.isOutcome } }) {
+      return .success(decision.events)
+    }
     try PlacementDecider(decision).checkGroups()
     // With a transaction's commit, its tablets have their definitions already.
     if request.definingTransaction == nil { try PieceDecider(decision).redefineForNewIndexes() }

@@ -46,7 +46,11 @@ final class AppendDesk {
     case .notLeader: then(refusal)
     case .propose(let proposal):
       replica.propose(
-        proposal.body, onAppended: { [machine] index in machine.appended(proposal, at: index) },
+        proposal.body,
+        onAppended: { [machine, replica] index in
+          machine.appended(proposal, at: index)
+          if !proposal.events.allSatisfy(\.isOutcome) { replica.hurry(through: index) }
+        },
         then: { [self] result in
           switch result {
           case .success(let applied): then(.success(Response(proposal.answer(index: applied.index), omission)))

@@ -114,6 +114,8 @@ package final class MetaNode {
       dataDirectory: configuration.dataDirectory + "/metadata")
     replicaConfiguration.mayBegin = configuration.mayBegin
     replicaConfiguration.raft = configuration.raft
+    // Only for outcomes of transactions: `AppendDesk` hurries all other records.
+    (replicaConfiguration.raft.announcesCommits, replicaConfiguration.raft.spareIntervalMilliseconds) = (false, 10)
     replicaConfiguration.segmentBytes = configuration.segmentBytes
     replicaConfiguration.snapshotLogBytes = configuration.snapshotLogBytes
     replicaConfiguration.keptEntries = configuration.keptEntries

@@ -20,15 +20,15 @@ final class RemovalWatch {
   private var nextAsk = RemovalWatch.patienceTicks
   private var isAsking = false
 
-  private static let tickMilliseconds = 100
+  private static let tickMilliseconds = 250
   private static let patienceTicks = 2
-  private static let longestPauseTicks = 20
+  private static let longestPauseTicks = 8
 
   init(_ service: MetadataService, tls: TLSConfiguration?, onRemoval: @escaping @LoopActor () -> Void) {
     self.service = service
     self.tls = tls
     self.onRemoval = onRemoval
-    timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
+    timer = LoopTimer(everyMilliseconds: Self.tickMilliseconds) {
       [weak self] in self?.tick()
     }
   }

@@ -27,10 +27,8 @@ final class SubscriptionHub: TurnParticipant {
   private static let quietMilliseconds = 100
   /// The number of subscriptions served before the loop checks its sockets again.
   private static let sliceSubscriptions = 128
-  /// Checks for due bookmarks and stalls, for a tenth of the connections at a time, so that they are not all served in
-  /// one turn.
-  private static let sweepMilliseconds = 25
-  private static let sweepParts = 10
+  /// How often a subscription is checked for a due bookmark or a stall.
+  private static let sweepMilliseconds = 250
 
   private let logged = SealedRecords(masksPasswords: false)
   private let masked = SealedRecords(masksPasswords: true)
@@ -48,7 +46,6 @@ final class SubscriptionHub: TurnParticipant {
   private var timer: LoopTimer?
   private var quietTimer: LoopTimer?
   private var sweeper: LoopTimer?
-  private var nextSwept = 0
 
   nonisolated init() {}
 
@@ -74,11 +71,7 @@ final class SubscriptionHub: TurnParticipant {
       peer.subscriptions = [subscription]
       peers.append(peer)
     }
-    if sweeper == nil {
-      sweeper = LoopTimer(afterMilliseconds: Self.sweepMilliseconds, repeatMilliseconds: Self.sweepMilliseconds) {
-        [self] in sweep()
-      }
-    }
+    if sweeper == nil { sweeper = LoopTimer(everyMilliseconds: Self.sweepMilliseconds) { [self] in sweep() } }
   }
 
   func remove(_ subscription: Subscription) {
@@ -190,13 +183,13 @@ final class SubscriptionHub: TurnParticipant {
     if isChanged { changed() }
   }
 
+  /// Many connections are spread over the interval, so that they are not all served in one turn.
   private func sweep() {
-    let count = (peers.count + Self.sweepParts - 1) / Self.sweepParts
-    if nextSwept >= peers.count { nextSwept = 0 }
-    let part = peers[nextSwept..<min(nextSwept + count, peers.count)]
-    nextSwept += count
-    for peer in part {
-      for subscription in peer.subscriptions { subscription.sweep() }
+    for start in stride(from: 0, to: peers.count, by: Self.sliceSubscriptions) {
+      let part = Array(peers[start...].prefix(Self.sliceSubscriptions))
+      LoopTimer(afterMilliseconds: Self.sweepMilliseconds * start / peers.count) {
+        for subscription in part.flatMap(\.subscriptions) { subscription.sweep() }
+      }
     }
     if next == nil { for group in groups.values { group.rest() } }
   }

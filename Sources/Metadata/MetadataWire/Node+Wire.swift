@@ -17,6 +17,8 @@ extension NodeEvent {
           $0.nodeID = id.rawValue
           $0.graceSeconds = seconds
         })
+    case .loopsSet(let id, let count):
+      .nodeLoopsSet(.with { ($0.nodeID, $0.loops) = (id.rawValue, UInt32(clamping: count)) })
     }
   }
 
@@ -27,6 +29,7 @@ extension NodeEvent {
     case .nodeReturned(let event): self = .returned(NodeID(rawValue: event.nodeID))
     case .nodeDrainBegun(let event):
       self = .drainBegun(NodeID(rawValue: event.nodeID), graceSeconds: event.graceSeconds)
+    case .nodeLoopsSet(let event): self = .loopsSet(NodeID(rawValue: event.nodeID), count: Int(event.loops))
     default: return nil
     }
   }
@@ -48,6 +51,8 @@ extension NodeCommand {
           $0.nodeID = id.rawValue
           $0.graceSeconds = seconds
         })
+    case .setLoops(let id, let count):
+      .setNodeLoops(.with { ($0.nodeID, $0.loops) = (id.rawValue, UInt32(clamping: count)) })
     }
   }
 
@@ -58,6 +63,7 @@ extension NodeCommand {
     case .markNodeWell(let command): self = .markWell(NodeID(rawValue: command.nodeID))
     case .drainNode(let command):
       self = .drain(NodeID(rawValue: command.nodeID), graceSeconds: command.graceSeconds)
+    case .setNodeLoops(let command): self = .setLoops(NodeID(rawValue: command.nodeID), count: Int(command.loops))
     default: return nil
     }
   }

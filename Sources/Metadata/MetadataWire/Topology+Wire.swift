@@ -18,6 +18,7 @@ extension NodeDefinition {
       $0.postgresPort = UInt32(clamping: postgresPort ?? 0)
       $0.failure = failure ?? ""
       if let drainSeconds { $0.drainSeconds = drainSeconds }
+      if loopCount > 1 { $0.loops = UInt32(clamping: loopCount) }
     }
   }
 
@@ -36,6 +37,7 @@ extension NodeDefinition {
       postgresPort: wirePort(wire.postgresPort))
     failure = wire.failure.isEmpty ? nil : wire.failure
     drainSeconds = wire.hasDrainSeconds ? wire.drainSeconds : nil
+    loopCount = max(1, Int(wire.loops))
   }
 }
 

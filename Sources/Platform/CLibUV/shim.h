@@ -2,9 +2,16 @@
 #include <uv.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 // The name of the calling thread in debuggers and in /proc (15 bytes); variadic, hence not visible to Swift.
 static inline void kunlog_thread_set_name(const char *name) { prctl(PR_SET_NAME, name, 0, 0, 0); }
+
+// A file in memory, closed at an exec, and counters that several processes use in it.
+static inline int kunlog_memory_file(const char *name) { return (int)syscall(SYS_memfd_create, name, 1); }
+static inline long kunlog_counter_load(const long *counter) { return __atomic_load_n(counter, __ATOMIC_SEQ_CST); }
+static inline void kunlog_counter_add(long *counter, long amount) { __atomic_add_fetch(counter, amount, __ATOMIC_SEQ_CST); }
 
 // CRC-32C by the processor's own instruction, where it has one.
 #if defined(__x86_64__)

@@ -52,17 +52,21 @@ package final class ChildProcess {
   /// Starts the executable.
   ///
   /// - Parameters:
-  ///   - arguments: without the executable's name.
+  ///   - name: what the child is told as its name; nil: the executable.
+  ///   - arguments: without that name.
   ///   - environment: nil inherits this process's.
+  ///   - inherited: descriptors that the child gets as 3, 4 and so on.
   ///   - detached: runs in its own session, so that a terminal's Ctrl-C does not reach it.
   ///   - onExit: called once after it has ended and its piped output has been delivered.
   package static func spawn(
-    executable: String, arguments: [String] = [], environment: [String: String]? = nil, directory: String? = nil,
-    output: Output = .inherit, errors: Output = .inherit, detached: Bool = false,
+    executable: String, name: String? = nil, arguments: [String] = [], environment: [String: String]? = nil,
+    directory: String? = nil,
+    output: Output = .inherit, errors: Output = .inherit, inherited: [Int32] = [], detached: Bool = false,
     onExit: @escaping @LoopActor (ChildExit) -> Void = { _ in }
   ) throws(SpawnError) -> ChildProcess {
     let child = ChildProcess(onExit)
-    try child.start(executable, arguments, environment, directory, [output, errors], detached)
+    try child.start(
+      executable, [name ?? executable] + arguments, environment, directory, [output, errors], inherited, detached)
     return child
   }
 
@@ -72,10 +76,10 @@ package final class ChildProcess {
 
   private func start(
     _ executable: String, _ arguments: [String], _ environment: [String: String]?, _ directory: String?,
-    _ outputs: [Output], _ detached: Bool
+    _ outputs: [Output], _ inherited: [Int32], _ detached: Bool
   ) throws(SpawnError) {
     var options = uv_process_options_t()
-    let argv = CStrings([executable] + arguments)
+    let argv = CStrings(arguments)
     let variables = environment.map { CStrings($0.map { "\($0)=\($1)" }.sorted()) }
     let file = CStrings([executable] + (directory.map { [$0] } ?? []))
     defer {
@@ -102,6 +106,9 @@ package final class ChildProcess {
         pipes.forEach { $0.close() }
         throw error
       }
+    }
+    for descriptor in inherited {
+      containers.append(uv_stdio_container_t(flags: UV_INHERIT_FD, data: .init(fd: descriptor)))
     }
     let status = containers.withUnsafeMutableBufferPointer { containers in
       options.stdio_count = Int32(containers.count)

@@ -16,11 +16,14 @@ extension Connection {
   }
 
   /// The same with a callback: `then` is called once, later.
+  ///
+  /// - Parameter addressee: which of the processes behind the port is meant; it is said before the handshake.
   package static func connect(
-    host: String, port: Int, tls: TLSConfiguration? = nil, timeoutMilliseconds: Int = 5000,
+    host: String, port: Int, tls: TLSConfiguration? = nil, addressee: UInt8? = nil, timeoutMilliseconds: Int = 5000,
     then: @escaping @LoopActor (Result<Connection, NetworkError>) -> Void
   ) {
-    Connector(host: host, port: port, tls: tls, then: then).start(timeoutMilliseconds: timeoutMilliseconds)
+    Connector(host: host, port: port, tls: tls, addressee: addressee, then: then).start(
+      timeoutMilliseconds: timeoutMilliseconds)
   }
 }
 
@@ -30,6 +33,7 @@ private final class Connector {
   private let host: String
   private let port: Int
   private let tls: TLSConfiguration?
+  private let addressee: UInt8?
   private var then: (@LoopActor (Result<Connection, NetworkError>) -> Void)?
   private var timer: LoopTimer?
   private var addresses: [sockaddr_storage] = []
@@ -37,12 +41,13 @@ private final class Connector {
   private var lastError: NetworkError?
 
   init(
-    host: String, port: Int, tls: TLSConfiguration?,
+    host: String, port: Int, tls: TLSConfiguration?, addressee: UInt8?,
     then: @escaping @LoopActor (Result<Connection, NetworkError>) -> Void
   ) {
     self.host = host
     self.port = port
     self.tls = tls
+    self.addressee = addressee
     self.then = then
   }
 
@@ -139,6 +144,7 @@ private final class Connector {
       return
     }
     current.opened()
+    if let addressee { current.write([Connection.addresseeMark, addressee]) }
     guard let tls else {
       finish(.success(current))
       return

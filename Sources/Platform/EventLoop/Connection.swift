@@ -56,6 +56,7 @@ package final class Connection: TurnParticipant {
   private var saidGoodbye = false
   private var tls: TLSSession?
   private var handshakeTimer: LoopTimer?
+  private var onAddressee: (@LoopActor (UInt8?) -> Void)?
   private var lingerTimer: LoopTimer?
   private var closeReason: NetworkError?
   /// libuv has closed the handle: only `onClose` may still be called.
@@ -104,6 +105,22 @@ package final class Connection: TurnParticipant {
     writeRequest.pointee.data = handle.pointee.data
   }
 
+  /// The next one that has come in at a listener or a `HandoverPipe`.
+  convenience init?(acceptedAt source: UnsafeMutablePointer<uv_stream_t>) {
+    self.init()
+    guard uv_accept(source, stream) == 0 else {
+      abort()
+      return nil
+    }
+    opened()
+  }
+
+  private var descriptor: Int32 {
+    var descriptor: Int32 = -1
+    uv_fileno(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self), &descriptor)
+    return descriptor
+  }
+
   var stream: UnsafeMutablePointer<uv_stream_t> {
     UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_stream_t.self)
   }
@@ -122,6 +139,29 @@ package final class Connection: TurnParticipant {
     uv_tcp_keepalive(handle, 1, 60)
     peerAddress = Self.address(of: handle)
     readingChanged()
+  }
+
+  // MARK: Addressees
+
+  /// Precedes an addressee's number. No record of TLS begins with it.
+  static let addresseeMark: UInt8 = 0
+
+  /// Waits for the peer's first bytes, and takes them only if they name an addressee.
+  func readAddressee(then: @escaping @LoopActor (UInt8?) -> Void) {
+    onAddressee = then
+    limitHandshake()
+    // Without a buffer, libuv only says that there is something to read.
+    uv_read_start(stream, { _, _, buffer in buffer?.pointee = uv_buf_init(nil, 0) }) { stream, _, _ in
+      onLoop(stream?.pointee.data, Connection.self) { $0.tellAddressee() }
+    }
+  }
+
+  private func tellAddressee() {
+    uv_read_stop(stream)
+    handshakeTimer.take()?.cancel()
+    var bytes: [UInt8] = [0, 0]
+    let isAddressed = recv(descriptor, &bytes, 2, Int32(MSG_PEEK)) == 2 && bytes[0] == Self.addresseeMark
+    onAddressee.take()?(isAddressed && recv(descriptor, &bytes, 2, 0) == 2 ? bytes[1] : nil)
   }
 
   // MARK: TLS
@@ -147,11 +187,15 @@ package final class Connection: TurnParticipant {
       abort(error)
       return
     }
+    limitHandshake()
+    continueHandshake()
+    readingChanged()
+  }
+
+  private func limitHandshake() {
     handshakeTimer = LoopTimer(afterMilliseconds: Self.handshakeMilliseconds) { [self] in
       abort(.timedOut("TLS handshake with \(peerAddress)"))
     }
-    continueHandshake()
-    readingChanged()
   }
 
   private func continueHandshake() {
@@ -369,8 +413,6 @@ package final class Connection: TurnParticipant {
   private func drained() {
     if state == .closing {
       // The peer reads what was sent, then the end, and then closes its side.
-      var descriptor: Int32 = -1
-      uv_fileno(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self), &descriptor)
       if descriptor >= 0 { Glibc.shutdown(descriptor, Int32(SHUT_WR)) }
     } else if isAboveHighWaterMark, queuedBytes <= Self.lowWaterMarkBytes {
       isAboveHighWaterMark = false
@@ -427,7 +469,7 @@ package final class Connection: TurnParticipant {
     inFlight.removeAll(keeping: 0)
     hasEnded = true
     onBytes = nil
-    onDrain = nil
+    (onDrain, onAddressee) = (nil, nil)
     let made = onMade
     onMade = nil
     made?(.ended(closeReason))

@@ -16,12 +16,21 @@ package final class LoopTimer {
 
   /// Starts a timer that calls the closure after the delay, then at `repeatMilliseconds` if that is positive.
   @discardableResult
-  package init(
+  package convenience init(
     afterMilliseconds: Int, repeatMilliseconds: Int = 0, _ body: @escaping @LoopActor () -> Void
   ) {
-    deadline = Loop.now &+ Self.nanoseconds(afterMilliseconds)
-    repeatNanoseconds = Self.nanoseconds(repeatMilliseconds)
-    self.body = body
+    self.init(deadline: Loop.now &+ Self.nanoseconds(afterMilliseconds), Self.nanoseconds(repeatMilliseconds), body)
+  }
+
+  /// Starts a timer for housekeeping. It fires at multiples of the interval on the loop's clock, so an idle process wakes once for
+  /// all such timers.
+  package convenience init(everyMilliseconds: Int, _ body: @escaping @LoopActor () -> Void) {
+    let interval = Self.nanoseconds(max(1, everyMilliseconds))
+    self.init(deadline: (Loop.now / interval + 1) * interval, interval, body)
+  }
+
+  private init(deadline: UInt64, _ repeatNanoseconds: UInt64, _ body: @escaping @LoopActor () -> Void) {
+    (self.deadline, self.repeatNanoseconds, self.body) = (deadline, repeatNanoseconds, body)
     sequence = TimerHeap.shared.nextSequence()
     TimerHeap.shared.insert(self)
   }
@@ -98,7 +107,8 @@ private final class TimerHeap {
     while let first = timers.first, first.deadline <= now {
       let body = first.body
       if first.repeatNanoseconds > 0 {
-        first.deadline = max(first.deadline &+ first.repeatNanoseconds, now)
+        // A late timer leaves out the times that it has missed.
+        first.deadline &+= ((now - first.deadline) / first.repeatNanoseconds + 1) * first.repeatNanoseconds
         siftDown(first.position)
       } else {
         first.cancel()

@@ -5,12 +5,8 @@ import Glibc
 @LoopActor
 package final class TCPListener {
   private let handle: UnsafeMutablePointer<uv_tcp_t>
-  private let tls: TLSConfiguration?
-  private let maximumHandshakes: Int
-  private var onConnection: (@LoopActor (Connection) -> Void)?
-  private var isClosed = false
-  /// TLS handshakes under way.
-  private var handshakes = 0
+  /// nil once it is closed.
+  private var handshakes: ServerHandshakes?
 
   /// The port; if 0 was requested, the one chosen by the system.
   package private(set) var port = 0
@@ -19,23 +15,24 @@ package final class TCPListener {
   ///
   /// - Parameters:
   ///   - host: an address, or a name that resolves to one (synchronously, so use names only at start-up).
-  ///   - tls: if given, connections are handed out after a successful handshake (10 s at most).
-  ///   - maximumHandshakes: new connections are closed while this many handshakes are under way.
+  ///   - tls, maximumHandshakes: see `ServerHandshakes`.
   ///   - onConnection: receives the connection, which reads nothing until `onBytes` is set.
   package init(
-    host: String, port: Int, backlog: Int = 512, tls: TLSConfiguration? = nil, maximumHandshakes: Int = 1024,
+    host: String, port: Int, backlog: Int = 512, tls: TLSConfiguration? = nil,
+    maximumHandshakes: Int = ServerHandshakes.standardMaximum,
     onConnection: @escaping @LoopActor (Connection) -> Void
   ) throws(NetworkError) {
-    self.tls = tls
-    self.onConnection = onConnection
-    self.maximumHandshakes = maximumHandshakes
+    weak var listener: TCPListener?
+    handshakes = try ServerHandshakes(tls: tls, maximum: maximumHandshakes) { connection in
+      if listener?.handshakes == nil { connection.abort(.closed) } else { onConnection(connection) }
+    }
     handle = .allocate(capacity: 1)
     let address = "\(host):\(port)"
     guard (0...65535).contains(port), var storage = socketAddress(host, port) ?? Self.lookUp(host, port) else {
       handle.deallocate()
       throw .listen(address: address, reason: "not an address")
     }
-    if let tls { _ = try TLSContext.load(tls, .server) }
+    listener = self
     uv_tcp_init(LoopExecutor.shared.loop, handle)
     // Released when libuv has closed the handle.
     handle.pointee.data = Unmanaged.passRetained(self).toOpaque()
@@ -57,9 +54,7 @@ package final class TCPListener {
 
   /// Stops listening; accepted connections stay open.
   package func close() {
-    guard !isClosed else { return }
-    isClosed = true
-    onConnection = nil
+    guard handshakes.take() != nil else { return }
     uv_close(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self)) { handle in
       guard let data = handle?.pointee.data else { return }
       onLoop(data, TCPListener.self) { $0.handle.deallocate() }
@@ -68,31 +63,10 @@ package final class TCPListener {
   }
 
   private func accept(_ status: Int32) {
-    guard status == 0, !isClosed else { return }
-    let connection = Connection()
     let stream = UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_stream_t.self)
-    let accepted = uv_accept(stream, connection.stream)
-    guard accepted == 0 else {
-      connection.abort(.broken(uvMessage(accepted)))
-      return
-    }
-    connection.opened()
+    guard status == 0, let handshakes, let connection = Connection(acceptedAt: stream) else { return }
     NetworkCounts.current.accepted &+= 1
-    guard let tls else {
-      onConnection?(connection)
-      return
-    }
-    guard handshakes < maximumHandshakes else {
-      connection.abort(.closed)
-      return
-    }
-    handshakes += 1
-    connection.onMade = { [self, unowned connection] outcome in
-      handshakes -= 1
-      guard case .established = outcome else { return }
-      if let onConnection { onConnection(connection) } else { connection.abort(.closed) }
-    }
-    connection.startTLSServer(tls)
+    handshakes.admit(connection)
   }
 
   private static func lookUp(_ host: String, _ port: Int) -> sockaddr_storage? {

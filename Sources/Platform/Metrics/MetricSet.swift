@@ -81,6 +81,14 @@ package struct MetricSet: Sendable {
     add(name, .histogram, help, .histogram(value), labels)
   }
 
+  /// Only these metrics.
+  package func filter(_ isKept: (MetricFamily) -> Bool) -> MetricSet {
+    var kept = MetricSet()
+    kept.families = families.filter(isKept)
+    for (place, family) in kept.families.enumerated() { kept.places[family.name] = place }
+    return kept
+  }
+
   /// Adds all of another set.
   package mutating func add(_ other: MetricSet) {
     for family in other.families {

@@ -21,6 +21,35 @@ package enum PrometheusText {
     return out
   }
 
+  /// Adds up the equal series of rendered sets.
+  package static func sum(_ texts: [[UInt8]]) -> [UInt8] {
+    guard texts.count > 1 else { return texts.first ?? [] }
+    typealias Text = ArraySlice<UInt8>
+    var families: [(comments: Text, series: [Text])] = []
+    var places: [Text: Int] = [:]
+    var values: [Text: Double] = [:]
+    for text in texts {
+      var (help, place) = (0, 0)
+      for line in text.split(separator: UInt8(ascii: "\n")) {
+        if line.starts(with: "# HELP".utf8) {
+          help = line.startIndex
+        } else if line.starts(with: "# TYPE".utf8) {
+          place = places[line] ?? families.count
+          if places.updateValue(place, forKey: line) == nil { families.append((text[help..<line.endIndex], [])) }
+        } else if let space = line.lastIndex(of: UInt8(ascii: " ")), place < families.count {
+          if values[line[...space]] == nil { families[place].series.append(line[...space]) }
+          values[line[...space], default: 0] += Double(String(decoding: line[(space + 1)...], as: UTF8.self)) ?? .nan
+        }
+      }
+    }
+    var out: [UInt8] = []
+    for family in families {
+      out += family.comments + "\n".utf8
+      for series in family.series { out += series + "\(number(values[series] ?? .nan))\n".utf8 }
+    }
+    return out
+  }
+
   private static func render(
     _ histogram: Histogram, _ name: String, _ labels: [MetricLabel], into out: inout [UInt8]
   ) {

@@ -35,7 +35,7 @@ package final class HTTPServer {
       if let self { accept(connection) } else { connection.abort() }
     }
     let interval = max(10, min(1_000, limits.headMilliseconds / 4))
-    timer = LoopTimer(afterMilliseconds: interval, repeatMilliseconds: interval) { [weak self] in self?.sweep() }
+    timer = LoopTimer(everyMilliseconds: interval) { [weak self] in self?.sweep() }
   }
 
   /// The port it listens on.

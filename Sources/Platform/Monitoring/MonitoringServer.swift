@@ -8,6 +8,8 @@ package struct MonitoringSource {
   package var metrics: @LoopActor () async -> MetricSet
   /// Why it is not ready; nil if it is.
   package var unreadiness: @LoopActor () -> String?
+  /// The metrics of the node's other processes as Prometheus' text, to be added to its own.
+  package var further: @LoopActor () async -> [[UInt8]] = { [] }
   /// The JSON of `/targets`, if it knows the cluster.
   package var targets: (@LoopActor () async -> String)?
 
@@ -63,7 +65,8 @@ package final class MonitoringServer {
     case "/metrics":
       var set = process.collect()
       set.add(await source.metrics())
-      return HTTPResponse(PrometheusText.contentType, PrometheusText.render(set))
+      return HTTPResponse(
+        PrometheusText.contentType, PrometheusText.sum([PrometheusText.render(set)] + (await source.further())))
     case "/targets":
       // A node that is cut off would list nodes that have left.
       if let reason = source.unreadiness() { return HTTPResponse(503, reason) }

@@ -5,8 +5,8 @@ import Metrics
 /// Metrics common to all processes: time, memory, files, event loop, connections. They use the standard names of
 /// Prometheus' client libraries where there are any.
 @LoopActor
-final class ProcessMetrics {
-  private static let lagMilliseconds = 100
+package final class ProcessMetrics {
+  private static let lagMilliseconds = 500
   /// RUSAGE_SELF and RUSAGE_THREAD of getrusage(2).
   private static let ofProcess: Int32 = 0
   private static let ofThread: Int32 = 1
@@ -15,22 +15,23 @@ final class ProcessMetrics {
   private var timer: LoopTimer?
   private var expected: UInt64 = 0
 
+  package init() {}
+
   /// Starts to measure the lag of the loop's timers.
-  func start() {
+  package func start() {
     let interval = UInt64(Self.lagMilliseconds) * 1_000_000
-    expected = Loop.now + interval
-    timer = LoopTimer(afterMilliseconds: Self.lagMilliseconds, repeatMilliseconds: Self.lagMilliseconds) {
-      [weak self] in
+    expected = (Loop.now / interval + 1) * interval
+    timer = LoopTimer(everyMilliseconds: Self.lagMilliseconds) { [weak self] in
       guard let self else { return }
       let now = Loop.now
       lag.record(now > expected ? now - expected : 0)
-      expected = max(expected &+ interval, now)
+      expected = (now / interval + 1) * interval
     }
   }
 
   func stop() { timer?.cancel() }
 
-  func collect() -> MetricSet {
+  package func collect() -> MetricSet {
     var set = MetricSet()
     addProcess(to: &set)
     set.histogram(

@@ -108,7 +108,7 @@ package final class HTTP2Session: TurnParticipant {
       connection.abort(.timedOut("waiting for HTTP/2"))
     }
     let interval = max(50, min(options.keepaliveMilliseconds, options.keepaliveTimeoutMilliseconds) / 2)
-    keepaliveTimer = LoopTimer(afterMilliseconds: interval, repeatMilliseconds: interval) { [self] in
+    keepaliveTimer = LoopTimer(everyMilliseconds: interval) { [self] in
       checkLiveness()
     }
   }

@@ -131,7 +131,10 @@ package final class RPCChannel {
 
   private func connect() {
     state = .connecting
-    Connection.connect(host: host, port: port, tls: tls, timeoutMilliseconds: options.connectTimeoutMilliseconds) {
+    Connection.connect(
+      host: host, port: port, tls: tls, addressee: options.addressee,
+      timeoutMilliseconds: options.connectTimeoutMilliseconds
+    ) {
       [self] result in
       switch result {
       case .success(let connection): connected(connection)

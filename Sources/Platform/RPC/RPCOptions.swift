@@ -25,6 +25,8 @@ package struct RPCOptions: Sendable, Hashable {
   package var initialBackoffMilliseconds = 100
   /// The longest delay between connection attempts.
   package var maximumBackoffMilliseconds = 3000
+  /// For a channel: see `Connection.connect`.
+  package var addressee: UInt8?
 
   /// The defaults.
   package init() {}

@@ -11,6 +11,7 @@ package final class RPCServer {
   private let requestedPort: Int
   private let tls: TLSConfiguration?
   private var listener: TCPListener?
+  private var handshakes: ServerHandshakes?
   private var handlers: [String: ServerHandler] = [:]
   private var sessions: [ObjectIdentifier: HTTP2Session] = [:]
   private var shutdownWaiters: [UnsafeContinuation<Void, Never>] = []
@@ -58,15 +59,28 @@ package final class RPCServer {
   package var methods: [String] { handlers.keys.sorted() }
 
   /// Starts to listen. The server stays alive until `shutdown`, even if nothing refers to it.
-  package func start() throws(NetworkError) {
-    listener = try TCPListener(host: host, port: requestedPort, tls: tls) { [self] connection in
-      accept(connection)
-    }
+  ///
+  /// - Parameters:
+  ///   - listens: false: it only serves what `adopt` gives it.
+  ///   - onAddressed: see `ServerHandshakes`.
+  package func start(
+    listens: Bool = true, onAddressed: (@LoopActor (Connection, UInt8) -> Void)? = nil
+  ) throws(NetworkError) {
+    let handshakes = try ServerHandshakes(tls: tls) { [self] in accept($0) }
+    handshakes.onAddressed = onAddressed
+    if listens { listener = try TCPListener(host: host, port: requestedPort) { handshakes.admit($0) } }
+    self.handshakes = handshakes
+  }
+
+  /// Serves a connection that another process has accepted.
+  package func adopt(_ connection: Connection) {
+    if let handshakes { handshakes.admit(connection) } else { connection.abort() }
   }
 
   /// Stops listening, lets open calls continue for the grace period, then ends the connections.
   package func shutdown(graceMilliseconds: Int = 0) async {
     listener?.close()
+    handshakes = nil
     isShutDown = true
     health.shutDown()
     for session in sessions.values { session.shutDown() }

@@ -41,7 +41,7 @@ package enum EncodedValue {
 
   /// Binds the value at the offset and returns its length; nil if the bytes are no value. Text must be UTF-8.
   static func bind(
-    _ bytes: UnsafeRawBufferPointer, at offset: Int, to parameter: Int32, of statement: OpaquePointer
+    _ bytes: UnsafeRawBufferPointer, at offset: Int, to parameter: Int32, of statement: OpaquePointer, isCopied: Bool
   ) -> Int? {
     guard let length = RowCodec.length(at: offset, in: bytes), length <= 1 << 30 else { return nil }
     switch bytes[offset] {
@@ -56,10 +56,11 @@ package enum EncodedValue {
       guard isUTF8(content) else { return nil }
       sqlite3_bind_text(
         statement, parameter, (content.baseAddress ?? emptyText).assumingMemoryBound(to: CChar.self),
-        Int32(content.count), transient)
+        Int32(content.count), isCopied ? transient : nil)
     case 4:
       let content = UnsafeRawBufferPointer(rebasing: bytes[(offset + 5)..<(offset + length)])
-      sqlite3_bind_blob(statement, parameter, content.baseAddress ?? emptyText, Int32(content.count), transient)
+      sqlite3_bind_blob(
+        statement, parameter, content.baseAddress ?? emptyText, Int32(content.count), isCopied ? transient : nil)
     default:
       return nil
     }

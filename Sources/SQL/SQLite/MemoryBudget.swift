@@ -32,7 +32,7 @@ package final class MemoryBudget {
   package init(workMemoryBytes: Int) { limitBytes = max(workMemoryBytes, Self.minimumBytes) }
 
   deinit {
-    if reservedBytes > 0 { ProcessMemory.usedBytes.subtract(reservedBytes, ordering: .relaxed) }
+    if reservedBytes > 0 { ProcessMemory.add(-reservedBytes) }
     // glibc keeps freed memory for the thread that has used it.
     if isLarge { malloc_trim(0) }
   }
@@ -83,7 +83,7 @@ package final class MemoryBudget {
 
   /// What the process leaves to the statement.
   private var processRoomBytes: Int {
-    let others = ProcessMemory.usedBytes.load(ordering: .relaxed) - reservedBytes
+    let others = ProcessMemory.usedBytes - reservedBytes
     return max(Self.assuredBytes, ProcessMemory.limitBytes - others)
   }
 
@@ -94,7 +94,7 @@ package final class MemoryBudget {
   func add(_ bytes: Int) {
     usedBytes += bytes
     guard abs(usedBytes - reservedBytes) >= Self.stepBytes, max(0, usedBytes) != reservedBytes else { return }
-    ProcessMemory.usedBytes.add(max(0, usedBytes) - reservedBytes, ordering: .relaxed)
+    ProcessMemory.add(max(0, usedBytes) - reservedBytes)
     reservedBytes = max(0, usedBytes)
     if reservedBytes > Self.assuredBytes { isLarge = true }
     limitLengths()
@@ -173,8 +173,19 @@ package final class MemoryBudget {
 
 /// The budget of all statements of a process.
 package enum ProcessMemory {
-  static let usedBytes = Atomic(0)
+  private static let used = Atomic(0)
   private static let limit = Atomic(standardBytes)
+
+  /// Counts in place of this process, if several have one budget.
+  ///
+  /// Unsafe: set before the first statement runs, and only read afterwards.
+  nonisolated(unsafe) package static var shared: (add: @Sendable (Int) -> Void, total: @Sendable () -> Int)?
+
+  static var usedBytes: Int { shared?.total() ?? used.load(ordering: .relaxed) }
+
+  static func add(_ bytes: Int) {
+    if let shared { shared.add(bytes) } else { used.add(bytes, ordering: .relaxed) }
+  }
 
   /// By default a quarter of the machine's or the container's memory, and at most an eighth of the address space.
   package static var limitBytes: Int {

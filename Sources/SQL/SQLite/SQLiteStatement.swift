@@ -96,7 +96,20 @@ package final class SQLiteStatement {
   /// Binds a value that ``RowCodec`` has encoded to a parameter, counted from 1. The statement must not be running.
   /// - Returns: the value's length; nil if the bytes are no value.
   package func bind(_ bytes: UnsafeRawBufferPointer, at offset: Int, to parameter: Int) -> Int? {
-    EncodedValue.bind(bytes, at: offset, to: Int32(parameter), of: handle)
+    EncodedValue.bind(bytes, at: offset, to: Int32(parameter), of: handle, isCopied: true)
+  }
+
+  /// Binds consecutive values to consecutive parameters, without copying them: the bytes must stay until `release`.
+  /// - Returns: the offset after them; nil if the bytes are not so many values.
+  package func lend(_ bytes: UnsafeRawBufferPointer, at offset: Int, to parameters: Range<Int>) -> Int? {
+    var offset = offset
+    for parameter in parameters {
+      guard let length = EncodedValue.bind(bytes, at: offset, to: Int32(parameter), of: handle, isCopied: false) else {
+        return nil
+      }
+      offset += length
+    }
+    return offset
   }
 
   /// Ends the run and releases SQLite's locks. The parameters stay bound.

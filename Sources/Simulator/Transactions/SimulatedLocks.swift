@@ -56,6 +56,14 @@ struct SimulatedLocks {
     return next.compactMap { granted.removeValue(forKey: $0) }
   }
 
+  /// Releases only its rows; returns the continuations of granted waits.
+  mutating func releaseRows(_ name: TransactionName) -> [() -> Void] {
+    let next = (wanted[name] ?? []).sorted().flatMap {
+      table.releaseAllRows(Cells.tabletID($0), by: .transaction(name))
+    }
+    return next.compactMap { granted.removeValue(forKey: $0) }
+  }
+
   func holder(of tablet: Int) -> TransactionName? {
     table.holders(of: Cells.tabletID(tablet)).lazy.compactMap(\.transaction).first
   }

@@ -125,6 +125,17 @@ final class ShardLeader {
   /// Its last applied state, if it is no longer the leader.
   var lastState: SimulatedShard.State?
   var state: SimulatedShard.State { lastState ?? shard.state }
+  /// Decided commits that statements see before the log has them, and how many there have been.
+  var shown: [(prepared: SimulatedShard.Prepared, timestamp: Timestamp)] = []
+  var shownCount: UInt64 = 0
+  /// The state with those.
+  var visibleState: SimulatedShard.State {
+    var visible = state
+    visible.index += 1
+    for commit in shown { visible.write(commit.prepared.writes) }
+    visible.index -= 1
+    return visible
+  }
   /// Whether it answers as leader.
   var isServing = false
   var proposals: [(entry: SimulatedShard.Entry, timestamp: Timestamp?, done: (ProposalResult) -> Void)] = []

@@ -9,12 +9,25 @@ extension TransactionWorld {
     _ leader: ShardLeader, _ entry: SimulatedShard.Entry, _ done: @escaping (ShardLeader.ProposalResult) -> Void
   ) {
     guard leader.isServing else { return done(.lostLeadership) }
-    let shard = leader.shard
-    if shard.isBusy, chance.below(2) == 0 {
-      return after(1_000, leader.process) { done(leader.isServing ? .refused : .lostLeadership) }
+    var mayBuildOnShown = false
+    switch entry {
+    case .commit, .prepare: mayBuildOnShown = true
+    case .finish, .schema, .fence, .arrival: break
     }
+    if mayBuildOnShown { step(leader, .logging) }
+    if mayBuildOnShown && !leader.participant.unlogged.isEmpty || !append(entry, leader, done) {
+      after(1_000, leader.process) { done(leader.isServing ? .refused : .lostLeadership) }
+    }
+  }
+
+  /// False if the log refuses it.
+  private func append(
+    _ entry: SimulatedShard.Entry, _ leader: ShardLeader, _ done: @escaping (ShardLeader.ProposalResult) -> Void
+  ) -> Bool {
+    if leader.shard.isBusy, chance.below(2) == 0 { return false }
     leader.proposals.append((entry, leader.clock.lastGiven, done))
     commit(leader, after: 400 + chance.below(1_500))
+    return true
   }
 
   private func commit(_ leader: ShardLeader, after delay: UInt64) {
@@ -54,7 +67,7 @@ extension TransactionWorld {
       judge(history.prepared(name: prepared.name, prepared.id, on: shard.number))
       stepDone(shard, computes.first { $0.owns(prepared.name) })
       leader?.open[prepared.name] = nil
-      if let leader { wasPrepared(prepared, leader) }
+      if let leader { wasPrepared(prepared, leader, mayShow: chance.below(4) > 0) }
     case .finish(let id, let outcome, let index):
       guard let prepared = shard.state.prepared.removeValue(forKey: id) else { return }
       if outcome == .commit {
@@ -65,6 +78,7 @@ extension TransactionWorld {
       }
       judge(history.finished(name: prepared.name, id, outcome, on: shard.number))
       guard let leader else { return }
+      leader.shown.removeAll { $0.prepared.id == id }
       ended(prepared.name, leader)
       step(leader, .finished(id, decisionIndex: shard.state.decisionIndex))
     case .schema(let created, let dropped, let metadataIndex):
@@ -161,7 +175,7 @@ extension TransactionWorld {
     }
     leader.isServing = true
     leader.clock.beginLeading(in: leader.term, at: now(leader))
-    for prepared in all { wasPrepared(prepared, leader) }
+    for prepared in all { wasPrepared(prepared, leader, mayShow: false) }
     readDecisions(leader)
     // According to the metadata it knew as a follower.
     tidy(leader)
@@ -191,9 +205,9 @@ extension TransactionWorld {
 
   // MARK: Prepared transactions
 
-  private func wasPrepared(_ prepared: SimulatedShard.Prepared, _ leader: ShardLeader) {
+  private func wasPrepared(_ prepared: SimulatedShard.Prepared, _ leader: ShardLeader, mayShow: Bool) {
     let tablets = Set(prepared.tablets.map { Cells.tabletID($0) })
-    step(leader, .prepared(prepared.id, participants: prepared.participants, tablets: tablets))
+    step(leader, .prepared(prepared.id, participants: prepared.participants, tablets: tablets, mayShow: mayShow))
   }
 
   func wait(
@@ -235,9 +249,16 @@ extension TransactionWorld {
     switch effect {
     case .finish(let id, let outcome, let index):
       stepDone(leader.shard, nil)
-      propose(leader, .finish(id, outcome, index: index)) { result in
-        if case .refused = result, leader.isServing { self.step(leader, .notFinished(id)) }
+      if leader.isServing, !append(.finish(id, outcome, index: index), leader, { _ in }) {
+        step(leader, .notFinished(id))
       }
+    case .show(let id, let index):
+      guard let prepared = leader.state.prepared[id] else { return }
+      leader.clock.observe(Timestamp(metadataIndex: index))
+      leader.shown.append((prepared, Timestamp(metadataIndex: index)))
+      leader.shownCount += 1
+      for granted in leader.locks.releaseRows(prepared.name) { granted() }
+      after(5_000, leader.process) { if leader.isServing { self.step(leader, .logging) } }
     case .askToAbort(let id, let participants):
       world.tell("shard \(leader.shard.id) asks the log to abort \(id)")
       history.doubts += 1

@@ -116,7 +116,7 @@ extension TransactionWorld {
         guard case .reached(_, true) = effect, leader.isServing else { return reply(.failed(.serialization)) }
         // A tablet that moved may have been written here, visible to this read, after it was read elsewhere.
         if let stale = self.staleRoute(statement, leader) { return reply(stale) }
-        open.snapshot = leader.state
+        open.snapshot = leader.visibleState
         self.step(leader, .release(snapshot.hold))
         self.read(statement, open, leader, reply)
       }
@@ -135,9 +135,9 @@ extension TransactionWorld {
   private func read(
     _ statement: ShardStatement, _ open: ShardLeader.Open, _ leader: ShardLeader, _ reply: ShardReply
   ) {
-    if open.isRepeatableRead, open.snapshot == nil { open.snapshot = leader.state }
+    if open.isRepeatableRead, open.snapshot == nil { open.snapshot = leader.visibleState }
     guard !isChanged(statement.reads, open, leader) else { return reply(.failed(.serialization)) }
-    let state = open.snapshot ?? leader.state
+    let state = open.snapshot ?? leader.visibleState
     if !open.isRepeatableRead { open.snapshot = nil }
     reply(.cells(statement.reads.map { open.written($0) ?? state.cell($0) }))
   }
@@ -146,7 +146,7 @@ extension TransactionWorld {
   private func isChanged(_ cells: [Int], _ open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
     guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
     for tablet in Set(cells.map { Cells.tablet($0) }).sorted() where open.readTablets.insert(tablet).inserted {
-      if leader.state.versions[tablet] ?? 0 > snapshot.index { return true }
+      if leader.visibleState.versions[tablet] ?? 0 > snapshot.index { return true }
     }
     return false
   }
@@ -172,17 +172,18 @@ extension TransactionWorld {
       after(1, leader.process) { if leader.open[open.name] === open { self.ended(open.name, leader) } }
       return reply(.failed(.serialization))
     }
-    if open.isRepeatableRead, open.timestamp == nil, open.snapshot == nil { open.snapshot = leader.state }
+    if open.isRepeatableRead, open.timestamp == nil, open.snapshot == nil { open.snapshot = leader.visibleState }
     guard !hasChanged(cell, since: open, leader) else { return reply(.failed(.serialization)) }
-    let seen = leader.state.versions[tablet] ?? 0
-    let old = open.written(cell) ?? leader.state.cell(cell)
+    func applied() -> UInt64 { leader.state.versions[tablet, default: 0] + leader.shownCount }
+    let seen = applied()
+    let old = open.written(cell) ?? leader.visibleState.cell(cell)
     let new = Self.changed(old, change)
     // The statement runs on a worker; entries may be applied meanwhile.
     after(chance.below(300), leader.process) {
       guard leader.isServing, leader.open[open.name] === open else { return reply(.failed(.lost)) }
       let isOverlooked = new == old && self.world.settings.shellMutants.contains(.overlooksUnchanged)
       let end = leader.locks.settle(
-        isOverlooked ? [] : [cell], of: tablet, open.name, seen: seen, applied: leader.state.versions[tablet] ?? 0)
+        isOverlooked ? [] : [cell], of: tablet, open.name, seen: seen, applied: applied())
       switch end {
       case .stands: self.keep(new, over: old, cell, open, reply)
       case .repeats: self.change(cell, change, open, leader, reply)

@@ -103,10 +103,11 @@ extension TransactionWorld {
   /// Whether a commit that a REPEATABLE READ transaction does not see has changed the cell.
   func hasChanged(_ cell: Int, since open: ShardLeader.Open, _ leader: ShardLeader) -> Bool {
     if let timestamp = open.timestamp {
+      if let shown = leader.shownValues(of: cell).last { return shown.timestamp > timestamp }
       return leader.shard.commits[cell]?.last.map { $0.timestamp > timestamp && $0.index > leader.copiedIndex } ?? false
     }
     guard open.isRepeatableRead, let snapshot = open.snapshot else { return false }
-    return leader.state.versions[Cells.tablet(cell)] ?? 0 > snapshot.index
+    return leader.visibleState.versions[Cells.tablet(cell)] ?? 0 > snapshot.index
   }
 }
 
@@ -119,9 +120,15 @@ extension ShardLeader {
     departures[tablet, default: [:]][route.epoch] = state
   }
 
+  func shownValues(of cell: Int) -> [(value: Cell, timestamp: Timestamp)] {
+    shown.flatMap { commit in commit.prepared.writes.filter { $0.cell == cell }.map { ($0.value, commit.timestamp) } }
+  }
+
   /// Undoes the commits in a state that are later than the timestamp, as far as it knows them.
   func value(of cell: Int, in state: SimulatedShard.State, at timestamp: Timestamp) -> Cell {
-    shard.commits[cell]?.first { $0.timestamp > timestamp && $0.index > copiedIndex && $0.index <= state.index }?.before
+    if let shown = shownValues(of: cell).last(where: { $0.timestamp <= timestamp }) { return shown.value }
+    return shard.commits[cell]?.first { $0.timestamp > timestamp && $0.index > copiedIndex && $0.index <= state.index }?
+      .before
       ?? state.cell(cell)
   }
 }

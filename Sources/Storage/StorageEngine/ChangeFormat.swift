@@ -107,6 +107,9 @@ package struct ChangeReader {
     return kind
   }
 
+  /// Goes on at the start of a later change.
+  package mutating func skip(to start: Int) { offset = start }
+
   /// The place of a definition, after its kind.
   package mutating func nextDefinition() throws(Failure) -> Int {
     guard offset + 4 <= bytes.count else { throw .damaged(offset: offset) }

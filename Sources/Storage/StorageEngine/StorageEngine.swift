@@ -90,6 +90,13 @@ package protocol StorageEngine: AnyObject {
   /// Takes the locks of a transaction that was prepared under another leader, according to its changes. Waits for
   /// present holders. The locks are held until the transaction commits (`EngineEntry.commit`) or is rolled back.
   func adopt(_ id: TransactionName, _ changesets: [TabletChangeset]) async
+  /// Whether `show` takes this prepared transaction.
+  func mayShow(_ id: TransactionName, _ changesets: [TabletChangeset]) -> Bool
+  /// Lets statements see a decided commit before its entry (`EngineEntry.commit`) comes, and releases its rows. It holds its tablets
+  /// until then. The log must get that entry before those of transactions that commit from now on.
+  ///
+  /// - Parameter index: of the entry that has prepared it.
+  func show(_ id: TransactionName, _ changesets: [TabletChangeset], preparedAt index: UInt64)
   /// Whether other transactions than these have locked single rows of the tablet.
   func hasLockedRows(_ tablet: TabletID, besides: Set<TransactionName>) -> Bool
   /// The locks that each transaction holds and waits for.

@@ -157,7 +157,7 @@ final class ClusterWatch {
   }
 
   private func sample() async {
-    let compute = client.image.nodes.values.filter { $0.role == .compute }
+    let compute = ComputeLoops(client.image).all
     let answers = await channels.ask(
       compute, OperationMethods.describe, .with { $0.withStatements = true }, timeoutMilliseconds: 1500)
     let before = exchange(

@@ -129,10 +129,10 @@ struct WorkPage: Encodable {
     }
     .prefix(100).map(TransactionDocument.init)
     guard request.role == .admin else { return }
-    let compute = image.nodes.values.filter { $0.role == .compute }
+    let compute = ComputeLoops(image).all
     let answers = await watch.channels(for: request).ask(
       compute, OperationMethods.activity, .with { $0.withStatements = true })
-    silent += compute.filter { node in !answers.contains { $0.node.id == node.id } }.map(\.name).sorted()
+    silent += Set(compute.filter { node in !answers.contains { $0.node.id == node.id } }.map(\.name)).sorted()
     add(answers.map(\.answer), shards)
   }
 

@@ -58,6 +58,7 @@ struct ClusterLayout: Codable, Hashable, Sendable {
   var processes: [ProcessLayout]
   /// Per compute node; nil: the default.
   var maxConnections: Int?
+  var computeLoops: Int?
   /// These come from a description: where supervisors listen, the classes of shards by their numbers, and the highest
   /// number that a node has had.
   var name: String?
@@ -70,6 +71,7 @@ struct ClusterLayout: Codable, Hashable, Sendable {
     case shardClasses = "shard_classes"
     case lastNodeID = "last_node_id"
     case maxConnections = "max_connections"
+    case computeLoops = "compute_loops"
     case clusterID = "cluster_id"
   }
 

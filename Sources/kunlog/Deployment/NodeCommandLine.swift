@@ -1,9 +1,14 @@
+import EventLoop
+import Metadata
 import MetadataClient
 
 /// The command line of a supervised process, as an operator would type it.
 struct NodeCommandLine {
   var layout: ClusterLayout
   var directory: ClusterDirectory
+
+  /// The nodes of a quick start share one machine, and more processes than cores are slower.
+  private static var quickstartLoops: Int { min(max(1, Cores.count / 4), NodeID.maximumLoops) }
 
   func arguments(for process: ProcessLayout, parent: Int32) -> [String] {
     var line = [
@@ -25,6 +30,7 @@ struct NodeCommandLine {
       line += ["--postgres", "\(process.host):\(process.postgresPort ?? 0)"]
       if let port = process.mysqlPort { line += ["--mysql", "\(process.host):\(port)"] }
       if let maximum = layout.maxConnections { line += ["--max-connections", "\(maximum)"] }
+      if process.machine == nil { line += ["--loops", "\(layout.computeLoops ?? Self.quickstartLoops)"] }
     default:
       line += metadata + (process.machine == nil ? ["--quickstart", directory.path] : [])
     }

@@ -4,7 +4,9 @@ extension FirstLane {
   /// Scripts that do what operators do. Each says in its first line what it shows.
   @Suite
   struct OperationsTests {
-    @Test("Scripts that stop or reconfigure a quick start", arguments: ["backups", "upgrade", "meta_loss", "history"])
+    @Test(
+      "Scripts that stop or reconfigure a quick start",
+      arguments: ["backups", "upgrade", "meta_loss", "history", "loops"])
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
   }
 }

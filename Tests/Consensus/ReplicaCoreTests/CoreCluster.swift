@@ -43,8 +43,9 @@ struct CoreCluster {
     act(id)
   }
 
-  mutating func propose(_ id: NodeID, token: UInt64) throws(Refusal) {
-    _ = try nodes[id]!.core.propose([UInt8(token)], token: token, atMilliseconds: now)
+  mutating func propose(_ id: NodeID, token: UInt64, isUrgent: Bool = false) throws(Refusal) {
+    let index = try nodes[id]!.core.propose([UInt8(token)], token: token, atMilliseconds: now)
+    if isUrgent { nodes[id]!.core.hurry(through: index) }
   }
 
   mutating func change(_ id: NodeID, token: UInt64, _ changes: MembershipChange...) throws(Refusal) {

@@ -55,6 +55,23 @@ struct CoreClusterTests {
     #expect(cluster.ids.map { cluster[$0].raft.lastIndex } == [4, 4, 4])
   }
 
+  @Test("All followers get an urgent entry and its commit at once, and with it those before")
+  func urgentEntry() throws {
+    var options = ReplicaOptions()
+    (options.raft.spareIntervalMilliseconds, options.raft.announcesCommits) = (10, false)
+    var cluster = CoreCluster(1, 2, 3, options: options)
+    let leader = cluster.elect()
+    cluster.pass(milliseconds: 200)
+    for token: UInt64 in 1...3 {
+      try cluster.propose(leader, token: token)
+      cluster.settle()
+    }
+    #expect(cluster.ids.map { cluster[$0].raft.commitIndex }.sorted() == [1, 3, 4])
+    try cluster.propose(leader, token: 4, isUrgent: true)
+    cluster.settle()
+    #expect(cluster.ids.map { cluster[$0].raft.commitIndex } == [5, 5, 5])
+  }
+
   @Test("A follower that collects entries applies them together, and at once if a read waits")
   func applyDelay() throws {
     var options = ReplicaOptions()

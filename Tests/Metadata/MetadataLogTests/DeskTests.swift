@@ -204,12 +204,12 @@ import Testing
 
   @Test func aLevelThatNobodyUnderstandsIsRefused() throws {
     let image = try LogFixture().leader.image
-    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(17)])
+    let request = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(18)])
     #expect(
       decide(request, image)
         == .failure(
           Rejection(
-            .featureNotSupported, "the leader understands feature level 16, not 17",
+            .featureNotSupported, "the leader understands feature level 17, not 18",
             hint: "Run a newer version of kunlog.")))
   }
 

@@ -143,6 +143,7 @@ private func catalogSample(_ kind: CommandKind, _ id: ObjectID) -> Command {
   case .setShardClass: .shard(.setClass(ShardID(rawValue: 9), "cold"))
   case .markNodeFailed: .node(.markFailed(NodeID(rawValue: 88), reason: "test"))
   case .markNodeWell: .node(.markWell(NodeID(rawValue: 88)))
+  case .setNodeLoops: .node(.setLoops(NodeID(rawValue: 88), count: 2))
   case .drainNode: .node(.drain(NodeID(rawValue: 88), graceSeconds: 1))
   case .createSlot: .stream(.createSlot(ReplicationSlot(name: "s", databaseID: id, isTemporary: false, holder: nil)))
   case .holdSlot: .stream(.holdSlot("s", nil, former: nil))
@@ -191,6 +192,7 @@ func ownSamples(_ kind: CommandKind, _ role: AccessRole) throws -> (own: Command
   case .undoDefinitions: return both { .transaction(.undoDefinitions(transaction($0), after: 1)) }
   case .setSetting:
     return (.setSetting(name: RebalanceSettings.crowdedName, value: "1"), .setSetting(name: "a", value: "b"))
+  case .setNodeLoops: return both { .node(.setLoops($0, count: 2)) }
   case .electManager: return both { .manager(.elect($0, after: 0)) }
   default: throw AccessSampleMissing(kind: kind)
   }

@@ -75,4 +75,26 @@ import Testing
       fixture.rejection(.node(.drain(first, graceSeconds: 1)))?.message
         == "node 1 is a storage node, not a compute node")
   }
+
+  @Test func onlyTheLoopsThatANodeHasCommit() throws {
+    var fixture = try fixture()
+    func decision(_ loop: Int, _ outcome: TransactionOutcome, _ sequence: UInt64 = 1) -> Command {
+      let id = GlobalTransactionID(coordinator: compute.loop(loop), incarnation: 1, sequence: sequence)
+      return .transaction(.decide(id, outcome, participants: [shard]))
+    }
+    #expect(fixture.rejection(decision(1, .commit))?.message.hasSuffix("was removed") == true)
+    #expect(try fixture.append(.node(.setLoops(compute, count: 3))) == [.node(.loopsSet(compute, count: 3))])
+    #expect(try fixture.append(.node(.setLoops(compute, count: 3))).isEmpty)
+    #expect(ComputeLoops(fixture.image).all.map(\.id.rawValue) == [101, 1_000_000_000_132, 2_000_000_000_163])
+    #expect(try fixture.append(decision(2, .commit)).count == 1)
+    let twin = NodeDefinition(id: compute.loop(2), role: .compute, name: "twin", host: "127.0.0.1", port: 1)
+    #expect(fixture.rejection(.registerNode(twin))?.message == "2000000000163 is the id of a loop of node 101")
+    try fixture.append(.node(.setLoops(compute, count: 2)))
+    #expect(fixture.rejection(decision(2, .commit, 2)) != nil)
+    #expect(try fixture.append(decision(2, .abort, 2)).count == 1)
+    #expect(
+      fixture.rejection(.node(.setLoops(compute, count: 65)))?.message == "node 101 can have 1 to 64 loops, not 65")
+    #expect(
+      fixture.rejection(.node(.setLoops(first, count: 2)))?.message == "node 1 is a storage node, not a compute node")
+  }
 }

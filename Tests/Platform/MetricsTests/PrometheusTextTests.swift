@@ -70,6 +70,23 @@ struct PrometheusTextTests {
     #expect(PrometheusText.number(.nan) == "NaN")
   }
 
+  @Test("Rendered sets are added up series by series")
+  func summed() {
+    func set(_ factor: UInt64, groups: [String]) -> MetricSet {
+      var (set, histogram) = (MetricSet(), Histogram())
+      for group in groups { set.counter("a_total", "A.", factor, ("group", group)) }
+      for _ in 0..<factor { histogram.record(1_000_000_000) }
+      set.histogram("b_seconds", "B.", histogram)
+      return set
+    }
+    var expected = MetricSet()
+    expected.counter("a_total", "A.", 3, ("group", "x y"))
+    expected.counter("a_total", "A.", 2, ("group", "z"))
+    expected.add(set(3, groups: []))
+    let parts = [set(1, groups: ["x y"]), set(2, groups: ["x y", "z"])].map(PrometheusText.render)
+    #expect(PrometheusText.sum(parts) == PrometheusText.render(expected))
+  }
+
   @Test("Sets are joined metric by metric")
   func joined() {
     var first = MetricSet()

@@ -32,6 +32,8 @@ package nonisolated struct Kunlog_Operations_V1_DescribeRequest: Sendable {
 
   package var withStatements: Bool = false
 
+  package var withMetrics: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -57,6 +59,9 @@ package nonisolated struct Kunlog_Operations_V1_NodeDescription: Sendable {
   package var statements: [UInt64] = []
 
   package var failedStatements: UInt64 = 0
+
+  /// Of a further loop of a compute node, if asked for: what its node adds to its own metrics, as Prometheus' text.
+  package var metrics: Data = Data()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -230,6 +235,9 @@ package nonisolated struct Kunlog_Operations_V1_JoinRequest: Sendable {
   package var host: String = String()
 
   package var port: UInt32 = 0
+
+  /// Which loop at that address, from 0.
+  package var loop: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -538,9 +546,21 @@ package nonisolated struct Kunlog_Operations_V1_StopRequest: Sendable {
   /// Ends the session, not only its statement.
   package var ends: Bool = false
 
+  /// Of a client's request to cancel, which has come to another loop of the node: the session must have this key.
+  package var secretKey: Int32 {
+    get {_secretKey ?? 0}
+    set {_secretKey = newValue}
+  }
+  /// Returns true if `secretKey` has been explicitly set.
+  package var hasSecretKey: Bool {self._secretKey != nil}
+  /// Clears the value of `secretKey`. Subsequent reads from it will return its default value.
+  package mutating func clearSecretKey() {self._secretKey = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _secretKey: Int32? = nil
 }
 
 package nonisolated struct Kunlog_Operations_V1_Done: Sendable {
@@ -626,7 +646,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.operations.v1"
 
 nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".DescribeRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}with_statements\0\u{3}with_metrics\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -635,6 +655,7 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBoolField(value: &self.withStatements) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.withMetrics) }()
       default: break
       }
     }
@@ -644,11 +665,15 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
     if self.withStatements != false {
       try visitor.visitSingularBoolField(value: self.withStatements, fieldNumber: 1)
     }
+    if self.withMetrics != false {
+      try visitor.visitSingularBoolField(value: self.withMetrics, fieldNumber: 2)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Operations_V1_DescribeRequest, rhs: Kunlog_Operations_V1_DescribeRequest) -> Bool {
     if lhs.withStatements != rhs.withStatements {return false}
+    if lhs.withMetrics != rhs.withMetrics {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -656,7 +681,7 @@ nonisolated extension Kunlog_Operations_V1_DescribeRequest: SwiftProtobuf.Messag
 
 nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NodeDescription"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{3}bound_seconds\0\u{1}statements\0\u{3}failed_statements\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}version\0\u{3}metrics_address\0\u{3}time_microseconds\0\u{3}bound_seconds\0\u{1}statements\0\u{3}failed_statements\0\u{1}metrics\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -670,6 +695,7 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
       case 4: try { try decoder.decodeRepeatedDoubleField(value: &self.boundSeconds) }()
       case 5: try { try decoder.decodeRepeatedUInt64Field(value: &self.statements) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.failedStatements) }()
+      case 7: try { try decoder.decodeSingularBytesField(value: &self.metrics) }()
       default: break
       }
     }
@@ -694,6 +720,9 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
     if self.failedStatements != 0 {
       try visitor.visitSingularUInt64Field(value: self.failedStatements, fieldNumber: 6)
     }
+    if !self.metrics.isEmpty {
+      try visitor.visitSingularBytesField(value: self.metrics, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -704,6 +733,7 @@ nonisolated extension Kunlog_Operations_V1_NodeDescription: SwiftProtobuf.Messag
     if lhs.boundSeconds != rhs.boundSeconds {return false}
     if lhs.statements != rhs.statements {return false}
     if lhs.failedStatements != rhs.failedStatements {return false}
+    if lhs.metrics != rhs.metrics {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1045,7 +1075,7 @@ nonisolated extension Kunlog_Operations_V1_LockAnswer: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Operations_V1_JoinRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".JoinRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{1}incarnation\0\u{1}host\0\u{1}port\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{1}incarnation\0\u{1}host\0\u{1}port\0\u{1}loop\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1057,6 +1087,7 @@ nonisolated extension Kunlog_Operations_V1_JoinRequest: SwiftProtobuf.Message, S
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.incarnation) }()
       case 3: try { try decoder.decodeSingularStringField(value: &self.host) }()
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.port) }()
+      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.loop) }()
       default: break
       }
     }
@@ -1075,6 +1106,9 @@ nonisolated extension Kunlog_Operations_V1_JoinRequest: SwiftProtobuf.Message, S
     if self.port != 0 {
       try visitor.visitSingularUInt32Field(value: self.port, fieldNumber: 4)
     }
+    if self.loop != 0 {
+      try visitor.visitSingularUInt32Field(value: self.loop, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1083,6 +1117,7 @@ nonisolated extension Kunlog_Operations_V1_JoinRequest: SwiftProtobuf.Message, S
     if lhs.incarnation != rhs.incarnation {return false}
     if lhs.host != rhs.host {return false}
     if lhs.port != rhs.port {return false}
+    if lhs.loop != rhs.loop {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1660,7 +1695,7 @@ nonisolated extension Kunlog_Operations_V1_NodeActivity.SlowStatement: SwiftProt
 
 nonisolated extension Kunlog_Operations_V1_StopRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StopRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pid\0\u{1}ends\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pid\0\u{1}ends\0\u{3}secret_key\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1670,24 +1705,33 @@ nonisolated extension Kunlog_Operations_V1_StopRequest: SwiftProtobuf.Message, S
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularInt32Field(value: &self.pid) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.ends) }()
+      case 3: try { try decoder.decodeSingularInt32Field(value: &self._secretKey) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.pid != 0 {
       try visitor.visitSingularInt32Field(value: self.pid, fieldNumber: 1)
     }
     if self.ends != false {
       try visitor.visitSingularBoolField(value: self.ends, fieldNumber: 2)
     }
+    try { if let v = self._secretKey {
+      try visitor.visitSingularInt32Field(value: v, fieldNumber: 3)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Operations_V1_StopRequest, rhs: Kunlog_Operations_V1_StopRequest) -> Bool {
     if lhs.pid != rhs.pid {return false}
     if lhs.ends != rhs.ends {return false}
+    if lhs._secretKey != rhs._secretKey {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

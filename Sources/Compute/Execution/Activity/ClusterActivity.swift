@@ -26,7 +26,11 @@ package final class ClusterActivity {
       return .init()
     }
     server.handle(OperationMethods.stopSession) { [self] request, _ in
-      stopOwn(request.pid, ends: request.ends)
+      if request.hasSecretKey {
+        cancelOwn(request.pid, request.secretKey)
+      } else {
+        stopOwn(request.pid, ends: request.ends)
+      }
       return .init()
     }
   }
@@ -58,7 +62,7 @@ package final class ClusterActivity {
   }
 
   private var others: [NodeDefinition] {
-    services.metadata.image.nodes.values.filter { $0.role == .compute && $0.id != services.nodeID }
+    ComputeLoops(services.metadata.image).all.filter { $0.id != services.nodeID }
   }
 
   private func notifyOwn(_ sent: Kunlog_Operations_V1_Notifications) {
@@ -73,6 +77,24 @@ package final class ClusterActivity {
 
   private func stopOwn(_ pid: Int32, ends: Bool) {
     sessions.values.first { $0.client?.processID == pid }?.client?.stop(ends: ends)
+  }
+
+  private func cancelOwn(_ pid: Int32, _ key: Int32) {
+    sessions.values.first { $0.client?.processID == pid && $0.client?.cancelKey == key }?.client?.stop(ends: false)
+  }
+
+  private var otherLoops: [NodeDefinition] {
+    let node = ComputeLoops(services.metadata.image).owner(of: services.nodeID)
+    return others.filter { $0.id.belongs(to: node) }
+  }
+
+  /// Passes a client's request to cancel to the other loops of this node.
+  package func cancelAtOtherLoops(_ pid: Int32, key: Int32) async {
+    _ = await channels?.ask(otherLoops, OperationMethods.stopSession, .with { ($0.pid, $0.secretKey) = (pid, key) })
+  }
+
+  func sessionsOfOtherLoops() async -> [NodeActivity.Session] {
+    await channels?.ask(otherLoops, OperationMethods.activity, .init()).flatMap(\.answer.sessions) ?? []
   }
 
   /// This node's first, without a definition. Nodes that do not answer are left out.

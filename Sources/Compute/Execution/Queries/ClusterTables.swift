@@ -39,7 +39,7 @@ struct ClusterTables {
     }
     return shown.map { id in
       let keepers = nodes.compactMap { node, activity in
-        activity.views[id.rawValue].map { (node?.id ?? session.services.nodeID, $0) }
+        activity.views[id.rawValue].map { (ComputeLoops(image).owner(of: node?.id ?? session.services.nodeID), $0) }
       }
       guard let (node, view) = keepers.first(where: \.1.failure.isEmpty) ?? keepers.first else {
         return [.integer(Int64(id.rawValue)), .null, .null, .null, .null]

@@ -293,7 +293,15 @@ package final class ComputeSession: SessionBackend {
       try await interpreting { try $0.run(block: text) }
       return .done(.command("DO"))
     case .listen, .unlisten, .notify: return .done(.command(try notifications.run(tree)))
-    case .transaction(let statement): return .done(.command(try await transactions.run(statement)))
+    case .transaction(let statement):
+      guard let rest = scope.rest.take() else { return .done(.command(try await transactions.run(statement))) }
+      // Also if the statement was stopped: the commit may have happened.
+      do { return try await rest() } catch {
+        guard case .failed(let failure) = error else {
+          throw SQLError(.internalError, "a commit has no plan to repeat")
+        }
+        throw failure
+      }
     case .copy(let statement):
       transactions.beginStatement(canRestart: false, isLast: endsTransaction)
       return try await CopyCommands(session: self).run(statement, command, scope, endsTransaction: endsTransaction)

@@ -151,6 +151,9 @@ package protocol SessionClient: AnyObject {
   /// The process ID that `pg_backend_pid()` returns and cancel requests carry.
   var processID: Int32 { get }
 
+  /// What a request to cancel must carry besides; nil: its protocol has no such requests.
+  var cancelKey: Int32? { get }
+
   /// The client's address as `host:port`, for `pg_stat_activity` and messages.
   var peerAddress: String { get }
 
@@ -194,4 +197,8 @@ extension SessionClient {
 extension String {
   /// The host of `host:port`, without brackets.
   package var hostOfAddress: String { self[..<(lastIndex(of: ":") ?? endIndex)].filter { $0 != "[" && $0 != "]" } }
+}
+
+extension SessionClient {
+  package var cancelKey: Int32? { nil }
 }

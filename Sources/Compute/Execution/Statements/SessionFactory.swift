@@ -55,7 +55,21 @@ package final class SessionFactory: SessionBackendFactory {
   package func makeSession(
     user: String, database: String, parameters: [(name: String, value: String)], client: any SessionClient
   ) async throws(SQLError) -> any SessionBackend {
-    try session(user: user, database: database, parameters: parameters, client: client)
+    try await checkLimitOfNode(user: user)
+    return try session(user: user, database: database, parameters: parameters, client: client)
+  }
+
+  /// Throws 53300 if the role has all its sessions, counted over the node's loops. `session` counts only those of this one.
+  package func checkLimitOfNode(user: String) async throws(SQLError) {
+    guard let role = image.role(named: user), role.connectionLimit >= 0, !role.isSuperuser else { return }
+    let others = await services.activity.sessionsOfOtherLoops().count { $0.user == user }
+    guard others == 0 || others + services.openSessions[role.id, default: 0] < role.connectionLimit else {
+      throw Self.tooManyConnections(user)
+    }
+  }
+
+  private static func tooManyConnections(_ user: String) -> SQLError {
+    SQLError(.tooManyConnections, "too many connections for role \"\(user)\"")
   }
 
   package func session(
@@ -75,7 +89,7 @@ package final class SessionFactory: SessionBackendFactory {
     guard
       role.connectionLimit < 0 || role.isSuperuser || services.openSessions[role.id, default: 0] < role.connectionLimit
     else {
-      throw SQLError(.tooManyConnections, "too many connections for role \"\(user)\"")
+      throw Self.tooManyConnections(user)
     }
     let session = ComputeSession(services: services, dialect: dialect, role: role, database: opened, client: client)
     try session.catalog.check(.connect, on: opened.id)

@@ -1,6 +1,7 @@
 import EventLoop
 import Metadata
 import SQLPlan
+import SQLTree
 import SQLTypes
 import SessionModel
 import StorageModel
@@ -10,8 +11,6 @@ import StorageModel
 /// the request over (`StatementScope.rest`), so errors, redirects and new plans have no code here.
 @LoopActor
 private struct ShortPath {
-  typealias Rest = @LoopActor () async throws(AttemptFailure) -> StatementResult
-
   let session: ComputeSession
   let command: PreparedCommand
   let analyzed: AnalyzedStatement
@@ -29,31 +28,6 @@ private struct ShortPath {
     session.began(command, parameters, scope)
     session.scope = scope
     return scope
-  }
-
-  /// - Parameter usual: the result; nil if `rest` must find it.
-  private func wait(
-    for reader: ShardReader, mayWaitForLocks: Bool, rest: @escaping Rest,
-    usual: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer?
-  ) -> ShortAnswer? {
-    let (scope, deadlocks) = (reader.scope, session.services.deadlocks)
-    let watched = mayWaitForLocks ? deadlocks.begin(reader.request.transactionID, scope, of: session) : nil
-    let isSent = reader.whenAnswered { answers in
-      if let watched { deadlocks.end(watched) }
-      guard !session.isClosed else { return session.finish(scope) }
-      guard let answer = usual(answers) else {
-        scope.rest = rest
-        return then(.unfinished)
-      }
-      reader.takeAnswers()
-      if case .done(let outcome, _) = answer { scope.run?.outcome = outcome }
-      session.finish(scope)
-      then(answer)
-    }
-    guard !isSent else { return nil }
-    if let watched { deadlocks.end(watched) }
-    scope.rest = rest
-    return .unfinished
   }
 
   private func leave(_ failure: AttemptFailure, _ scope: StatementScope) -> ShortAnswer {
@@ -81,7 +55,7 @@ private struct ShortPath {
     do { reader = try queries.start([queries.encoded(fragment, bound)], on: fragment.shardID, at: nil, scope) } catch {
       return leave(error, scope)
     }
-    return wait(for: reader, mayWaitForLocks: locks) { () throws(AttemptFailure) in
+    return reader.answerShortly(in: session, mayWaitForLocks: locks, then: then) { () throws(AttemptFailure) in
       // By itself it has had no transaction to keep its table locks.
       if session.lockCommands.admits(analyzed.dependencies) { session.lockCommands.hold(analyzed.dependencies) }
       let source = try await queries.resume(reader, columnCount: columnCount, visibleColumns: columns.count)
@@ -134,7 +108,7 @@ private struct ShortPath {
     do { reader = try shards.startAtOnce(write.chunk, transaction, commits: isAlone) } catch {
       return leave(error, scope)
     }
-    return wait(for: reader, mayWaitForLocks: !isAlone) { () throws(AttemptFailure) in
+    return reader.answerShortly(in: session, mayWaitForLocks: !isAlone, then: then) { () throws(AttemptFailure) in
       var outcome = WriteOutcome(returning: columnCount, checks: write.checks, session)
       (outcome.offered, outcome.lookups) = (write.offered, write.lookups)
       try await shards.finish(reader, write.chunk, isFirst: true, &outcome)
@@ -155,6 +129,77 @@ private struct ShortPath {
   }
 }
 
+/// The COMMIT of a block that has written one shard at most. If the answer is not the usual one, the general path asks that shard again.
+@LoopActor
+private struct ShortCommit {
+  let session: ComputeSession
+  let command: PreparedCommand
+  let statement: TransactionStatement
+  let block: SessionTransaction
+
+  var isPossible: Bool {
+    statement.kind == .commit && !statement.isChained && block.isBlock && !block.hasFailed && !block.isSerializable
+      && block.written.count <= 1 && session.transactions.hasOnlyRows(block)
+      && block.written.allSatisfy { session.image.shards[$0]?.fullsync.level == 0 }
+  }
+
+  func end() -> String {
+    session.transactions.endCommitted(block)
+    return "COMMIT"
+  }
+
+  func send(to shard: ShardID, then: @escaping @LoopActor (ShortAnswer) -> Void) -> ShortAnswer? {
+    let scope = session.newScope()
+    session.began(command, [], scope)
+    session.scope = scope
+    let request = ShardRequest(
+      shardID: shard, metadataIndex: 0, transactionID: block.id, isContinuation: true, fragments: [], commits: true,
+      session: session.shardSession)
+    let reader = ShardReader(
+      request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
+    var refusal: SQLError?
+    return reader.answerShortly(in: session, mayWaitForLocks: false, then: then) { () throws(AttemptFailure) in
+      do throws(SQLError) { return .done(.command(try await session.transactions.run(statement))) } catch {
+        // A shard that has refused no longer knows the transaction.
+        throw .failed(error.sqlState == .serializationFailure ? refusal ?? error : error)
+      }
+    } usual: { answers in
+      if case .failure(.statement(let error, _))? = answers { refusal = error }
+      guard case .success([.committed])? = answers else { return nil }
+      return .done(.command(end()), nil)
+    }
+  }
+}
+
+extension ShardReader {
+  fileprivate typealias Rest = @LoopActor () async throws(AttemptFailure) -> StatementResult
+
+  /// - Parameter usual: the result; nil if `rest` must find it.
+  fileprivate func answerShortly(
+    in session: ComputeSession, mayWaitForLocks: Bool, then: @escaping @LoopActor (ShortAnswer) -> Void,
+    rest: @escaping Rest, usual: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> ShortAnswer?
+  ) -> ShortAnswer? {
+    let deadlocks = session.services.deadlocks
+    let watched = mayWaitForLocks ? deadlocks.begin(request.transactionID, scope, of: session) : nil
+    let isSent = whenAnswered { [self] answers in
+      if let watched { deadlocks.end(watched) }
+      guard !session.isClosed else { return session.finish(scope) }
+      guard let answer = usual(answers) else {
+        scope.rest = rest
+        return then(.unfinished)
+      }
+      takeAnswers()
+      if case .done(let outcome, _) = answer { scope.run?.outcome = outcome }
+      session.finish(scope)
+      then(answer)
+    }
+    guard !isSent else { return nil }
+    if let watched { deadlocks.end(watched) }
+    scope.rest = rest
+    return .unfinished
+  }
+}
+
 extension ComputeSession {
   package func runShort(
     _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
@@ -164,6 +209,14 @@ extension ComputeSession {
     else { return .unfinished }
     if case .transaction(let begin)? = command.tree, begin.kind == .begin, transaction == nil {
       return runAtOnce(command) { () throws(SQLError) in try transactions.begin(begin) }
+    }
+    if case .transaction(let end)? = command.tree, let transaction {
+      let commit = ShortCommit(session: self, command: command, statement: end, block: transaction)
+      guard commit.isPossible else { return .unfinished }
+      guard let shard = transaction.written.first else { return runAtOnce(command, commit.end) }
+      // Older shards take no commit in a series of requests.
+      guard image.featureLevel >= FeatureLevel.loops, (try? admitStatement()) != nil else { return .unfinished }
+      return commit.send(to: shard, then: then)
     }
     guard
       transaction?.needsOnlyRequests

@@ -24,7 +24,7 @@ final class RequestSeries {
   ///
   /// - Parameter maximumFragments: what the node takes.
   static func suits(_ request: ShardRequest, maximumFragments: Int) -> Bool {
-    (1...maximumFragments).contains(request.fragments.count)
+    ((request.commits ? 0 : 1)...maximumFragments).contains(request.fragments.count)
       && request.fragments.allSatisfy {
         $0.beganAt == nil && $0.sql.utf8.count <= 4 << 10 && $0.parameters.count <= 64 << 10
       }
@@ -38,7 +38,7 @@ final class RequestSeries {
     swap(&use.transactionTimeMicroseconds, &plan.session.transactionTimeMicroseconds)
     swap(&use.statementTimeMicroseconds, &plan.session.statementTimeMicroseconds)
     if !plan.transactionID.isEmpty { use.transactionID = .init(exchange(&plan.transactionID, with: [])) }
-    (use.parameters, plan.fragments[0].parameters) = (.init(plan.fragments[0].parameters), [])
+    if !plan.fragments.isEmpty { use.parameters = .init(exchange(&plan.fragments[0].parameters, with: [])) }
     for place in plan.fragments.indices.dropFirst() {
       use.furtherParameters.append(.init(exchange(&plan.fragments[place].parameters, with: [])))
     }
@@ -49,7 +49,7 @@ final class RequestSeries {
     }
     if let readAt = plan.readAt.take() { use.readAt = readAt.wire }
     if let clock = plan.clock.take() { use.clock = clock.wire }
-    let sql = plan.fragments[0].sql
+    let sql = plan.fragments.first?.sql ?? ""
     if let number = numbers[sql]?.first(where: { plans[$0] == plan }) {
       use.plan = UInt32(number)
       return writer.trySend(use)

@@ -239,7 +239,10 @@ final class StorageCall: ShardCall {
       pending += StorageMessages.answers(response)
     }
     if let refusal { return finish(.failure(refusal)) }
-    if response.hasCommitted { pending.append(.committed) }
+    if response.hasCommitted {
+      pending.append(.committed)
+      if request.isContinuation { client.forget(request.transactionID, on: request.shardID) }
+    }
     if response.isLast { finish(.success(())) }
   }
 

@@ -52,9 +52,7 @@ package final class StorageClient: ShardAccess {
     self.clusterID = clusterID
     self.tls = tls
     self.image = image
-    keepAliveTimer = LoopTimer(
-      afterMilliseconds: Self.keepAliveMilliseconds, repeatMilliseconds: Self.keepAliveMilliseconds
-    ) { [weak self] in
+    keepAliveTimer = LoopTimer(everyMilliseconds: Self.keepAliveMilliseconds) { [weak self] in
       guard let self else { return }
       sendKeepAlive()
       for link in links.values { link.closeIdle() }

@@ -35,11 +35,13 @@ final class ComputePeers {
 
   var ids: [NodeID] {
     let image = services.metadata.image
-    let known = image.nodes.values.filter { $0.role == .compute }.map(\.id)
-    return Set(known + joined.keys).filter { $0 != services.nodeID && !image.removedNodes.contains($0) }.sorted()
+    let known = ComputeLoops(image).all.map(\.id)
+    return Set(known + joined.keys).filter {
+      $0 != services.nodeID && !image.removedNodes.contains(ComputeLoops(image).owner(of: $0))
+    }.sorted()
   }
 
-  private func node(_ id: NodeID) -> NodeDefinition? { joined[id] ?? services.metadata.image.nodes[id] }
+  private func node(_ id: NodeID) -> NodeDefinition? { joined[id] ?? ComputeLoops(services.metadata.image)[id] }
 
   func add(_ node: NodeDefinition) {
     joined[node.id] = node

@@ -68,12 +68,13 @@ package final class NodeTableLocks {
   }
 
   /// Learns the locks of other nodes' sessions. Call it before clients are served.
-  package func join(host: String, port: Int) async {
+  package func join(host: String, port: Int, loop: Int) async {
     await peers.introduce(
       .with {
         ($0.nodeID, $0.incarnation, $0.host, $0.port) = (
           services.nodeID.rawValue, services.incarnation, host, UInt32(port)
         )
+        $0.loop = UInt32(loop)
       })
   }
 
@@ -97,7 +98,9 @@ package final class NodeTableLocks {
   private func welcome(_ request: Kunlog_Operations_V1_JoinRequest) async {
     let id = NodeID(rawValue: request.nodeID)
     dropGuests { $0.nodeID == id && $0.incarnation != request.incarnation }
-    peers.add(NodeDefinition(id: id, role: .compute, name: "", host: request.host, port: Int(request.port)))
+    var node = NodeDefinition(id: id, role: .compute, name: "", host: request.host, port: Int(request.port))
+    node.loop = Int(request.loop)
+    peers.add(node)
     for session in watched.values { await session.tell([id]) }
   }
 

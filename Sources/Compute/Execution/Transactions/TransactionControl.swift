@@ -196,15 +196,29 @@ package struct TransactionControl {
   /// The same for one that has left nothing anywhere but weak table locks. false: nothing was done.
   func commitsAtOnce() -> Bool {
     guard let implicit = session.transaction, !implicit.isBlock else { return true }
-    guard implicit.joined.isEmpty, implicit.references.isEmpty, implicit.definitions == nil,
-      implicit.definitionCount == 0,
-      implicit.pending.triggers.isEmpty, implicit.pending.isSilent, session.usedAdvisoryLocks == nil,
-      session.temporary.onCommit.isEmpty, session.tableLocks.areAllHere
-    else { return false }
+    guard implicit.joined.isEmpty, hasOnlyRows(implicit) else { return false }
+    endCommitted(implicit)
+    return true
+  }
+
+  /// Whether its commit has nothing to do but on the shards, and to release weak table locks.
+  func hasOnlyRows(_ transaction: SessionTransaction) -> Bool {
+    transaction.references.isEmpty && transaction.definitions == nil && transaction.definitionCount == 0
+      && transaction.pending.triggers.isEmpty && transaction.pending.isSilent && session.usedAdvisoryLocks == nil
+      && session.temporary.onCommit.isEmpty && session.tableLocks.areAllHere
+  }
+
+  /// Ends one that `hasOnlyRows`, once the shards that it has written have committed.
+  func endCommitted(_ transaction: SessionTransaction) {
+    if !transaction.joined.isEmpty {
+      for shard in transaction.joined.subtracting(transaction.written).sorted() {
+        session.services.shards.rollback(transaction.id, on: shard)
+      }
+      transaction.forgetShards()
+    }
     session.transaction = nil
     settingsAfterTransaction(isCommitted: true)
     session.tableLocks.releaseSoon()
-    return true
   }
 
   private func commitAndEnd(_ transaction: SessionTransaction) async throws(SQLError) {

@@ -34,7 +34,7 @@ package enum AccessPolicy {
       Rule(always: [.compute, .admin])
     case .decideTransaction: Rule(always: [.manager, .admin, .operator], own: [.compute, .storage])
     case .resolveTransaction, .settleTransactions: Rule(always: [.manager, .admin, .operator], own: .compute)
-    case .addDefinitions, .undoDefinitions: Rule(always: .admin, own: .compute)
+    case .addDefinitions, .undoDefinitions, .setNodeLoops: Rule(always: .admin, own: .compute)
     case .electManager: Rule(always: .admin, own: .manager)
     case .resignManager: Rule(always: [.manager, .admin, .operator])
     case .planSchemaChange: Rule(always: [.compute, .manager, .admin])
@@ -72,12 +72,12 @@ package enum AccessPolicy {
   private static func isOwn(_ command: Command, _ caller: AccessIdentity) -> Bool {
     switch command {
     case .registerNode(let node): node.id == caller.nodeID && node.role == caller.role.nodeRole
-    case .updateNodeAddress(let id, _, _, _): id == caller.nodeID
+    case .updateNodeAddress(let id, _, _, _), .node(.setLoops(let id, _)): id == caller.nodeID
     case .transaction(.decide(let id, let outcome, _)):
-      caller.role == .storage ? outcome == .abort : id.coordinator == caller.nodeID
+      caller.role == .storage ? outcome == .abort : id.coordinator.belongs(to: caller.nodeID)
     case .transaction(.resolve(let id)), .transaction(.settle(before: let id)),
       .transaction(.addDefinitions(let id, _)), .transaction(.undoDefinitions(let id, _)):
-      id.coordinator == caller.nodeID
+      id.coordinator.belongs(to: caller.nodeID)
     case .setSetting(let name, _): name == RebalanceSettings.crowdedName
     case .manager(.elect(let id, _)): id == caller.nodeID
     default: false

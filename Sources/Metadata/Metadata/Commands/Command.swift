@@ -122,6 +122,7 @@ extension Command {
     case .shard(.setFullsync): (FeatureLevel.fullsync, "fullsync levels")
     case .shard(.setClass): (FeatureLevel.shardClasses, "shard classes")
     case .shard: (FeatureLevel.coordination, "draining and removing shards and their replicas")
+    case .node(.setLoops): (FeatureLevel.loops, "compute nodes with several loops")
     case .node: (FeatureLevel.coordination, "marking and draining nodes")
     default: nil
     }

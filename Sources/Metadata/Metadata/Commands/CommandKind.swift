@@ -86,6 +86,7 @@ package enum CommandKind: String, Sendable, Hashable, CaseIterable {
   case markNodeFailed = "MarkNodeFailed"
   case markNodeWell = "MarkNodeWell"
   case drainNode = "DrainNode"
+  case setNodeLoops = "SetNodeLoops"
   case createSlot = "CreateSlot"
   case holdSlot = "HoldSlot"
   case advanceSlot = "AdvanceSlot"
@@ -182,6 +183,7 @@ extension Command {
     case .node(.markFailed): .markNodeFailed
     case .node(.markWell): .markNodeWell
     case .node(.drain): .drainNode
+    case .node(.setLoops): .setNodeLoops
     case .stream(.createSlot): .createSlot
     case .stream(.holdSlot): .holdSlot
     case .stream(.advanceSlot): .advanceSlot

@@ -88,6 +88,7 @@ extension Image {
     case .node(.failed(let id, let reason)): nodes[id]?.failure = reason
     case .node(.returned(let id)): nodes[id]?.failure = nil
     case .node(.drainBegun(let id, let seconds)): nodes[id]?.drainSeconds = seconds
+    case .node(.loopsSet(let id, let count)): nodes[id]?.loopCount = count
     default: break
     }
   }

@@ -336,6 +336,7 @@ extension NodeDefinition {
       if let postgresPort { entries.append(ImageEntry("postgres_port", .number(postgresPort))) }
       if let failure { entries.append(ImageEntry("failure", .text(failure))) }
       if let drainSeconds { entries.append(ImageEntry("drain_seconds", .number(Int(drainSeconds)))) }
+      if loopCount > 1 { entries.append(ImageEntry("loops", .number(loopCount))) }
       return entries
     }
   }

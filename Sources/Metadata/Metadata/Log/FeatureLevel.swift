@@ -3,7 +3,7 @@ import SQLTypes
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 16
+  package static let newest: UInt32 = 17
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -73,6 +73,8 @@ package enum FeatureLevel {
   package static let applications: UInt32 = 15
   /// Publications, replication slots and imports.
   package static let streams: UInt32 = 16
+  /// Compute nodes with several loops (`NodeEvent.loopsSet`).
+  package static let loops: UInt32 = 17
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).

@@ -13,6 +13,10 @@ package struct NodeDefinition: Sendable, Hashable {
   package var failure: String?
   /// It is shutting down, and gives its sessions this much time to end. Since feature level 3.
   package var drainSeconds: UInt32?
+  /// How many processes serve a compute node's clients. Since feature level 17.
+  package var loopCount = 1
+  /// Which of them this stands for, from 0; see `loops`. The log holds only the first.
+  package var loop = 0
   package init(id: NodeID, role: Role, name: String, host: String, port: Int, postgresPort: Int? = nil) {
     self.id = id
     self.role = role

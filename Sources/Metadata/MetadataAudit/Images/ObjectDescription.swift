@@ -116,11 +116,12 @@ extension Image {
   }
 
   func describe(_ node: NodeDefinition) -> ObjectDescription {
-    ObjectDescription(
+    let loops = node.loopCount > 1 ? [ObjectDescription.Field("loops", "\(node.loopCount)")] : []
+    return ObjectDescription(
       kind: .node, id: "\(node.id)", name: node.name,
       fields: [
         .init("role", "\(node.role)"), .init("name", node.name), .init("address", "\(node.host):\(node.port)"),
-      ] + (node.postgresPort.map { [.init("psql", "\(node.host):\($0)")] } ?? [])
+      ] + loops + (node.postgresPort.map { [.init("psql", "\(node.host):\($0)")] } ?? [])
         + (node.failure.map { [.init("failed", $0)] } ?? [])
         + (node.drainSeconds.map { [.init("drained within", "\($0) s")] } ?? []))
   }

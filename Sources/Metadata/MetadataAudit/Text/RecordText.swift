@@ -100,6 +100,7 @@ enum EventText {
     case .shard(let event): return "shard \(event.shardID)"
     case .node(.failed(let id, let reason)): return "\(names[id]): \(reason)"
     case .node(.drainBegun(let id, let seconds)): return "\(names[id]), within \(seconds) s"
+    case .node(.loopsSet(let id, let count)): return "\(names[id]): \(count)"
     case .node(let event): return names[event.nodeID]
     case .stream(let event): return text(event)
     default: return catalogText(event, names)

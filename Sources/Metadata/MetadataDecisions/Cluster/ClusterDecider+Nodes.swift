@@ -11,7 +11,7 @@ extension ClusterDecider {
       guard !reason.isEmpty else { throw Rejection(.invalidParameterValue, "a failure has a reason") }
       if node.failure == nil {
         decision.emit(.node(.failed(id, reason: reason)))
-        DatabaseDecider(decision).endSessions(of: id)
+        for loop in node.loops { DatabaseDecider(decision).endSessions(of: loop.id) }
       }
     case .markWell(let id):
       if try decision.node(id).failure != nil { decision.emit(.node(.returned(id))) }
@@ -33,7 +33,24 @@ extension ClusterDecider {
           hint: "Add one first: kunlog compute add.")
       }
       if node.drainSeconds != seconds { decision.emit(.node(.drainBegun(id, graceSeconds: seconds))) }
+    case .setLoops(let id, let count): try setLoops(of: decision.node(id), count)
     }
+  }
+
+  private func setLoops(of node: NodeDefinition, _ count: Int) throws(Rejection) {
+    guard node.role == .compute else {
+      throw Rejection(.wrongObjectType, "node \(node.id) is a \(node.role) node, not a compute node")
+    }
+    let maximum = node.id.mayHaveLoops ? NodeID.maximumLoops : 1
+    guard (1...maximum).contains(count) else {
+      throw Rejection(.invalidParameterValue, "node \(node.id) can have 1 to \(maximum) loops, not \(count)")
+    }
+    for id in (1..<count).map(node.id.loop) where ComputeLoops(decision.image).owner(of: id) != node.id {
+      throw Rejection(
+        .duplicateObject, "a loop of node \(node.id) would have the id of node \(id)", hint: "Use --loops 1.")
+    }
+    for loop in node.loops.dropFirst(count) { DatabaseDecider(decision).endSessions(of: loop.id) }
+    if count != node.loopCount { decision.emit(.node(.loopsSet(node.id, count: count))) }
   }
 
   /// The group has already removed the node; this only records it.

@@ -61,6 +61,10 @@ struct ClusterDecider {
         hint: "Register the process under a new id, with an empty data directory.")
     }
     guard let known = decision.image.nodes[node.id] else {
+      guard ComputeLoops(decision.image)[node.id] == nil else {
+        throw Rejection(.duplicateObject, "\(node.id) is the id of a loop of node \(node.id.loopOwner)")
+      }
+      guard node.loopCount == 1 else { throw Rejection(.invalidParameterValue, "a new node has one loop") }
       decision.emit(.nodeRegistered(node))
       return
     }
@@ -81,13 +85,13 @@ struct ClusterDecider {
   }
 
   func removeNode(_ id: NodeID) throws(Rejection) {
-    _ = try decision.node(id)
+    let node = try decision.node(id)
     let shards = decision.image.shards.values.filter { $0.replicas.contains(id) }.sorted { $0.id < $1.id }
     if let shard = shards.first {
       throw Rejection(.dependentObjectsStillExist, "node \(id) is a replica of shard \(shard.id)")
     }
     if decision.image.manager.nodeID == id { decision.emit(.manager(.resigned(epoch: decision.image.manager.epoch))) }
-    DatabaseDecider(decision).endSessions(of: id)
+    for loop in node.loops { DatabaseDecider(decision).endSessions(of: loop.id) }
     decision.emit(.nodeRemoved(id))
   }
 

@@ -75,7 +75,8 @@ struct TransactionDecider {
     guard id.incarnation > 0, id.sequence > 0, id.sequence < .max else {
       throw Rejection(.invalidParameterValue, "transaction \(id): incarnations and sequences count from 1")
     }
-    guard decision.image.nodes[id.coordinator] != nil || decision.image.removedNodes.contains(id.coordinator) else {
+    let node = ComputeLoops(decision.image).owner(of: id.coordinator)
+    guard decision.image.nodes[node] != nil || decision.image.removedNodes.contains(node) else {
       throw Rejection(
         .undefinedObject, "transaction \(id): its coordinator, node \(id.coordinator), does not exist",
         hint: "Register the node first.")
@@ -84,7 +85,7 @@ struct TransactionDecider {
 
   /// Checks a commit: anyone may request an abort, but only the live coordinator knows that all have prepared.
   func checkCoordinator(_ id: GlobalTransactionID) throws(Rejection) {
-    guard decision.image.nodes[id.coordinator] != nil else {
+    guard ComputeLoops(decision.image)[id.coordinator] != nil else {
       throw Rejection(
         .objectNotInPrerequisiteState,
         "transaction \(id) cannot commit: its coordinator, node \(id.coordinator), was removed")

@@ -100,6 +100,9 @@ package nonisolated struct Kunlog_Metadata_V1_Node: Sendable {
   /// Clears the value of `drainSeconds`. Subsequent reads from it will return its default value.
   package mutating func clearDrainSeconds() {self._drainSeconds = nil}
 
+  /// See SetNodeLoops; 0: one. Since feature level 17.
+  package var loops: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -145,6 +148,37 @@ package nonisolated struct Kunlog_Metadata_V1_NodeDrainBegun: Sendable {
   package var nodeID: UInt64 = 0
 
   package var graceSeconds: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// SetNodeLoops. Since feature level 17.
+package nonisolated struct Kunlog_Metadata_V1_NodeLoopsSet: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var nodeID: UInt64 = 0
+
+  package var loops: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// How many processes serve the clients of a compute node: 1 to 64. Loop k, from 0, has the id node_id + k * 1,000,000,000,031 in
+/// transactions and sessions. Changes nothing where the node has so many.
+package nonisolated struct Kunlog_Metadata_V1_SetNodeLoops: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var nodeID: UInt64 = 0
+
+  package var loops: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -507,7 +541,7 @@ nonisolated extension Kunlog_Metadata_V1_NodeRole: SwiftProtobuf._ProtoNameProvi
 
 nonisolated extension Kunlog_Metadata_V1_Node: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Node"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}role\0\u{1}name\0\u{1}host\0\u{1}port\0\u{3}postgres_port\0\u{1}failure\0\u{3}drain_seconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}id\0\u{1}role\0\u{1}name\0\u{1}host\0\u{1}port\0\u{3}postgres_port\0\u{1}failure\0\u{3}drain_seconds\0\u{1}loops\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -523,6 +557,7 @@ nonisolated extension Kunlog_Metadata_V1_Node: SwiftProtobuf.Message, SwiftProto
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.postgresPort) }()
       case 7: try { try decoder.decodeSingularStringField(value: &self.failure) }()
       case 8: try { try decoder.decodeSingularUInt32Field(value: &self._drainSeconds) }()
+      case 9: try { try decoder.decodeSingularUInt32Field(value: &self.loops) }()
       default: break
       }
     }
@@ -557,6 +592,9 @@ nonisolated extension Kunlog_Metadata_V1_Node: SwiftProtobuf.Message, SwiftProto
     try { if let v = self._drainSeconds {
       try visitor.visitSingularUInt32Field(value: v, fieldNumber: 8)
     } }()
+    if self.loops != 0 {
+      try visitor.visitSingularUInt32Field(value: self.loops, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -569,6 +607,7 @@ nonisolated extension Kunlog_Metadata_V1_Node: SwiftProtobuf.Message, SwiftProto
     if lhs.postgresPort != rhs.postgresPort {return false}
     if lhs.failure != rhs.failure {return false}
     if lhs._drainSeconds != rhs._drainSeconds {return false}
+    if lhs.loops != rhs.loops {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -669,6 +708,76 @@ nonisolated extension Kunlog_Metadata_V1_NodeDrainBegun: SwiftProtobuf.Message, 
   package static func ==(lhs: Kunlog_Metadata_V1_NodeDrainBegun, rhs: Kunlog_Metadata_V1_NodeDrainBegun) -> Bool {
     if lhs.nodeID != rhs.nodeID {return false}
     if lhs.graceSeconds != rhs.graceSeconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_NodeLoopsSet: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".NodeLoopsSet"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{1}loops\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.nodeID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.loops) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.nodeID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.nodeID, fieldNumber: 1)
+    }
+    if self.loops != 0 {
+      try visitor.visitSingularUInt32Field(value: self.loops, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_NodeLoopsSet, rhs: Kunlog_Metadata_V1_NodeLoopsSet) -> Bool {
+    if lhs.nodeID != rhs.nodeID {return false}
+    if lhs.loops != rhs.loops {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Metadata_V1_SetNodeLoops: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SetNodeLoops"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}node_id\0\u{1}loops\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.nodeID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.loops) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.nodeID != 0 {
+      try visitor.visitSingularUInt64Field(value: self.nodeID, fieldNumber: 1)
+    }
+    if self.loops != 0 {
+      try visitor.visitSingularUInt32Field(value: self.loops, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Metadata_V1_SetNodeLoops, rhs: Kunlog_Metadata_V1_SetNodeLoops) -> Bool {
+    if lhs.nodeID != rhs.nodeID {return false}
+    if lhs.loops != rhs.loops {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

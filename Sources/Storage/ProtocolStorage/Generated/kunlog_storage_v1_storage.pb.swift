@@ -635,7 +635,8 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: Sendable {
   package var plan: UInt32 = 0
 
   /// A serialized `ExecuteRequest` with one fragment, which the number stands for from now on; empty: as before.
-  /// It may have up to 16 if the call's first answer has `takes_fragments`.
+  /// It may have up to 16 if the call's first answer has `takes_fragments`. Since feature level 17 one that commits
+  /// may have none.
   package var definition: Data = Data()
 
   /// These replace the fields of the same names in the plan, its fragment and its session.

@@ -404,6 +404,7 @@ struct TabletColumns {
   /// The SQL that applies changes, as far as it has been needed.
   final class Texts {
     var delete: String?
+    var bulk: BulkInsert?
     /// By the numbers of the changed columns.
     var updates: [[Int]: String] = [:]
   }

@@ -77,7 +77,9 @@ struct ChangeApplier {
       var reader = try ChangeReader(bytes)
       var old: [Range<Int>] = []
       var new: [Range<Int>] = []
+      var inserts = 0
       while let kind = try reader.nextKind() {
+        inserts = kind == .insert ? inserts + 1 : 0
         guard kind != .definition else {
           let place = try reader.nextDefinition()
           do throws(EngineFailure) { try redefine(place) } catch { return error }
@@ -96,6 +98,14 @@ struct ChangeApplier {
           }
         } catch {
           try onFailure(error, ConflictTable.Change(kind, old: old, new: new, in: bytes))
+        }
+        // After so many inserts in a row, more are likely.
+        guard inserts == BulkInsert.rowCount, reader.columnCount == columns.names.count else { continue }
+        let bulk = columns.texts.bulk ?? BulkInsert(columns.insertText, columnCount: reader.columnCount)
+        (columns.texts.bulk, inserts) = (bulk, 0)
+        while let end = try bulk?.run(bytes, at: reader.offset, tag: ChangeFormat.Kind.insert.rawValue, on: connection)
+        {
+          reader.skip(to: end)
         }
       }
       return nil

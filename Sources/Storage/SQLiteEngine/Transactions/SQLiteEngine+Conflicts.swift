@@ -140,7 +140,7 @@ extension SQLiteEngine {
   func withLocking<Value: Sendable>(
     of tablet: TabletID, changeBytes: Int, _ work: @escaping @Sendable (TabletConnection) throws(EngineFailure) -> Value
   ) async throws(EngineFailure) -> Value {
-    let connection = try await pool.take(.reader, opened([tablet]).compactMap(\.readOnlyFork))
+    let connection = try await pool.take(.reader, opened([tablet]).compactMap(\.fileFork))
     defer { pool.give(connection) }
     if changeBytes <= Self.briefChangeBytes, let value = briefly(on: connection, { try? work(connection) }) {
       return value

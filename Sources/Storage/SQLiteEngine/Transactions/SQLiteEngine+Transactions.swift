@@ -233,14 +233,20 @@ extension SQLiteEngine {
   /// Releases the connection, forks and locks of an ended transaction.
   func free(_ transaction: EngineTransaction) {
     if let writer = transaction.writer { pool.give(writer) }
-    tabletLocks.forgetMarks(.transaction(transaction.id))
-    gapLocks.removeAll(of: transaction.id)
-    for (tablet, view) in transaction.views where view.hasInserted { history[tablet]?.endedInserts += 1 }
+    endViews(of: transaction)
     for tablet in transaction.locked.sorted() {
       tabletLocks.release(tablet, by: .transaction(transaction.id))
     }
-    (transaction.writer, transaction.views, transaction.locked) = (nil, [:], [])
+    (transaction.writer, transaction.locked) = (nil, [])
     transaction.finishEnd()
+  }
+
+  /// Releases its forks and gaps.
+  func endViews(of transaction: EngineTransaction) {
+    tabletLocks.forgetMarks(.transaction(transaction.id))
+    gapLocks.removeAll(of: transaction.id)
+    for (tablet, view) in transaction.views where view.hasInserted { history[tablet]?.endedInserts += 1 }
+    transaction.views = [:]
   }
 
   /// A transaction for one request, which must end with `leave`.

@@ -79,7 +79,7 @@ extension SQLiteEngine {
         // The row that was in the way may be about to go.
         if try await obstacles.waitForWriter(of: written.obstacles, history.tablet) { continue }
         if try await hasChanged(written.obstacles, history, seen: seen, transaction, mindsMoves: false) { continue }
-        areAsRun = try await number(&written, history, transaction)
+        areAsRun = try await written.number(history, transaction, self)
         // Who holds a gap may want to insert the same key, so new rows wait before they are locked.
         var lastGap = 0
         if try await gaps.waitForGap(of: written, history.tablet, after: &lastGap) { continue }
@@ -167,26 +167,6 @@ extension SQLiteEngine {
       }
       view.spilled(try result.mapError { EngineFailure(error: $0) }.get())
     }
-  }
-
-  /// Gives new rows without a primary key numbers that no other transaction has given to its own. False if that has
-  /// changed them.
-  private func number(
-    _ written: inout ForkWrite, _ history: TabletHistory, _ transaction: EngineTransaction
-  ) async throws(EngineFailure) -> Bool {
-    guard let keys = written.newHiddenKeys else { return true }
-    let tablet = history.tablet
-    // Single writes take their numbers from the file.
-    let committed = try await changedAfterSnapshot(history, transaction)?.highestHiddenKey ?? 0
-    let last = max(hiddenKeys[tablet] ?? 0, committed)
-    let distance = max(0, last + 1 - keys.lowerBound)
-    hiddenKeys[tablet] = max(last, keys.upperBound + distance)
-    guard distance > 0 else { return true }
-    let renumber: @Sendable () -> Result<ForkWrite, EngineFailure> = { [written, spill] in
-      Result { () throws(EngineFailure) in try written.renumbered(by: distance, tablet, spill) }
-    }
-    written = try (written.changes.count <= Self.briefChangeBytes ? renumber() : await workers.run(renumber)).get()
-    return false
   }
 
   /// Throws the failure, unless an open transaction may take away the row that is in the way. Then it waits for that one.

@@ -58,6 +58,8 @@ final class TabletLocks {
   /// Releases the owner's lock on the tablet and on its rows.
   func release(_ tablet: TabletID, by owner: Owner) { grant(table.release(tablet, by: owner)) }
 
+  func releaseRows(of tablet: TabletID, by owner: Owner) { grant(table.releaseAllRows(tablet, by: owner)) }
+
   /// Releases rows that the owner has only read.
   func release(_ rows: Set<RowKey>, of tablet: TabletID, by owner: Owner) {
     grant(table.releaseRows(tablet, rows, by: owner))

@@ -56,13 +56,14 @@ extension SQLiteEngine {
   ) {
     var all = Set(changed)
     for entry in entries {
-      var transaction: EngineTransaction?
-      if case .commit(let id, _, _) = entry { transaction = transactions[id] }
+      var (transaction, name): (EngineTransaction?, TransactionName?)
+      if case .commit(let id, _, _) = entry { (transaction, name) = (transactions[id], id) }
       for changeset in entry.changesets where tablets[changeset.tabletID] != nil {
+        all.insert(changeset.tabletID)
+        if let name, history[changeset.tabletID]?.catchUp(with: name) == true { continue }
         history.add(
           changeset, of: entry.index, movedRows: transaction.map { $0.views[changeset.tabletID]?.movedRows ?? [] },
           alterations[entry.index]?[changeset.tabletID])
-        all.insert(changeset.tabletID)
       }
     }
     for tablet in all { if let summary = tablets[tablet] { history.publish(tablet, at: summary.appliedIndex) } }
@@ -161,7 +162,7 @@ extension SQLiteEngine {
         error: .concurrentChange(detail: "The table's shard did not answer when the transaction took its snapshot."),
         tabletID: tablet)
     }
-    guard snapshot != nil || isWritten || transaction.hasWritten(tablet) else { return nil }
+    guard snapshot != nil || isWritten || transaction.hasWritten(tablet) || !history.ahead.isEmpty else { return nil }
     let view = transaction.view(of: tablet)
     if let snapshot, transaction.lastSnapshot?.moment != snapshot { transaction.lastSnapshot = (snapshot, Loop.now) }
     guard

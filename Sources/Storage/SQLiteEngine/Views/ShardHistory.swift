@@ -94,11 +94,7 @@ final class ShardHistory {
     let tablet = changeset.tabletID
     let history = history(of: tablet, index: entry - 1)
     forgetDeparting(tablet)
-    sequence += 1
-    let time = max(changeset.timestamp.microseconds, changeset.preparedMicroseconds)
-    let moment = Moment(
-      timestamp: changeset.timestamp, sequence: sequence, entry: entry,
-      microseconds: time > 0 ? time : UInt64(clamping: Loop.wallClockMicroseconds()))
+    let moment = nextMoment(changeset, entry)
     // In a replay, the file may have the entry already.
     guard history.index < entry else { return history.addUnknown(at: moment) }
     let alteration = changeset.definitions.isEmpty ? nil : alteration ?? Alteration(rows: [changeset.bytes])
@@ -114,6 +110,25 @@ final class ShardHistory {
       addedBytes += changes.count
     }
     if let alteration { history.changeSchema(at: entry, alteration.effect) }
+  }
+
+  /// Notes a commit that is visible from now on, although its entry is still to come.
+  func addAhead(
+    _ changeset: TabletChangeset, of transaction: TransactionName, preparedAt entry: UInt64, to history: TabletHistory,
+    movedRows: Set<Int>
+  ) {
+    history.add(changeset.bytes, at: nextMoment(changeset, entry), movedRows: movedRows)
+    history.ahead.append((transaction, changeset.bytes))
+    withCommits.insert(history.tablet)
+    addedBytes += changeset.bytes.count
+  }
+
+  private func nextMoment(_ changeset: TabletChangeset, _ entry: UInt64) -> Moment {
+    sequence += 1
+    let time = max(changeset.timestamp.microseconds, changeset.preparedMicroseconds)
+    return Moment(
+      timestamp: changeset.timestamp, sequence: sequence, entry: entry,
+      microseconds: time > 0 ? time : UInt64(clamping: Loop.wallClockMicroseconds()))
   }
 
   /// The tablet's file contains the entries up to the index, and none is being applied.

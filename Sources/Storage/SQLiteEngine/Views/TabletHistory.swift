@@ -102,6 +102,9 @@ final class TabletHistory {
   /// Statements that will ask what was committed while they ran.
   var watchers = 0
 
+  /// Decided commits that the file still lacks, in their order. They are among the commits, and each new fork gets them.
+  var ahead: [(transaction: TransactionName, changes: LargeBytes)] = []
+
   /// nil while the file is not open.
   var source: PageSource?
   /// Contains the entries up to `index`; nil until that is known of a version.
@@ -118,8 +121,11 @@ final class TabletHistory {
     self.index = index
   }
 
-  /// The newest version, for all who only read it.
-  var readOnlyFork: Fork? {
+  /// All commits, for those who only read them; nil if that takes a fork of their own.
+  var readOnlyFork: Fork? { ahead.isEmpty ? fileFork : nil }
+
+  /// The newest version as it is.
+  var fileFork: Fork? {
     if readOnlyFile == nil { readOnlyFile = newest.map { PageFile($0) } }
     return readOnlyFile.map { Fork(tablet: tablet, schema: schema, file: $0) }
   }
@@ -128,7 +134,7 @@ final class TabletHistory {
   func frozen() -> TabletHistory {
     let copy = TabletHistory(tablet, index: index, beginning)
     (copy.schema, copy.last, copy.horizon, copy.indexedSince) = (schema, last, horizon, indexedSince)
-    copy.alteredSince = alteredSince
+    (copy.alteredSince, copy.ahead) = (alteredSince, ahead)
     (copy.commits, copy.sizeBytes, copy.newest) = (Array(commits[first...]), sizeBytes, newest)
     return copy
   }
@@ -160,6 +166,13 @@ final class TabletHistory {
     commits.append(commit)
     sizeBytes += commit.sizeBytes
     totalBytes += commit.totalBytes
+  }
+
+  /// The file has got the transaction's commit. Returns whether it was ahead.
+  func catchUp(with transaction: TransactionName) -> Bool {
+    guard let place = ahead.firstIndex(where: { $0.transaction == transaction }) else { return false }
+    ahead.remove(at: place)
+    return true
   }
 
   /// Rows have changed in a way that cannot be undone.

@@ -97,7 +97,8 @@ final class TabletView {
       let origin = (dropsConstraints ? PageFile.newStamp() : history.schema, definitionIndex)
       found = Update(
         cache: Cache(fork: fork, moment: snapshot ?? history.applied, origin: origin),
-        steps: later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
+        steps: history.ahead.map { Update.Step(changes: $0.changes) }
+          + later.reversed().map { Update.Step(changes: $0.changes, isUndone: true, isForeign: true) }, isNew: true,
         dropsConstraints: dropsConstraints, isPast: isPastInUse)
     }
     guard var update = found else { return nil }
@@ -117,8 +118,8 @@ final class TabletView {
     guard let commits = history.commits(after: cache.moment) else { return nil }
     update.steps += commits.map { Update.Step(changes: $0.changes) }
     update.cache.moment = history.applied
-    let isWorthIt =
-      own.definition != nil || update.steps.reduce(0) { $0 + $1.changes.count } <= own.sizeBytes(before: cache.mark)
+    let newForkBytes = history.ahead.reduce(own.sizeBytes(before: cache.mark)) { $0 + $1.changes.count }
+    let isWorthIt = own.definition != nil || update.steps.reduce(0) { $0 + $1.changes.count } <= newForkBytes
     return isWorthIt ? update : nil
   }
 

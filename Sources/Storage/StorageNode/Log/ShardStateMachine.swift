@@ -345,15 +345,7 @@ package final class ShardStateMachine: StateMachine {
     }
     committedTransactions &+= 1
     state.decisionIndex = max(state.decisionIndex, decisionIndex)
-    let changesets = prepared.changesets.map { changeset in
-      var changeset = changeset
-      changeset.timestamp = Timestamp(metadataIndex: decisionIndex)
-      changeset.preparedMicroseconds = UInt64(clamping: prepared.preparation.timeMicroseconds)
-      // The record of the decision is the one that gives the table its new definition.
-      if !changeset.definitions.isEmpty { changeset.definitionIndex = decisionIndex }
-      return changeset
-    }
-    return .finished(prepared, .commit(prepared.transaction, changesets, index: index))
+    return .finished(prepared, .commit(prepared.transaction, prepared.committed(by: decisionIndex), index: index))
   }
 
   package func writeSnapshot(to path: String) async throws -> UInt64 {

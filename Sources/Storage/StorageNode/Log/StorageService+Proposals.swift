@@ -20,6 +20,10 @@ extension StorageService {
 
   /// Proposes the changes of an open transaction. Returns the entry's index once it is applied here.
   func propose(_ id: TransactionName, _ body: ShardEntry.Body) async throws(ReplicaError) -> UInt64 {
+    do { try prepared.proposeShown() } catch {
+      await engine.rollback(id)
+      throw error
+    }
     guard !body.changesets.needsParts else {
       return try await proposeInParts(id, body)
     }

@@ -60,7 +60,7 @@ final class MoveDesk {
       self?.tidy()
     }
     feed.observe { [weak self] in self?.tidy() }
-    timer = LoopTimer(afterMilliseconds: 500, repeatMilliseconds: 500) { [weak self] in self?.watchCuts() }
+    timer = LoopTimer(everyMilliseconds: 500) { [weak self] in self?.watchCuts() }
   }
 
   func stop() {

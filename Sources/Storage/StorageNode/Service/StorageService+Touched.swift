@@ -14,6 +14,7 @@ extension StorageService {
     try check(request.clusterID, request.shardID)
     guard machine.isLeader else { throw RPCError(.unavailable, "it is not the leader") }
     try await replica.readIndex()
+    await prepared.awaitShown()
     var response = Kunlog_Storage_V1_TouchedResponse()
     await machine.gate.enter()
     (response.position.index, response.position.logFrom) = (

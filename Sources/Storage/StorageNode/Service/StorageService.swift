@@ -66,9 +66,7 @@ final class StorageService {
     clock = machine.clock
     clock.metadataIndex = { [unowned machine] in max(feed.image.index, machine.state.decisionIndex) }
     transactions = OpenTransactions(engine: machine.engine)
-    prepared = PreparedTransactions(machine: machine, feed: feed) { (payload) async throws(ReplicaError) in
-      try await replica.propose(payload)
-    }
+    prepared = PreparedTransactions(machine: machine, feed: feed, replica: replica)
     batcher = WriteBatcher(
       engine: machine.engine,
       commit: { [unowned self] (id, members, changes) async throws(ReplicaError) in
@@ -86,7 +84,7 @@ final class StorageService {
     }
     feed.observe(noteDepartures)
     machine.onDeparting = noteDepartures
-    tidier = LoopTimer(afterMilliseconds: Self.tidyMilliseconds, repeatMilliseconds: Self.tidyMilliseconds) {
+    tidier = LoopTimer(everyMilliseconds: Self.tidyMilliseconds) {
       [weak self] in self?.tidyFollowers()
     }
   }
@@ -180,6 +178,8 @@ final class StorageService {
   }
 
   private func ended(_ call: ExecuteCall) {
+    // A commit by itself is no statement.
+    if call.fragments.isEmpty, call.request.commit { return }
     statistics.ended(
       isWrite: call.fragments.contains(where: \.isWrite), call.result, startedAt: call.startedAt)
     guard call.result == .ok else { return }

@@ -33,7 +33,7 @@ struct DecodedRequest {
     transaction = TransactionName(use.transactionID.array)
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds
-    fragments[0].parameters = use.parameters.array
+    if !fragments.isEmpty { fragments[0].parameters = use.parameters.array }
     for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1].array }
     if !use.savepoints.isEmpty { options.savepoints = use.savepoints }
     if use.hasReadAt { readAt = Timestamp(wire: use.readAt) }

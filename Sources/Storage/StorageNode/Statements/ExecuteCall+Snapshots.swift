@@ -29,6 +29,7 @@ extension ExecuteCall {
     await service.clock.settle(nil, at: snapshot)
     try await confirmLeadership()
     try await awaitDecisions(on: nil)
+    await service.prepared.awaitShown()
     guard service.machine.isLeader else { throw .notLeader }
   }
 

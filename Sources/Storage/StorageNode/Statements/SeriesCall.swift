@@ -29,7 +29,7 @@ final class SeriesCall {
       guard !isBusy else { throw RPCError(.failedPrecondition, "the previous request has not been answered") }
       if !use.definition.isEmpty { try define(use) }
       guard var request = plans[use.plan] else { throw RPCError(.invalidArgument, "plan \(use.plan) is not defined") }
-      guard use.furtherParameters.count == request.fragments.count - 1 else {
+      guard use.furtherParameters.count == max(0, request.fragments.count - 1) else {
         throw RPCError(.invalidArgument, "plan \(use.plan) has \(request.fragments.count) fragments")
       }
       request.fill(with: use)
@@ -48,7 +48,7 @@ final class SeriesCall {
   private func define(_ use: Kunlog_Storage_V1_SeriesRequest) throws(RPCError) {
     guard use.plan < StorageMethods.seriesPlans,
       let message = try? Kunlog_Storage_V1_ExecuteRequest(serializedBytes: use.definition),
-      (1...StorageMethods.seriesFragments).contains(message.fragments.count)
+      ((message.commit ? 0 : 1)...StorageMethods.seriesFragments).contains(message.fragments.count)
     else {
       throw RPCError(
         .invalidArgument,

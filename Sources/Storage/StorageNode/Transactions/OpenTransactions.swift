@@ -48,7 +48,7 @@ final class OpenTransactions {
   /// A transaction whose compute node has been disconnected for this long is rolled back too. A node that is alive
   /// reconnects sooner.
   private static let disconnectedMilliseconds = 1500
-  private static let reapMilliseconds = 250
+  private static let reapMilliseconds = 500
   /// Most open transactions.
   static let maximum = 10_000
 
@@ -58,7 +58,7 @@ final class OpenTransactions {
 
   init(engine: any StorageEngine) {
     self.engine = engine
-    timer = LoopTimer(afterMilliseconds: Self.reapMilliseconds, repeatMilliseconds: Self.reapMilliseconds) {
+    timer = LoopTimer(everyMilliseconds: Self.reapMilliseconds) {
       [weak self] in self?.reap()
     }
   }

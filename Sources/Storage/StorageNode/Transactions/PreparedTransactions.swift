@@ -14,10 +14,12 @@ final class PreparedTransactions {
   /// log to abort.
   static let patienceMilliseconds: UInt64 = 600
   private static let tickMilliseconds = 50
+  /// How long a shown commit waits for another entry to share a write with.
+  private static let lingerMilliseconds = 5
 
   private let machine: ShardStateMachine
   private let feed: any MetadataFeed
-  private let propose: @LoopActor ([UInt8]) async throws(ReplicaError) -> UInt64
+  private let replica: Replica<ShardStateMachine>
   private var participant = CommitParticipant(patienceMilliseconds: patienceMilliseconds, decisionIndex: 0)
   /// When this leader first saw each transaction prepared, on the loop's clock.
   private var since: [GlobalTransactionID: UInt64] = [:]
@@ -28,23 +30,23 @@ final class PreparedTransactions {
   private var stranded: Set<GlobalTransactionID> = []
   private var lastWaiter: CommitParticipant.Waiter = 0
   private var timer: LoopTimer?
+  private var lingering: LoopTimer?
+  /// Why the log has not taken the last decision.
+  private var refusal = ReplicaError.overloaded
   private let logger = Logger(label: "storage")
   /// How often this node has asked the metadata log to abort, since the process started.
   private(set) var inDoubtCount: UInt64 = 0
 
-  init(
-    machine: ShardStateMachine, feed: any MetadataFeed,
-    propose: @escaping @LoopActor ([UInt8]) async throws(ReplicaError) -> UInt64
-  ) {
+  init(machine: ShardStateMachine, feed: any MetadataFeed, replica: Replica<ShardStateMachine>) {
     self.machine = machine
     self.feed = feed
-    self.propose = propose
+    self.replica = replica
     machine.onPrepared = { [weak self] in self?.prepared($0) }
     machine.onFinished = { [weak self] in self?.finished($0) }
     feed.observeTablets { [weak self] _ in self?.readDecisions() }
   }
 
-  func stop() { timer?.cancel() }
+  func stop() { for each in [timer, lingering] { each?.cancel() } }
 
   /// The prepared transactions; empty if this replica does not lead.
   var all: [PreparedTransaction] {
@@ -88,6 +90,18 @@ final class PreparedTransactions {
   func waitUntilFinished(_ id: GlobalTransactionID) async {
     guard machine.isLeader else { return }
     _ = await wait { .wait(id, $0) }
+  }
+
+  /// Call it just before a transaction is proposed: that may build on commits which are shown. Throws if the log does not take them.
+  func proposeShown() throws(ReplicaError) {
+    guard !participant.unlogged.isEmpty else { return }
+    step(.logging)
+    if !participant.unlogged.isEmpty { throw refusal }
+  }
+
+  /// Waits until the log has all commits that statements can see, or this replica no longer leads.
+  func awaitShown() async {
+    if machine.isLeader, !participant.isIdle { _ = await wait { .logShown($0) } }
   }
 
   /// Whether a transaction is prepared on one of the tablets.
@@ -151,7 +165,8 @@ final class PreparedTransactions {
     since[id] = Loop.now
     step(
       .prepared(
-        id, participants: transaction.preparation.participants, tablets: Set(transaction.changesets.map(\.tabletID))))
+        id, participants: transaction.preparation.participants, tablets: Set(transaction.changesets.map(\.tabletID)),
+        mayShow: machine.engine.mayShow(transaction.transaction, transaction.changesets)))
   }
 
   private func finished(_ transaction: PreparedTransaction) {
@@ -199,6 +214,7 @@ final class PreparedTransactions {
 
   private func step(_ input: CommitParticipant.Input) {
     for effect in participant.step(input, now: Loop.now / 1_000_000) { run(effect) }
+    if participant.unlogged.isEmpty { lingering.take()?.cancel() }
     guard timer == nil, !participant.isIdle else { return }
     timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
       [weak self] in self?.tick()
@@ -206,24 +222,37 @@ final class PreparedTransactions {
   }
 
   private func run(_ effect: CommitParticipant.Effect) {
-    let leadership = machine.leadership
     switch effect {
-    case .finish(let id, let outcome, let index):
-      LoopActor.start {
-        do {
-          _ = try await self.propose(self.machine.finish(id, outcome, decisionIndex: index))
-        } catch {
-          guard self.machine.isLeader, self.machine.leadership == leadership else { return }
-          self.logger.warning("the decision on transaction \(id) is not in the shard's log yet: \(error)")
-          self.step(.notFinished(id))
-        }
-      }
+    case .show(let id, let index):
+      guard let prepared = self[id] else { return }
+      machine.clock.observe(Timestamp(metadataIndex: index))
+      machine.engine.show(prepared.transaction, prepared.committed(by: index), preparedAt: prepared.index)
+      guard lingering?.isActive != true else { return }
+      lingering = LoopTimer(afterMilliseconds: Self.lingerMilliseconds) { [weak self] in self?.step(.logging) }
+    case .finish(let id, let outcome, let index): finish(id, outcome, index)
     case .ready(let waiter), .held(let waiter, _), .reached(let waiter, _):
       waiters.removeValue(forKey: waiter)?.resume(returning: effect)
     case .askToAbort(let id, let participants):
       inDoubtCount &+= 1
       logger.notice("transaction \(id) waits for its decision since \(age(of: id)) ms: asks the log to abort it")
-      LoopActor.start { await self.ask(id, participants, leadership) }
+      LoopActor.start { [leadership = machine.leadership] in await self.ask(id, participants, leadership) }
+    }
+  }
+
+  /// The replica refuses an entry at once or never, as long as it leads.
+  private func finish(_ id: GlobalTransactionID, _ outcome: TransactionOutcome, _ index: UInt64) {
+    let failed: @LoopActor (ReplicaError) -> Void = { [self, leadership = machine.leadership] error in
+      guard machine.isLeader, machine.leadership == leadership else { return }
+      logger.warning("the decision on transaction \(id) is not in the shard's log yet: \(error)")
+      refusal = error
+      step(.notFinished(id))
+    }
+    do {
+      replica.propose(try machine.finish(id, outcome, decisionIndex: index)) {
+        if case .failure(let error) = $0 { failed(error) }
+      }
+    } catch {
+      failed(.failed("\(error)"))
     }
   }
 
@@ -242,6 +271,20 @@ final class PreparedTransactions {
     guard machine.isLeader, machine.leadership == leadership else { return }
     if input == .unanswered(id), self[id] != nil { stranded.insert(id) } else { stranded.remove(id) }
     step(input)
+  }
+}
+
+extension PreparedTransaction {
+  /// Its changes, if the record with this index has decided to commit.
+  func committed(by decisionIndex: UInt64) -> [TabletChangeset] {
+    changesets.map { changeset in
+      var changeset = changeset
+      changeset.timestamp = Timestamp(metadataIndex: decisionIndex)
+      changeset.preparedMicroseconds = UInt64(clamping: preparation.timeMicroseconds)
+      // The record of the decision is the one that gives the table its new definition.
+      if !changeset.definitions.isEmpty { changeset.definitionIndex = decisionIndex }
+      return changeset
+    }
   }
 }
 

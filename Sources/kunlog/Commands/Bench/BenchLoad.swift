@@ -70,6 +70,11 @@ private final class LoadRun {
   private static let maximumFailures = 10_000
 
   private let options: BenchLoad
+  /// What each operation needs of them: reading an option copies them all.
+  private let operation: BenchLoad.Operation
+  private let isPaced: Bool
+  private let total: Int
+  private var append: BenchAppend
   private let member: any BenchMember
   private var latencies = LatencyRecorder()
   private var isMeasuring = false
@@ -88,6 +93,8 @@ private final class LoadRun {
   init(_ options: BenchLoad, _ member: any BenchMember) {
     self.options = options
     self.member = member
+    (operation, isPaced, total) = (options.operation, options.rate > 0, options.total)
+    append = BenchAppend(writer: 0, valueBytes: options.valueBytes, events: options.events, isStreamed: options.stream)
   }
 
   struct Report: Encodable {
@@ -161,17 +168,16 @@ private final class LoadRun {
   }
 
   private func start(_ writer: Int, due: UInt64?) {
-    guard options.total == 0 || started < options.total else { return }
+    guard total == 0 || started < total else { return }
     started += 1
     outstanding += 1
     maximumOutstanding = max(maximumOutstanding, outstanding)
     let begun = due ?? Loop.now
     let counts = isMeasuring
     let ended: @LoopActor (BenchOutcome) -> Void = { [self] in end(writer, begun: begun, counts: counts, $0) }
-    switch options.operation {
+    switch operation {
     case .append:
-      let append = BenchAppend(
-        writer: writer, valueBytes: options.valueBytes, events: options.events, isStreamed: options.stream)
+      append.writer = writer
       member.append(append, then: ended)
     case .read: member.read(then: ended)
     case .ping: member.ping(then: ended)
@@ -193,7 +199,7 @@ private final class LoadRun {
         waiter?.resume()
         waiter = nil
       }
-    } else if options.rate == 0 {
+    } else if !isPaced {
       start(writer, due: nil)
     } else {
       freeWriters.append(writer)

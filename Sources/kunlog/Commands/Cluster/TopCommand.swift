@@ -1,6 +1,7 @@
 import ArgumentParser
 import EventLoop
 import Glibc
+import Metadata
 import OperationsWire
 import ProtocolOperations
 
@@ -28,7 +29,7 @@ struct TopCommand: AsyncParsableCommand {
     var before: (statements: [[String]: NodeActivity.Statement], at: UInt64)?
     for _ in 0...(count ?? (isatty(1) == 1 ? .max : 1)) {
       if before != nil { try await loopSleep(milliseconds: max(1, Int(every)) * 1000) }
-      let nodes = client.image.nodes.values.filter { $0.role == .compute }
+      let nodes = ComputeLoops(client.image).all
       let answers = await channels.ask(nodes, OperationMethods.activity, .with { $0.withStatements = true }).map(
         \.answer)
       guard before != nil || !answers.isEmpty else {

@@ -3,6 +3,7 @@ import ComputeNode
 import EventLoop
 import Metadata
 import MetadataClient
+import Metrics
 import Monitoring
 import SQLite
 
@@ -27,6 +28,13 @@ struct ComputeRun: RoleCommand {
   @Option(name: .long, help: "Clients at the same time; one more is refused (SQLSTATE 53300).")
   var maxConnections = ComputeNodeConfiguration.standardSessions
 
+  @Option(name: .long, help: "Processes that serve clients, each on a core of its own. (default: one for each core)")
+  var loops: Int?
+
+  /// Which of them this process is.
+  @Option(name: .long, help: .private)
+  var loop = 0
+
   @OptionGroup var stopping: DrainOption
 
   @OptionGroup var memory: MemoryOption
@@ -37,6 +45,12 @@ struct ComputeRun: RoleCommand {
   func validate() throws {
     guard (1...100_000).contains(maxConnections) else {
       throw ValidationError("--max-connections must be between 1 and 100000.")
+    }
+    guard (1...NodeID.maximumLoops).contains(loops ?? 1), (0..<(loops ?? 1)).contains(loop) else {
+      throw ValidationError("--loops must be between 1 and \(NodeID.maximumLoops).")
+    }
+    guard loops ?? 1 == 1 || NodeID(rawValue: node.nodeID).mayHaveLoops else {
+      throw ValidationError("Several --loops need a --node-id of at most 12 digits.")
     }
   }
 
@@ -52,6 +66,9 @@ struct ComputeRun: RoleCommand {
       metadataEndpoints: try MetadataEndpoint.list(metadata), nodeTLS: node.tls,
       clientTLS: TLSConfiguration(certificateFile: node.certificate, keyFile: node.key))
     configuration.maximumSessions = maxConnections
+    let count = loops ?? (configuration.nodeID.mayHaveLoops ? min(Cores.count, NodeID.maximumLoops) : 1)
+    configuration.loops = LoopConfiguration(
+      count: count, number: loop, commandLine: CommandLine.arguments + ["--loops", "\(count)", "--loop"])
     configuration.accessFile = accessFile
     configuration.mysql = try mysql.map(Endpoint.init).map { ($0.host, $0.port) }
     configuration.metadataEndpointsFile = data + "/meta-nodes"
@@ -59,11 +76,21 @@ struct ComputeRun: RoleCommand {
     try await NodeProcess.run(node, role: "compute") { [configuration] fail in
       let compute = ComputeNode(configuration)
       compute.onFailure = fail
-      return NodeRole(
+      var role = NodeRole(
         server: compute.server, drain: { await compute.drain(seconds: Int(stopping.drainSeconds)) },
         start: { try await compute.start() }, stop: { await compute.stop() },
         failureCode: { compute.isRemoved ? removedExitCode : 1 },
         monitoring: MonitoringSource(metrics: { compute.metrics }, unreadiness: { compute.unreadiness }))
+      role.monitoring.further = { await compute.metricsOfFurtherLoops() }
+      guard loop > 0 else { return role }
+      let process = ProcessMetrics()
+      process.start()
+      role.addedMetrics = {
+        var set = process.collect()
+        set.add(compute.metrics)
+        return set.filter(ComputeNode.isAdditive)
+      }
+      return role
     }
   }
 }

@@ -54,7 +54,7 @@ struct MonitoringOptions: ParsableArguments {
         set.gauge("kunlog_ready", "Whether the node serves, as /readyz says.", source.unreadiness() == nil)
         return set
       }, unreadiness: source.unreadiness)
-    own.targets = source.targets
+    (own.targets, own.further) = (source.targets, source.further)
     let server = try MonitoringServer(host: metricsHost, port: metricsPort, source: own)
     Logger(label: node.name).info("metrics at http://\(metricsHost):\(server.port)/metrics")
     return server

@@ -80,6 +80,8 @@ struct NodeRole {
   var failureCode: @LoopActor () -> Int32 = { 1 }
   /// Data for monitoring.
   var monitoring: MonitoringSource
+  /// For a further loop of a compute node: what the first one adds to the metrics that it serves.
+  var addedMetrics: (@LoopActor () -> MetricSet)?
 }
 
 /// Exit code of a node that was removed from its cluster: restarting it is useless.
@@ -110,7 +112,7 @@ final class NodeProcess {
     do {
       let role = try make { reason in process.end(failure: reason) }
       // Started before the role, so that monitoring shows a role that is waiting.
-      let monitoring = try node.monitoring.serve(node, role: name, role.monitoring)
+      let monitoring = role.addedMetrics != nil ? nil : try node.monitoring.serve(node, role: name, role.monitoring)
       defer { monitoring?.close() }
       let host =
         ["0.0.0.0", "::"].contains(node.monitoring.metricsHost) ? try node.endpoint().host : node.monitoring.metricsHost
@@ -119,12 +121,13 @@ final class NodeProcess {
         let metrics = request.withStatements ? await role.monitoring.metrics() : nil
         return .with {
           if let metrics { $0.addStatements(from: metrics) }
+          if request.withMetrics, let added = role.addedMetrics?() { $0.metrics = .init(PrometheusText.render(added)) }
           ($0.version, $0.timeMicroseconds) = (BuildInformation.name, Loop.wallClockMicroseconds())
           $0.metricsAddress = monitoring.map { "\(host):\($0.port)" } ?? ""
         }
       }
       // Starting may take long, waiting for space or for other nodes.
-      let watch = process.watch(parent: node.parent)
+      let watch = process.watch(parent: role.addedMetrics == nil ? node.parent : nil)
       defer { watch?.cancel() }
       try await role.start()
       process.isStarted = true
@@ -162,7 +165,7 @@ final class NodeProcess {
 
   private func watch(parent: Int32?) -> LoopTimer? {
     parent.map { parent in
-      LoopTimer(afterMilliseconds: 500, repeatMilliseconds: 500) { if getppid() != parent { self.end(failure: nil) } }
+      LoopTimer(everyMilliseconds: 500) { if getppid() != parent { self.end(failure: nil) } }
     }
   }
 

@@ -77,7 +77,7 @@ final class QuickstartSession {
 
   /// Starts processes added to the layout (`kunlog shard add`, `storage add`, `compute add`), and stops those removed.
   private func watchLayout() {
-    layoutTimer = LoopTimer(afterMilliseconds: 200, repeatMilliseconds: 200) { [weak self] in
+    layoutTimer = LoopTimer(everyMilliseconds: 500) { [weak self] in
       guard let self, let layout = try? directory.loadLayout(), layout != self.layout else { return }
       self.layout = layout
       supervisor.follow(layout)

@@ -35,6 +35,11 @@ struct QuickstartStart: AsyncParsableCommand {
     name: .long, help: "Clients of each compute node at the same time (default 200, or what an earlier start said).")
   var maxConnections: Int?
 
+  @Option(
+    name: .long,
+    help: "Processes of each compute node (default: a quarter of the cores, or what an earlier start said).")
+  var computeLoops: Int?
+
   @Option(name: .long, help: "Port of the web console (default: 5400, or any if that is taken); 0 for none.")
   var consolePort: UInt16?
 
@@ -47,7 +52,7 @@ struct QuickstartStart: AsyncParsableCommand {
       try await QuickstartPreparation(
         directory: directory, nodePort: nodePort, postgresPort: postgresPort, mysqlPort: mysqlPort,
         metricsPort: metricsPort,
-        maxConnections: maxConnections, fresh: fresh
+        maxConnections: maxConnections, computeLoops: computeLoops, fresh: fresh
       )
       .prepare()
     }
@@ -71,6 +76,7 @@ struct QuickstartPreparation {
   var mysqlPort: Int?
   var metricsPort: Int?
   var maxConnections: Int?
+  var computeLoops: Int?
   var fresh: Bool
 
   func prepare() async throws {
@@ -106,6 +112,13 @@ struct QuickstartPreparation {
         throw ValidationError("--max-connections must be between 1 and 100000.")
       }
       layout.maxConnections = maxConnections
+      try directory.save(layout)
+    }
+    if let computeLoops {
+      guard (1...NodeID.maximumLoops).contains(computeLoops) else {
+        throw ValidationError("--compute-loops must be between 1 and \(NodeID.maximumLoops).")
+      }
+      layout.computeLoops = computeLoops
       try directory.save(layout)
     }
     for process in layout.processes {

@@ -1,0 +1,49 @@
+import EventLoop
+import Metadata
+import SQLTypes
+import StorageEngine
+import Testing
+
+/// Many rows go into a tablet by the dozen, with the results of single runs.
+@LoopActor
+struct BulkInsertTests {
+  private static let insert = "INSERT INTO t1 (id, name, amount) VALUES (?1, ?2, ?3)"
+  private let rows: [[StoredValue]] = (0..<200).map {
+    [.integer($0), .text("name \($0)"), $0 % 3 == 0 ? .null : .integer($0)]
+  }
+
+  private func engine() async throws -> EngineFixture {
+    let fixture = EngineFixture()
+    try await fixture.open()
+    try await fixture.createAccounts(1)
+    return fixture
+  }
+
+  @Test("A violation names its row, and undoes all", arguments: [0, 31, 32, 100, 199])
+  func violation(row: Int) async throws {
+    let fixture = try await engine()
+    let id = try fixture.begin()
+    var wrong = rows
+    wrong[row][2] = .integer(-1)
+    let failure = await #expect(throws: EngineFailure.self) {
+      try await fixture.write(Self.insert, 1, in: id, rows: wrong, locksRows: true)
+    }
+    #expect(failure?.parameterRow == row && failure?.error.sqlState == .checkViolation)
+    #expect(try await fixture.write(Self.insert, 1, in: id, rows: rows, locksRows: true) == 200)
+    try await fixture.commit(id)
+    #expect(try await fixture.readAlone("SELECT * FROM t1 ORDER BY id", [1], columns: 3) == rows)
+    await fixture.finish()
+  }
+
+  @Test("Of logged inserts, only the one that conflicts is set aside")
+  func conflict() async throws {
+    let (leader, follower) = (try await engine(), try await engine())
+    try await follower.writeAlone("INSERT INTO t1 VALUES (-1, 'name 100', 0)", 1)
+    try await follower.engine.apply([.changes(try await leader.writeAlone(Self.insert, 1, rows: rows), index: 3)])
+    #expect(follower.engine.tablets[TabletID(rawValue: 1)]?.conflicts == 1)
+    try await follower.engine.apply([.schema([.dropConflicts(TabletID(rawValue: 1), count: 1)], index: 4)])
+    let found = try await follower.readAlone("SELECT * FROM t1 WHERE id >= 0 ORDER BY id", [1], columns: 3)
+    #expect(found == rows.filter { $0[0] != .integer(100) })
+    for fixture in [leader, follower] { await fixture.finish() }
+  }
+}
