@@ -21,7 +21,9 @@ BACKGROUND = [
     {"SQLTests"},
     {"CoordinationTests", "MetadataAuditTests", "MetadataLogTests", "MetadataTests", "MySQLTests", "PostgresWireTests",
      "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
-     "StreamFormatsTests", "TableLockingTests"}]
+     "StreamFormatsTests", "TableLockingTests", "sessions-checker", "joins"}]
+# The usual run has no time for the other checks of streams.
+USUAL_STREAMS = ["subscription", "messages", "slots", "postgresql", "postgresql-values", "mariadb", "mariadb-values"]
 
 
 def scripts(program: str) -> dict[str, list[str]]:
@@ -34,7 +36,7 @@ def scripts(program: str) -> dict[str, list[str]]:
             "--move-every", "4", "--pause-every", "9", "--clock-skew", "500"],
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
-        "check-streams": ["tools/check-streams", "--kunlog", program],
+        "check-streams": ["tools/check-streams", "--kunlog", program, *([] if os.getenv("KUNLOG_LONG_TESTS") else USUAL_STREAMS)],
         "joins": ["tools/compat", "--kunlog", program, "--joins", "60"],
         "reference": ["tools/reference", program, "--check"],
     }
@@ -80,7 +82,7 @@ def summary(outcomes: list[Outcome]) -> str:
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser("tools/test", description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("names", nargs="*", metavar="NAME", help="test targets, or " + ", ".join(scripts("")))
-    parser.add_argument("--long", action="store_true", help="also the long tests of moves and of the installation")
+    parser.add_argument("--long", action="store_true", help="also the long tests: moves, installation, console, imports")
     parser.add_argument("--debug", action="store_true", help="on a debug build, which also checks assertions and exclusive access")
     parser.add_argument("--keep-going", action="store_true", help="starts the other checks also after one has failed")
     arguments = parser.parse_args()

@@ -16,7 +16,7 @@ final class ShardTail {
   private static let silenceMilliseconds = 2500
   /// An idle shard logs at most one entry in this time for the stream.
   private static let closingMilliseconds = 20
-  /// A shard that is being written sends more often than this.
+  /// A shard that is being written sends more often than this: it gathers for `StreamSource.gatherMilliseconds`.
   private static let busyMilliseconds = 35
 
   let shard: ShardID

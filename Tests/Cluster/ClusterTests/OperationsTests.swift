@@ -6,7 +6,7 @@ extension FirstLane {
   struct OperationsTests {
     @Test(
       "Scripts that stop or reconfigure a quick start",
-      arguments: ["backups", "upgrade", "meta_loss", "history", "loops"])
+      arguments: ["backups", "upgrade", "meta_loss", "history"])
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
   }
 }
@@ -18,8 +18,11 @@ extension SecondLane {
     @Test("Scripts on a shared quick start", arguments: ["watching", "queues", "dumps", "conflicts", "pipelines"])
     func shared(_ name: String) throws { try Cluster.shared().run(script: name) }
 
-    @Test("Scripts that kill processes of a quick start", arguments: ["orders", "continuous", "followers", "console"])
+    @Test("Scripts that kill processes of a quick start", arguments: ["orders", "continuous", "followers", "loops"])
     func killing(_ name: String) throws { try Cluster().run(script: name) }
+
+    @Test("The console in a browser, while processes are killed", .long)
+    func console() throws { try Cluster().run(script: "console") }
 
     @Test("Commands say what has happened, and advise what works")
     func advice() throws { try Cluster().run(script: "advice") }

@@ -198,7 +198,7 @@ import Testing
     let raise = AppendRequest(principal: "tester", commands: [.raiseFeatureLevel(nil), note("a")])
     #expect(
       try decide(raise, image).get() == [
-        .featureLevelRaised(16), .noteRecorded(topic: "test", content: Array("a".utf8)),
+        .featureLevelRaised(17), .noteRecorded(topic: "test", content: Array("a".utf8)),
       ])
   }
 

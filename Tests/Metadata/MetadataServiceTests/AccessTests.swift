@@ -105,7 +105,7 @@ struct AccessTests {
           "DecideTransaction storage", "RegisterNode compute", "UpdateNodeAddress compute",
           "DecideTransaction compute", "ResolveTransaction compute", "SettleTransactions compute",
           "AddDefinitions compute",
-          "UndoDefinitions compute",
+          "UndoDefinitions compute", "SetNodeLoops compute",
           "SetSetting manager", "RegisterNode manager", "UpdateNodeAddress manager", "ElectManager manager",
         ])
     }

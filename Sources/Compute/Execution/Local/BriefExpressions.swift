@@ -21,21 +21,24 @@ final class BriefExpressions {
 
   /// nil: a `LocalEngine` has to do it, for whatever reason. Brief functions have no effects, so nothing was done.
   func evaluate(_ scalars: [LocalScalar], _ session: ComputeSession) -> [StoredValue]? {
-    guard scalars.count <= 8,
-      scalars.allSatisfy({ $0.sql.utf8.count <= Self.maximumTextBytes && !refused.contains($0.sql) }),
-      let database
-    else { return nil }
-    (context.conversion, context.statementTimestamp) = (session.conversionContext, session.statementMicroseconds)
+    guard scalars.count <= 8 else { return nil }
     var values: [StoredValue] = []
-    database.briefly(steps: Self.steps, context: context) {
-      for scalar in scalars {
-        guard let value = try? database.query("SELECT " + scalar.sql, scalar.values).first?.first else { break }
-        values.append(value)
-      }
+    for scalar in scalars {
+      guard let value = rows(of: "SELECT " + scalar.sql, scalar.values, session)?.first?.first else { return nil }
+      values.append(value)
     }
-    guard values.count < scalars.count else { return values }
+    return values
+  }
+
+  /// The same for a query without tables.
+  func rows(of sql: String, _ values: [StoredValue], _ session: ComputeSession) -> [[StoredValue]]? {
+    guard sql.utf8.count <= Self.maximumTextBytes, !refused.contains(sql), let database else { return nil }
+    (context.conversion, context.statementTimestamp) = (session.conversionContext, session.statementMicroseconds)
+    var rows: [[StoredValue]]?
+    database.briefly(steps: Self.steps, context: context) { rows = try? database.query(sql, values) }
+    if rows != nil { return rows }
     if refused.count == Self.maximumRefused { refused = [] }
-    refused.insert(scalars[values.count].sql)
+    refused.insert(sql)
     return nil
   }
 }

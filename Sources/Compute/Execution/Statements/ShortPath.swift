@@ -39,9 +39,11 @@ private struct ShortPath {
 
   func read(_ plan: QueryPlan) -> ShortAnswer? {
     let (transaction, queries, locks) = (session.transaction, session.queries, plan.locks != nil)
-    guard let columns = command.columns, !columns.isEmpty, plan.pushdown != nil, plan.rowCounts.isEmpty,
+    guard let columns = command.columns, !columns.isEmpty, plan.rowCounts.isEmpty,
       !locks || plan.rowLocks?.wait == .block && transaction?.isReadOnly == false
     else { return .unfinished }
+    guard !plan.relations.isEmpty else { return compute(plan, columns) }
+    guard plan.pushdown != nil else { return .unfinished }
     let copies: CopyChoice =
       locks
       ? .first
@@ -73,6 +75,21 @@ private struct ShortPath {
       transaction?.used(reader.request.fragments)
       return .done(.selected(rows: rows.rowCount), (columns, rows))
     }
+  }
+
+  /// A query without tables, such as those by which pools test their connections.
+  private func compute(_ plan: QueryPlan, _ columns: [ResultColumn]) -> ShortAnswer {
+    guard case .local(let inputs, let sql, let unbound) = plan.bind(values, reading: .first, route: nil),
+      inputs.isEmpty,
+      plan.columnCount == columns.count, let bound = session.expressions.evaluateAtOnce(unbound),
+      let rows = session.services.briefExpressions.rows(of: sql, bound, session)
+    else { return .unfinished }
+    var batch = RowBatch(columnCount: columns.count)
+    for row in rows { batch.append(row.prefix(columns.count)) }
+    let (scope, outcome) = (begin(), StatementOutcome.selected(rows: rows.count))
+    scope.run?.outcome = outcome
+    session.finish(scope)
+    return .done(outcome, (columns, batch))
   }
 
   private static func rows(_ answers: [ShardAnswer], _ columnCount: Int, visible: Int) -> RowBatch? {
@@ -256,7 +273,7 @@ extension ComputeSession {
   )
     -> ShortAnswer?
   {
-    guard case .query(let plan)? = command.analyzed?.plan, plan.locks == nil,
+    guard case .query(let plan)? = command.analyzed?.plan, plan.locks == nil, !plan.relations.isEmpty,
       transaction.map({ !$0.isRepeatableRead && $0.written.isEmpty }) ?? true
     else { return .unfinished }
     let answer = runShort(command, parameters: parameters, endsTransaction: true) { [self] answer in

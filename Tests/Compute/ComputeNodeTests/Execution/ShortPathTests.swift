@@ -92,6 +92,43 @@ import Testing
     #expect(try await cluster.query("select name, child.id from t join child on t.id = t") == [["Ada", "1"]])
   }
 
+  @Test func `A commit is one request if a shard was written, and none otherwise`() async throws {
+    let cluster = try await cluster()
+    try await cluster.run("begin; select * from t")
+    try await check(["commit": "short: COMMIT"], cluster)
+    try await cluster.run("begin; set local work_mem = '1MB'; update t set name = 'x' where id = 1")
+    try await check(["commit": "short: COMMIT"], cluster)
+    #expect(cluster.shards.requests.map(\.commits) == [false, false, true] && cluster.shards.commits == [])
+    #expect(cluster.session.isInTransaction == false)
+    #expect(
+      try await cluster.query("select name, current_setting('work_mem') = '1MB' from t where id = 1") == [["x", "f"]])
+  }
+
+  @Test func `A commit that is lost, unconfirmed or cancelled takes effect once`() async throws {
+    let cluster = try await cluster()
+    let write = "begin; update t set name = name || '!' where id = 1"
+    for fault in [ObservedShards.RequestFault.confirmationLost, .notSent(.interrupted("broken pipe"))] {
+      try await cluster.run(write)
+      cluster.shards.requestFault = fault
+      try await check(["commit": "long: COMMIT"], cluster)
+    }
+    try await cluster.run(write)
+    #expect(try await run("commit", cluster) { cluster.session.cancel() }.hasSuffix(": COMMIT"))
+    #expect(try await cluster.query("select name from t where id = 1") == [["Ada!!!"]])
+  }
+
+  @Test func `A query without tables asks nobody`() async throws {
+    let cluster = try await cluster()
+    try await check(
+      [
+        "select 1, 'a', 2 + 3": "short: SELECT 1 1 a 5", "select 1 where false": "short: SELECT 0",
+        "select upper('a')": "long: A", "select 1 / 0": "long: 22012", "begin": "short: BEGIN",
+        "select 1": "short: SELECT 1 1", "set transaction isolation level serializable": "long: 25001",
+        "select 2": "long: 25P02",
+      ], cluster)
+    #expect(cluster.shards.requests.isEmpty)
+  }
+
   @Test func `An insert locks the row that it refers to`() async throws {
     let cluster = try await cluster()
     try await check(["begin": "short: BEGIN", "insert into child (t) values (2)": "short: INSERT 0 1"], cluster)
@@ -156,7 +193,7 @@ import Testing
     let cluster = try await cluster()
     try await check(
       [
-        "select 1": "long: 1", "select id from t where id = 1 for update": "long: 1",
+        "select id from t where id = 1 for update": "long: 1",
         "delete from t where id = 2": "long: DELETE 1", "begin read only": "short: BEGIN",
         "update t set name = 'x'": "long: 25006", "rollback": "long: ROLLBACK",
       ], cluster)
