@@ -43,7 +43,16 @@ extension Raft {
 
   mutating func tick() {
     if role == .leader { return tickLeader() }
-    guard now >= electionDeadline, mayCampaign else { return }
+    guard now >= electionDeadline, mayCampaign || leaderID != nil else { return }
+    guard mayCampaign else {
+      // It must notice too that it is cut off or removed: its subscribers would wait for ever.
+      if hasLiveLeader {
+        electionDeadline = now + electionWait()
+      } else {
+        becomeFollower(term: hardState.term, leader: nil)
+      }
+      return
+    }
     if now >= electionDeadline + options.heartbeatMilliseconds, !isLateTickExcused {
       // This node itself was delayed: process messages that arrived meanwhile first.
       isLateTickExcused = true

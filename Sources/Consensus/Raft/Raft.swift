@@ -221,7 +221,7 @@ package struct Raft: Sendable, ~Copyable {
 
   /// When the next tick is due, in milliseconds; `.max` if none is.
   package var nextDeadline: UInt64 {
-    guard role == .leader else { return mayCampaign ? electionDeadline : .max }
+    guard role == .leader else { return mayCampaign || leaderID != nil ? electionDeadline : .max }
     return min(heartbeatDeadline, quorumCheckDeadline, spareDeadline, transfer?.deadline ?? .max)
   }
 

@@ -23,6 +23,8 @@ struct Subscriber {
   var stalledUntil: UInt64 = 0
   /// When it last received something.
   var lastSent: UInt64 = 0
+  /// When its node was last seen to have a leader. A node without one ends its subscriptions.
+  var lastLed: UInt64 = 0
   /// The mean interval between its polls, in microseconds.
   var pause: UInt64
 }
@@ -54,7 +56,9 @@ extension World {
         // Not even bookmarks arrive: abandon the connection.
         if subscribers[number].lastSent + 4_000_000 < now { leave(number) }
         return
-      } else if node.core.raft.leaderID == nil, subscribers[number].lastSent + 3_000_000 < now {
+      } else if node.core.raft.leaderID != nil {
+        subscribers[number].lastLed = now
+      } else if max(subscribers[number].lastLed, subscribers[number].since) + 3_000_000 < now {
         leave(number)
       }
     }

@@ -34,7 +34,8 @@ struct TraceTests {
         "flow_control.txt", "forgotten.txt", "full_disk.txt", "full_disk_alone.txt", "leader_change.txt",
         "leader_replaced.txt", "lease.txt", "membership.txt", "membership_restart.txt", "overload.txt", "prevote.txt",
         "promise.txt",
-        "read_index.txt", "removed_leader.txt", "removed_member.txt", "replication.txt", "slow_disk.txt",
+        "read_index.txt", "removed_leader.txt", "removed_learner.txt", "removed_member.txt", "replication.txt",
+        "slow_disk.txt",
         "slow_voter.txt", "snapshot.txt",
         "snapshot_members.txt", "split_vote.txt", "transfer.txt", "unannounced.txt",
       ])

@@ -124,7 +124,7 @@ import Testing
         "select 1, 'a', 2 + 3": "short: SELECT 1 1 a 5", "select 1 where false": "short: SELECT 0",
         "select upper('a')": "long: A", "select 1 / 0": "long: 22012", "begin": "short: BEGIN",
         "select 1": "short: SELECT 1 1", "set transaction isolation level serializable": "long: 25001",
-        "select 2": "long: 25P02",
+        "rollback": "long: ROLLBACK",
       ], cluster)
     #expect(cluster.shards.requests.isEmpty)
   }
