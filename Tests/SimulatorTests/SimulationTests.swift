@@ -51,7 +51,7 @@ struct SimulationTests {
     "Tablets move from shard to shard while transactions use them, and managers and leaders die",
     arguments: [Profile.moves, .moveStorm, .shuffles])
   func moves(profile: Profile) {
-    let run = options(22, profile, seconds: 300)
+    let run = options(22, profile, seconds: 400)
     let result = World(run).run()
     #expect(result.violations == [])
     #expect(result.moves.routed > 5)
