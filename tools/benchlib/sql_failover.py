@@ -1,7 +1,8 @@
-"""How long a client of SQL waits when the leader of a busy shard is killed, or falls silent."""
+"""How long a client of SQL waits when the leader of a shard is killed, or falls silent."""
 
 import json
 import os
+import random
 import re
 import signal
 import time
@@ -12,7 +13,9 @@ from . import usage
 from .common import Failure, progress
 from .libpq import Connection
 
-SIGNALS = {"killed": signal.SIGKILL, "silent": signal.SIGSTOP}
+SIGNALS = {"killed": signal.SIGKILL, "silent": signal.SIGSTOP, "silent after a rest": signal.SIGSTOP}
+# A shard without work rests after a second.
+REST_SECONDS = 2
 
 
 def leader(data: str) -> int:
@@ -38,13 +41,15 @@ def measure(data: str, port: int, tries: int) -> dict[str, list[float]]:
         for _ in range(100):
             session.execute(update)
             session.execute("SELECT n FROM kunlog_bench_failover WHERE id = 1")
+        if kind.endswith("rest"):
+            time.sleep(REST_SECONDS + random.random())
         start = time.monotonic()
         os.kill(victim, SIGNALS[kind])
         try:
             session.execute(update)
             times[kind].append((time.monotonic() - start) * 1000)
         finally:
-            if kind == "silent":
+            if kind != "killed":
                 os.kill(victim, signal.SIGCONT)
         progress(f"leader {kind}: {times[kind][-1]:.0f} ms")
         # The quick start brings the node back.

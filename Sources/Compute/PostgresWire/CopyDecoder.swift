@@ -83,7 +83,7 @@ package struct CopyDecoder: Sendable {
         throw error
       }
       guard let line else { return nil }
-      if lines.buffer[line].elementsEqual([UInt8(ascii: "\\"), UInt8(ascii: ".")]) {
+      if line.count == 2, lines.buffer[line].elementsEqual([UInt8(ascii: "\\"), UInt8(ascii: ".")]) {
         hasMetEndMarker = true
         return nil
       }
@@ -111,7 +111,7 @@ package struct CopyDecoder: Sendable {
     }
     var row: [StoredValue] = []
     row.reserveCapacity(columns.count)
-    for (column, field) in zip(columns, fields) {
+    for (place, field) in fields.enumerated() {
       if field.isNull {
         row.append(.null)
         continue
@@ -119,11 +119,11 @@ package struct CopyDecoder: Sendable {
       do {
         row.append(
           try WireValue.decode(
-            splitter.bytes[field.range], as: column.type, format: .text, context, encoding: encoding))
+            splitter.bytes[field.range], as: columns[place].type, format: .text, context, encoding: encoding))
       } catch {
         var error = error
         let shown = excerpt(splitter.bytes[field.range])
-        error.context = "COPY \(tableName), line \(lines.lineNumber), column \(column.name): \"\(shown)\""
+        error.context = "COPY \(tableName), line \(lines.lineNumber), column \(columns[place].name): \"\(shown)\""
         throw error
       }
     }
@@ -133,7 +133,7 @@ package struct CopyDecoder: Sendable {
   /// Reports text in a wrong encoding as such, rather than as malformed data.
   private func checkText(_ line: Range<Int>) throws(SQLError) {
     let bytes = lines.buffer[line]
-    guard bytes.contains(where: { $0 >= 0x80 || $0 == 0 }) else { return }
+    guard !bytes.withUnsafeBytes({ $0.isPlainASCII }) else { return }
     do {
       _ = try UTF8Text.decode(encoding.decode(bytes)[...])
     } catch {

@@ -34,17 +34,19 @@ struct CopyFieldSplitter: Sendable {
     while true {
       let start = index
       let place = bytes.count
-      while index < line.endIndex, line[index] != options.delimiter {
+      while index < line.endIndex, line[index] != delimiter {
         if line[index] == UInt8(ascii: "\\"), index + 1 < line.endIndex {
           index = appendEscape(line, at: index + 1)
         } else {
-          let end = line[(index + 1)...].firstIndex { $0 == delimiter || $0 == UInt8(ascii: "\\") } ?? line.endIndex
-          bytes.append(contentsOf: line[index..<end])
-          index = end
+          line[index...].withUnsafeBytes { rest in
+            let count = rest.firstPlace(from: 1, of: delimiter, delimiter, UInt8(ascii: "\\"))
+            bytes.append(contentsOf: UnsafeRawBufferPointer(rebasing: rest[..<count]))
+            index += count
+          }
         }
       }
       // The null string is compared before escapes are resolved.
-      let isNull = line[start..<index].elementsEqual(options.null)
+      let isNull = index - start == options.null.count && line[start..<index].elementsEqual(options.null)
       fields.append(Field(range: place..<bytes.count, isNull: isNull))
       guard index < line.endIndex else { return }
       index += 1

@@ -71,7 +71,9 @@ struct CopyLineReader: Sendable {
       case UInt8(ascii: "\r"):
         guard let range = try carriageReturn() else { return nil }
         return range
-      default: scanned += 1
+      default:
+        let (start, special) = (scanned + 1, isCSV ? quote : UInt8(ascii: "\\"))
+        scanned = buffer.withUnsafeBytes { $0.firstPlace(from: start, of: special, 10, 13) }
       }
     }
     guard buffer.count - lineStart <= Self.maximumLineBytes else {

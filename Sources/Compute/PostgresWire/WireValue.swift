@@ -11,9 +11,9 @@ package enum WireValue {
     _ value: StoredValue, _ type: SQLType, _ context: ConversionContext, to bytes: inout [UInt8]
   ) throws(SQLError) {
     switch value {
-    case .text(let text) where !type.hasContextualText: bytes.append(contentsOf: text.utf8)
-    case .text(let text) where type.oid == SQLType.bpchar.oid:
-      bytes.append(contentsOf: text.utf8)
+    case .text(var text) where !type.hasContextualText: text.withUTF8 { bytes.append(contentsOf: $0) }
+    case .text(var text) where type.oid == SQLType.bpchar.oid:
+      text.withUTF8 { bytes.append(contentsOf: $0) }
       bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: CharacterLength.padding(of: text, to: type)))
     case .integer(let integer) where isInteger(type): appendDigits(integer, to: &bytes)
     default:
@@ -33,8 +33,8 @@ package enum WireValue {
       withUnsafeBytes(of: Int32(truncatingIfNeeded: integer).bigEndian) { bytes.append(contentsOf: $0) }
     case (.integer(let integer), SQLType.int8.oid):
       withUnsafeBytes(of: integer.bigEndian) { bytes.append(contentsOf: $0) }
-    case (.text(let text), SQLType.text.oid), (.text(let text), SQLType.varchar.oid):
-      bytes.append(contentsOf: text.utf8)
+    case (.text, SQLType.text.oid), (.text, SQLType.varchar.oid), (.text, SQLType.bpchar.oid):
+      try appendText(value, type, context, to: &bytes)
     default:
       guard let encoded = try BinaryFormat.encode(value, as: type, context: context) else { return }
       bytes.append(contentsOf: encoded)
@@ -77,10 +77,24 @@ package enum WireValue {
     if encoding.isConverted, format == .text || isText(type) {
       return try decode(encoding.decode(bytes)[...], as: type, format: format, context)
     }
+    if format == .text, let integer = shortInteger(bytes, type) { return .integer(integer) }
     return switch format {
     case .text: try TypeInput.parse(UTF8Text.decode(bytes), as: type, context: context)
     case .binary: try BinaryFormat.decode(Array(bytes), as: type, context: context)
     }
+  }
+
+  /// The value of so few digits that they fit the type; nil for all other texts and types.
+  private static func shortInteger(_ bytes: ArraySlice<UInt8>, _ type: SQLType) -> Int64? {
+    let most = type.oid == SQLType.int4.oid ? 9 : type.oid == SQLType.int8.oid ? 18 : 0
+    guard !bytes.isEmpty, bytes.count <= most else { return nil }
+    var value: Int64 = 0
+    for byte in bytes {
+      let digit = byte &- UInt8(ascii: "0")
+      guard digit < 10 else { return nil }
+      value = value &* 10 &+ Int64(digit)
+    }
+    return value
   }
 
   private static func isInteger(_ type: SQLType) -> Bool {

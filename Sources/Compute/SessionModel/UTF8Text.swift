@@ -5,7 +5,7 @@ package enum UTF8Text {
   /// Decodes text. Throws 22021 with the invalid bytes, as PostgreSQL prints them.
   package static func decode(_ bytes: UnsafeRawBufferPointer) throws(SQLError) -> String {
     // PostgreSQL's text cannot contain zero bytes.
-    if bytes.allSatisfy({ $0 &- 1 < 0x7f }) { return String(decoding: bytes, as: UTF8.self) }
+    if bytes.isPlainASCII { return String(decoding: bytes, as: UTF8.self) }
     if !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) { return text }
     throw invalidSequence(in: Array(bytes))
   }

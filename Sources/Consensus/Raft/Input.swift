@@ -32,6 +32,8 @@ package enum Input: Sendable {
   case diskFull(Bool)
   /// Campaign now, if allowed.
   case campaign
+  /// Somebody waits for the leader or depends on fresh news of it: end a rest.
+  case wake
 }
 
 /// Why a node refuses a request.

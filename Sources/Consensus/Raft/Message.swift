@@ -55,6 +55,10 @@ package struct Message: Sendable, Equatable {
     case leaseRequest(commitIndex: UInt64, round: UInt64, milliseconds: UInt64, end: UInt64)
     /// The receiver follows the sender, and will support no other leader for the time that was asked.
     case leaseGranted(round: UInt64, end: UInt64)
+    /// A heartbeat that also asks the receiver to wait so much longer for the next one.
+    case restOffer(commitIndex: UInt64, round: UInt64, milliseconds: UInt64)
+    /// The receiver follows the sender, and will wait as long as was asked.
+    case restAgreed(round: UInt64)
     /// Entries up to `commitIndex` are committed, and the receiver's log is known to hold them; needs no answer.
     case commitAdvanced(commitIndex: UInt64)
     /// Start an election at once: the leader hands over.

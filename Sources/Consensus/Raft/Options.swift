@@ -16,11 +16,15 @@ package struct Options: Sendable, Equatable {
   /// How long a follower supports no other leader after it has confirmed a read; 0: leases are off. After a broken
   /// connection a group waits for the rest of it. The same on all members; lower it only while all are stopped.
   package var leaseMilliseconds: UInt64 = 0
+  /// The lease that a leader asks for, if it is shorter. This one can be changed at any time.
+  package var askedLeaseMilliseconds = UInt64.max
   /// Whether heartbeats renew the lease even without reads.
   package var keepsIdleLeases = false
   /// A follower that a quorum does not need gets small entries with the heartbeats, and so writes many at once. If a faster
   /// member stalls, a commit takes this much longer. 0: it gets each at once.
   package var spareIntervalMilliseconds: UInt64 = 0
+  /// Interval between the heartbeats of a group that has had no work for as long (`Rest`); 0: it never rests.
+  package var restMilliseconds: UInt64 = 0
   /// Most bytes of entries in one message.
   package var maximumAppendBytes = 256 * 1024
   /// Most unacknowledged messages with entries per follower.

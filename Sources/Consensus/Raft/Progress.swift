@@ -33,6 +33,8 @@ package struct Progress: Sendable, Equatable {
   package var confirmedRound: UInt64 = 0
   /// The end of the lease that the member has granted, on the leader's clock.
   package var leaseEnd: UInt64 = 0
+  /// The latest round in which the member has agreed to rest.
+  var restRound: UInt64 = 0
   /// The commit index that was last sent.
   package var sentCommitIndex: UInt64 = 0
   /// When it was last sent entries up to the end of the log.

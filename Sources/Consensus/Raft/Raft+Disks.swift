@@ -45,13 +45,13 @@ extension Raft {
 
 extension Message.Body {
   /// Whether only a leader sends it.
-  fileprivate var isFromLeader: Bool {
+  var isFromLeader: Bool {
     switch self {
-    case .appendRequest, .heartbeatRequest, .leaseRequest, .commitAdvanced, .timeoutNow, .promiseRecalled,
+    case .appendRequest, .heartbeatRequest, .leaseRequest, .restOffer, .commitAdvanced, .timeoutNow, .promiseRecalled,
       .promiseAnswer, .readIndexResponse, .foreignDisk:
       return true
     case .preVoteRequest, .preVoteResponse, .voteRequest, .voteResponse, .appendAccepted, .appendRejected,
-      .heartbeatResponse, .leaseGranted, .promiseKept, .promiseQuestion, .readIndexRequest:
+      .heartbeatResponse, .leaseGranted, .restAgreed, .promiseKept, .promiseQuestion, .readIndexRequest:
       return false
     }
   }
@@ -60,10 +60,11 @@ extension Message.Body {
   fileprivate var isAnswer: Bool {
     switch self {
     case .preVoteResponse, .voteResponse, .appendAccepted, .appendRejected, .heartbeatResponse, .leaseGranted,
-      .promiseKept:
+      .restAgreed, .promiseKept:
       return true
     case .preVoteRequest, .voteRequest, .appendRequest, .heartbeatRequest, .leaseRequest, .commitAdvanced, .timeoutNow,
-      .promiseRecalled, .promiseQuestion, .promiseAnswer, .readIndexRequest, .readIndexResponse, .foreignDisk:
+      .restOffer, .promiseRecalled, .promiseQuestion, .promiseAnswer, .readIndexRequest, .readIndexResponse,
+      .foreignDisk:
       return false
     }
   }

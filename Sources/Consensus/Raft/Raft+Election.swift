@@ -12,7 +12,8 @@ extension Raft {
   var hasLiveLeader: Bool {
     if role == .leader { return true }
     guard let leaderID, let contact = lastLeaderContact else { return false }
-    return now < contact + (leaderID == brokenLeaderID ? silenceOfBroken : options.electionTimeoutMilliseconds)
+    let patience = leaderID == brokenLeaderID ? silenceOfBroken : options.electionTimeoutMilliseconds
+    return now < max(contact + patience, rest.trustedUntil)
   }
 
   // A leader that is alive despite a broken connection is heard from within this time.
@@ -20,7 +21,7 @@ extension Raft {
 
   /// Resets the election timeout after hearing from the leader.
   mutating func expectLeader() {
-    lastLeaderContact = now
+    (lastLeaderContact, rest) = (now, Rest())
     electionDeadline = now + (leaderID == brokenLeaderID ? silenceOfBroken + promptWait() : electionWait())
   }
 
@@ -73,7 +74,7 @@ extension Raft {
   }
 
   /// The delay before an early campaign; voters are staggered by rank.
-  private mutating func promptWait() -> UInt64 {
+  mutating func promptWait() -> UInt64 {
     var rank: UInt64 = 0
     for member in configuration.members
     where member.id < id && member.id != lostLeaderID && configuration.isVoter(member.id) {
@@ -97,7 +98,7 @@ extension Raft {
       electionDeadline = firstCampaign + promptWait()
       return
     }
-    role = .preCandidate
+    (role, rest) = (.preCandidate, Rest())
     lostLeaderID = leaderID ?? lostLeaderID
     leaderID = nil
     lastLeaderContact = nil
@@ -108,7 +109,7 @@ extension Raft {
   }
 
   mutating func campaign(isTransfer: Bool) {
-    role = .candidate
+    (role, rest) = (.candidate, Rest())
     leaderID = nil
     lastLeaderContact = nil
     votes = [:]
@@ -145,16 +146,19 @@ extension Raft {
     if role == .leader { abandonLeadership() }
     if role != .follower { electionDeadline = now + electionWait() }
     if term > hardState.term { setHardState(HardState(term: term)) }
-    role = .follower
+    (role, rest) = (.follower, Rest())
     leaderID = leader
     lastLeaderContact = leader == nil ? nil : now
     votes = [:]
   }
 
   mutating func receivePreVoteRequest(_ message: Message, lastIndex: UInt64, lastTerm: UInt64) {
-    let isGranted =
-      message.term > hardState.term && !hasLiveLeader && isVoteFree
-      && mayVote(lastIndex: lastIndex, lastTerm: lastTerm)
+    let isRecent = mayVote(lastIndex: lastIndex, lastTerm: lastTerm)
+    let isGranted = message.term > hardState.term && !hasLiveLeader && isVoteFree && isRecent
+    if !isRecent, role == .follower, leaderID == nil, brokenLeaderID != nil, promptCampaigns == 1 {
+      // The voter whose turn came before this one's is behind, so there is nobody to wait for.
+      electionDeadline = min(electionDeadline, firstCampaign)
+    }
     send(
       .preVoteResponse(isGranted: isGranted), to: message.from, term: isGranted ? message.term : hardState.term)
   }

@@ -9,6 +9,7 @@ extension Raft {
     uncommitted = UncommittedBytes()
     reads = PendingReads()
     lease = LeadersLease()
+    rest = Rest(workedAt: now)
     isLateTickExcused = false
     heartbeatDeadline = now + options.heartbeatMilliseconds
     quorumCheckDeadline = now + options.electionTimeoutMilliseconds
@@ -29,6 +30,7 @@ extension Raft {
   }
 
   mutating func tickLeader() {
+    if now >= heartbeatDeadline { endRest() }
     if now >= spareDeadline { (spareDeadline, isReplicationDue) = (.max, true) }
     let isReckless = options.mutants.contains(.leadsWithHungDisk)
     let stalled =
@@ -79,6 +81,7 @@ extension Raft {
   /// Appends an entry to this node's log; the next flush writes and sends it.
   @discardableResult
   mutating func append(_ kind: Entry.Kind, _ payload: [UInt8]) -> UInt64 {
+    wake()
     if commitIndex == terms.lastIndex { commitAwaitedSince = now }
     let entry = Entry(index: terms.lastIndex + 1, term: hardState.term, kind: kind, payload: payload)
     terms.append(index: entry.index, term: entry.term)

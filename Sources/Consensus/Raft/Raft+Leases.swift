@@ -30,9 +30,11 @@ extension Raft {
     }
   }
 
+  private var askedMilliseconds: UInt64 { min(options.askedLeaseMilliseconds, options.leaseMilliseconds) }
+
   /// How much of a lease the leader uses.
   private var usableMilliseconds: UInt64 {
-    options.mutants.contains(.trustsClocks) ? options.leaseMilliseconds : options.leaseMilliseconds * 3 / 4
+    options.mutants.contains(.trustsClocks) ? askedMilliseconds : askedMilliseconds * 3 / 4
   }
 
   /// Whether this node leads and has a lease at the given time.
@@ -46,18 +48,15 @@ extension Raft {
     guard role == .leader, options.leaseMilliseconds > 0, commitIndex >= firstIndexOfTerm else { return false }
     lease.isWanted = true
     guard holdsLease(atMilliseconds: time) else { return false }
-    if max(now, time) + usableMilliseconds / 4 > leaseEnd, reads.round == reads.confirmedRound {
+    if max(now, time) + usableMilliseconds / 3 > leaseEnd, reads.round == reads.confirmedRound {
       lease.isRoundDue = true
     }
     return true
   }
 
-  /// The message of a confirmation round, which may ask for a lease.
-  func roundRequest(commitIndex: UInt64, asksForLease: Bool) -> Message.Body {
-    guard asksForLease else { return .heartbeatRequest(commitIndex: commitIndex, round: reads.round) }
-    return .leaseRequest(
-      commitIndex: commitIndex, round: reads.round, milliseconds: options.leaseMilliseconds,
-      end: now + usableMilliseconds)
+  func leaseRequest(commitIndex: UInt64) -> Message.Body {
+    .leaseRequest(
+      commitIndex: commitIndex, round: reads.round, milliseconds: askedMilliseconds, end: now + usableMilliseconds)
   }
 
   /// Whether the next round asks for a lease.

@@ -6,6 +6,7 @@ extension Raft {
       return
     }
     guard isHeard(message) else { return }
+    if message.body.isWork { wake() }
     switch message.body {
     case .preVoteRequest(let lastIndex, let lastTerm):
       return receivePreVoteRequest(message, lastIndex: lastIndex, lastTerm: lastTerm)
@@ -46,6 +47,11 @@ extension Raft {
         receiveCommitIndex(commitIndex, from: from)
         grantLease(to: from, round: round, milliseconds: milliseconds, end: end)
       }
+    case .restOffer(let commitIndex, let round, let milliseconds):
+      if follow(from) {
+        receiveCommitIndex(commitIndex, from: from)
+        receiveRestOffer(from: from, round: round, milliseconds: milliseconds)
+      }
     case .commitAdvanced(let commitIndex):
       if follow(from) { receiveCommitIndex(commitIndex, from: from) }
     case .promiseRecalled(let position):
@@ -61,6 +67,7 @@ extension Raft {
         from: from, previousIndex: previousIndex, hintIndex: hintIndex, hintTerm: hintTerm, round: round)
     case .heartbeatResponse(let round): receiveHeartbeatResponse(from: from, round: round)
     case .leaseGranted(let round, let end): receiveLease(from: from, round: round, end: end)
+    case .restAgreed(let round): receiveRestAgreed(from: from, round: round)
     case .timeoutNow:
       if role != .leader, mayCampaign, !isDiskStalled { campaign(isTransfer: true) }
     case .readIndexRequest(let id): readIndex(id: id, from: from)
@@ -75,7 +82,7 @@ extension Raft {
   /// Tells a sender with an old term about the new one, if its message expects an answer.
   private mutating func answerStale(_ message: Message) {
     switch message.body {
-    case .appendRequest, .heartbeatRequest, .leaseRequest, .promiseRecalled:
+    case .appendRequest, .heartbeatRequest, .leaseRequest, .restOffer, .promiseRecalled:
       send(.heartbeatResponse(round: 0), to: message.from)
     case .voteRequest: send(.voteResponse(isGranted: false), to: message.from)
     case .readIndexRequest(let id): send(.readIndexResponse(id: id, index: nil), to: message.from)

@@ -59,12 +59,22 @@ extension Raft {
       isReplicationDue = true
     }
     let asksForLease = takeLeaseWish()
+    if asksForLease { rest.workedAt = now }
+    rest.offeredRound = mayOfferRest ? reads.round : 0
     for slot in progress.indices {
       let known = min(commitIndex, progress[slot].matchIndex)
       progress[slot].sentCommitIndex = max(progress[slot].sentCommitIndex, known)
       send(roundRequest(commitIndex: known, asksForLease: asksForLease), to: progress[slot].id)
     }
     releaseReads()
+    restIfAgreed()
+  }
+
+  /// The message of a round, which may ask for a lease or offer a rest.
+  private func roundRequest(commitIndex: UInt64, asksForLease: Bool) -> Message.Body {
+    if asksForLease { return leaseRequest(commitIndex: commitIndex) }
+    guard rest.offeredRound > 0 else { return .heartbeatRequest(commitIndex: commitIndex, round: reads.round) }
+    return .restOffer(commitIndex: commitIndex, round: reads.round, milliseconds: options.restMilliseconds)
   }
 
   mutating func releaseReads() {

@@ -82,6 +82,8 @@ package struct Raft: Sendable, ~Copyable {
   // The end of the leases that this node has granted.
   var grantedUntil: UInt64 = 0
 
+  var rest = Rest()
+
   // Campaigning. This node's own vote counts once it is durable.
   var votes: [NodeID: Bool] = [:]
   var isOwnVoteDurable = false
@@ -190,6 +192,7 @@ package struct Raft: Sendable, ~Copyable {
   package mutating func step(_ input: Input, atMilliseconds now: UInt64, into buffer: inout [Effect]) {
     precondition(buffer.isEmpty, "effects would be carried out in the wrong order")
     self.now = max(self.now, now)
+    if input.isWork { wake() }
     switch input {
     case .tick: tick()
     case .receive(let message): receive(message)
@@ -207,6 +210,7 @@ package struct Raft: Sendable, ~Copyable {
     case .disconnected(let peer): disconnected(peer)
     case .diskFull(let isFull): setDiskFull(isFull)
     case .campaign: if role != .leader { preCampaign() }
+    case .wake: break
     }
     announceRole()
     swap(&buffer, &effects)

@@ -45,6 +45,9 @@ extension Message {
       }
     case .leaseGranted(let round, let end):
       wire.heartbeatResponse = .with { ($0.round, $0.leaseEnd) = (round, end) }
+    case .restOffer(let commit, let round, let milliseconds):
+      wire.heartbeatRequest = .with { ($0.commitIndex, $0.round, $0.restMilliseconds) = (commit, round, milliseconds) }
+    case .restAgreed(let round): wire.heartbeatResponse = .with { ($0.round, $0.rests) = (round, true) }
     case .commitAdvanced(let commit): wire.commitAdvanced = .with { $0.commitIndex = commit }
     case .timeoutNow: wire.timeoutNow = .init()
     case .readIndexRequest(let id): wire.readIndexRequest = .with { $0.id = id }
@@ -85,6 +88,9 @@ extension Message.Body {
       guard body.leaseMilliseconds < 1 << 32 else { throw MalformedMessage(description: "an endless lease") }
       self = .leaseRequest(
         commitIndex: body.commitIndex, round: body.round, milliseconds: body.leaseMilliseconds, end: body.leaseEnd)
+    case .heartbeatRequest(let body) where body.restMilliseconds > 0:
+      self = .restOffer(commitIndex: body.commitIndex, round: body.round, milliseconds: body.restMilliseconds)
+    case .heartbeatResponse(let body) where body.rests: self = .restAgreed(round: body.round)
     case .heartbeatRequest(let body): self = .heartbeatRequest(commitIndex: body.commitIndex, round: body.round)
     case .heartbeatResponse(let body):
       if body.promiseQuestion != 0 {

@@ -150,11 +150,7 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
         isLeaving: core.raft.configuration.isVoter(member.id) && !core.raft.configuration.voters.contains(member.id),
         matchIndex: !isLeader ? nil : isSelf ? core.raft.durableIndex : progress?.matchIndex,
         isAlive: !isLeader
-          ? nil
-          : isSelf
-            || progress.map {
-              $0.lastContactMilliseconds + configuration.raft.electionTimeoutMilliseconds >= nowMilliseconds
-            } ?? false)
+          ? nil : isSelf || progress.map { core.raft.isAlive($0, atMilliseconds: nowMilliseconds) } ?? false)
     }
     return ReplicaStatus(
       role: core.raft.role, isReady: core.isReady, term: core.raft.hardState.term, leaderID: core.raft.leaderID,
@@ -171,6 +167,9 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
   package var contactMilliseconds: UInt64? {
     core.raft.contactMilliseconds.map { now > $0 ? now - $0 : 0 }
   }
+
+  /// Ends the group's rest, because somebody waits for its leader or depends on fresh news of it.
+  package func wake() { handle(.wake) }
 
   /// The leader, if known.
   package var leaderID: UInt64? { core.raft.leaderID }

@@ -37,6 +37,8 @@ extension ReplicaCore {
     case snapshotReceived(SnapshotMetadata, from: NodeID, term: UInt64)
     /// The disk has become full, or has space again.
     case diskFull(Bool)
+    /// See `Input.wake`.
+    case wake
     /// The replica ends: all pending requests fail with `stopped`, and further events are ignored.
     case stopped
   }

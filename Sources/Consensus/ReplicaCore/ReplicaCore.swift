@@ -93,6 +93,7 @@ package struct ReplicaCore: Sendable, ~Copyable {
     case .snapshotReceived(let metadata, let leader, let term):
       step(.snapshotReceived(metadata, from: leader, term: term))
     case .diskFull(let isFull): step(.diskFull(isFull))
+    case .wake: step(.wake)
     case .stopped: stopped()
     }
   }

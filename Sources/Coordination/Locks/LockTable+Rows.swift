@@ -14,9 +14,11 @@ extension LockTable {
     package var strength: RowLockStrength
     package init(_ key: RowKey, _ strength: RowLockStrength) {
       self.key = key
-      name = key.hashValue
+      name = Self.name(of: key)
       self.strength = strength
     }
+
+    fileprivate static func name(of key: RowKey) -> Int { key.withUnsafeBytes { QuickHash.of($0, seed: 0) } }
   }
 
   /// What to do after a statement that ran alongside others.
@@ -112,7 +114,7 @@ extension LockTable {
 
   /// Releases single rows, which the owner has only read; returns the waits that are granted.
   package mutating func releaseRows(_ tablet: TabletID, _ keys: Set<RowKey>, by owner: Owner) -> [Ticket] {
-    let names = keys.sorted { $0.lexicographicallyPrecedes($1) }.map(\.hashValue)
+    let names = keys.sorted { $0.lexicographicallyPrecedes($1) }.map(Row.name(of:))
     rows[tablet]?.names[owner]?.removeAll(where: Set(names).contains)
     return release(names, of: tablet, by: owner)
   }

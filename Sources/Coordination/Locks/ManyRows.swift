@@ -9,23 +9,36 @@ package protocol FrozenRows: Sendable {
 ///
 /// Beyond some number they are spread over many tables, so that no growth of one holds up the loop.
 package struct RecentRows: FrozenRows {
+  /// A name is a hash value already, so one multiplication mixes it with a table's seed.
+  private struct Name: Hashable {
+    let value: Int
+    func _rawHashValue(seed: Int) -> Int {
+      let (high, low) = UInt(bitPattern: value ^ seed).multipliedFullWidth(by: 0x9E37_79B9_7F4A_7C15)
+      return Int(bitPattern: high ^ low)
+    }
+  }
+
   private static let spreadCount = 1 << 16
   private static let spreadTables = 1024
 
-  package private(set) var tables: [[Int: RowLockStrength]] = [[:]]
+  private var tables: [[Name: RowLockStrength]] = [[:]]
   package private(set) var count = 0
 
+  package func forEach(_ body: (_ name: Int, RowLockStrength) -> Void) {
+    for table in tables { for (name, strength) in table { body(name.value, strength) } }
+  }
+
   package fileprivate(set) subscript(name: Int) -> RowLockStrength? {
-    get { tables[name & (tables.count - 1)][name] }
+    get { tables[name & (tables.count - 1)][Name(value: name)] }
     set {
       let place = name & (tables.count - 1)
       count -= tables[place].count
-      tables[place][name] = newValue
+      tables[place][Name(value: name)] = newValue
       count += tables[place].count
       guard tables.count == 1, count > Self.spreadCount else { return }
       let first = tables[0]
       (tables, count) = (Array(repeating: [:], count: Self.spreadTables), 0)
-      for (name, strength) in first { self[name] = strength }
+      for (name, strength) in first { self[name.value] = strength }
     }
   }
 }

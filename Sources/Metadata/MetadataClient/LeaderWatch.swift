@@ -64,7 +64,8 @@ final class LeaderWatch {
     for endpoint in channels.others(than: suspect) {
       guard questions.values.contains(where: { $0.endpoint == suspect }), timer != nil else { return }
       guard
-        let status = try? await MetadataStatus.ask(channels.channel(endpoint), timeoutMilliseconds: 200),
+        let status = try? await MetadataStatus.ask(
+          channels.channel(endpoint), missesLeader: true, timeoutMilliseconds: 200),
         let leader = status.leaderAddress, leader != suspect
       else { continue }
       channels.leader = leader

@@ -103,10 +103,14 @@ package struct MetadataStatus: Sendable, Hashable {
   }
 
   /// Asks a meta node.
+  ///
+  /// - Parameter missesLeader: the caller waits for a leader that does not answer.
   @LoopActor
-  package static func ask(_ channel: RPCChannel, timeoutMilliseconds: Int) async throws(RPCError) -> MetadataStatus {
+  package static func ask(_ channel: RPCChannel, missesLeader: Bool = false, timeoutMilliseconds: Int)
+    async throws(RPCError) -> MetadataStatus
+  {
     MetadataStatus(
       try await channel.unary(
-        MetadataMethods.status, Kunlog_Metadata_V1_StatusRequest(), timeoutMilliseconds: timeoutMilliseconds))
+        MetadataMethods.status, .with { $0.missesLeader = missesLeader }, timeoutMilliseconds: timeoutMilliseconds))
   }
 }

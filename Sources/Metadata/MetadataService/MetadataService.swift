@@ -63,7 +63,10 @@ final class MetadataService {
     server.handleStream(MetadataMethods.subscribe) { [self] request, writer, context, end in
       subscribe(request, writer, context, end)
     }
-    server.handle(MetadataMethods.status) { [self] _, _ in status }
+    server.handle(MetadataMethods.status) { [self] request, _ in
+      if request.missesLeader { replica.wake() }
+      return status
+    }
   }
 
   /// Refuses a client of another cluster. An empty id is accepted: the client does not know it yet.

@@ -63,6 +63,7 @@ final class Subscription {
 
   /// Starts; call it once.
   func begin() {
+    keepAwake()
     // A replica that has just started may have applied little of what is committed, and its image would be outdated.
     guard request.wantImage else { return pump() }
     work { [self] in try await service.confirm() }
@@ -146,14 +147,21 @@ final class Subscription {
   /// Called periodically.
   func sweep() {
     guard !isOver else { return }
+    keepAwake()
     do throws(RPCError) { try checkStaleness() } catch { return finish(error) }
     let silence = milliseconds(since: lastSent)
     if !writer.isReady, silence > Self.stallMilliseconds { cursor.dropPending() }
     if silence >= bookmarkMilliseconds { pump() }
   }
 
+  /// The heartbeats of a resting group are too rare for a low limit on staleness.
+  private func keepAwake() {
+    if let staleness, staleness < 2 * service.replica.configuration.raft.restMilliseconds { service.replica.wake() }
+  }
+
   private func checkStaleness() throws(RPCError) {
-    guard let staleness else { return }
+    // A group that rested at the start needs a moment to wake.
+    guard let staleness, milliseconds(since: start) > 100 else { return }
     let contact = service.replica.contactMilliseconds ?? UInt64(milliseconds(since: start))
     guard contact > staleness else { return }
     throw RPCError(

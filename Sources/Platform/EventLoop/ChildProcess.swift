@@ -120,7 +120,7 @@ package final class ChildProcess {
     guard status == 0 else {
       onExit = nil
       pipes.forEach { $0.close() }
-      closeHandle()
+      closeAndRelease(handle)
       throw SpawnError(executable: executable, reason: uvMessage(status))
     }
     pid = handle.pointee.pid
@@ -173,7 +173,7 @@ package final class ChildProcess {
 
   private func ended(_ exit: ChildExit) {
     self.exit = exit
-    closeHandle()
+    closeAndRelease(handle)
     reportExit()
   }
 
@@ -192,20 +192,13 @@ package final class ChildProcess {
     body?(exit)
   }
 
-  private func closeHandle() {
-    uv_close(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self)) { handle in
-      guard let data = handle?.pointee.data else { return }
-      onLoop(data, ChildProcess.self) { $0.handle.deallocate() }
-      Unmanaged<ChildProcess>.fromOpaque(data).release()
-    }
-  }
 }
 
 /// The read end of a pipe to which a child writes.
 @LoopActor
 private final class ChildPipe {
   private let handle: UnsafeMutablePointer<uv_pipe_t> = .allocate(capacity: 1)
-  private let memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 14, alignment: 16)
+  private nonisolated(unsafe) let memory = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 14, alignment: 16)
   private let onBytes: @LoopActor @Sendable (UnsafeRawBufferPointer) -> Void
   private var onEnd: (@LoopActor () -> Void)?
   private(set) var isOpen = true
@@ -216,6 +209,8 @@ private final class ChildPipe {
     // Released when libuv has closed the handle.
     handle.pointee.data = Unmanaged.passRetained(self).toOpaque()
   }
+
+  deinit { memory.deallocate() }
 
   var stream: UnsafeMutablePointer<uv_stream_t> {
     UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_stream_t.self)
@@ -245,14 +240,7 @@ private final class ChildPipe {
     isOpen = false
     let ended = onEnd
     onEnd = nil
-    uv_close(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self)) { handle in
-      guard let data = handle?.pointee.data else { return }
-      onLoop(data, ChildPipe.self) {
-        $0.handle.deallocate()
-        $0.memory.deallocate()
-      }
-      Unmanaged<ChildPipe>.fromOpaque(data).release()
-    }
+    closeAndRelease(handle)
     ended?()
   }
 }

@@ -27,7 +27,7 @@ package final class HandoverPipe {
   }
 
   private let handle = UnsafeMutablePointer<uv_pipe_t>.allocate(capacity: 1)
-  private let purpose = UnsafeMutablePointer<CChar>.allocate(capacity: 1)
+  private nonisolated(unsafe) let purpose = UnsafeMutablePointer<CChar>.allocate(capacity: 1)
   private var onConnection: (@LoopActor (Connection?, UInt8) -> Void)?
   private var onEnd: (@LoopActor () -> Void)?
   private var isOpen = true
@@ -45,6 +45,8 @@ package final class HandoverPipe {
     // Released when libuv has closed the handle.
     handle.pointee.data = Unmanaged.passRetained(self).toOpaque()
   }
+
+  deinit { purpose.deallocate() }
 
   private var stream: UnsafeMutablePointer<uv_stream_t> {
     UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_stream_t.self)
@@ -89,13 +91,6 @@ package final class HandoverPipe {
   package func close() {
     guard isOpen else { return }
     (isOpen, onConnection, onEnd) = (false, nil, nil)
-    uv_close(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self)) { handle in
-      guard let data = handle?.pointee.data else { return }
-      onLoop(data, HandoverPipe.self) {
-        $0.handle.deallocate()
-        $0.purpose.deallocate()
-      }
-      Unmanaged<HandoverPipe>.fromOpaque(data).release()
-    }
+    closeAndRelease(handle)
   }
 }

@@ -193,6 +193,15 @@ func uvMessage(_ status: Int32) -> String {
   status < 0 ? String(cString: uv_strerror(status)) : "success"
 }
 
+/// Closes a handle that was allocated by itself and whose `data` retains its owner. Both are freed when libuv is done with them.
+func closeAndRelease<Handle>(_ handle: UnsafeMutablePointer<Handle>) {
+  uv_close(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self)) { handle in
+    guard let handle, let owner = handle.pointee.data else { return }
+    handle.deallocate()
+    Unmanaged<AnyObject>.fromOpaque(owner).release()
+  }
+}
+
 /// Calls the closure on the loop with the owner that a handle's `data` points to.
 @inline(__always)
 func onLoop<Owner: AnyObject & Sendable>(

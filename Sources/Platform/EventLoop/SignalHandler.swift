@@ -21,10 +21,6 @@ package final class SignalHandler {
   package func cancel() {
     guard body != nil else { return }
     body = nil
-    uv_close(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self)) { handle in
-      guard let data = handle?.pointee.data else { return }
-      onLoop(data, SignalHandler.self) { $0.handle.deallocate() }
-      Unmanaged<SignalHandler>.fromOpaque(data).release()
-    }
+    closeAndRelease(handle)
   }
 }

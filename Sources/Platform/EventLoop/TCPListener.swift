@@ -55,11 +55,7 @@ package final class TCPListener {
   /// Stops listening; accepted connections stay open.
   package func close() {
     guard handshakes.take() != nil else { return }
-    uv_close(UnsafeMutableRawPointer(handle).assumingMemoryBound(to: uv_handle_t.self)) { handle in
-      guard let data = handle?.pointee.data else { return }
-      onLoop(data, TCPListener.self) { $0.handle.deallocate() }
-      Unmanaged<TCPListener>.fromOpaque(data).release()
-    }
+    closeAndRelease(handle)
   }
 
   private func accept(_ status: Int32) {

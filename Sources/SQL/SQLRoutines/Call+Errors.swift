@@ -6,16 +6,18 @@ extension Call {
   func run(_ body: [Program.Step], _ handlers: [(states: [String], body: [Program.Step])], state slot: Int)
     throws(SQLError) -> Jump?
   {
-    let savepoint = try host.ask(.setSavepoint).count
+    let savepoint = try ask(.setSavepoint).count
     do {
+      guardedBlocks += 1
+      defer { guardedBlocks -= 1 }
       let jump = try run(body)
-      try host.ask(.endSavepoint(savepoint, keeps: true))
+      try ask(.endSavepoint(savepoint, keeps: true))
       return jump
     } catch {
       let (error, code) = (inContext(error), error.sqlState.rawValue)
       let names = [code, code.prefix(2) + "000"] + (code == "57014" || code == "P0004" ? [] : ["others"])
       guard let handler = handlers.first(where: { $0.states.contains(where: names.contains) }) else { throw error }
-      try host.ask(.endSavepoint(savepoint, keeps: false))
+      try ask(.endSavepoint(savepoint, keeps: false))
       (variables[slot], variables[slot + 1], isInContext) = (Value(code), Value(error.message), false)
       let outer = exchange(&caught, with: error)
       defer { caught = outer }
@@ -52,7 +54,7 @@ extension Call {
       hint: given["hint"], schema: given["schema"],
       table: given["table"], column: given["column"], constraint: given["constraint"], dataType: given["datatype"])
     guard level != "exception" else { throw error }
-    try host.ask(.notice(level: level, error.within(context)))
+    try ask(.notice(level: level, error.within(context)))
   }
 
   func diagnostic(_ item: String, isStacked: Bool) throws(SQLError) -> Value {

@@ -62,12 +62,22 @@ extension Call {
     var answer = RoutineAnswer()
     for var statement in try statements(source) {
       statement.keptRows = rows
-      do { answer = try host.ask(mysql.isTopLevel ? topLevel(.planned(statement)) : .run(statement)) } catch {
-        throw routine.function.isProcedural && routine.program.mysql == nil
-          ? error.within("SQL statement \"\(statement.text)\"") : error
-      }
+      answer = try run(statement)
     }
     return answer
+  }
+
+  /// - Parameter runs: the values of several runs, in place of the statement's own.
+  func run(_ statement: NestedStatement, together runs: [[StoredValue]]? = nil) throws(SQLError) -> RoutineAnswer {
+    // Their error is not this statement's.
+    try sendHeldWrites()
+    do {
+      if let runs { return try ask(.runTogether(statement, runs)) }
+      return try ask(mysql.isTopLevel ? topLevel(.planned(statement)) : .run(statement))
+    } catch {
+      throw routine.function.isProcedural && routine.program.mysql == nil
+        ? error.within("SQL statement \"\(statement.text)\"") : error
+    }
   }
 
   /// A SELECT of one expression does not need the session, unless the name of its column matters.
@@ -84,7 +94,13 @@ extension Call {
   func run(_ source: Program.Source, into targets: [Program.Target]?, isStrict: Bool) throws(SQLError) {
     let answer: RoutineAnswer
     var isSingle = isStrict
-    if case .query(let sql) = source {
+    if case .query(let sql) = source, targets == nil, sql.tree.writtenRelation != nil, routine.program.mysql == nil {
+      var statement = try statement(sql.text, sql.tree, sql.names, variables)
+      statement.keptRows = 0
+      guard let written = try write(statement, number: sql.number) else { return }
+      answer = written
+      setFound(answer.count > 0)
+    } else if case .query(let sql) = source {
       answer = try run(sql, keeping: 1, needsNames: takesRow(targets ?? []))
       if answer.columns != nil || sql.tree.writtenRelation != nil { setFound(answer.count > 0) }
       isSingle = isSingle || sql.tree.writtenRelation != nil
@@ -153,10 +169,10 @@ extension Call {
       throw SQLError(SQLState(rawValue: "42P11"), "a cursor needs one SELECT")
     }
     if variables[slot].isNull {
-      try assign(Value("<unnamed portal \(host.ask(.cursorNumber).count)>"), to: .init(slot))
+      try assign(Value("<unnamed portal \(ask(.cursorNumber).count)>"), to: .init(slot))
     }
     statement.tree = .cursor(.declare(.init(name: try cursorName(slot), query: query, isScroll: isScroll)))
-    try host.ask(.run(statement))
+    try ask(.run(statement))
   }
 
   func fetch(_ slot: Int, _ written: CursorStatement.Direction, count: Program.SQL?, into targets: [Program.Target])
@@ -172,7 +188,7 @@ extension Call {
         case .relative: .relative(number)
         }
     }
-    let answer = try host.ask(
+    let answer = try ask(
       .run(
         NestedStatement(
           text: "FETCH", tree: .cursor(.fetch(name: cursorName(slot), direction, isMove: false)), keptRows: 1)))

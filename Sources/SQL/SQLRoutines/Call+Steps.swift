@@ -71,12 +71,12 @@ extension Call {
     case .fetch(let slot, let direction, let count, let targets):
       try fetch(slot, direction, count: count, into: targets)
     case .close(let slot):
-      try host.ask(.run(NestedStatement(text: "CLOSE", tree: .cursor(.close(name: cursorName(slot))))))
+      try ask(.run(NestedStatement(text: "CLOSE", tree: .cursor(.close(name: cursorName(slot))))))
     case .endTransaction(let commits, let isChained):
       guard routine.function.isProcedure else {
         throw SQLError(SQLState(rawValue: "2D000"), "invalid transaction termination")
       }
-      try host.ask(.endTransaction(commits: commits, isChained: isChained))
+      try ask(.endTransaction(commits: commits, isChained: isChained))
     }
     return nil
   }

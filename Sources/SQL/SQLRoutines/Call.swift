@@ -26,6 +26,11 @@ final class Call {
   /// Whether the error on its way out names this call in its context already.
   var isInContext = false
   var mysql = MySQLState()
+  /// The blocks with EXCEPTION whose body is running.
+  var guardedBlocks = 0
+  /// The numbers of the writes whose runs may be held.
+  var repeatableWrites: Set<Int> = []
+  var held: HeldWrites?
   /// Those that are known to fit the variables' present types.
   private var plans: [ExpressionPlan?]
 
@@ -51,11 +56,12 @@ final class Call {
     do {
       // After an error, the rollback leaves it.
       guard routine.program.mysql == nil else { return try asStoredProgram(body) }
-      if routine.changesSession { try host.ask(.enter(routine.function)) }
+      if routine.changesSession { try ask(.enter(routine.function)) }
       let value = try body()
-      if routine.changesSession { try host.ask(.leave) }
+      try sendHeldWrites()
+      if routine.changesSession { try ask(.leave) }
       return value
-    } catch { throw inContext(error) }
+    } catch { throw inContext(firstError(error)) }
   }
 
   private func body() throws(SQLError) -> Value {
@@ -110,7 +116,7 @@ final class Call {
   func forEachPart(of answer: RoutineAnswer, _ body: (RoutineAnswer) throws(SQLError) -> Bool) throws(SQLError) {
     var part = answer
     while try body(part), let rest = part.rest {
-      part = try host.ask(.nextRows(rest))
+      part = try ask(.nextRows(rest))
       part.columns = answer.columns
     }
   }

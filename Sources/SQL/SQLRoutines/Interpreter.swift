@@ -131,6 +131,7 @@ package final class Interpreter {
 
   func evaluate(_ expression: RoutineExpression, _ plan: ExpressionPlan, _ variables: [Value]) throws(SQLError) -> Value
   {
+    if expression.isVolatile || expression.dependencies.runsRoutines { try calls.last?.sendHeldWrites() }
     var values = [StoredValue](repeating: .null, count: plan.places.count)
     for place in expression.dependencies.variables {
       values[place] = variables[plan.places[place].slot][plan.places[place].field]

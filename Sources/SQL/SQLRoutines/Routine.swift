@@ -11,6 +11,8 @@ final class Routine {
   let function: FunctionDefinition
   let program: Program
   let changesSession: Bool
+  /// Whether it never asks how many rows a statement has met.
+  let ignoresRowCounts: Bool
   /// By the number of the expression. There are several if its variables have had several types.
   var plans: [[ExpressionPlan]]
   /// Declared types by slot; valid in one generation of the interpreter.
@@ -27,6 +29,7 @@ final class Routine {
     let program = if let known = given ?? stored?.program { known } else { try function.program() }
     self.program = program
     changesSession = function.isSecurityDefiner || !function.settings.isEmpty
+    ignoresRowCounts = program.words.isDisjoint(with: ["found", "diagnostics"])
     fits = program.variables.map { variable in
       variable.mysqlType.flatMap(MySQLType.init(encoded:)).map { program.fit($0, variable.name) }
     }

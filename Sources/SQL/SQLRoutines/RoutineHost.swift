@@ -18,6 +18,8 @@ package protocol RoutineHost: AnyObject {
 /// What only the session can do.
 package enum RoutineRequest: Sendable {
   case run(NestedStatement)
+  /// Runs a write with each of the values. Unless the answer says `runsTogether`, nothing is written.
+  case runTogether(NestedStatement, [[StoredValue]])
   case notice(level: String, SQLError)
   /// The answer's count is the savepoint's number.
   case setSavepoint
@@ -73,6 +75,8 @@ package struct RoutineAnswer: Sendable {
   /// The first key that an INSERT has generated.
   package var insertID: Int64?
   package var values: [MySQLValue] = []
+  /// Whether several runs of this write can travel together.
+  package var runsTogether = false
 
   package init(count: Int = 0) { self.count = count }
 }

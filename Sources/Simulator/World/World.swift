@@ -230,6 +230,9 @@ struct WorldSettings {
     }
     if options.seed > 1_000, leases.below(3) == 0 { replica.applyDelayMilliseconds = leases.between(5, 100) }
     if options.seed > 1_000, leases.below(2) == 0 { replica.raft.spareIntervalMilliseconds = leases.between(2, 20) }
+    if options.seed > 1_000, leases.below(2) == 0 {
+      replica.raft.restMilliseconds = replica.raft.heartbeatMilliseconds * leases.between(1, 8)
+    }
     options.mutant?.turnOn(&self)
     let cycle = (options.cycleSeconds ?? min(options.seconds, 600)) * 1_000_000
     calmMicroseconds = min(90_000_000, cycle * 2 / 5)

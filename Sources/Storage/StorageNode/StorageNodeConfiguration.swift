@@ -64,8 +64,9 @@ package struct StorageNodeConfiguration: Sendable {
     // A busy disk stalls for a second or two, and a change of leader rolls open transactions back.
     replica.raft.diskGraceMilliseconds = 4000
     replica.raft.announcesCommits = false
-    // Long enough for heartbeats to renew it.
-    replica.raft.leaseMilliseconds = 90
+    // An election waits for what is left of a lease. Leaders of older versions ask for the longer one.
+    (replica.raft.leaseMilliseconds, replica.raft.askedLeaseMilliseconds) = (90, 60)
+    replica.raft.restMilliseconds = 1000
     replica.raft.spareIntervalMilliseconds = 10
     replica.applyDelayMilliseconds = 400
     replica.keepsSegmentIndexes = true

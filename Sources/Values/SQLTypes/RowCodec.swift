@@ -122,9 +122,11 @@ package struct RowReader: Sendable {
       return .real(Double(bitPattern: try eightBytes()))
     case 3:
       let range = try counted()
-      guard let text = String(validating: bytes[range], as: UTF8.self) else {
-        throw .invalidUTF8(offset: range.lowerBound)
+      let text = bytes.withUnsafeBytes { all in
+        let part = UnsafeRawBufferPointer(rebasing: all[range])
+        return part.isPlainASCII ? String(decoding: part, as: UTF8.self) : String(validating: part, as: UTF8.self)
       }
+      guard let text else { throw .invalidUTF8(offset: range.lowerBound) }
       return .text(text)
     case 4:
       return .blob(Array(bytes[try counted()]))

@@ -7,10 +7,11 @@ import Raft
 ///     disks prompt               writes are durable at once      disks slow   only by `1 written` (the default)
 ///     unannounced                nodes made later do not tell at once what is committed
 ///     lease 40                   nodes made later grant leases of 40 ms
+///     rest 1000                  nodes made later rest for 1000 ms at a time
 ///     identities                 the disks of nodes made later have ids: 10 for node 1, 20 for node 2
 ///     1 blank                    (crashed) node 1 has a new disk, with the next id
 ///     time 600                   the clock shows 600 ms
-///     1 tick                     the same for: campaign, written, crash, restart, status
+///     1 tick                     the same for: campaign, wake, written, crash, restart, status, deadline
 ///     1 propose a b              two commands
 ///     1 connected 2              also: disconnected 2, transfer 2
 ///     1 read 7                   a linearizable read with number 7
@@ -60,6 +61,7 @@ struct TraceRunner {
     case "time": cluster.now = try number(words[1])
     case "unannounced": cluster.options.announcesCommits = false
     case "lease": cluster.options.leaseMilliseconds = try number(words[1])
+    case "rest": cluster.options.restMilliseconds = try number(words[1])
     case "grace": cluster.options.diskGraceMilliseconds = try number(words[1])
     case "window": cluster.options.maximumInflightAppends = Int(try number(words[1]))
     case "recent": cluster.options.recentBytes = Int(try number(words[1]))
@@ -80,6 +82,7 @@ struct TraceRunner {
     switch verb {
     case "tick": return try cluster.step(id, .tick)
     case "campaign": return try cluster.step(id, .campaign)
+    case "wake": return try cluster.step(id, .wake)
     case "written": return try cluster.written(id)
     case "propose": return try cluster.step(id, .propose(rest.map { Array($0.utf8) }))
     case "connected": return try cluster.step(id, .connected(number(rest[0])))
@@ -102,6 +105,7 @@ struct TraceRunner {
     case "damage": cluster.lose(id, from: try number(rest[0]), noticed: true)
     case "forget": cluster.lose(id, from: try number(rest[0]), noticed: false)
     case "blank": cluster.replaceDisk(id)
+    case "deadline": return ["due at \(cluster.nodes[id]?.raft.nextDeadline ?? 0)"]
     case "status": return try status(id)
     default: throw TraceError(description: "nothing is called \(verb)")
     }

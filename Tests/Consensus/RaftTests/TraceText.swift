@@ -49,6 +49,9 @@ enum TraceText {
     case .leaseRequest(let commit, let round, let milliseconds, let end):
       return "heartbeat commit \(commit) round \(round) lease \(milliseconds) to \(end)"
     case .leaseGranted(let round, let end): return "heartbeatResponse round \(round) lease to \(end)"
+    case .restOffer(let commit, let round, let milliseconds):
+      return "heartbeat commit \(commit) round \(round) rest \(milliseconds)"
+    case .restAgreed(let round): return "heartbeatResponse round \(round) rests"
     case .commitAdvanced(let commit): return "commitAdvanced \(commit)"
     case .timeoutNow: return "timeoutNow"
     case .readIndexRequest(let id): return "readIndexRequest \(id)"

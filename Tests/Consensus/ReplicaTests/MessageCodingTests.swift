@@ -21,6 +21,7 @@ struct MessageCodingTests {
       .promiseAnswer(id: 9, LogPosition(index: 5, term: 3)), .promiseKept, .foreignDisk(recorded: 12),
       .heartbeatRequest(commitIndex: 3, round: 4), .leaseGranted(round: 4, end: 990),
       .leaseRequest(commitIndex: 3, round: 4, milliseconds: 40, end: 990),
+      .restOffer(commitIndex: 3, round: 4, milliseconds: 1000), .restAgreed(round: 4),
     ] as [Message.Body])
   func roundTrip(written: Message.Body) throws { #expect(try body(wire(written)) == written) }
 

@@ -6,7 +6,7 @@ import SQLite
 @LoopActor
 final class BriefExpressions {
   private static let steps = 1000
-  private static let maximumTextBytes = 256
+  private static let maximumTextBytes = 264
   private static let maximumRefused = 1024
 
   private let context = SessionContext()
@@ -22,23 +22,30 @@ final class BriefExpressions {
   /// nil: a `LocalEngine` has to do it, for whatever reason. Brief functions have no effects, so nothing was done.
   func evaluate(_ scalars: [LocalScalar], _ session: ComputeSession) -> [StoredValue]? {
     guard scalars.count <= 8 else { return nil }
-    var values: [StoredValue] = []
-    for scalar in scalars {
-      guard let value = rows(of: "SELECT " + scalar.sql, scalar.values, session)?.first?.first else { return nil }
-      values.append(value)
-    }
-    return values
+    let values = run(scalars.map { ("SELECT " + $0.sql, $0.values) }, session)?.compactMap { $0.first?.first }
+    return values?.count == scalars.count ? values : nil
   }
 
   /// The same for a query without tables.
   func rows(of sql: String, _ values: [StoredValue], _ session: ComputeSession) -> [[StoredValue]]? {
-    guard sql.utf8.count <= Self.maximumTextBytes, !refused.contains(sql), let database else { return nil }
+    run([(sql, values)], session)?.first
+  }
+
+  /// The rows of each query. They share the steps.
+  private func run(_ queries: [(sql: String, values: [StoredValue])], _ session: ComputeSession) -> [[[StoredValue]]]? {
+    guard queries.allSatisfy({ $0.sql.utf8.count <= Self.maximumTextBytes && !refused.contains($0.sql) }), let database
+    else { return nil }
     (context.conversion, context.statementTimestamp) = (session.conversionContext, session.statementMicroseconds)
-    var rows: [[StoredValue]]?
-    database.briefly(steps: Self.steps, context: context) { rows = try? database.query(sql, values) }
-    if rows != nil { return rows }
+    var results: [[[StoredValue]]] = []
+    database.briefly(steps: Self.steps, context: context) {
+      for query in queries {
+        guard let rows = try? database.query(query.sql, query.values) else { return }
+        results.append(rows)
+      }
+    }
+    guard results.count < queries.count else { return results }
     if refused.count == Self.maximumRefused { refused = [] }
-    refused.insert(sql)
+    refused.insert(queries[results.count].sql)
     return nil
   }
 }

@@ -49,6 +49,10 @@ struct RoutineRequests {
       return try await transaction.reading(newest: false) { () throws(SQLError) in
         try await run(statement, within: scope)
       }
+    case .runTogether(let statement, let runs):
+      return try await transaction.reading(newest: false) { () throws(SQLError) in
+        try await run(statement, together: runs, within: scope)
+      }
     case .setSavepoint:
       transaction.canRestart = false
       session.transactions.setHiddenSavepoint(in: transaction)
@@ -136,7 +140,8 @@ struct RoutineRequests {
     if isChained { session.transaction?.takeModes(of: transaction) }
   }
 
-  private func run(_ statement: NestedStatement, within parent: StatementScope) async throws(SQLError) -> RoutineAnswer
+  private func run(_ statement: NestedStatement, together runs: [[StoredValue]]? = nil, within parent: StatementScope)
+    async throws(SQLError) -> RoutineAnswer
   {
     guard session.routines.depth < Self.maximumDepth else { throw Interpreter.tooDeep }
     try Self.checkIsAllowed(statement.tree)
@@ -173,8 +178,16 @@ struct RoutineRequests {
       }
       guard let command, let tree = command.tree else { return RoutineAnswer() }
       if command.kind != .select || tree.writesInWith { session.routines.effects += 1 }
-      return try await collect(
-        session.run(command, tree, statement.values, scope, endsTransaction: false), keeping: statement.keptRows)
+      var answer = RoutineAnswer()
+      let writes = PipelinedWrites(command, session).flatMap { $0.suitsRoutines ? $0 : nil }
+      if let runs {
+        answer.runsTogether = try await writes?.run(runs, scope) != nil
+      } else {
+        answer = try await collect(
+          session.run(command, tree, statement.values, scope, endsTransaction: false), keeping: statement.keptRows)
+        answer.runsTogether = writes != nil
+      }
+      return answer
     } catch { throw session.shown(error, scope) }
   }
 

@@ -477,7 +477,7 @@ final class LeaderSearch {
   private var place: Int?
   private var redirects = 0
   private var extensions = 0
-  private var pauseMilliseconds = 4
+  private var pausedMilliseconds = 0
   /// Why no leader was found, for the error.
   var reason = "no replica has answered"
 
@@ -505,11 +505,12 @@ final class LeaderSearch {
     return redirects % 4 != 0
   }
 
-  /// Waits, longer each time. Returns false when the time is over.
+  /// Waits, briefly as long as a quick election takes, then longer each time. Returns false when the time is over.
   func pause() async -> Bool {
     guard Loop.now < deadline, !Task.isCancelled else { return false }
-    try? await loopSleep(milliseconds: pauseMilliseconds)
-    pauseMilliseconds = min(pauseMilliseconds * 5 / 4, 250)
+    let pause = pausedMilliseconds < 100 ? 4 : min(pausedMilliseconds / 8, 250)
+    pausedMilliseconds += pause
+    try? await loopSleep(milliseconds: pause)
     return true
   }
 }

@@ -4,11 +4,11 @@ import SQLPlan
 import SQLTypes
 import SessionModel
 
-/// Runs a write that a driver has sent many times in a row, with one request to each shard. Each run writes at most one row, so
+/// Runs a write that a driver or a routine has sent many times in a row, with one request to each shard. Each run writes at most one row, so
 /// if all together have written as many rows, each has written one. In any other case they are undone, and run one by one: then
 /// counts and errors belong to the right statement.
 @LoopActor
-private struct PipelinedWrites {
+struct PipelinedWrites {
   let session: ComputeSession
   let analyzed: AnalyzedStatement
   let plan: WritePlan
@@ -47,10 +47,17 @@ private struct PipelinedWrites {
     }
   }
 
+  /// Whether it returns no rows, and takes values of sequences a second time only after an error.
+  var suitsRoutines: Bool {
+    guard analyzed.columns.isEmpty else { return false }
+    if case .insert(let insert) = plan, insert.isPlain { return true }
+    return analyzed.dependencies.advancedSequences.isEmpty
+  }
+
   /// nil: they have been undone.
-  func run(_ runs: [[StoredValue]], _ transaction: SessionTransaction, _ scope: StatementScope) async throws(SQLError)
-    -> WriteOutcome?
-  {
+  func run(_ runs: [[StoredValue]], _ scope: StatementScope) async throws(SQLError) -> WriteOutcome? {
+    session.transactions.beginStatement(canRestart: false, isLast: false)
+    guard let transaction = session.transaction else { return nil }
     let savepoint = session.transactions.setHiddenSavepoint(in: transaction)
     var outcome: WriteOutcome?
     do { outcome = try await write(runs, scope) } catch {
@@ -115,14 +122,13 @@ extension ComputeSession {
   {
     guard let command = statement as? PreparedCommand, let writes = PipelinedWrites(command, self) else { return nil }
     try admitStatement()
-    transactions.beginStatement(canRestart: false, isLast: false)
-    guard let transaction else { return nil }
+    transactions.beginImplicitly()
     let scope = newScope()
     self.scope = scope
     began(command, runs[0], scope)
     defer { finish(scope) }
     do throws(SQLError) {
-      guard let written = try await writes.run(runs, transaction, scope) else {
+      guard let written = try await writes.run(runs, scope) else {
         scope.run = nil
         return nil
       }

@@ -444,6 +444,12 @@ package nonisolated struct Kunlog_Raft_V1_Heartbeat: Sendable {
   /// know leases returns 0.
   package var leaseEnd: UInt64 = 0
 
+  /// In requests only. Not 0: the group has no work, and the receiver is asked to wait so much longer for the next one.
+  package var restMilliseconds: UInt64 = 0
+
+  /// In answers only: the receiver will. One that does not know rests never says so, and gets heartbeats as usual.
+  package var rests: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1413,7 +1419,7 @@ nonisolated extension Kunlog_Raft_V1_AppendRejected: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Raft_V1_Heartbeat: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Heartbeat"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}commit_index\0\u{1}round\0\u{3}promise_question\0\u{3}lease_milliseconds\0\u{3}lease_end\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}commit_index\0\u{1}round\0\u{3}promise_question\0\u{3}lease_milliseconds\0\u{3}lease_end\0\u{3}rest_milliseconds\0\u{1}rests\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1426,6 +1432,8 @@ nonisolated extension Kunlog_Raft_V1_Heartbeat: SwiftProtobuf.Message, SwiftProt
       case 3: try { try decoder.decodeSingularFixed64Field(value: &self.promiseQuestion) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.leaseMilliseconds) }()
       case 5: try { try decoder.decodeSingularFixed64Field(value: &self.leaseEnd) }()
+      case 6: try { try decoder.decodeSingularUInt64Field(value: &self.restMilliseconds) }()
+      case 7: try { try decoder.decodeSingularBoolField(value: &self.rests) }()
       default: break
       }
     }
@@ -1447,6 +1455,12 @@ nonisolated extension Kunlog_Raft_V1_Heartbeat: SwiftProtobuf.Message, SwiftProt
     if self.leaseEnd != 0 {
       try visitor.visitSingularFixed64Field(value: self.leaseEnd, fieldNumber: 5)
     }
+    if self.restMilliseconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.restMilliseconds, fieldNumber: 6)
+    }
+    if self.rests != false {
+      try visitor.visitSingularBoolField(value: self.rests, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1456,6 +1470,8 @@ nonisolated extension Kunlog_Raft_V1_Heartbeat: SwiftProtobuf.Message, SwiftProt
     if lhs.promiseQuestion != rhs.promiseQuestion {return false}
     if lhs.leaseMilliseconds != rhs.leaseMilliseconds {return false}
     if lhs.leaseEnd != rhs.leaseEnd {return false}
+    if lhs.restMilliseconds != rhs.restMilliseconds {return false}
+    if lhs.rests != rhs.rests {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

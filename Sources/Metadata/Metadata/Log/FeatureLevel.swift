@@ -73,7 +73,7 @@ package enum FeatureLevel {
   package static let applications: UInt32 = 15
   /// Publications, replication slots and imports.
   package static let streams: UInt32 = 16
-  /// Compute nodes with several loops (`NodeEvent.loopsSet`).
+  /// Compute nodes with several loops (`NodeEvent.loopsSet`). Shards of this level also take a commit in a series of requests.
   package static let loops: UInt32 = 17
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4

@@ -485,6 +485,9 @@ package nonisolated struct Kunlog_Metadata_V1_StatusRequest: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
+  /// The caller waits for a leader that does not answer. A group without work notices that sooner if it is told.
+  package var missesLeader: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1450,18 +1453,29 @@ nonisolated extension Kunlog_Metadata_V1_SealedSubscribeResponse: SwiftProtobuf.
 
 nonisolated extension Kunlog_Metadata_V1_StatusRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap()
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}misses_leader\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    // Load everything into unknown fields
-    while try decoder.nextFieldNumber() != nil {}
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBoolField(value: &self.missesLeader) }()
+      default: break
+      }
+    }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.missesLeader != false {
+      try visitor.visitSingularBoolField(value: self.missesLeader, fieldNumber: 1)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Metadata_V1_StatusRequest, rhs: Kunlog_Metadata_V1_StatusRequest) -> Bool {
+    if lhs.missesLeader != rhs.missesLeader {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

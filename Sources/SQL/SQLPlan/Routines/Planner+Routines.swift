@@ -16,6 +16,7 @@ package struct RoutineExpression: Sendable {
   package var direct: Direct?
   package var local: LocalExpression
   package var dependencies: PlanDependencies
+  package var isVolatile: Bool
 }
 
 extension Planner {
@@ -55,7 +56,7 @@ extension Planner {
       value, isStable: false)
     return RoutineExpression(
       type: value.type, direct: direct(value, session.variables?.places ?? []), local: local,
-      dependencies: analyzer.dependencies)
+      dependencies: analyzer.dependencies, isVolatile: value.isVolatile)
   }
 
   private static let operations: [String: @Sendable (Int64, Int64) -> (partialValue: Int64, overflow: Bool)] = [

@@ -5,17 +5,17 @@ import SQLTree
 extension Call {
   /// Runs a statement whose error a handler may catch. The error undoes only that statement.
   func runGuarded(_ action: Program.Action) throws(SQLError) -> Jump? {
-    let savepoint = !mysql.isTopLevel && mayWrite(action) ? try host.ask(.setSavepoint).count : nil
+    let savepoint = !mysql.isTopLevel && mayWrite(action) ? try ask(.setSavepoint).count : nil
     do {
       let jump = try run(action)
-      if let savepoint { try host.ask(.endSavepoint(savepoint, keeps: true)) }
+      if let savepoint { try ask(.endSavepoint(savepoint, keeps: true)) }
       return jump
     } catch {
       // Within another statement, a conflict ends or repeats all of it.
       let code = error.sqlState.rawValue
       let endsStatement = code.hasPrefix("40") || error.sqlState == .generatedValueTaken || error.cause != nil
       guard !mysql.isFailing, !code.hasPrefix("57"), mysql.isTopLevel || !endsStatement else { throw error }
-      if let savepoint { try host.ask(.endSavepoint(savepoint, keeps: false)) }
+      if let savepoint { try ask(.endSavepoint(savepoint, keeps: false)) }
       if let (level, handler) = handler(for: error, isWarning: false) { return try run(handler, at: level, for: error) }
       mysql.isFailing = true
       throw error
@@ -64,7 +64,7 @@ extension Call {
       return try run(handler, at: level, for: warning)
     }
     mysql.condition = warning
-    try host.ask(.notice(level: "warning", warning))
+    try ask(.notice(level: "warning", warning))
     return nil
   }
 
@@ -102,7 +102,7 @@ extension Call {
     var condition = mysql.condition
     if routine.function.id.rawValue == 0, condition == nil {
       // The client asks about its last statement.
-      let last = try host.ask(.variables(["row_count()", "condition.number", "condition.state", "condition.message"]))
+      let last = try ask(.variables(["row_count()", "condition.number", "condition.state", "condition.message"]))
         .values
       rowCount = Int(last[0].integer())
       if !last[1].value.isNull {
@@ -110,7 +110,7 @@ extension Call {
       }
     }
     if let number, try value(number).stored.integerValue != 1 || condition == nil {
-      try host.ask(.notice(level: "warning", SQLError(mysql: 1758, "Invalid condition number")))
+      try ask(.notice(level: "warning", SQLError(mysql: 1758, "Invalid condition number")))
       return
     }
     let seen = condition.map(worded)

@@ -32,11 +32,11 @@ extension Call {
     mysql.isGuarded = interpreter.calls.contains(where: \.mysql.isGuarded)
     // At the top level each statement brings them along, because a commit ends what `enter` has set.
     let enters = routine.changesSession && !mysql.isTopLevel && interpreter.reachesTables(routine.program)
-    if enters { try host.ask(.enter(routine.function)) }
+    if enters { try ask(.enter(routine.function)) }
     let insertID = interpreter.nestedInsertID
     defer {
       // A handler may go on after the error.
-      if enters { _ = try? host.ask(.leave) }
+      if enters { _ = try? ask(.leave) }
       if !routine.function.isProcedure { interpreter.nestedInsertID = insertID }
     }
     return try body()
@@ -72,7 +72,7 @@ extension Call {
           mysql: 1422, "This statement needs a procedure that MySQL's client has called: \(text.prefix(80))")
       }
       let values = names.map { (ExactText($0.name), MySQLValue(variables[$0.slot].stored, variables[$0.slot].type)) }
-      rowCount = try host.ask(topLevel(.text(text, Dictionary(values) { $1 }))).count
+      rowCount = try ask(topLevel(.text(text, Dictionary(values) { $1 }))).count
     case .open(let slot, let sql):
       guard mysql.cursors[slot] == nil else { throw SQLError(mysql: 1325, "Cursor is already open") }
       mysql.cursors[slot] = (try run(.query(sql)), 0)
@@ -90,7 +90,7 @@ extension Call {
   func readSession(for sql: Program.SQL) throws(SQLError) {
     guard !sql.sessionSlots.isEmpty else { return }
     let names = sql.sessionSlots.map { routine.program.variables[$0].name }
-    for (place, var value) in try host.ask(.variables(names)).values.enumerated() {
+    for (place, var value) in try ask(.variables(names)).values.enumerated() {
       if !mysql.isTopLevel, names[place] == "row_count()" { value = .integer(rowCount) }
       if let id = interpreter.nestedInsertID, names[place] == "last_insert_id()" { value = .integer(id) }
       let isText = MySQLValue.Kind(value.type) == .text
@@ -109,7 +109,7 @@ extension Call {
     } else if let fit = routine.fits[target.slot] {
       set(target.slot, try fitted(value, fit))
     } else if name.hasPrefix("@") {
-      try host.ask(.setVariable(name, MySQLValue(value.stored, value.type)))
+      try ask(.setVariable(name, MySQLValue(value.stored, value.type)))
     } else {
       set(target.slot, value)
     }
@@ -162,7 +162,7 @@ extension Call {
     }
     while next >= answer.rows.count {
       guard let rest = answer.rest else { throw Self.noData }
-      let part = try host.ask(.nextRows(rest))
+      let part = try ask(.nextRows(rest))
       (answer.rows, answer.rest, next) = (part.rows, part.rest, 0)
       mysql.cursors[slot] = (answer, next)
     }

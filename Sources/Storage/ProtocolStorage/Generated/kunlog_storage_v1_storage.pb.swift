@@ -1468,6 +1468,9 @@ package nonisolated struct Kunlog_Storage_V1_StatusRequest: Sendable {
   /// left role empty.)
   package var onlySpace: Bool = false
 
+  /// The caller waits for a leader that does not answer. A group without work notices that sooner if it is told.
+  package var missesLeader: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -3877,7 +3880,7 @@ nonisolated extension Kunlog_Storage_V1_KeepAliveResponse: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Storage_V1_StatusRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".StatusRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}usage\0\u{3}only_space\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}usage\0\u{3}only_space\0\u{3}misses_leader\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3887,6 +3890,7 @@ nonisolated extension Kunlog_Storage_V1_StatusRequest: SwiftProtobuf.Message, Sw
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBoolField(value: &self.usage) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.onlySpace) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.missesLeader) }()
       default: break
       }
     }
@@ -3899,12 +3903,16 @@ nonisolated extension Kunlog_Storage_V1_StatusRequest: SwiftProtobuf.Message, Sw
     if self.onlySpace != false {
       try visitor.visitSingularBoolField(value: self.onlySpace, fieldNumber: 2)
     }
+    if self.missesLeader != false {
+      try visitor.visitSingularBoolField(value: self.missesLeader, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_StatusRequest, rhs: Kunlog_Storage_V1_StatusRequest) -> Bool {
     if lhs.usage != rhs.usage {return false}
     if lhs.onlySpace != rhs.onlySpace {return false}
+    if lhs.missesLeader != rhs.missesLeader {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -19,7 +19,7 @@ struct SpilledRowLocks: FrozenRows {
     var numbers: [UInt64] = []
     numbers.reserveCapacity(rows.count)
     var filter = [UInt64](repeating: 0, count: rows.count / 4 + 1)
-    for (name, strength) in rows.tables.joined() {
+    rows.forEach { name, strength in
       let number = Self.number(name)
       numbers.append(number | UInt64(strength.rawValue))
       filter[Self.word(number, of: filter.count)] |= Self.bits(number)

@@ -66,7 +66,7 @@ final class StorageService {
     clock = machine.clock
     clock.metadataIndex = { [unowned machine] in max(feed.image.index, machine.state.decisionIndex) }
     transactions = OpenTransactions(engine: machine.engine)
-    prepared = PreparedTransactions(machine: machine, feed: feed, replica: replica)
+    prepared = PreparedTransactions(machine: machine, feed: feed, replica: replica, open: transactions)
     batcher = WriteBatcher(
       engine: machine.engine,
       commit: { [unowned self] (id, members, changes) async throws(ReplicaError) in
@@ -154,7 +154,8 @@ final class StorageService {
       }
     }
     server.handle(StorageMethods.status) { [unowned self] request, _ in
-      request.onlySpace ? space() : await status(usage: request.usage)
+      if request.missesLeader { replica.wake() }
+      return request.onlySpace ? space() : await status(usage: request.usage)
     }
   }
 

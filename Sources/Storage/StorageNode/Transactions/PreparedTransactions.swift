@@ -14,12 +14,13 @@ final class PreparedTransactions {
   /// log to abort.
   static let patienceMilliseconds: UInt64 = 600
   private static let tickMilliseconds = 50
-  /// How long a shown commit waits for another entry to share a write with.
-  private static let lingerMilliseconds = 5
+  /// How long a shown commit waits for another entry to share a write with, and how long if open transactions promise one.
+  private static let lingerMilliseconds = (alone: 5, amongOthers: 25)
 
   private let machine: ShardStateMachine
   private let feed: any MetadataFeed
   private let replica: Replica<ShardStateMachine>
+  private let open: OpenTransactions
   private var participant = CommitParticipant(patienceMilliseconds: patienceMilliseconds, decisionIndex: 0)
   /// When this leader first saw each transaction prepared, on the loop's clock.
   private var since: [GlobalTransactionID: UInt64] = [:]
@@ -37,10 +38,12 @@ final class PreparedTransactions {
   /// How often this node has asked the metadata log to abort, since the process started.
   private(set) var inDoubtCount: UInt64 = 0
 
-  init(machine: ShardStateMachine, feed: any MetadataFeed, replica: Replica<ShardStateMachine>) {
+  init(machine: ShardStateMachine, feed: any MetadataFeed, replica: Replica<ShardStateMachine>, open: OpenTransactions)
+  {
     self.machine = machine
     self.feed = feed
     self.replica = replica
+    self.open = open
     machine.onPrepared = { [weak self] in self?.prepared($0) }
     machine.onFinished = { [weak self] in self?.finished($0) }
     feed.observeTablets { [weak self] _ in self?.readDecisions() }
@@ -228,7 +231,8 @@ final class PreparedTransactions {
       machine.clock.observe(Timestamp(metadataIndex: index))
       machine.engine.show(prepared.transaction, prepared.committed(by: index), preparedAt: prepared.index)
       guard lingering?.isActive != true else { return }
-      lingering = LoopTimer(afterMilliseconds: Self.lingerMilliseconds) { [weak self] in self?.step(.logging) }
+      let linger = open.count > 0 ? Self.lingerMilliseconds.amongOthers : Self.lingerMilliseconds.alone
+      lingering = LoopTimer(afterMilliseconds: linger) { [weak self] in self?.step(.logging) }
     case .finish(let id, let outcome, let index): finish(id, outcome, index)
     case .ready(let waiter), .held(let waiter, _), .reached(let waiter, _):
       waiters.removeValue(forKey: waiter)?.resume(returning: effect)

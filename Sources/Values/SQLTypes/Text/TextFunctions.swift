@@ -9,8 +9,7 @@ package enum TextFunctions {
   /// The number of characters.
   package static func length(_ text: String) -> Int {
     var text = text
-    // All bytes but those that continue a character. Without branches, the compiler counts many at once.
-    return text.withUTF8 { $0.reduce(0) { $0 &+ ($1 & 0xC0 == 0x80 ? 0 : 1) } }
+    return text.withUTF8 { UnsafeRawBufferPointer($0).characterCount }
   }
 
   /// Converts to lower case, character by character.

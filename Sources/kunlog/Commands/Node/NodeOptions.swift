@@ -82,6 +82,8 @@ struct NodeRole {
   var monitoring: MonitoringSource
   /// For a further loop of a compute node: what the first one adds to the metrics that it serves.
   var addedMetrics: (@LoopActor () -> MetricSet)?
+  /// The first loop of its node serves the monitoring and watches the parent process.
+  var isFurtherLoop = false
 }
 
 /// Exit code of a node that was removed from its cluster: restarting it is useless.
@@ -112,7 +114,7 @@ final class NodeProcess {
     do {
       let role = try make { reason in process.end(failure: reason) }
       // Started before the role, so that monitoring shows a role that is waiting.
-      let monitoring = role.addedMetrics != nil ? nil : try node.monitoring.serve(node, role: name, role.monitoring)
+      let monitoring = role.isFurtherLoop ? nil : try node.monitoring.serve(node, role: name, role.monitoring)
       defer { monitoring?.close() }
       let host =
         ["0.0.0.0", "::"].contains(node.monitoring.metricsHost) ? try node.endpoint().host : node.monitoring.metricsHost
@@ -127,7 +129,7 @@ final class NodeProcess {
         }
       }
       // Starting may take long, waiting for space or for other nodes.
-      let watch = process.watch(parent: role.addedMetrics == nil ? node.parent : nil)
+      let watch = process.watch(parent: role.isFurtherLoop ? nil : node.parent)
       defer { watch?.cancel() }
       try await role.start()
       process.isStarted = true

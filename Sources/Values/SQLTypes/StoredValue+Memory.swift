@@ -1,8 +1,6 @@
-import SQLTypes
-
 extension StoredValue {
   /// Approximate size in memory.
-  var memoryBytes: Int {
+  package var memoryBytes: Int {
     switch self {
     case .null, .integer, .real: 16
     case .text(let text): 16 + text.utf8.count
