@@ -13,6 +13,8 @@ package struct CopyDecoder: Sendable {
   private var binary: CopyBinaryReader
   private var isHeaderPending: Bool
   private var hasMetEndMarker = false
+  /// The last row of text. Its memory serves all rows.
+  private var row: [StoredValue] = []
 
   /// A decoder for new data.
   ///
@@ -52,8 +54,13 @@ package struct CopyDecoder: Sendable {
   /// - Throws: 22P04 for malformed data, or the error of a value's type; its context names line and column.
   package mutating func decode(into batch: inout RowBatch, maximumRows: Int) throws(SQLError) -> Bool {
     while batch.rowCount < maximumRows {
-      guard let row = try options.format == .binary ? nextBinaryRow() : nextTextRow() else { return false }
-      batch.append(row)
+      if options.format == .binary {
+        guard let row = try nextBinaryRow() else { return false }
+        batch.append(row)
+      } else {
+        guard try readTextRow() else { return false }
+        batch.append(row)
+      }
     }
     return true
   }
@@ -72,7 +79,7 @@ package struct CopyDecoder: Sendable {
     }
   }
 
-  private mutating func nextTextRow() throws(SQLError) -> [StoredValue]? {
+  private mutating func readTextRow() throws(SQLError) -> Bool {
     while !hasMetEndMarker {
       let line: Range<Int>?
       do {
@@ -82,10 +89,10 @@ package struct CopyDecoder: Sendable {
         error.context = "COPY \(tableName), line \(lines.lineNumber)"
         throw error
       }
-      guard let line else { return nil }
+      guard let line else { return false }
       if line.count == 2, lines.buffer[line].elementsEqual([UInt8(ascii: "\\"), UInt8(ascii: ".")]) {
         hasMetEndMarker = true
-        return nil
+        return false
       }
       try checkText(line)
       if isHeaderPending {
@@ -93,24 +100,24 @@ package struct CopyDecoder: Sendable {
         if options.header == .match { try checkHeader(line) }
         continue
       }
-      return try row(line)
+      try readRow(line)
+      return true
     }
-    return nil
+    return false
   }
 
-  private mutating func row(_ line: Range<Int>) throws(SQLError) -> [StoredValue] {
+  private mutating func readRow(_ line: Range<Int>) throws(SQLError) {
+    row.removeAll(keepingCapacity: true)
     try split(line)
     let fields = splitter.fields
     // For a table without columns, an empty line is a row.
-    if columns.isEmpty, fields.count == 1, line.isEmpty { return [] }
+    if columns.isEmpty, fields.count == 1, line.isEmpty { return }
     guard fields.count <= columns.count else {
       throw lineError("extra data after last expected column", line)
     }
     guard fields.count == columns.count else {
       throw lineError("missing data for column \"\(columns[fields.count].name)\"", line)
     }
-    var row: [StoredValue] = []
-    row.reserveCapacity(columns.count)
     for (place, field) in fields.enumerated() {
       if field.isNull {
         row.append(.null)
@@ -127,7 +134,6 @@ package struct CopyDecoder: Sendable {
         throw error
       }
     }
-    return row
   }
 
   /// Reports text in a wrong encoding as such, rather than as malformed data.

@@ -57,9 +57,10 @@ extension LockTable {
     if let locks = rows[tablet], let row = wanted.first(where: { locks.isHeld($0.name, $0.strength, against: owner) }) {
       return .failure(HeldRow(row: row))
     }
-    var areNew = false
+    var (areNew, journal) = (false, journals.isEmpty ? nil : journals.removeValue(forKey: owner))
+    defer { if let journal { journals[owner] = journal } }
     for (row, former) in zip(wanted, rows[tablet, default: TabletRowLocks()].take(wanted, for: owner)) {
-      note(row, of: tablet, owner, former: former)
+      journal?.note(row, of: tablet, former: former)
       // Beside a key share lock, others may have changed all but the key.
       if former.map({ $0 < min(row.strength, .share) }) ?? true { areNew = true }
     }
@@ -189,6 +190,14 @@ extension LockTable {
     var entries: [(tablet: TabletID, name: Int, former: RowLockStrength?)] = []
 
     var mark: Int { dropped + entries.count }
+
+    fileprivate mutating func note(_ row: Row, of tablet: TabletID, former: RowLockStrength?) {
+      guard former.map({ $0 < row.strength }) ?? true else { return }
+      entries.append((tablet, row.name, former))
+      guard entries.count == 2 * restoredRows else { return }
+      entries.removeFirst(restoredRows)
+      dropped += restoredRows
+    }
   }
 
   /// `restoreRows` takes back no more locks than these, which would hold up the loop.
@@ -220,10 +229,6 @@ extension LockTable {
   }
 
   private mutating func note(_ row: Row, of tablet: TabletID, _ owner: Owner, former: RowLockStrength?) {
-    guard !journals.isEmpty, former.map({ $0 < row.strength }) ?? true else { return }
-    journals[owner]?.entries.append((tablet, row.name, former))
-    guard journals[owner]?.entries.count == 2 * Self.restoredRows else { return }
-    journals[owner]!.entries.removeFirst(Self.restoredRows)
-    journals[owner]!.dropped += Self.restoredRows
+    if !journals.isEmpty { journals[owner]?.note(row, of: tablet, former: former) }
   }
 }

@@ -11,7 +11,8 @@ package enum EncodedValue {
     case SQLITE_FLOAT:
       append(tag: 2, sqlite3_value_double(value).bitPattern, to: &bytes)
     case SQLITE_TEXT:
-      let text = sqlite3_value_text(value)
+      // As text, SQLite would copy it to add a zero byte.
+      let text = sqlite3_value_blob(value)
       append(tag: 3, text, Int(sqlite3_value_bytes(value)), to: &bytes)
     case SQLITE_BLOB:
       let blob = sqlite3_value_blob(value)

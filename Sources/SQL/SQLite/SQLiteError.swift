@@ -109,18 +109,20 @@ enum SQLErrorText {
   static func encode(_ error: SQLError) -> String {
     // A message may quote values that contain the mark. A zero byte would end the C string.
     let fields = [
-      error.sqlState.rawValue, error.message, error.detail ?? "", error.hint ?? "", error.cause?.rawValue ?? "",
+      error.sqlState.rawValue, error.message, error.cause?.rawValue, error.detail, error.hint, error.schema,
+      error.table, error.column, error.constraint, error.dataType, error.context,
     ]
-    return fields.reduce(into: "") { $0 += mark + $1.replacing(mark, with: "").replacing("\0", with: "") }
+    return fields.reduce(into: "") { $0 += mark + ($1 ?? "").replacing(mark, with: "").replacing("\0", with: "") }
   }
 
   static func decode(_ message: String) -> SQLError? {
     guard message.hasPrefix(mark) else { return nil }
     let fields = message.split(separator: mark, omittingEmptySubsequences: false).dropFirst().map(String.init)
-    guard fields.count == 5 else { return nil }
+    guard fields.count == 11 else { return nil }
+    let given = fields.map { $0.isEmpty ? nil : $0 }
     return SQLError(
-      SQLState(rawValue: fields[0]), fields[1], detail: fields[2].isEmpty ? nil : fields[2],
-      hint: fields[3].isEmpty ? nil : fields[3]
-    ).caused(by: SQLError.Cause(rawValue: fields[4]))
+      SQLState(rawValue: fields[0]), fields[1], detail: given[3], hint: given[4], schema: given[5], table: given[6],
+      column: given[7], constraint: given[8], dataType: given[9], context: given[10]
+    ).caused(by: SQLError.Cause(rawValue: fields[2]))
   }
 }

@@ -35,6 +35,7 @@ struct TraceTests {
         "leader_replaced.txt", "lease.txt", "membership.txt", "membership_restart.txt", "overload.txt", "prevote.txt",
         "promise.txt",
         "read_index.txt", "removed_leader.txt", "removed_learner.txt", "removed_member.txt", "replication.txt",
+        "rest.txt",
         "slow_disk.txt",
         "slow_voter.txt", "snapshot.txt",
         "snapshot_members.txt", "split_vote.txt", "transfer.txt", "unannounced.txt",

@@ -30,7 +30,7 @@ struct PreparedTransactionTests {
     async throws -> Bool
   {
     try await shard.client.prepare(
-      transaction, as: id(sequence), participants: both, atMicroseconds: 0, keepsLocks: keepsLocks,
+      transaction, as: .init(id(sequence), participants: both, atMicroseconds: 0), keepsLocks: keepsLocks,
       on: ShardFixture.shard)
   }
 

@@ -62,7 +62,8 @@ import Testing
     #expect(try await rows(shard, "SELECT count(*) FROM t1", 0) == [.integer(1)])
     #expect(
       try await shard.client.prepare(
-        transaction, as: Self.id, participants: Self.both, atMicroseconds: 0, keepsLocks: false, on: ShardFixture.shard)
+        transaction, as: .init(Self.id, participants: Self.both, atMicroseconds: 0), keepsLocks: false,
+        on: ShardFixture.shard)
     )
     var decision: UInt64 = 0
     shard.metadata.change { image in

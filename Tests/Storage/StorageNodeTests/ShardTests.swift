@@ -69,7 +69,7 @@ struct ShardTests {
       { try await shard.client.commit(alone, on: ShardFixture.shard) },
       {
         _ = try await shard.client.prepare(
-          part, as: name, participants: [ShardFixture.shard], atMicroseconds: 0, keepsLocks: false,
+          part, as: .init(name, participants: [ShardFixture.shard], atMicroseconds: 0), keepsLocks: false,
           on: ShardFixture.shard)
       },
       {

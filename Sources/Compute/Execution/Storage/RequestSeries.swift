@@ -49,6 +49,7 @@ final class RequestSeries {
     }
     if let readAt = plan.readAt.take() { use.readAt = readAt.wire }
     if let clock = plan.clock.take() { use.clock = clock.wire }
+    if let preparation = plan.preparation.take() { use.prepare = preparation.wire }
     let sql = plan.fragments.first?.sql ?? ""
     if let number = numbers[sql]?.first(where: { plans[$0] == plan }) {
       use.plan = UInt32(number)

@@ -25,8 +25,7 @@ package protocol ShardAccess: AnyObject {
   /// - Parameter keepsLocks: see `PrepareRequest`.
   /// - Throws: as `commit`. After `.interrupted`, the transaction may be prepared.
   func prepare(
-    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
-    keepsLocks: Bool, on shardID: ShardID
+    _ transactionID: [UInt8], as preparation: ShardRequest.Preparation, keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool
 
   /// The time for a commit over several shards: now, or after all commits that this node has seen.
@@ -102,6 +101,17 @@ package protocol ShardCall: AnyObject {
 
 /// Fragments to run on one shard within one transaction.
 package struct ShardRequest: Sendable, Equatable {
+  /// What a shard needs for the first phase of a commit.
+  package struct Preparation: Sendable, Equatable {
+    var id: GlobalTransactionID
+    var participants: [ShardID]
+    var timeMicroseconds: Int64
+
+    package init(_ id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64) {
+      (self.id, self.participants, timeMicroseconds) = (id, participants, time)
+    }
+  }
+
   package var shardID: ShardID
   /// The metadata index at which the fragments were planned. The shard first catches up to it.
   package var metadataIndex: UInt64
@@ -113,6 +123,8 @@ package struct ShardRequest: Sendable, Equatable {
   package var fragments: [ShardFragment]
   /// Whether to commit after the last fragment.
   package var commits: Bool
+  /// Set to prepare after the last fragment.
+  package var preparation: Preparation?
   package var isReadOnly: Bool
   package var isRepeatableRead: Bool
   /// Set only with `isRepeatableRead`.
@@ -177,6 +189,8 @@ package enum ShardAnswer: Sendable, Equatable {
   case done(fragment: Int, affected: Int)
   /// The transaction is committed. This is the last answer to a request that commits.
   case committed
+  /// The same for one with a `preparation`. Older nodes leave it out, and the transaction open.
+  case prepared
 }
 
 /// Why a request to a shard failed.

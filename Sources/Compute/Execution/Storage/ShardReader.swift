@@ -67,6 +67,9 @@ final class ShardReader: StatementResource {
     return pendingFailure
   }
 
+  /// After `readAhead`: whether the shard has prepared the transaction.
+  var isPrepared: Bool { pending.last == .prepared }
+
   /// The next rows; nil after the last answer.
   func next() async throws(SQLError) -> Rows? {
     do {
@@ -76,6 +79,7 @@ final class ShardReader: StatementResource {
           return Rows(fragment: fragment, rowCount: rowCount, values: values)
         case .done(let fragment, let count): affected[fragment, default: 0] += count
         case .committed: isCommitted = true
+        case .prepared: break
         }
       }
       return nil
@@ -100,7 +104,7 @@ final class ShardReader: StatementResource {
       case nil: end()
       case .rows(_, let count, _)?: rowCount += count
       case .done(let fragment, let count)?: if request.fragments[fragment].resultColumns == 0 { rowCount += count }
-      case .committed?: break
+      case .committed?, .prepared?: break
       }
       return answer
     } catch {

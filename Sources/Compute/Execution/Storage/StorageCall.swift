@@ -243,6 +243,10 @@ final class StorageCall: ShardCall {
       pending.append(.committed)
       if request.isContinuation { client.forget(request.transactionID, on: request.shardID) }
     }
+    if response.isPrepared {
+      pending.append(.prepared)
+      client.forget(request.transactionID, on: request.shardID)
+    }
     if response.isLast { finish(.success(())) }
   }
 
@@ -279,7 +283,8 @@ final class StorageCall: ShardCall {
     }
     switch error.code {
     case .unavailable, .cancelled, .deadlineExceeded, .aborted, .unknown, .unimplemented:
-      guard prepareSecondTry() else {
+      // If the first try arrived after the second had committed, it would prepare again and find that decision.
+      guard request.preparation == nil, prepareSecondTry() else {
         if request.isContinuation { throw .transactionLost }
         throw .interrupted(search.reason)
       }
@@ -325,7 +330,7 @@ private struct PassedAnswers {
       digest.combine(fragment)
       values.withUnsafeBytes { digest.combine(bytes: $0) }
     case .done(let fragment, _): digest.combine(-1 - fragment)
-    case .committed: break
+    case .committed, .prepared: break
     }
   }
 }

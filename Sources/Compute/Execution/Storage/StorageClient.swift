@@ -95,19 +95,12 @@ package final class StorageClient: ShardAccess {
   }
 
   package func prepare(
-    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
-    keepsLocks: Bool, on shardID: ShardID
+    _ transactionID: [UInt8], as preparation: ShardRequest.Preparation, keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
     defer { forget(transactionID, on: shardID) }
-    let request = Kunlog_Storage_V1_PrepareRequest.with {
-      $0.clusterID = Data(clusterID.rawValue)
-      $0.shardID = shardID.rawValue
-      $0.transactionID = Data(transactionID)
-      $0.globalTransaction = id.storageWire
-      $0.participants = participants.map(\.rawValue)
-      $0.timeMicroseconds = time
-      $0.keepsLocks = keepsLocks
-    }
+    var request = preparation.wire
+    (request.clusterID, request.shardID) = (Data(clusterID.rawValue), shardID.rawValue)
+    (request.transactionID, request.keepsLocks) = (Data(transactionID), keepsLocks)
     return try await askLeader(of: shardID, StorageMethods.prepare, request) { response in
       switch response.kind {
       case .preparedIndex: .answer(.success(true))

@@ -16,6 +16,7 @@ enum StorageMessages {
       $0.continues = request.isContinuation
       $0.fragments = request.fragments.map(\.wire)
       $0.commit = request.commits
+      if let preparation = request.preparation { $0.prepare = preparation.wire }
       $0.readOnly = request.isReadOnly
       $0.repeatableRead = request.isRepeatableRead
       $0.serializable = request.isSerializable
@@ -95,5 +96,15 @@ enum StorageMessages {
         indexID: isIndex ? UInt32(failure.constraintName).map { ObjectID(rawValue: $0) } : nil,
         failingRow: (try? RowCodec.decode(Array(failure.failingRow))) ?? [], fragment: Int(failure.fragment),
         parameterRow: Int(failure.parameterRow)))
+  }
+}
+
+extension ShardRequest.Preparation {
+  var wire: Kunlog_Storage_V1_PrepareRequest {
+    .with {
+      $0.globalTransaction = id.storageWire
+      $0.participants = participants.map(\.rawValue)
+      $0.timeMicroseconds = timeMicroseconds
+    }
   }
 }

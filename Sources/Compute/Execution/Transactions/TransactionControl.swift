@@ -289,20 +289,28 @@ package struct TransactionControl {
           throw commitError(error, shard: shard)
         }
       }
-      let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
-        () async -> Result<Void, SQLError> in
-        do throws(SQLError) {
-          try await session.services.coordinator.commit(
-            id, on: written, locked: locked, onlyLocked: onlyLocked, definitions: definitions, failure: self.commitError
-          )
-          return .success(try await self.awaitFullsync(on: written.subtracting(onlyLocked)))
-        } catch {
-          return .failure(error)
-        }
+      try await awaitCommit(on: written.subtracting(onlyLocked), scope) { () throws(SQLError) in
+        try await session.services.coordinator.commit(
+          id, on: written, locked: locked, onlyLocked: onlyLocked, definitions: definitions, failure: self.commitError)
       }
-      guard let answer else { throw scope.unknownOutcome(Self.whetherCommitted, of: "the cluster") }
-      try answer.get()
     }
+  }
+
+  /// Waits for a commit in two phases, which goes on if the statement is stopped.
+  func awaitCommit(
+    on written: Set<ShardID>, _ scope: StatementScope, _ commit: @escaping @LoopActor () async throws(SQLError) -> Void
+  ) async throws(SQLError) {
+    let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
+      () async -> Result<Void, SQLError> in
+      do throws(SQLError) {
+        try await commit()
+        return .success(try await self.awaitFullsync(on: written))
+      } catch {
+        return .failure(error)
+      }
+    }
+    guard let answer else { throw scope.unknownOutcome(Self.whetherCommitted, of: "the cluster") }
+    try answer.get()
   }
 
   /// After the decision, so that no locks are held while a follower is late.

@@ -40,15 +40,18 @@ package final class TransactionCoordinator {
     self.metadata = metadata
   }
 
+  typealias FirstPhase = @LoopActor (ShardID, ShardRequest.Preparation) async -> Result<Bool, ShardFailure>
+
   /// Commits a transaction on all written shards. Returns once the log has recorded the decision.
   ///
   /// - Parameters:
   ///   - locked, onlyLocked: see `CommitCoordinator.begin`.
   ///   - definitions: the id under which the log holds its definitions; they take effect with the decision.
+  ///   - firstPhase: writes a shard and has it prepare. False: the shard has written, and is still to be asked.
   ///   - failure: makes the client's error for a shard that cannot commit.
   func commit(
     _ transactionID: [UInt8], on written: Set<ShardID>, locked: Set<ShardID> = [], onlyLocked: Set<ShardID> = [],
-    definitions: GlobalTransactionID? = nil,
+    definitions: GlobalTransactionID? = nil, firstPhase: FirstPhase? = nil,
     failure: (ShardFailure, ShardID) -> SQLError
   ) async throws(SQLError) {
     guard metadata.image.featureLevel >= FeatureLevel.coordination else {
@@ -67,6 +70,7 @@ package final class TransactionCoordinator {
     let run = CommitRun(
       definitions ?? ledger.next(metadata.image.transactions), transactionID, written, locked, onlyLocked,
       hasDefinitions: definitions != nil, self)
+    run.firstPhase = firstPhase
     watch(run)
     switch await run.outcome() {
     case .committed:
@@ -196,6 +200,7 @@ package final class TransactionCoordinator {
     private var waiter: UnsafeContinuation<CommitCoordinator.Answer?, Never>?
     private let startedAt = Loop.now
     private let timeMicroseconds: Int64
+    var firstPhase: FirstPhase?
     /// Whether shards are being asked if they are still at work.
     private var isAsking = false
     /// The record with the decision.
@@ -284,10 +289,18 @@ package final class TransactionCoordinator {
     }
 
     private func prepare(_ shard: ShardID) async {
+      let preparation = ShardRequest.Preparation(id, participants: participants, atMicroseconds: timeMicroseconds)
+      switch await firstPhase?(shard, preparation) {
+      case .success(true)?: return step(.prepared(shard))
+      case .failure(let failure)?:
+        reasons[shard] = failure
+        // The transaction may be open there, which the second phase ends.
+        return step(.refused(shard, certainly: false))
+      case .success(false)?, nil: break
+      }
       do throws(ShardFailure) {
         let hasWritten = try await owner.shards.prepare(
-          transactionID, as: id, participants: participants, atMicroseconds: timeMicroseconds,
-          keepsLocks: machine.keepingLocks.contains(shard), on: shard)
+          transactionID, as: preparation, keepsLocks: machine.keepingLocks.contains(shard), on: shard)
         step(hasWritten ? .prepared(shard) : .wroteNothing(shard))
       } catch {
         reasons[shard] = error

@@ -166,7 +166,7 @@ struct CopyCommands {
 @LoopActor
 final class TableCopySink: CopySink {
   /// Maximum number of rows, and approximate size, of a batch.
-  private static let batchRows = 2000
+  private static let batchRows = 4000
   private static let batchBytes = 512 << 10
 
   let options: CopyOptions
@@ -255,6 +255,11 @@ final class TableCopySink: CopySink {
     pending = []
     pendingBytes = 0
     try await reporting {
+      // Routing needs no answer, so it goes on while the shards write the last batch. That one's error comes first.
+      var routed: [WriteFragment]?
+      if case .insert(let plan) = plan, isComplete, condition == nil, plan.isPlain, plan.autoIncrement == nil {
+        routed = try? await session.writes.routed(plan, batch, [])
+      }
       try await awaitSending()
       var rows =
         isComplete
@@ -267,7 +272,7 @@ final class TableCopySink: CopySink {
       try await begunRowwise()?.insert(rows)
       guard case .insert(let plan) = plan else { return }
       try await session.writes.lockMirror(plan, scope)
-      let fragments = try await session.writes.routed(plan, rows, [])
+      let fragments = if let routed { routed } else { try await session.writes.routed(plan, rows, []) }
       count += rows.count
       sending = LoopActor.start { await self.send(fragments) }
       await session.writes.nextTurn()

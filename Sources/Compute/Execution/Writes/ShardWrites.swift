@@ -35,6 +35,7 @@ struct ShardWrites {
     let place = { (shard: ShardID) in (byShard[shard]![0].fragment.isCopy ? 1 : 0, shard) }
     var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
     let isSideBySide = queues.count > 1 && canGoSideBySide(fragments, outcome, transaction)
+    if mayCommit, isFirst, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return }
     let mayCommit =
       mayCommit && queues.count == 1 && transaction.joined.isEmpty
       && (outcome.rows == nil
@@ -86,13 +87,7 @@ struct ShardWrites {
       transaction.savepoints[transaction.savepoints.count - 1], transaction.savepoints.count - 1
     )
     defer { transaction.savepoints.removeLast(max(0, transaction.savepoints.count - depth)) }
-    var requests: [ShardRequest] = []
-    for chunk in round {
-      var request = try request(chunk, transaction, commits: false)
-      request.lockTimeoutMilliseconds = Self.patienceMilliseconds
-      for place in request.fragments.indices { request.fragments[place].lockWait = .noWait }
-      requests.append(request)
-    }
+    let requests = try round.map { (chunk) throws(AttemptFailure) in try impatientRequest(chunk, transaction) }
     let readers = zip(requests, round).map { start($0, $1, transaction) }
     var failures: [ShardFailure?] = []
     for reader in readers { failures.append(await reader.readAhead()) }
@@ -112,6 +107,14 @@ struct ShardWrites {
       }
     }
     return Array(readers.prefix(kept))
+  }
+
+  /// A request that fails if another transaction has one of its rows.
+  func impatientRequest(_ chunk: WriteChunk, _ transaction: SessionTransaction) throws(AttemptFailure) -> ShardRequest {
+    var request = try request(chunk, transaction, commits: false)
+    request.lockTimeoutMilliseconds = Self.patienceMilliseconds
+    for place in request.fragments.indices { request.fragments[place].lockWait = .noWait }
+    return request
   }
 
   // MARK: One request
@@ -179,7 +182,7 @@ struct ShardWrites {
         case .rows(let fragment, _, _):
           if !chunk.sources[fragment].fragment.isNumbered, !request.commits { try await outcome.storeRows() }
         case .done: finished += 1
-        case .committed: return scope.settle()
+        case .committed, .prepared: return scope.settle()
         }
       }
       // Only the confirmation proves that the commit happened.

@@ -11,6 +11,8 @@ struct WriteFragment {
   var rows: [[StoredValue]]
   /// Whether the fragment inserts `rows`, one per run.
   var isInsert = false
+  /// See `InsertPlan.isPlain`.
+  var isPlainInsert = false
   /// See `InsertPlan.numbersRows`.
   var isNumbered = false
   /// Locks the tablet and runs nothing.
@@ -53,7 +55,7 @@ struct WriteChunks {
   /// Approximate size of the values in one request.
   private static let requestBytes = 1 << 20
 
-  private let fragments: [WriteFragment]
+  let fragments: [WriteFragment]
   private let shardID: ShardID
   private var place = 0
   private var row = 0

@@ -179,7 +179,9 @@ extension WriteExecution {
         return rest.isEmpty ? rows[index] : rows[index] + rest
       }
       fragments.append(
-        WriteFragment(fragment: group.fragment, rows: values, isInsert: true, isNumbered: plan.numbersRows))
+        WriteFragment(
+          fragment: group.fragment, rows: values, isInsert: true, isPlainInsert: plan.isPlain,
+          isNumbered: plan.numbersRows))
     }
     return fragments
   }

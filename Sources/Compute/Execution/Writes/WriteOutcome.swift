@@ -79,7 +79,7 @@ package struct WriteOutcome {
     case .done(let fragment, let affected):
       let source = chunk.sources[fragment].fragment
       if source.isLookup { lookedUp += affected } else { add(affected, by: source.fragment) }
-    case .committed: break
+    case .committed, .prepared: break
     }
   }
 

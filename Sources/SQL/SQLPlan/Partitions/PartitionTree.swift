@@ -157,36 +157,44 @@ package struct PartitionRouter: Sendable {
 
   /// Index into the tree's leaves for a complete row of the root table. Throws 23514 if no partition accepts it.
   package func leaf(for row: [StoredValue]) throws(SQLError) -> Int {
-    try node(for: row) { _ in true }.leaf ?? 0
+    try descend(from: tree.root, isBelow: onlyBelow == nil, row, entersPieces: { _ in true }) { $0.leaf ?? 0 }
   }
 
   /// The leaves that may have a row of which only some columns are known. Those must include the partitions' keys.
   func leaves(for row: [StoredValue], knowing columns: [Int]) throws(SQLError) -> [Int] {
-    let node = try node(for: row) { !$0.isLoose && $0.keyColumns.allSatisfy(columns.contains) }
-    return node.leaf.map { [$0] } ?? node.children.compactMap(\.node.leaf)
+    try descend(from: tree.root, isBelow: onlyBelow == nil, row) {
+      !$0.isLoose && $0.keyColumns.allSatisfy(columns.contains)
+    } read: { node in
+      node.leaf.map { [$0] } ?? node.children.compactMap(\.node.leaf)
+    }
   }
 
-  /// - Parameter entersPieces: whether to go on from a split table to one of its pieces.
-  private func node(for row: [StoredValue], entersPieces: (PartitionTree.Node) -> Bool) throws(SQLError)
-    -> PartitionTree.Node
-  {
-    var node = tree.root
-    var isBelow = onlyBelow == nil || node.tableID == onlyBelow?.id
-    while node.leaf == nil, !node.isSplit || entersPieces(node) {
-      guard !node.isLoose else {
-        node = node.children[Int(PartitionHash.hash(bytes: RowCodec.encode(row)) % UInt64(node.children.count))].node
-        continue
-      }
+  /// Finds the row's node, and copies none on the way.
+  ///
+  /// - Parameters:
+  ///   - isBelow: whether `onlyBelow` has been passed.
+  ///   - entersPieces: whether to go on from a split table to one of its pieces.
+  private func descend<Found>(
+    from node: PartitionTree.Node, isBelow: Bool, _ row: [StoredValue],
+    entersPieces: (PartitionTree.Node) -> Bool, read: (PartitionTree.Node) -> Found
+  ) throws(SQLError) -> Found {
+    let isBelow = isBelow || node.tableID == onlyBelow?.id
+    guard node.leaf == nil, !node.isSplit || entersPieces(node) else {
+      if !isBelow, let onlyBelow { throw violation(onlyBelow) }
+      return read(node)
+    }
+    let child: Int
+    if node.isLoose {
+      child = Int(PartitionHash.hash(bytes: RowCodec.encode(row)) % UInt64(node.children.count))
+    } else {
       let key = try key(of: row, in: node)
-      guard let child = node.child(forKey: key) else {
-        if let onlyBelow, !isBelow { throw violation(onlyBelow) }
+      guard let found = node.child(forKey: key) else {
+        if !isBelow, let onlyBelow { throw violation(onlyBelow) }
         throw noPartition(node, key)
       }
-      node = node.children[child].node
-      isBelow = isBelow || node.tableID == onlyBelow?.id
+      child = found
     }
-    if let onlyBelow, !isBelow { throw violation(onlyBelow) }
-    return node
+    return try descend(from: node.children[child].node, isBelow: isBelow, row, entersPieces: entersPieces, read: read)
   }
 
   private func key(of row: [StoredValue], in node: PartitionTree.Node) throws(SQLError) -> [StoredValue] {

@@ -598,6 +598,18 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
   /// Clears the value of `replicaPoint`. Subsequent reads from it will return its default value.
   package mutating func clearReplicaPoint() {_uniqueStorage()._replicaPoint = nil}
 
+  /// Prepare after the last fragment, as `Prepare` does; its fields 4 to 6 count. Other shards may have prepared already, so the
+  /// request fails instead of waiting for a move. It must not be repeated unless it was answered. Older nodes leave the
+  /// transaction open.
+  package var prepare: Kunlog_Storage_V1_PrepareRequest {
+    get {_storage._prepare ?? Kunlog_Storage_V1_PrepareRequest()}
+    set {_uniqueStorage()._prepare = newValue}
+  }
+  /// Returns true if `prepare` has been explicitly set.
+  package var hasPrepare: Bool {_storage._prepare != nil}
+  /// Clears the value of `prepare`. Subsequent reads from it will return its default value.
+  package mutating func clearPrepare() {_uniqueStorage()._prepare = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -626,60 +638,95 @@ package nonisolated struct Kunlog_Storage_V1_ReplicaPoint: Sendable {
 
 /// A request of `ExecuteSeries`: a plan, and what differs from one use of it to the next. The next request may be sent
 /// after the answer with `is_last`.
-package nonisolated struct Kunlog_Storage_V1_SeriesRequest: Sendable {
+package nonisolated struct Kunlog_Storage_V1_SeriesRequest: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   /// The plan's number in this call, below 64.
-  package var plan: UInt32 = 0
+  package var plan: UInt32 {
+    get {_storage._plan}
+    set {_uniqueStorage()._plan = newValue}
+  }
 
   /// A serialized `ExecuteRequest` with one fragment, which the number stands for from now on; empty: as before.
   /// It may have up to 16 if the call's first answer has `takes_fragments`. Since feature level 17 one that commits
   /// may have none.
-  package var definition: Data = Data()
+  package var definition: Data {
+    get {_storage._definition}
+    set {_uniqueStorage()._definition = newValue}
+  }
 
   /// These replace the fields of the same names in the plan, its fragment and its session.
-  package var metadataIndex: UInt64 = 0
+  package var metadataIndex: UInt64 {
+    get {_storage._metadataIndex}
+    set {_uniqueStorage()._metadataIndex = newValue}
+  }
 
-  package var transactionID: Data = Data()
+  package var transactionID: Data {
+    get {_storage._transactionID}
+    set {_uniqueStorage()._transactionID = newValue}
+  }
 
-  package var parameters: Data = Data()
+  package var parameters: Data {
+    get {_storage._parameters}
+    set {_uniqueStorage()._parameters = newValue}
+  }
 
-  package var transactionTimeMicroseconds: Int64 = 0
+  package var transactionTimeMicroseconds: Int64 {
+    get {_storage._transactionTimeMicroseconds}
+    set {_uniqueStorage()._transactionTimeMicroseconds = newValue}
+  }
 
-  package var statementTimeMicroseconds: Int64 = 0
+  package var statementTimeMicroseconds: Int64 {
+    get {_storage._statementTimeMicroseconds}
+    set {_uniqueStorage()._statementTimeMicroseconds = newValue}
+  }
 
   package var readAt: Kunlog_Storage_V1_Timestamp {
-    get {_readAt ?? Kunlog_Storage_V1_Timestamp()}
-    set {_readAt = newValue}
+    get {_storage._readAt ?? Kunlog_Storage_V1_Timestamp()}
+    set {_uniqueStorage()._readAt = newValue}
   }
   /// Returns true if `readAt` has been explicitly set.
-  package var hasReadAt: Bool {self._readAt != nil}
+  package var hasReadAt: Bool {_storage._readAt != nil}
   /// Clears the value of `readAt`. Subsequent reads from it will return its default value.
-  package mutating func clearReadAt() {self._readAt = nil}
+  package mutating func clearReadAt() {_uniqueStorage()._readAt = nil}
 
   package var clock: Kunlog_Storage_V1_Timestamp {
-    get {_clock ?? Kunlog_Storage_V1_Timestamp()}
-    set {_clock = newValue}
+    get {_storage._clock ?? Kunlog_Storage_V1_Timestamp()}
+    set {_uniqueStorage()._clock = newValue}
   }
   /// Returns true if `clock` has been explicitly set.
-  package var hasClock: Bool {self._clock != nil}
+  package var hasClock: Bool {_storage._clock != nil}
   /// Clears the value of `clock`. Subsequent reads from it will return its default value.
-  package mutating func clearClock() {self._clock = nil}
+  package mutating func clearClock() {_uniqueStorage()._clock = nil}
 
   /// Unless it is empty. Since feature level 15.
-  package var savepoints: [UInt32] = []
+  package var savepoints: [UInt32] {
+    get {_storage._savepoints}
+    set {_uniqueStorage()._savepoints = newValue}
+  }
 
   /// For the fragments after the first.
-  package var furtherParameters: [Data] = []
+  package var furtherParameters: [Data] {
+    get {_storage._furtherParameters}
+    set {_uniqueStorage()._furtherParameters = newValue}
+  }
+
+  package var prepare: Kunlog_Storage_V1_PrepareRequest {
+    get {_storage._prepare ?? Kunlog_Storage_V1_PrepareRequest()}
+    set {_uniqueStorage()._prepare = newValue}
+  }
+  /// Returns true if `prepare` has been explicitly set.
+  package var hasPrepare: Bool {_storage._prepare != nil}
+  /// Clears the value of `prepare`. Subsequent reads from it will return its default value.
+  package mutating func clearPrepare() {_uniqueStorage()._prepare = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _readAt: Kunlog_Storage_V1_Timestamp? = nil
-  fileprivate var _clock: Kunlog_Storage_V1_Timestamp? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct Kunlog_Storage_V1_SnapshotPoint: Sendable {
@@ -840,6 +887,12 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteResponse: @unchecked Sendabl
   package var takesFragments: Bool {
     get {_storage._takesFragments}
     set {_uniqueStorage()._takesFragments = newValue}
+  }
+
+  /// The transaction is prepared, as `prepare` has asked.
+  package var isPrepared: Bool {
+    get {_storage._isPrepared}
+    set {_uniqueStorage()._isPrepared = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -2124,7 +2177,7 @@ nonisolated extension Kunlog_Storage_V1_AdvisoryLock: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0\u{1}prepare\0")
 
   fileprivate class _StorageClass {
     var _clusterID: Data = Data()
@@ -2149,6 +2202,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
     var _clock: Kunlog_Storage_V1_Timestamp? = nil
     var _askedTerm: UInt64 = 0
     var _replicaPoint: Kunlog_Storage_V1_ReplicaPoint? = nil
+    var _prepare: Kunlog_Storage_V1_PrepareRequest? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2181,6 +2235,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       _clock = source._clock
       _askedTerm = source._askedTerm
       _replicaPoint = source._replicaPoint
+      _prepare = source._prepare
     }
   }
 
@@ -2221,6 +2276,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         case 20: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
         case 21: try { try decoder.decodeSingularUInt64Field(value: &_storage._askedTerm) }()
         case 22: try { try decoder.decodeSingularMessageField(value: &_storage._replicaPoint) }()
+        case 23: try { try decoder.decodeSingularMessageField(value: &_storage._prepare) }()
         default: break
         }
       }
@@ -2299,6 +2355,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       try { if let v = _storage._replicaPoint {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 22)
       } }()
+      try { if let v = _storage._prepare {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 23)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2330,6 +2389,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         if _storage._clock != rhs_storage._clock {return false}
         if _storage._askedTerm != rhs_storage._askedTerm {return false}
         if _storage._replicaPoint != rhs_storage._replicaPoint {return false}
+        if _storage._prepare != rhs_storage._prepare {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -2381,83 +2441,146 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SeriesRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0\u{1}prepare\0")
+
+  fileprivate class _StorageClass {
+    var _plan: UInt32 = 0
+    var _definition: Data = Data()
+    var _metadataIndex: UInt64 = 0
+    var _transactionID: Data = Data()
+    var _parameters: Data = Data()
+    var _transactionTimeMicroseconds: Int64 = 0
+    var _statementTimeMicroseconds: Int64 = 0
+    var _readAt: Kunlog_Storage_V1_Timestamp? = nil
+    var _clock: Kunlog_Storage_V1_Timestamp? = nil
+    var _savepoints: [UInt32] = []
+    var _furtherParameters: [Data] = []
+    var _prepare: Kunlog_Storage_V1_PrepareRequest? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _plan = source._plan
+      _definition = source._definition
+      _metadataIndex = source._metadataIndex
+      _transactionID = source._transactionID
+      _parameters = source._parameters
+      _transactionTimeMicroseconds = source._transactionTimeMicroseconds
+      _statementTimeMicroseconds = source._statementTimeMicroseconds
+      _readAt = source._readAt
+      _clock = source._clock
+      _savepoints = source._savepoints
+      _furtherParameters = source._furtherParameters
+      _prepare = source._prepare
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.plan) }()
-      case 2: try { try decoder.decodeSingularBytesField(value: &self.definition) }()
-      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
-      case 4: try { try decoder.decodeSingularBytesField(value: &self.transactionID) }()
-      case 5: try { try decoder.decodeSingularBytesField(value: &self.parameters) }()
-      case 6: try { try decoder.decodeSingularInt64Field(value: &self.transactionTimeMicroseconds) }()
-      case 7: try { try decoder.decodeSingularInt64Field(value: &self.statementTimeMicroseconds) }()
-      case 8: try { try decoder.decodeSingularMessageField(value: &self._readAt) }()
-      case 9: try { try decoder.decodeSingularMessageField(value: &self._clock) }()
-      case 10: try { try decoder.decodeRepeatedUInt32Field(value: &self.savepoints) }()
-      case 11: try { try decoder.decodeRepeatedBytesField(value: &self.furtherParameters) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularUInt32Field(value: &_storage._plan) }()
+        case 2: try { try decoder.decodeSingularBytesField(value: &_storage._definition) }()
+        case 3: try { try decoder.decodeSingularUInt64Field(value: &_storage._metadataIndex) }()
+        case 4: try { try decoder.decodeSingularBytesField(value: &_storage._transactionID) }()
+        case 5: try { try decoder.decodeSingularBytesField(value: &_storage._parameters) }()
+        case 6: try { try decoder.decodeSingularInt64Field(value: &_storage._transactionTimeMicroseconds) }()
+        case 7: try { try decoder.decodeSingularInt64Field(value: &_storage._statementTimeMicroseconds) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._readAt) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._clock) }()
+        case 10: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._savepoints) }()
+        case 11: try { try decoder.decodeRepeatedBytesField(value: &_storage._furtherParameters) }()
+        case 12: try { try decoder.decodeSingularMessageField(value: &_storage._prepare) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    if self.plan != 0 {
-      try visitor.visitSingularUInt32Field(value: self.plan, fieldNumber: 1)
-    }
-    if !self.definition.isEmpty {
-      try visitor.visitSingularBytesField(value: self.definition, fieldNumber: 2)
-    }
-    if self.metadataIndex != 0 {
-      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 3)
-    }
-    if !self.transactionID.isEmpty {
-      try visitor.visitSingularBytesField(value: self.transactionID, fieldNumber: 4)
-    }
-    if !self.parameters.isEmpty {
-      try visitor.visitSingularBytesField(value: self.parameters, fieldNumber: 5)
-    }
-    if self.transactionTimeMicroseconds != 0 {
-      try visitor.visitSingularInt64Field(value: self.transactionTimeMicroseconds, fieldNumber: 6)
-    }
-    if self.statementTimeMicroseconds != 0 {
-      try visitor.visitSingularInt64Field(value: self.statementTimeMicroseconds, fieldNumber: 7)
-    }
-    try { if let v = self._readAt {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    } }()
-    try { if let v = self._clock {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
-    } }()
-    if !self.savepoints.isEmpty {
-      try visitor.visitPackedUInt32Field(value: self.savepoints, fieldNumber: 10)
-    }
-    if !self.furtherParameters.isEmpty {
-      try visitor.visitRepeatedBytesField(value: self.furtherParameters, fieldNumber: 11)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if _storage._plan != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._plan, fieldNumber: 1)
+      }
+      if !_storage._definition.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._definition, fieldNumber: 2)
+      }
+      if _storage._metadataIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._metadataIndex, fieldNumber: 3)
+      }
+      if !_storage._transactionID.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._transactionID, fieldNumber: 4)
+      }
+      if !_storage._parameters.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._parameters, fieldNumber: 5)
+      }
+      if _storage._transactionTimeMicroseconds != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._transactionTimeMicroseconds, fieldNumber: 6)
+      }
+      if _storage._statementTimeMicroseconds != 0 {
+        try visitor.visitSingularInt64Field(value: _storage._statementTimeMicroseconds, fieldNumber: 7)
+      }
+      try { if let v = _storage._readAt {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
+      try { if let v = _storage._clock {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
+      if !_storage._savepoints.isEmpty {
+        try visitor.visitPackedUInt32Field(value: _storage._savepoints, fieldNumber: 10)
+      }
+      if !_storage._furtherParameters.isEmpty {
+        try visitor.visitRepeatedBytesField(value: _storage._furtherParameters, fieldNumber: 11)
+      }
+      try { if let v = _storage._prepare {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_SeriesRequest, rhs: Kunlog_Storage_V1_SeriesRequest) -> Bool {
-    if lhs.plan != rhs.plan {return false}
-    if lhs.definition != rhs.definition {return false}
-    if lhs.metadataIndex != rhs.metadataIndex {return false}
-    if lhs.transactionID != rhs.transactionID {return false}
-    if lhs.parameters != rhs.parameters {return false}
-    if lhs.transactionTimeMicroseconds != rhs.transactionTimeMicroseconds {return false}
-    if lhs.statementTimeMicroseconds != rhs.statementTimeMicroseconds {return false}
-    if lhs._readAt != rhs._readAt {return false}
-    if lhs._clock != rhs._clock {return false}
-    if lhs.savepoints != rhs.savepoints {return false}
-    if lhs.furtherParameters != rhs.furtherParameters {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._plan != rhs_storage._plan {return false}
+        if _storage._definition != rhs_storage._definition {return false}
+        if _storage._metadataIndex != rhs_storage._metadataIndex {return false}
+        if _storage._transactionID != rhs_storage._transactionID {return false}
+        if _storage._parameters != rhs_storage._parameters {return false}
+        if _storage._transactionTimeMicroseconds != rhs_storage._transactionTimeMicroseconds {return false}
+        if _storage._statementTimeMicroseconds != rhs_storage._statementTimeMicroseconds {return false}
+        if _storage._readAt != rhs_storage._readAt {return false}
+        if _storage._clock != rhs_storage._clock {return false}
+        if _storage._savepoints != rhs_storage._savepoints {return false}
+        if _storage._furtherParameters != rhs_storage._furtherParameters {return false}
+        if _storage._prepare != rhs_storage._prepare {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2590,7 +2713,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}rows\0\u{1}done\0\u{1}failure\0\u{3}not_leader\0\u{3}stale_route\0\u{1}committed\0\u{3}is_last\0\u{3}all_row_count\0\u{3}all_values\0\u{1}clock\0\u{1}term\0\u{3}applied_index\0\u{3}takes_fragments\0\u{3}is_prepared\0")
 
   fileprivate class _StorageClass {
     var _rows: [Kunlog_Storage_V1_RowBatch] = []
@@ -2606,6 +2729,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
     var _term: UInt64 = 0
     var _appliedIndex: UInt64 = 0
     var _takesFragments: Bool = false
+    var _isPrepared: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2629,6 +2753,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       _term = source._term
       _appliedIndex = source._appliedIndex
       _takesFragments = source._takesFragments
+      _isPrepared = source._isPrepared
     }
   }
 
@@ -2660,6 +2785,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         case 11: try { try decoder.decodeSingularUInt64Field(value: &_storage._term) }()
         case 12: try { try decoder.decodeSingularUInt64Field(value: &_storage._appliedIndex) }()
         case 13: try { try decoder.decodeSingularBoolField(value: &_storage._takesFragments) }()
+        case 14: try { try decoder.decodeSingularBoolField(value: &_storage._isPrepared) }()
         default: break
         }
       }
@@ -2711,6 +2837,9 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
       if _storage._takesFragments != false {
         try visitor.visitSingularBoolField(value: _storage._takesFragments, fieldNumber: 13)
       }
+      if _storage._isPrepared != false {
+        try visitor.visitSingularBoolField(value: _storage._isPrepared, fieldNumber: 14)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2733,6 +2862,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteResponse: SwiftProtobuf.Message, 
         if _storage._term != rhs_storage._term {return false}
         if _storage._appliedIndex != rhs_storage._appliedIndex {return false}
         if _storage._takesFragments != rhs_storage._takesFragments {return false}
+        if _storage._isPrepared != rhs_storage._isPrepared {return false}
         return true
       }
       if !storagesAreEqual {return false}

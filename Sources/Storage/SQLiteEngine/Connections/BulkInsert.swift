@@ -11,13 +11,13 @@ struct BulkInsert {
 
   /// nil unless the statement ends with one row of its parameters, in their order.
   init?(_ single: String, columnCount: Int) {
-    func row(_ number: Int) -> String {
-      "(" + (1...columnCount).map { "?\(number * columnCount + $0)" }.joined(separator: ", ") + ")"
-    }
     guard (1...Self.maximumColumns).contains(columnCount), single.utf8.starts(with: "INSERT INTO ".utf8),
-      single.utf8.reversed().starts(with: (") VALUES " + row(0)).utf8.reversed())
+      single.utf8.reversed().starts(
+        with: (") VALUES (" + (1...columnCount).map { "?\($0)" }.joined(separator: ", ") + ")").utf8.reversed())
     else { return nil }
-    sql = ([single] + (1..<Self.rowCount).map(row)).joined(separator: ", ")
+    // A parameter without a number has the next one.
+    let row = ", (?" + String(repeating: ", ?", count: columnCount - 1) + ")"
+    sql = single + String(repeating: row, count: Self.rowCount - 1)
     self.columnCount = columnCount
   }
 

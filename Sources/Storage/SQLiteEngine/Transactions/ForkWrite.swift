@@ -41,7 +41,7 @@ struct ForkWrite: Sendable {
     maximumRowBytes: Int
   ) -> Result<ForkWrite, Failure> {
     connection.recorder?.notesUnchangedRows = locksRows
-    if locksRows, fragment.isInsert, strstr(fragment.sql, "ON CONFLICT") != nil {
+    if locksRows, fragment.isUpsert {
       connection.recorder?.noteProposedRows()
     }
     do throws(EngineFailure) {
@@ -130,10 +130,6 @@ struct ForkWrite: Sendable {
     }
     return written
   }
-}
-
-extension ShardFragment {
-  var isInsert: Bool { sql.utf8.starts(with: "INSERT".utf8) }
 }
 
 extension EngineStatement {

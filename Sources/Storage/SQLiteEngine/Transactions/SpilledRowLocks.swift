@@ -16,22 +16,16 @@ struct SpilledRowLocks: FrozenRows {
 
   /// Blocks.
   init(_ rows: RecentRows, in store: SpillStore) throws(SQLError) {
-    var numbers: [UInt64] = []
-    numbers.reserveCapacity(rows.count)
+    let numbers = rows.numbers.sorted()
     var filter = [UInt64](repeating: 0, count: rows.count / 4 + 1)
-    rows.forEach { name, strength in
-      let number = Self.number(name)
-      numbers.append(number | UInt64(strength.rawValue))
-      filter[Self.word(number, of: filter.count)] |= Self.bits(number)
-    }
-    numbers.sort()
+    for number in numbers { filter[Self.word(number, of: filter.count)] |= Self.bits(number) }
     bytes = try LargeBytes(numbers.withUnsafeBytes { Array($0) }).spilled(to: store)
     firsts = stride(from: 0, to: numbers.count, by: Self.pageCount).map { numbers[$0] & ~3 }
     self.filter = filter
   }
 
   subscript(name: Int) -> RowLockStrength? {
-    let number = Self.number(name)
+    let number = RecentRows.key(name)
     guard filter[Self.word(number, of: filter.count)] & Self.bits(number) == Self.bits(number) else { return nil }
     var (low, high) = (0, firsts.count)
     while high - low > 1 {
@@ -46,8 +40,6 @@ struct SpilledRowLocks: FrozenRows {
         .first { $0 & ~3 == number }.flatMap { RowLockStrength(rawValue: Int($0 & 3)) }
     }
   }
-
-  private static func number(_ name: Int) -> UInt64 { UInt64(truncatingIfNeeded: name) & ~3 }
 
   private static func word(_ number: UInt64, of count: Int) -> Int { Int(number >> 32) % count }
 

@@ -15,7 +15,7 @@ extension ExecuteCall {
     if isFenced { service.moves.metFence() }
     let deadline = Loop.now + Self.patienceNanoseconds
     while isFenced || isAhead {
-      guard Loop.now < deadline else {
+      guard Loop.now < deadline, preparation == nil else {
         let event = isFenced ? "moving to another shard and has not arrived" : "being altered and is not ready"
         throw .failure(
           Failures.message(

@@ -16,6 +16,7 @@ struct DecodedRequest {
   var fragments: [ShardFragment]
   var readAt: Timestamp?
   var clock: Timestamp
+  var preparation: Kunlog_Storage_V1_PrepareRequest?
 
   init(_ message: Kunlog_Storage_V1_ExecuteRequest) {
     options = message
@@ -25,6 +26,7 @@ struct DecodedRequest {
     fragments = message.fragments.map { ShardFragment(wire: $0) }
     readAt = message.hasReadAt ? Timestamp(wire: message.readAt) : nil
     clock = Timestamp(wire: message.clock)
+    preparation = message.hasPrepare ? message.prepare : nil
   }
 
   /// Fills a plan with the values of one use.
@@ -37,6 +39,7 @@ struct DecodedRequest {
     for place in fragments.indices.dropFirst() { fragments[place].parameters = use.furtherParameters[place - 1].array }
     if !use.savepoints.isEmpty { options.savepoints = use.savepoints }
     if use.hasReadAt { readAt = Timestamp(wire: use.readAt) }
+    if use.hasPrepare { preparation = use.prepare }
     if use.hasClock { clock = Timestamp(wire: use.clock) }
   }
 }

@@ -33,6 +33,8 @@ final class ExecuteCall {
   private var session: ShardSession
   let fragments: [ShardFragment]
   let readAt: Timestamp?
+  /// Set if the transaction is to be prepared after the fragments.
+  let preparation: Kunlog_Storage_V1_PrepareRequest?
   private var pending = Kunlog_Storage_V1_ExecuteResponse()
   private var pendingBytes = 0
   /// Rows were sent, so the request cannot be repeated unnoticed.
@@ -58,6 +60,7 @@ final class ExecuteCall {
     session = decoded.session
     fragments = decoded.fragments
     readAt = decoded.readAt
+    preparation = decoded.preparation
     service.clock.observe(decoded.clock)
   }
 
@@ -345,7 +348,7 @@ final class ExecuteCall {
       let affected = try await runFragments(id)
       guard request.commit else {
         transactions.rest(entry)
-        return
+        return try await prepareIfAsked()
       }
       pending.committed = await service.commit(entry, affected: affected)
       if case .notLeader = pending.committed.kind { throw .notLeader }
@@ -362,6 +365,18 @@ final class ExecuteCall {
         transactions.rest(entry)
       }
       throw error
+    }
+  }
+
+  private func prepareIfAsked() async throws(Stop) {
+    guard var preparation else { return }
+    preparation.transactionID = Data(id.bytes)
+    switch await service.prepare(preparation).kind {
+    case .preparedIndex: pending.isPrepared = true
+    case .notLeader: throw .notLeader
+    case .failure(let failure): throw .failure(failure)
+    // The coordinator asks again, and finds the transaction gone.
+    case .nothingWritten, .unknownTransaction, nil: break
     }
   }
 
@@ -464,7 +479,7 @@ final class ExecuteCall {
         let written = Self.isKeyed(fragment) && readAt == nil ? Self.written(fragment) : []
         let mayMiss = service.prepared.hasUnsettled(written)
         // With several keys it could miss only some, and rows that were sent cannot be taken back.
-        if fragment.locking == .keyedRows, fragment.parameterRows > 1, readAt == nil {
+        if fragment.locking == .keyedRows, !Self.isKeyed(fragment), readAt == nil {
           try await settle(Self.written(fragment))
         }
         var affected = try await execute(fragment, place, id)
@@ -508,9 +523,9 @@ final class ExecuteCall {
     }
   }
 
-  /// Whether it writes at most one row, given by its key.
+  /// Whether it cannot miss some of its rows: it writes at most one, given by its key, or only adds new ones.
   private static func isKeyed(_ fragment: ShardFragment) -> Bool {
-    fragment.isWrite && fragment.locking == .keyedRows && fragment.parameterRows <= 1
+    fragment.isWrite && fragment.locking == .keyedRows && (fragment.parameterRows <= 1 || fragment.isPlainInsert)
   }
 
   private static func written(_ fragment: ShardFragment) -> [TabletID] { Array(fragment.tabletIDs.prefix(1)) }

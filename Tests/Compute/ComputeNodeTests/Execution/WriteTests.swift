@@ -77,15 +77,54 @@ import Testing
 
   @Test func `One statement for two shards is a transaction of its own`() async throws {
     let cluster = try await cluster()
-    #expect(try await cluster.run("insert into t values (1), (2)") == "INSERT 0 2")
+    #expect(try await cluster.run("insert into t values (1), (2) on conflict do nothing") == "INSERT 0 2")
     #expect(cluster.shards.requests.map(\.commits) == [false, false])
     #expect(cluster.shards.prepares.sorted() == [one, two])
+  }
+
+  @Test func `The requests of a plain INSERT also prepare it`() async throws {
+    let cluster = try await cluster()
+    #expect(
+      try await cluster.query("insert into t values (4), (1), (2), (3) returning *").map { $0[0] } == [
+        "4", "1", "2", "3",
+      ])
+    #expect(cluster.shards.requests.map { $0.preparation != nil } == [true, true])
+    #expect(cluster.shards.prepares.isEmpty)
+    #expect(cluster.metadata.decisions == [.commit])
+    #expect(try await values(cluster) == ["1", "2", "3", "4"])
+  }
+
+  @Test func `A shard of an older version is asked to prepare afterwards`() async throws {
+    let cluster = try await cluster()
+    cluster.shards.requestFault = .preparationIgnored
+    #expect(try await cluster.run("insert into t values (1), (2)") == "INSERT 0 2")
+    #expect(cluster.shards.prepares == [one])
+    #expect(try await values(cluster) == ["1", "2"])
+  }
+
+  @Test(arguments: [ObservedShards.RequestFault.confirmationLost, .notSent(.interrupted("broken pipe"))])
+  func `If such a request fails, the INSERT is aborted and takes the usual way`(fault: ObservedShards.RequestFault)
+    async throws
+  {
+    let cluster = try await cluster()
+    cluster.shards.requestFault = fault
+    #expect(try await cluster.run("insert into t values (1), (2)") == "INSERT 0 2")
+    #expect(cluster.metadata.decisions == [.abort, .commit])
+    #expect(try await values(cluster) == ["1", "2"])
+  }
+
+  @Test func `A shard that cannot be found is not looked for a second time`() async throws {
+    let cluster = try await cluster()
+    cluster.shards.requestFault = .notSent(.unavailable("no replica has answered"))
+    #expect(await cluster.failure("insert into t values (1), (2)")?.sqlState.rawValue.hasPrefix("08") == true)
+    #expect(cluster.shards.requests.count == 2)
+    #expect(try await values(cluster) == [])
   }
 
   @Test func `A shard that cannot prepare has the transaction aborted everywhere`() async throws {
     let cluster = try await cluster()
     cluster.shards.forgetfulShard = two
-    let error = await cluster.failure("insert into t values (1), (2)")
+    let error = await cluster.failure("insert into t values (1), (2) on conflict do nothing")
     #expect(error?.sqlState == .serializationFailure)
     await expectEventually { cluster.shards.finishes[one] == .abort }
     #expect(cluster.shards.finishes[two] == nil)
@@ -95,7 +134,7 @@ import Testing
   @Test func `What the log has decided before stands`() async throws {
     let cluster = try await cluster()
     cluster.metadata.earlierDecision = .abort
-    let error = await cluster.failure("insert into t values (1), (2)")
+    let error = await cluster.failure("insert into t values (1), (2) on conflict do nothing")
     #expect(error?.sqlState == .serializationFailure)
     #expect(error?.message == "the transaction was rolled back because its commit took too long")
     await expectEventually { cluster.shards.finishes == [one: .abort, two: .abort] }

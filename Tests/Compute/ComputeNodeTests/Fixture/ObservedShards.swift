@@ -15,6 +15,8 @@ final class ObservedShards: ShardAccess {
     case notSent(ShardFailure)
     /// The shard carries out the request, but the connection breaks before it confirms the commit.
     case confirmationLost
+    /// The shard does not know that a request can prepare.
+    case preparationIgnored
   }
 
   private let real: any ShardAccess
@@ -43,6 +45,10 @@ final class ObservedShards: ShardAccess {
     case nil: return real.execute(request)
     case .notSent(let failure): return FailingCall(nil, failure)
     case .confirmationLost: return FailingCall(real.execute(request), .interrupted("broken pipe"))
+    case .preparationIgnored:
+      var older = request
+      older.preparation = nil
+      return real.execute(older)
     }
   }
 
@@ -54,8 +60,7 @@ final class ObservedShards: ShardAccess {
   }
 
   func prepare(
-    _ transactionID: [UInt8], as id: GlobalTransactionID, participants: [ShardID], atMicroseconds time: Int64,
-    keepsLocks: Bool, on shardID: ShardID
+    _ transactionID: [UInt8], as preparation: ShardRequest.Preparation, keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
     prepares.append(shardID)
     guard shardID != forgetfulShard else {
@@ -63,7 +68,7 @@ final class ObservedShards: ShardAccess {
       throw .transactionLost
     }
     return try await real.prepare(
-      transactionID, as: id, participants: participants, atMicroseconds: time, keepsLocks: keepsLocks, on: shardID)
+      transactionID, as: preparation, keepsLocks: keepsLocks, on: shardID)
   }
 
   func keepPreparing(_ transactionID: [UInt8], as id: GlobalTransactionID, on shardID: ShardID) async -> Bool {
@@ -116,7 +121,7 @@ private final class FailingCall: ShardCall {
   init(_ real: (any ShardCall)?, _ failure: ShardFailure) { (self.real, self.failure) = (real, failure) }
 
   func next() async throws(ShardFailure) -> ShardAnswer? {
-    guard let answer = try await real?.next(), answer != .committed else { throw failure }
+    guard let answer = try await real?.next(), answer != .committed, answer != .prepared else { throw failure }
     return answer
   }
 
