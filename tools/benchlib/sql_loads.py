@@ -36,7 +36,8 @@ FILL = f"INSERT INTO {MARKED} SELECT g, 0 FROM generate_series(1, 100000) g"
 # What prepares each, the timed command, and its number of rounds or rows.
 ROUTINES = {
     "loop in PL/pgSQL": ("", "DO $$ DECLARE s int8 := 0; BEGIN FOR i IN 1..1000000 LOOP s := s + i; END LOOP; END $$", 1_000_000),
-    "INSERT in such a loop": ("", f"DO $$ BEGIN FOR i IN 1..100000 LOOP INSERT INTO {MARKED} VALUES (i, 0); END LOOP; END $$", 100_000),
+    "INSERT in such a loop": (
+        "", f"DO $$ BEGIN FOR i IN 1..100000 LOOP INSERT INTO {MARKED} VALUES (i, 0); END LOOP; END $$", 100_000),
     "INSERT … SELECT": ("", FILL, 100_000),
     "the same with a trigger": (
         f"""CREATE OR REPLACE FUNCTION {MARKED}() RETURNS trigger LANGUAGE plpgsql

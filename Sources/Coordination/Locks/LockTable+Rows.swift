@@ -72,11 +72,11 @@ extension LockTable {
     rows[tablet]?.isHeld(row.name, row.strength, against: owner) == true
   }
 
-  /// The same for any row, by `Row.name`, as the locks are now.
+  /// The same for any row, as the locks are now.
   package func heldRows(of tablet: TabletID, _ strength: RowLockStrength, againstOwner owner: Owner)
-    -> @Sendable (Int) -> Bool
+    -> @Sendable (RowKey) -> Bool
   {
-    { [locks = rows[tablet]] in locks?.isHeld($0, strength, against: owner) == true }
+    { [locks = rows[tablet]] in locks?.isHeld(Row.name(of: $0), strength, against: owner) == true }
   }
 
   /// The rows of a tablet that `acquireRow` has locked, and possibly others, by owner.

@@ -27,7 +27,7 @@ package final class SessionContext {
   /// Called when `set_config` changes a setting, with name, value, and whether it is for the transaction only.
   package var onSetConfig: ((String, String, Bool) throws -> Void)?
   /// Whether a query leaves out a row because others have locked it.
-  package var isRowHeld: ((_ tablet: Int64, _ keyHash: Int) -> Bool)?
+  package var isRowHeld: ((_ tablet: Int64, _ key: [UInt8]) -> Bool)?
   /// The values of volatile calls in the expressions that are being computed, by their places.
   package var keptValues: [Int64: StoredValue] = [:]
   /// The state after `setseed`; nil: `random()` uses the system's generator.

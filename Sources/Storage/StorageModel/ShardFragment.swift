@@ -89,10 +89,10 @@ package struct ShardFragment: Sendable, Equatable {
 
 /// Rows that other transactions have locked.
 package final class HeldRows: Sendable, Equatable {
-  /// Takes a tablet and the hash value of a row's key.
-  package let contains: @Sendable (TabletID, Int) -> Bool
+  /// Takes a tablet and a row's key.
+  package let contains: @Sendable (TabletID, [UInt8]) -> Bool
 
-  package init(contains: @escaping @Sendable (TabletID, Int) -> Bool) { self.contains = contains }
+  package init(contains: @escaping @Sendable (TabletID, [UInt8]) -> Bool) { self.contains = contains }
 
   package static func == (left: HeldRows, right: HeldRows) -> Bool { left === right }
 }

@@ -29,7 +29,7 @@ enum SessionFunctions {
       guard let isHeld = context.isRowHeld else { return .integer(1) }
       var key: [UInt8] = []
       for index in 1..<a.count { EncodedValue.append(a.values![index]!, to: &key) }
-      return .integer(isHeld(a.integer(0), key.hashValue) ? 0 : 1)
+      return .integer(isHeld(a.integer(0), key) ? 0 : 1)
     },
     ScalarFunction("pg_sleep", 1, isDeterministic: false) { a, _ throws(SQLError) in
       throw SQLError(.featureNotSupported, "pg_sleep is not supported inside a larger query")

@@ -85,13 +85,11 @@ import Testing
   @Test func `The requests of a plain INSERT also prepare it`() async throws {
     let cluster = try await cluster()
     #expect(
-      try await cluster.query("insert into t values (4), (1), (2), (3) returning *").map { $0[0] } == [
-        "4", "1", "2", "3",
-      ])
+      try await cluster.query("insert into t values (2), (1), (2) returning *").map { $0[0] } == ["2", "1", "2"])
     #expect(cluster.shards.requests.map { $0.preparation != nil } == [true, true])
     #expect(cluster.shards.prepares.isEmpty)
     #expect(cluster.metadata.decisions == [.commit])
-    #expect(try await values(cluster) == ["1", "2", "3", "4"])
+    #expect(try await values(cluster) == ["1", "2", "2"])
   }
 
   @Test func `A shard of an older version is asked to prepare afterwards`() async throws {

@@ -154,4 +154,7 @@ CREATE FUNCTION names() RETURNS text LANGUAGE plpgsql AS $$ DECLARE rule text; B
   GET STACKED DIAGNOSTICS rule = CONSTRAINT_NAME;
   RETURN rule;
   END $$;
+--> CREATE FUNCTION
 SELECT names();
+--> [names text]
+--> item_n_check
