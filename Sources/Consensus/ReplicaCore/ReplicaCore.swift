@@ -217,7 +217,7 @@ package struct ReplicaCore: Sendable, ~Copyable {
       actions.append(.resetLog(metadata, sequence: sequence))
       // After damage to the log, the state may contain a later snapshot than this one.
       if metadata.index > appliedIndex { snapshotToRestore = metadata }
-      applyTarget = max(metadata.index, appliedIndex)
+      (applyTarget, applyDeadline) = (max(metadata.index, appliedIndex), .max)
       // The outputs of entries covered by the snapshot will never be known here.
       proposals.fail(.lostLeadership, &actions) { _, _ in false }
       applyNext()

@@ -167,6 +167,25 @@ struct ReplicaCoreTests {
     #expect(later.contains(.restoreSnapshot(newer)))
   }
 
+  @Test("After a snapshot has replaced the entries that a follower was collecting, no timer is due for them")
+  func snapshotDuringDelay() {
+    let members = Configuration(voters: [1, 2, 3].map { Member(id: $0, address: "host:\($0)") })
+    var options = ReplicaOptions()
+    options.applyDelayMilliseconds = 100
+    var core = ReplicaCore(
+      id: 1, options: options, recovered: .fresh(members), appliedIndex: 0, seed: 1, atMilliseconds: 1_000)
+    let entries = [Entry(index: 1, term: 1, kind: .noOp, payload: [])]
+    let request = Message.AppendRequest(previousIndex: 0, previousTerm: 0, commitIndex: 1, round: 0, entries: entries)
+    core.handle(.received(Message(from: 2, to: 1, term: 1, body: .appendRequest(request))), atMilliseconds: 1_000)
+    core.handle(.written(through: 2), atMilliseconds: 1_000)
+    #expect(core.nextDeadline == 1_100)
+    let snapshot = SnapshotMetadata(index: 20, term: 1, configuration: members)
+    core.handle(.snapshotReceived(snapshot, from: 2, term: 1), atMilliseconds: 1_010)
+    core.handle(.snapshotRestored(snapshot), atMilliseconds: 1_020)
+    core.handle(.tick, atMilliseconds: 1_100)
+    #expect(core.nextDeadline > 1_100)
+  }
+
   @Test(
     "What was to be acknowledged to an earlier leader is not said once there is another one", arguments: [false, true])
   func earlierTerm(hasNewLeader: Bool) {

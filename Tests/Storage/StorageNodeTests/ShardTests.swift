@@ -91,6 +91,34 @@ struct ShardTests {
     await shard.finish()
   }
 
+  @Test("A read sees all that a snapshot contains which was taken before it, also while a commit is under way")
+  func readsAfterSnapshots() async throws {
+    let shard = ShardFixture()
+    try await shard.start()
+    shard.metadata.createTable(1)
+    let id = shard.newID()
+    // So many that applying them takes some rounds of the loop below.
+    let numbers = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 40000) SELECT i, i FROM n"
+    _ = try await shard.answers(shard.request("INSERT INTO t1 (id, name) \(numbers)", in: id, locking: .rows))
+    let commit = LoopActor.start { try? await shard.client.commit(id, on: ShardFixture.shard) }
+    var read = shard.request("SELECT id FROM t1 WHERE id = 1", in: [], write: false, columns: 1)
+    var question = read
+    (question.fragments, question.clockQuestion) = ([], ClockQuestion())
+    for round in 1... {
+      _ = try await shard.answers(question)
+      let snapshot = shard.client.clock
+      read.readAt = nil
+      let later = try await shard.answers(read)
+      read.readAt = snapshot
+      let earlier = try await shard.answers(read)
+      #expect(later.count >= earlier.count)
+      if later.count > 1 { break }
+      try #require(round < 100_000)
+    }
+    await commit.value
+    await shard.finish()
+  }
+
   @Test("A transaction sees its writes, commits once however often it is asked, and is gone after a rollback")
   func transactions() async throws {
     let shard = ShardFixture()

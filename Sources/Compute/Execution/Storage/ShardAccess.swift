@@ -179,6 +179,10 @@ package struct ClockQuestion: Sendable, Equatable {
   var oldestSnapshot: Timestamp?
   /// The shard answers once its log has all commits up to this timestamp, and does nothing else.
   var closes: Timestamp?
+
+  package init(tablets: [TabletID] = [], oldestSnapshot: Timestamp? = nil, closes: Timestamp? = nil) {
+    (self.tablets, self.oldestSnapshot, self.closes) = (tablets, oldestSnapshot, closes)
+  }
 }
 
 /// A part of the answer to a request.

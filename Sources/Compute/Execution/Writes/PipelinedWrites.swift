@@ -4,7 +4,7 @@ import SQLPlan
 import SQLTypes
 import SessionModel
 
-/// Runs a write that a driver or a routine has sent many times in a row, with one request to each shard. Each run writes at most one row, so
+/// Runs a write that a driver or a routine repeats, with one request to each shard. Each run writes at most one row, so
 /// if all together have written as many rows, each has written one. In any other case they are undone, and run one by one: then
 /// counts and errors belong to the right statement.
 @LoopActor

@@ -27,6 +27,7 @@ extension ShardWrites {
       attempt.requests[chunk.shardID] = try impatientRequest(chunk, transaction)
     }
     let isCommitted = try await failingAsync { () throws(SQLError) in try await attempt.commit() }
+    if isCommitted { scope.settle() }
     outcome.rowNumbers = []
     for chunk in chunks {
       // Nor would a second try reach a shard that has been looked for in vain.
@@ -40,7 +41,6 @@ extension ShardWrites {
       try failing { () throws(SQLError) in try scope.check() }
       return false
     }
-    scope.settle()
     outcome.restoreOrder()
     return true
   }

@@ -50,8 +50,10 @@ extension ExecuteCall {
       return try await takeHeldSnapshot(id)
     } else if request.repeatableRead, !request.continues {
       // The snapshot holds for all tablets, also for those that later requests read.
+      await service.clock.keepPromises(on: nil)
       try await awaitDecisions(on: nil)
     } else {
+      if service.clock.hasPromised(readTablets) { await service.clock.keepPromises(on: readTablets) }
       try await awaitDecisions(on: readTablets)
       if fragments.count > 1, fragments.allSatisfy({ !$0.isWrite && $0.rowLocks.isEmpty }) { snapshot = .present }
     }

@@ -17,7 +17,8 @@ extension StorageService {
     else { return nil }
     let tablet = fragment.tablets[0]
     guard reconciler.hasReached(max(metadataIndex, machine.state.metadataIndex)),
-      !moves.refuses(tablet.id, isWrite: false), !prepared.hasUnsettled([tablet.id]), obstacle(to: tablet) == nil,
+      !moves.refuses(tablet.id, isWrite: false), !prepared.hasUnsettled([tablet.id]), !clock.hasPromised([tablet.id]),
+      obstacle(to: tablet) == nil,
       replica.mayRead()
     else { return nil }
     return engine.lookUp(fragment, session: session, in: id)
