@@ -29,7 +29,7 @@ package struct RowLock: Sendable, Hashable {
   /// Index into the tablets that the query reads.
   package var tablet: Int
   package var strength: RowLockStrength
-  /// Indexes of the result's columns with the row's key.
+  /// Indexes of the result's columns with the row's key, in the order of PRIMARY KEY.
   package var keyColumns: [Int]
   package init(tablet: Int, strength: RowLockStrength, keyColumns: [Int]) {
     self.tablet = tablet

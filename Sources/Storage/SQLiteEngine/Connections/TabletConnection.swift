@@ -412,8 +412,10 @@ struct TabletColumns {
   let texts = Texts()
   /// In the table's order, including a hidden key.
   let names: [String]
-  /// Indexes of the key columns in `names`.
+  /// Indexes of the key columns in `names`, ascending.
   let key: [Int]
+  /// The same in the order of PRIMARY KEY.
+  let keyParts: [Int]
   /// Inserts a row of all columns.
   let insertText: String
 
@@ -434,6 +436,7 @@ struct TabletColumns {
     }
     self.names = names
     self.key = key
+    keyParts = key.sorted { rows[$0][1].integerValue ?? 0 < rows[$1][1].integerValue ?? 0 }
     insertText = Self.insertText(tablet, names[...])
   }
 

@@ -12,7 +12,7 @@ struct RowLocking: Sendable {
   typealias RowKey = TabletLocks.RowKey
 
   private let columnNames: [String]
-  /// Indexes of the key's columns.
+  /// Indexes of the key's columns in the order of PRIMARY KEY, in which locking queries name rows too.
   private let key: [Int]
   private let uniqueIndexes: [UniqueIndex]
   /// Whether SQLite numbers the rows, because the table has no primary key.
@@ -27,7 +27,7 @@ struct RowLocking: Sendable {
   init(_ database: SQLiteDatabase, _ tablet: TabletID, _ columns: TabletColumns) throws(SQLiteError) {
     let table = TabletSchema.tableName(tablet)
     columnNames = columns.names
-    key = columns.key
+    key = columns.keyParts
     hasHiddenKey = columns.names.first == TabletSchema.hiddenKeyColumn
     var indexes: [UniqueIndex] = []
     for index in try database.prepare(
