@@ -59,6 +59,9 @@ struct ShardQueries {
       let split = SplitFullJoins(rewriter, usedColumns: usedColumns, isLocal: isLocal)
       query = rewriter.rewrite(query) { query, _ in split.apply(to: query) }
     }
+    if rules.contains(.orderJoins), !isLocal, tables.count > 1 {
+      query = rewriter.rewrite(query) { query, _ in OrderLookups.apply(to: query, rewriter) }
+    }
     var writer = SQLWriter(rangeTable: rewriter.rangeTable, place: place, tables: tables)
     writer.fusesArithmetic = rules.contains(.fuseArithmetic)
     let unindexed = UnindexedLookups(rangeTable: rewriter.rangeTable, image: image, query: query, isLocal: isLocal)

@@ -2,8 +2,8 @@ import SQLTypes
 
 /// Orders an inner join on a shard by the sizes of its tables, which SQLite does not know.
 ///
-/// It does so only if no condition can use an index, so that one table must be scanned. Otherwise SQLite begins with the
-/// index, and what the condition leaves is hard to estimate.
+/// It does so if no condition can use an index, so that one table must be scanned. Otherwise SQLite begins with the index, and what
+/// the condition leaves is hard to estimate. `OrderLookups` has the exception.
 struct OrderJoins {
   /// The work for a search in an index, and for a row that is put into a temporary one, in rows of a scan.
   private static let searchCost = 6.0
@@ -17,24 +17,14 @@ struct OrderJoins {
   }
 
   func apply(to query: Query) -> Query? {
-    guard case .select(var select) = query.body, query.ownRelations.count > 1, query.limit == nil || select.isGrouped,
-      select.from.allSatisfy(\.nullableRelations.isEmpty)
+    guard let join = InnerJoin(query, shards.rangeTable, shards.image), query.limit == nil || join.select.isGrouped
     else { return nil }
-    let conjuncts = (select.from.flatMap(\.conditions) + [select.condition].compactMap(\.self)).flatMap(\.conjuncts)
-    var tables: [Int: TableEstimates] = [:]
-    for id in query.ownRelations {
-      let indexes = shards.rangeTable[id].indexes
-      guard let estimates = TableEstimates(id, shards.rangeTable, shards.image), estimates.isAnalyzed,
-        indexes.keys.isEmpty, indexes.expressions.isEmpty, indexes.conditions.isEmpty
-      else { return nil }
-      tables[id] = estimates
-    }
+    let (conjuncts, tables) = (join.conjuncts, join.tables)
     let equalities = conjuncts.flatMap(Self.equalities)
     guard !conjuncts.contains(where: { Self.equalities($0).isEmpty && mayUseIndex($0, tables) }),
       let best = query.ownRelations.compactMap({ order(from: $0, tables, equalities) }).min(by: { $0.cost < $1.cost })
     else { return nil }
-    (select.from, select.condition, select.isOrdered) = (best.order.map { .relation($0) }, .all(conjuncts), true)
-    return query.with(select)
+    return query.with(join.ordered(best.order))
   }
 
   private static func equalities(_ conjunct: TypedExpression) -> [Equality] {

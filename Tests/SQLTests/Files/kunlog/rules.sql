@@ -361,3 +361,57 @@ EXPLAIN (COSTS off) SELECT town, count(*) FROM visit v JOIN author a ON a.id = v
 --> "                    ->  Index Scan using author_pkey on author"
 --> "                          Index Cond: (id=?)"
 --> EXPLAIN
+
+-- order_joins: if keys begin with a tenant, a join does not begin with all rows of that tenant.
+CREATE TABLE invoice (tenant int, id int, buyer int, PRIMARY KEY (tenant, id)) WITH (shard = 1);
+--> CREATE TABLE
+CREATE INDEX ON invoice (tenant, buyer, id);
+--> CREATE INDEX
+CREATE TABLE invoice_line (tenant int, invoice int, number int, price int, PRIMARY KEY (tenant, invoice, number)) WITH (shard = 1);
+--> CREATE TABLE
+INSERT INTO invoice SELECT g % 2, g, g / 4 FROM generate_series(1, 4000) g;
+--> INSERT 0 4000
+INSERT INTO invoice_line SELECT g % 2, g, n, g + n FROM generate_series(1, 4000) g, generate_series(1, 2) n;
+--> INSERT 0 8000
+ANALYZE invoice, invoice_line;
+--> ANALYZE
+EXPLAIN (COSTS off) SELECT sum(price) FROM invoice_line l, invoice i WHERE l.tenant = i.tenant AND l.invoice = i.id AND i.tenant = 1 AND buyer = 7;
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT pg_sum_int(r0.\"price\") AS c1 FROM \"t10\" AS r1 CROSS JOIN \"t11\" AS r0 WHERE ((r0.\"tenant\" = r1.\"tenant\") AND (r0.\"invoice\" = r1.\"id\") AND (r1.\"tenant\" = ?1) AND (r1.\"buyer\" = ?2))"
+--> "  ->  Nested Loop"
+--> "        ->  Index Only Scan using invoice_tenant_buyer_id_idx on invoice"
+--> "              Index Cond: (tenant=? AND buyer=?)"
+--> "        ->  Index Scan using invoice_line_pkey on invoice_line"
+--> "              Index Cond: (tenant=? AND invoice=?)"
+--> EXPLAIN
+SELECT sum(price) FROM invoice_line l, invoice i WHERE l.tenant = i.tenant AND l.invoice = i.id AND i.tenant = 1 AND buyer = 7;
+--> [sum int8]
+--> 126
+EXPLAIN (COSTS off) SELECT (SELECT sum(price) FROM invoice_line l JOIN invoice i ON l.tenant = i.tenant AND l.invoice = i.id
+  WHERE i.tenant = a.id AND buyer = a.id + 6) FROM author a WHERE a.id = 1;
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT (SELECT pg_sum_int(r1.\"price\") AS c1 FROM \"t10\" AS r2 CROSS JOIN \"t11\" AS r1 WHERE ((r1.\"tenant\" = r2.\"tenant\") AND (r1.\"invoice\" = r2.\"id\") AND (r2.\"tenant\" = r0.\"id\") AND (r2.\"buyer\" = pg_int4_add(r0.\"id\", ?1)))) AS c1 FROM \"t1\" AS r0 WHERE (r0.\"id\" = ?2)"
+--> "  ->  Index Scan using author_pkey on author"
+--> "        Index Cond: (id=?)"
+--> "  ->  Index Only Scan using invoice_tenant_buyer_id_idx on invoice"
+--> "        Index Cond: (tenant=? AND buyer=?)"
+--> "  ->  Index Scan using invoice_line_pkey on invoice_line"
+--> "        Index Cond: (tenant=? AND invoice=?)"
+--> EXPLAIN
+SELECT (SELECT sum(price) FROM invoice_line l JOIN invoice i ON l.tenant = i.tenant AND l.invoice = i.id
+  WHERE i.tenant = a.id AND buyer = a.id + 6) FROM author a WHERE a.id = 1;
+--> [sum int8]
+--> 126
+-- No order reads few rows here, so SQLite chooses.
+EXPLAIN (COSTS off) SELECT price FROM invoice_line l, invoice i WHERE l.tenant = i.tenant AND l.invoice = i.id AND i.tenant = 1 LIMIT 1;
+--> [QUERY PLAN text]
+--> Remote Query on shard 1  (tier 1: whole statement)
+--> "  Remote SQL: SELECT r0.\"price\" AS c1 FROM \"t11\" AS r0, \"t10\" AS r1 WHERE ((r0.\"tenant\" = r1.\"tenant\") AND (r0.\"invoice\" = r1.\"id\") AND (r1.\"tenant\" = ?1)) LIMIT ?1"
+--> "  ->  Nested Loop"
+--> "        ->  Index Scan using invoice_line_pkey on invoice_line"
+--> "              Index Cond: (tenant=?)"
+--> "        ->  Index Scan using invoice_pkey on invoice"
+--> "              Index Cond: (tenant=? AND id=?)"
+--> EXPLAIN
