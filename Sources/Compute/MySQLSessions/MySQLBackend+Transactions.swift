@@ -13,6 +13,13 @@ import SessionModel
 // Running plans. In MySQL's transactions an error undoes only its statement, and without autocommit the first statement
 // on a table begins one.
 extension MySQLBackend {
+  /// A statement that has begun, and has its savepoint if it is part of a block.
+  struct OpenStatement {
+    let block: SessionTransaction?
+    /// How far the short path has come with it.
+    var shortAnswer = ShortAnswer.unfinished
+  }
+
   /// No client can name it: theirs are in lower case.
   private static let savepoint = "STATEMENT"
   /// How often a statement is repeated because rows have the values that AUTO_INCREMENT generates.
@@ -20,6 +27,12 @@ extension MySQLBackend {
 
   package func run(_ bound: Bound) async throws(SQLError) {
     kind = bound.command.kind
+    if case .transaction(let statement)? = bound.command.tree {
+      guard session.hasUnfinishedStatement else { return try await run(statement, takesSnapshot: false) }
+      return try await endTransaction { () throws(SQLError) in
+        _ = try await session.execute(bound.command, parameters: [], endsTransaction: true)
+      }
+    }
     try await execute(bound) { rows, columns throws(SQLError) in try await client?.send(rows, columns, self) }
   }
 
@@ -70,7 +83,8 @@ extension MySQLBackend {
   }
 
   /// After an UPDATE of an AUTO_INCREMENT column, the next generated value is above those that it has set.
-  private func noteUpdatedCounters(_ command: PreparedCommand) {
+  func noteUpdatedCounters(_ command: PreparedCommand) {
+    guard command.kind == .update else { return }
     for access in command.analyzed?.dependencies.access ?? [] where access.privileges.contains(.update) {
       guard let table = session.image.tables[access.relation],
         let column = table.columns.firstIndex(where: { $0.sequenceID != nil }),
@@ -84,18 +98,29 @@ extension MySQLBackend {
   private func executeOnce(_ bound: Bound, consume: (StatementResult) async throws(SQLError) -> Void)
     async throws(SQLError)
   {
-    defer { if bound.command.kind == .update { noteUpdatedCounters(bound.command) } }
-    let dependencies = bound.command.analyzed?.dependencies
-    let usesTables = dependencies?.tables.isEmpty != true || dependencies?.runsRoutines == true
-    if usesTables, completion.warnings == 0 { warnings = [] }
-    try checkTableLocks(bound.command)
-    try checkSystemTables(bound.command)
-    if variables.refusesUnsafeUpdates { try checkIsSafe(bound.command) }
-    _ = session.valueWarnings?.take()
-    try await asStatement(usesTables: usesTables) { () throws(SQLError) in
-      try await consume(session.execute(bound.command, parameters: bound.parameters, endsTransaction: true))
+    defer { noteUpdatedCounters(bound.command) }
+    let statement = if let begun = shortStatement.take() { begun } else { try open(bound.command) }
+    try await finish(statement) { () throws(SQLError) in
+      switch statement.shortAnswer {
+      case .done(let outcome, _): try await consume(.done(outcome))
+      case .failed(let error): throw error
+      case .unfinished:
+        try await consume(session.execute(bound.command, parameters: bound.parameters, endsTransaction: true))
+      }
     }
     warnOfChanges(by: bound.command)
+  }
+
+  /// Checks that the statement may run, and begins it.
+  func open(_ command: PreparedCommand) throws(SQLError) -> OpenStatement {
+    let dependencies = command.analyzed?.dependencies
+    let usesTables = dependencies?.tables.isEmpty != true || dependencies?.runsRoutines == true
+    if usesTables, completion.warnings == 0 { warnings = [] }
+    try checkTableLocks(command)
+    try checkSystemTables(command)
+    if variables.refusesUnsafeUpdates { try checkIsSafe(command) }
+    _ = session.valueWarnings?.take()
+    return try openStatement(usesTables: usesTables)
   }
 
   /// `sql_safe_updates`: UPDATE and DELETE need a LIMIT, or a condition and the first column of an index.
@@ -118,7 +143,7 @@ extension MySQLBackend {
     }
   }
 
-  private func note(_ outcome: StatementOutcome) {
+  func note(_ outcome: StatementOutcome) {
     switch outcome {
     case .selected(let rows): variables.foundRows = rows
     case .updated(let rows), .deleted(let rows), .merged(let rows), .copied(let rows): completion.affectedRows += rows
@@ -132,10 +157,22 @@ extension MySQLBackend {
 
   /// All of the body takes effect or nothing. Outside of a transaction it may run only one statement of the session.
   package func asStatement(usesTables: Bool = true, _ body: () async throws(SQLError) -> Void) async throws(SQLError) {
-    if usesTables, !variables.isAutocommit, session.transaction == nil { try await begin([]) }
-    let block = session.transaction
-    if block != nil { _ = try session.transactions.setSavepoint(Self.savepoint) }
-    defer { if block != nil { _ = try? session.transactions.releaseSavepoint(Self.savepoint) } }
+    try await finish(openStatement(usesTables: usesTables), body)
+  }
+
+  private func openStatement(usesTables: Bool) throws(SQLError) -> OpenStatement {
+    if usesTables, !variables.isAutocommit, session.transaction == nil { try begin([]) }
+    if session.transaction != nil { _ = try session.transactions.setSavepoint(Self.savepoint) }
+    return OpenStatement(block: session.transaction)
+  }
+
+  func close(_ statement: OpenStatement) {
+    if statement.block != nil { _ = try? session.transactions.releaseSavepoint(Self.savepoint) }
+  }
+
+  private func finish(_ statement: OpenStatement, _ body: () async throws(SQLError) -> Void) async throws(SQLError) {
+    let block = statement.block
+    defer { close(statement) }
     do {
       try await body()
       try await session.commitImplicitTransaction()
@@ -153,17 +190,22 @@ extension MySQLBackend {
     }
   }
 
-  private func begin(_ options: [DefinitionOption]) async throws(SQLError) {
-    _ = try await session.transactions.run(TransactionStatement(kind: .begin, options: nextOptions + options))
+  private func begin(_ options: [DefinitionOption]) throws(SQLError) {
+    _ = try session.transactions.begin(TransactionStatement(kind: .begin, options: nextOptions + options))
     nextOptions = []
   }
 
   /// Commits or rolls back, if there is a transaction.
   package func end(_ kind: TransactionStatement.Kind) async throws(SQLError) {
     guard session.transaction != nil else { return }
-    do {
+    try await endTransaction { () throws(SQLError) in
       _ = try await session.transactions.run(TransactionStatement(kind: kind))
-    } catch {
+    }
+  }
+
+  /// Rolls back if the body fails.
+  private func endTransaction(_ body: () async throws(SQLError) -> Void) async throws(SQLError) {
+    do { try await body() } catch {
       if session.transaction != nil { _ = try? await session.transactions.run(TransactionStatement(kind: .rollback)) }
       throw error
     }
@@ -175,7 +217,7 @@ extension MySQLBackend {
     case .begin:
       try await lockTables(read: [], write: [])
       try await end(.commit)
-      try await begin(
+      try begin(
         (takesSnapshot ? [DefinitionOption(name: "transaction_isolation", value: .string("repeatable read"))] : [])
           + statement.options)
       if takesSnapshot { try await session.transactions.takeQuerySnapshot() }
@@ -183,11 +225,11 @@ extension MySQLBackend {
       let former = session.transaction
       try await end(statement.kind)
       guard statement.isChained else { break }
-      try await begin([])
+      try begin([])
       if let former { session.transaction?.takeModes(of: former) }
     case .savepoint where session.transaction == nil && variables.isAutocommit: break
     default:
-      if session.transaction == nil, !variables.isAutocommit { try await begin([]) }
+      if session.transaction == nil, !variables.isAutocommit { try begin([]) }
       // Variables are no part of transactions.
       let settings = session.settings
       _ = try await session.transactions.run(statement)

@@ -37,6 +37,8 @@ package final class MySQLBackend {
   private var prepared: [ExactText: (text: String, count: Int)] = [:]
   /// What SET TRANSACTION has said.
   var nextOptions: [DefinitionOption] = []
+  /// Set from `runShort` until the statement has ended, or a task has taken it over.
+  var shortStatement: OpenStatement?
   var locks = Locks()
   let generatedKeys = GeneratedKeys()
   private lazy var definitions = logins.makeDefinitions()
@@ -162,8 +164,6 @@ package final class MySQLBackend {
     }
     variables.rowCount = client?.format == nil ? completion.affectedRows : -1
   }
-
-  func lookedUp(rows: Int) { (variables.foundRows, variables.rowCount, warnings) = (rows, -1, []) }
 
   func run(_ statement: MySQLStatement, _ text: String) async throws(SQLError) {
     switch statement {

@@ -53,34 +53,38 @@ extension MySQLSession {
 
   private func begin(_ text: MySQLText, _ plan: MySQLBackend.LastPlan?, _ backend: MySQLBackend) {
     let startedAt = Loop.now
-    let bound = backend.sharedPlan(text, last: plan)
+    let bound = backend.sharedPlan(text, last: plan) ?? backend.blockStatement(text)
     let inTask: @LoopActor () -> Void = { [self] in
       work { [self] in
-        do throws(SQLError) { try await run(text, bound, hasMore: false, backend) } catch { fail(error) }
+        do throws(SQLError) { try await run(text, bound, hasMore: false, since: startedAt, backend) } catch {
+          fail(error)
+        }
       }
     }
-    guard let bound, backend.variables.isAutocommit else { return inTask() }
+    format = nil
+    guard let bound else { return inTask() }
     if case .cursor = destination { return inTask() }
-    let take: @LoopActor (ShortAnswer) -> Void = { [self] answer in
-      switch answer {
-      case .unfinished, .done(_, nil): return inTask()
-      case .failed(let error):
-        listener.statistics.ended(.select, error, startedAt: startedAt)
-        fail(error)
-      case .done(_, let (columns, rows)?):
-        backend.lookedUp(rows: rows.rowCount)
-        let format = beginRows(columns, backend)
-        for row in 0..<rows.rowCount { stream.send(format.message(rows[row])) }
-        stream.sendEnd(backend.takeCompletion(), capabilities)
-        listener.statistics.ended(.select, nil, startedAt: startedAt)
-      }
-      commandEnded()
+    let answer = backend.runShort(bound) { [self] answer in
+      if take(answer, bound, since: startedAt, backend) { commandEnded() } else { inTask() }
     }
-    switch backend.session.runShort(query: bound.command, parameters: bound.parameters, then: take) {
-    case nil: break
-    case .failed(let error)?: work { [self] in fail(error) }
-    default: inTask()
+    guard let answer else { return }
+    if take(answer, bound, since: startedAt, backend) { LoopActor.post { [self] in commandEnded() } } else { inTask() }
+  }
+
+  /// Sends what the short path has found. false: a task has to go on with the statement.
+  private func take(
+    _ answer: ShortAnswer, _ bound: MySQLBackend.Bound, since startedAt: UInt64, _ backend: MySQLBackend
+  )
+    -> Bool
+  {
+    if case .done(_, let (columns, rows)?) = answer {
+      let format = beginRows(columns, backend)
+      for row in 0..<rows.rowCount { stream.send(format.message(rows[row])) }
+      self.format = format
     }
+    guard backend.endShort(bound, answer) else { return false }
+    succeeded(hasMore: false, since: startedAt, backend)
+    return true
   }
 
   private func work(_ command: ClientCommand, _ backend: MySQLBackend) {
@@ -151,24 +155,25 @@ extension MySQLSession {
     while let script = rest {
       let next = try await backend.next(of: script, mayHaveMore: capabilities.contains(.severalStatements))
       rest = next.rest
-      try await run(next.text, backend.sharedPlan(next.text, last: nil), hasMore: rest != nil, backend)
+      format = nil
+      try await run(next.text, backend.sharedPlan(next.text, last: nil), hasMore: rest != nil, since: Loop.now, backend)
       try await drain()
     }
   }
 
-  private func run(_ text: MySQLText, _ bound: MySQLBackend.Bound?, hasMore: Bool, _ backend: MySQLBackend)
-    async throws(SQLError)
-  {
-    let startedAt = Loop.now
-    format = nil
-    do {
-      try await backend.run(text, bound)
-      listener.statistics.ended(backend.kind, nil, startedAt: startedAt)
-    } catch {
+  private func run(
+    _ text: MySQLText, _ bound: MySQLBackend.Bound?, hasMore: Bool, since startedAt: UInt64, _ backend: MySQLBackend
+  ) async throws(SQLError) {
+    do { try await backend.run(text, bound) } catch {
       listener.statistics.ended(backend.kind, error, startedAt: startedAt)
       if case .cursor(let statement) = destination { statement.cursor = nil }
       throw error
     }
+    succeeded(hasMore: hasMore, since: startedAt, backend)
+  }
+
+  private func succeeded(hasMore: Bool, since startedAt: UInt64, _ backend: MySQLBackend) {
+    listener.statistics.ended(backend.kind, nil, startedAt: startedAt)
     var completion = backend.takeCompletion()
     if hasMore { completion.status.insert(.moreResults) }
     guard let format else { return stream.sendOK(completion, capabilities) }

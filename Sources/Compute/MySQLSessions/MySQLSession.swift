@@ -7,7 +7,7 @@ import Passwords
 import SQLTypes
 import SessionModel
 
-/// The connection of one of MySQL's clients. One command runs at a time: in a task, unless it is a look-up.
+/// The connection of one of MySQL's clients. One command runs at a time: in a task, unless it takes the short path.
 ///
 /// Bounds: as in `PostgresSession`.
 @LoopActor

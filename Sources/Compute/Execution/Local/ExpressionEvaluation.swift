@@ -63,7 +63,7 @@ package struct ExpressionEvaluation {
     return values
   }
 
-  /// The same for constants and brief expressions of them, which have no effects; nil for others.
+  /// The same for constants and brief expressions of them, which have no effects but MySQL's warnings; nil for others.
   ///
   /// - Parameter nextValue: what a sequence will give, if that is known.
   func evaluateAtOnce(_ parameters: [PlanParameter], nextValue: (ObjectID) -> Int64? = { _ in nil }) -> [StoredValue]? {
@@ -81,7 +81,12 @@ package struct ExpressionEvaluation {
       case .nextValue(let id):
         guard let value = nextValue(id) else { return nil }
         values.append(.integer(value))
-      case .parameter, .patternBound, .mysqlCall: return nil
+      case .mysqlCall(let name, let arguments):
+        guard let inner = evaluateAtOnce(arguments, nextValue: nextValue),
+          let value = try? MySQLFunction.call(name, inner, session.conversionContext)
+        else { return nil }
+        values.append(value)
+      case .parameter, .patternBound: return nil
       }
     }
     return values

@@ -31,6 +31,9 @@ package struct QueryExecution {
     return .nearest(Int(truncatingIfNeeded: transaction.number >> 10))
   }
 
+  /// Where tablets were at the snapshot that a plain query reads; nil: they must be read where they are.
+  var formerRoutes: ((TabletTarget) -> TabletTarget)? { shared?.routes ?? session.transaction?.formerRoutes }
+
   /// Starts a query. The source delivers its rows.
   ///
   /// - Parameter copies: which copies of mirror tables to read; nil chooses the best.
@@ -38,7 +41,7 @@ package struct QueryExecution {
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope, copies: CopyChoice? = nil
   ) async throws(AttemptFailure) -> any BatchSource {
     try await failingAsync { () throws(SQLError) in try await self.checkRowCounts(plan.rowCounts, parameters) }
-    let route = plan.locks == nil && plan.rowLocks == nil ? shared?.routes ?? session.transaction?.formerRoutes : nil
+    let route = plan.locks == nil && plan.rowLocks == nil ? formerRoutes : nil
     return try await open(plan.bind(parameters, reading: copies ?? copyChoice, route: route), plan, scope)
   }
 

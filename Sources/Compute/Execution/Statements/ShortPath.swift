@@ -38,23 +38,25 @@ private struct ShortPath {
   // MARK: Queries
 
   func read(_ plan: QueryPlan) -> ShortAnswer? {
-    let (transaction, queries, locks) = (session.transaction, session.queries, plan.locks != nil)
+    let (transaction, locks) = (session.transaction, plan.locks != nil)
     guard let columns = command.columns, !columns.isEmpty, plan.rowCounts.isEmpty,
       !locks || plan.rowLocks?.wait == .block && transaction?.isReadOnly == false
     else { return .unfinished }
     guard !plan.relations.isEmpty else { return compute(plan, columns) }
-    guard plan.pushdown != nil else { return .unfinished }
+    guard plan.pushdown != nil, let queries = queries(locking: locks) else { return .unfinished }
     let copies: CopyChoice =
       locks
       ? .first
       : transaction == nil ? .nearest(Int(truncatingIfNeeded: session.statementMicroseconds)) : queries.copyChoice
     guard
-      case .pushdown(let fragment) = plan.bind(values, reading: copies, route: locks ? nil : transaction?.formerRoutes),
+      case .pushdown(let fragment) = plan.bind(values, reading: copies, route: locks ? nil : queries.formerRoutes),
       let bound = session.expressions.evaluateAtOnce(fragment.parameters)
     else { return .unfinished }
     let (scope, columnCount) = (begin(), plan.columnCount)
     let reader: ShardReader
-    do { reader = try queries.start([queries.encoded(fragment, bound)], on: fragment.shardID, at: nil, scope) } catch {
+    do {
+      reader = try queries.start([queries.encoded(fragment, bound)], on: fragment.shardID, at: queries.shared, scope)
+    } catch {
       return leave(error, scope)
     }
     return reader.answerShortly(in: session, mayWaitForLocks: locks, then: then) { () throws(AttemptFailure) in
@@ -75,6 +77,15 @@ private struct ShortPath {
       transaction?.used(reader.request.fragments)
       return .done(.selected(rows: rows.rowCount), (columns, rows))
     }
+  }
+
+  /// nil: under InnoDB's REPEATABLE READ, the first plain query has to take the snapshot.
+  private func queries(locking: Bool) -> QueryExecution? {
+    var queries = session.queries
+    queries.isReadAtOnce = session.dialect.sendsWholeResults
+    guard let block = session.transaction, block.writesNewest else { return queries }
+    (queries.locksGaps, queries.shared) = locking ? (block.locksGaps, nil) : (false, block.querySnapshot.snapshot)
+    return locking || queries.shared != nil ? queries : nil
   }
 
   /// A query without tables, such as those by which pools test their connections.
@@ -141,7 +152,8 @@ private struct ShortPath {
       transaction.used(write.chunk.fragments)
       session.skippedRows = write.offered - outcome.affected
       return .done(
-        analyzed.outcome(rows: outcome.affected, firstID: nil), outcome.rows.map { (command.columns ?? [], $0) })
+        analyzed.outcome(rows: outcome.affected, firstID: session.sequences.firstOfStatement),
+        outcome.rows.map { (command.columns ?? [], $0) })
     }
   }
 }
@@ -267,22 +279,8 @@ extension ComputeSession {
     }
   }
 
-  /// The same for a dialect whose `execute` has steps of its own: only queries that join no shard, which can simply run again.
-  package func runShort(
-    query command: PreparedCommand, parameters: [StoredValue], then: @escaping @LoopActor (ShortAnswer) -> Void
-  )
-    -> ShortAnswer?
-  {
-    guard case .query(let plan)? = command.analyzed?.plan, plan.locks == nil, !plan.relations.isEmpty,
-      transaction.map({ !$0.isRepeatableRead && $0.written.isEmpty }) ?? true
-    else { return .unfinished }
-    let answer = runShort(command, parameters: parameters, endsTransaction: true) { [self] answer in
-      dropRest()
-      then(answer)
-    }
-    dropRest()
-    return answer
-  }
+  /// Whether `runShort` has begun a statement with which `execute` must go on.
+  package var hasUnfinishedStatement: Bool { scope?.rest != nil }
 
   /// Ends a statement that `execute` will not go on with.
   func dropRest() {

@@ -130,9 +130,9 @@ package final class SessionTransaction {
     return try await body()
   }
 
-  /// Whether it is a block whose next statement needs no snapshot that it lacks, and sees the catalog that all see.
+  /// Whether it is a block whose next statement sees the catalog that all see, and needs no `snapshot` that it lacks.
   var needsOnlyRequests: Bool {
-    isBlock && !hasFailed && !writesNewest && definitions == nil && replicaReading == nil
+    isBlock && !hasFailed && definitions == nil && replicaReading == nil
       && (!isRepeatableRead || snapshot != nil && announcedTables.isEmpty)
   }
 

@@ -56,7 +56,7 @@ package struct TransactionControl {
     }
   }
 
-  func begin(_ statement: TransactionStatement) throws(SQLError) -> String {
+  package func begin(_ statement: TransactionStatement) throws(SQLError) -> String {
     let name = statement.isStart ? "START TRANSACTION" : "BEGIN"
     if let transaction = session.transaction, transaction.isBlock {
       session.report(.warning(.activeSQLTransaction, "there is already a transaction in progress"))

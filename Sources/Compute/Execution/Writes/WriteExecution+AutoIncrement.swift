@@ -9,13 +9,10 @@ extension WriteExecution {
   func number(_ rows: inout [[StoredValue]], _ automatic: InsertPlan.AutoIncrement) async throws(SQLError) {
     let (sequences, user) = (session.services.sequences, session.principal)
     let (id, column) = (automatic.sequence, automatic.column)
-    func needsValue(_ row: [StoredValue]) -> Bool {
-      row[column].isNull || automatic.replacesZero && row[column] == .integer(0)
-    }
     var start = 0
     while start < rows.count {
-      let isOpen = needsValue(rows[start])
-      let run = rows[start...].prefix { needsValue($0) == isOpen }.indices
+      let isOpen = automatic.needsValue(rows[start])
+      let run = rows[start...].prefix { automatic.needsValue($0) == isOpen }.indices
       start = run.upperBound
       guard isOpen else {
         try await advance(id, past: run.compactMap { rows[$0][column].integerValue }.max() ?? 0)
@@ -41,6 +38,23 @@ extension WriteExecution {
         if automatic.check != nil { session.dialect.generatedKeys?.unsent.insert(value) }
       }
     }
+  }
+
+  /// What `number` and `markingGenerated` would make of one row; nil if they would have to wait. A generated value is not used up.
+  func numberedAtOnce(_ given: [StoredValue], _ automatic: InsertPlan.AutoIncrement) -> [StoredValue]? {
+    let (sequences, id, isGenerated) = (session.services.sequences, automatic.sequence, automatic.needsValue(given))
+    var row = given
+    if isGenerated {
+      guard automatic.check == nil || sequences.caughtUp.contains(id), let value = sequences.upcoming(id) else {
+        return nil
+      }
+      row[automatic.column] = .integer(value)
+    } else if sequences.pass(row[automatic.column].integerValue ?? 0, id) != nil {
+      return nil
+    }
+    guard automatic.check != nil else { return row }
+    session.dialect.generatedKeys?.sequence = id
+    return row + [.boolean(isGenerated && session.dialect.generatedKeys != nil)]
   }
 
   /// Makes the next value of a sequence at this node higher than this one.
@@ -85,4 +99,8 @@ extension WriteExecution {
       keys.filter { $0 >= first && $0 <= last }.min() ?? (automatic.remembersExisting ? keys.last : nil)
     session.sequences.givenInStatement = outcome.affected > 0 ? keys.last : nil
   }
+}
+
+extension InsertPlan.AutoIncrement {
+  func needsValue(_ row: [StoredValue]) -> Bool { row[column].isNull || replacesZero && row[column] == .integer(0) }
 }

@@ -28,7 +28,8 @@ extension WriteExecution {
         case let bound = modify.bind(parameters), bound.count == 1,
         let values = session.expressions.evaluateAtOnce(bound[0].parameters)
       else { return nil }
-      return chunk([WriteFragment(fragment: bound[0], rows: [values])]).map { SingleRequest(chunk: $0) }
+      let write = WriteFragment(fragment: bound[0], rows: [values], locksGaps: session.transaction?.locksGaps == true)
+      return chunk([write]).map { SingleRequest(chunk: $0) }
     case .insert(let insert): return commits && insert.checks != nil ? nil : singleRequest(of: insert, parameters)
     case .rowwise: return nil
     }
@@ -36,7 +37,7 @@ extension WriteExecution {
 
   private func singleRequest(of plan: InsertPlan, _ parameters: [StoredValue]) -> SingleRequest? {
     guard case .values(let given) = plan.source, given.count <= Self.maximumRows, plan.isPlain, !plan.numbersRows,
-      plan.autoIncrement == nil, plan.arbiter == nil, plan.guardedKeys.isEmpty
+      plan.autoIncrement == nil || given.count == 1, plan.arbiter == nil, plan.guardedKeys.isEmpty
     else { return nil }
     // A serial column's value is only looked at, until it is certain that it is used.
     var sequence: ObjectID?
@@ -49,6 +50,12 @@ extension WriteExecution {
       guard let values else { return nil }
       rows.append(values)
     }
+    var isGenerated = false
+    if let automatic = plan.autoIncrement {
+      isGenerated = automatic.needsValue(rows[0])
+      guard sequence == nil, let row = numberedAtOnce(rows[0], automatic) else { return nil }
+      (rows[0], sequence) = (row, isGenerated ? automatic.sequence : nil)
+    }
     guard let groups = try? plan.route(rows, parameters: parameters), groups.count == 1,
       let common = session.expressions.evaluateAtOnce(groups[0].fragment.parameters)
     else { return nil }
@@ -59,6 +66,9 @@ extension WriteExecution {
     let lookups = plan.checks == nil ? [] : referenceLocks(inserts, rows, plan)
     guard let lookups, let chunk = chunk(inserts + lookups) else { return nil }
     if let sequence, let value = session.services.sequences.cached(sequence) { session.sequences.gave(value, sequence) }
+    if let automatic = plan.autoIncrement, case let value = rows[0][automatic.column].integerValue {
+      if isGenerated { session.sequences.firstOfStatement = value } else { session.sequences.givenInStatement = value }
+    }
     return SingleRequest(chunk: chunk, checks: plan.checks, offered: rows.count, lookups: lookups.rowCount)
   }
 
