@@ -26,6 +26,10 @@ final class HistoryKeeper {
     var body: [UInt8]
 
     var record: Record { get throws { try MetadataState.decode(index: index, term: term, body: body) } }
+    /// The index needs no hash.
+    var unhashedRecord: Record {
+      get throws { Record(try RecordBody(decoding: body), index: index, term: term, hash: .zero) }
+    }
   }
 
   private static let batchBytes = 1 << 20
@@ -98,7 +102,7 @@ final class HistoryKeeper {
   }
 
   private func add(_ entries: [Stored]) async throws {
-    try await worker.run { [holder] in for entry in entries { holder.index.add(try entry.record) } }
+    try await worker.run { [holder] in for entry in entries { holder.index.add(try entry.unhashedRecord) } }
   }
 
   private func read(from index: UInt64, limitBytes: Int) async throws(ReplicaError) -> [Stored] {

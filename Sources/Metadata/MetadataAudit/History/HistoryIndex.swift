@@ -15,12 +15,21 @@ package struct HistoryIndex: Sendable {
     var count: Int
   }
 
+  /// Consecutive records with the same keys, as a busy client writes them.
+  private struct Run {
+    var keys: [Key]
+    var isRoutine: Bool
+    var indexes: ClosedRange<UInt64>
+  }
+
   private static let blockRecords = 256
 
   private var register = ObjectRegister()
   private var names: ObjectNames
   private var routine: [Key: IndexRanges] = [:]
   private var others: [Key: IndexRanges] = [:]
+  /// The latest records. They are not yet in `routine` or `others`.
+  private var run: Run?
   private var blocks: [Block] = []
   /// By the record that they are about.
   private var notes: [UInt64: [UInt64]] = [:]
@@ -44,17 +53,12 @@ package struct HistoryIndex: Sendable {
     let (index, time, isRoutine) = (record.index, record.timeMicroseconds, record.isRoutine)
     register.learn(record)
     names.learn(record)
-    var keys = [Key.principal(isRoutine ? record.principal : record.shown.principal)]
-    for (ordinal, event) in record.events.enumerated() {
-      keys +=
-        [.kind(event.kind), .family(event.family)] + register.subjects(ofEvent: ordinal, in: record).map(Key.object)
-    }
-    for key in keys {
-      if isRoutine {
-        routine[key, default: .init()].append(index...index)
-      } else {
-        others[key, default: .init()].append(index...index)
-      }
+    let keys = keys(of: record)
+    if let run, run.isRoutine == isRoutine, run.keys == keys {
+      self.run?.indexes = run.indexes.lowerBound...index
+    } else {
+      endRun()
+      run = Run(keys: keys, isRoutine: isRoutine, indexes: index...index)
     }
     if let cause = record.cause, record.events.contains(where: { $0.family == .notes }) {
       notes[cause, default: []].append(index)
@@ -68,8 +72,32 @@ package struct HistoryIndex: Sendable {
       count: last.count + 1)
   }
 
+  private func keys(of record: Record) -> [Key] {
+    var keys: [Key] = []
+    keys.reserveCapacity(8)
+    keys.append(.principal(record.shownPrincipal))
+    for (ordinal, event) in record.events.enumerated() {
+      keys.append(.kind(event.kind))
+      keys.append(.family(event.family))
+      for subject in register.subjects(ofEvent: ordinal, in: record) { keys.append(.object(subject)) }
+    }
+    return keys
+  }
+
+  private mutating func endRun() {
+    guard let run = run.take() else { return }
+    for key in run.keys {
+      if run.isRoutine {
+        routine[key, default: .init()].append(run.indexes)
+      } else {
+        others[key, default: .init()].append(run.indexes)
+      }
+    }
+  }
+
   /// The head of the answer, and at least the indexes of the records that it has.
   package mutating func plan(_ query: HistoryQuery, present: Image) -> (head: HistoryHead, candidates: IndexRanges) {
+    endRun()
     names.image = present
     var head = HistoryHead()
     head.isComplete = isComplete

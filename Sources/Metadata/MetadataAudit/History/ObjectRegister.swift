@@ -53,6 +53,8 @@ package struct ObjectRegister: Sendable {
 
   package mutating func learn(_ record: Record) {
     for (ordinal, event) in record.events.enumerated() {
+      // A topic is the same with each further note.
+      if case .noteRecorded(let topic, _) = event, entries[.topic(topic)]?.life.createdAt != nil { continue }
       if let defined = event.definedObject {
         let isNew = entries[defined.identity] == nil || event.createsObject
         learn(defined, at: record.index)
@@ -107,7 +109,8 @@ package struct ObjectRegister: Sendable {
 
   /// What an event of a learned record concerns.
   func subjects(ofEvent ordinal: Int, in record: Record) -> [ObjectIdentity] {
-    record.events[ordinal].subjects + (implied[record.index]?[ordinal] ?? [])
+    let named = record.events[ordinal].subjects
+    return implied[record.index]?[ordinal].map { named + $0 } ?? named
   }
 
   /// The places of those lives that an event concerns, by itself or by what belongs to them.

@@ -6,13 +6,20 @@ extension Record {
   package var shown: Record {
     var record = self
     record.events = events.map { $0.masked ?? $0 }
-    guard events.contains(where: { if case .transaction(.decided) = $0 { true } else { false } }) else { return record }
+    record.principal = shownPrincipal
+    return record
+  }
+
+  /// A commit of definitions also names the users who have made them.
+  var shownPrincipal: String {
     var users: [String] = []
     for case .schemaChange(.stated(let statement)) in events where !users.contains(statement.principal) {
       users.append(statement.principal)
     }
-    if !users.isEmpty { record.principal = users.joined(separator: ", ") + "@" + principal }
-    return record
+    guard !users.isEmpty, events.contains(where: { if case .transaction(.decided) = $0 { true } else { false } }) else {
+      return principal
+    }
+    return users.joined(separator: ", ") + "@" + principal
   }
 }
 
