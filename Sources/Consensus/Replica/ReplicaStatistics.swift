@@ -101,7 +101,7 @@ extension Replica {
         "kunlog_raft_member_lag_entries", "At the leader: entries of its log that the member lacks.",
         status.lastIndex - min(match, status.lastIndex), group, label)
       set.gauge(
-        "kunlog_raft_member_up", "At the leader: whether the member has answered within an election timeout.",
+        "kunlog_raft_member_up", "At the leader: whether the member answers the heartbeats in time.",
         member.isAlive ?? false, group, label)
     }
   }

@@ -29,8 +29,8 @@ struct TraceTests {
   func present() {
     #expect(
       Self.names == [
-        "broken_connection.txt", "conflict.txt", "disk_grace.txt", "disk_identity.txt", "durable_vote.txt",
-        "election.txt",
+        "behind_voter.txt", "broken_connection.txt", "conflict.txt", "disk_grace.txt", "disk_identity.txt",
+        "durable_vote.txt", "election.txt",
         "flow_control.txt", "forgotten.txt", "full_disk.txt", "full_disk_alone.txt", "leader_change.txt",
         "leader_replaced.txt", "lease.txt", "membership.txt", "membership_restart.txt", "overload.txt", "prevote.txt",
         "promise.txt",

@@ -38,6 +38,11 @@ extension ExecuteCall {
     do { try await service.prepared.settle(tablets) } catch { throw .failure(Failures.message(error)) }
   }
 
+  /// See `StorageService.settle`.
+  private func awaitCommits(on tablets: [TabletID]?) async throws(Stop) {
+    do { try await service.settle(tablets) } catch { throw .failure(Failures.message(error)) }
+  }
+
   /// Waits for the commits that the request must see, and tells the engine which they are.
   func setSnapshot(of id: TransactionName) async throws(Stop) {
     var snapshot: EngineSnapshot?
@@ -50,11 +55,9 @@ extension ExecuteCall {
       return try await takeHeldSnapshot(id)
     } else if request.repeatableRead, !request.continues {
       // The snapshot holds for all tablets, also for those that later requests read.
-      await service.clock.keepPromises(on: nil)
-      try await awaitDecisions(on: nil)
+      try await awaitCommits(on: nil)
     } else {
-      if service.clock.hasPromised(readTablets) { await service.clock.keepPromises(on: readTablets) }
-      try await awaitDecisions(on: readTablets)
+      try await awaitCommits(on: readTablets)
       if fragments.count > 1, fragments.allSatisfy({ !$0.isWrite && $0.rowLocks.isEmpty }) { snapshot = .present }
     }
     service.engine.setSnapshot(snapshot, readsNewest: request.readsNewest, of: id)

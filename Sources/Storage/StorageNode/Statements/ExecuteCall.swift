@@ -142,7 +142,7 @@ final class ExecuteCall {
       pending.clearCommitted()
       (result, pending.failure) = (.failed, Failures.message(error))
     }
-    if request.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.promise() }
+    if request.hasClockQuestion, request.clockQuestion.tabletIds.isEmpty { service.clock.noteSnapshot() }
     pending.isLast = isInSeries
     pending.clock = service.clock.last.wire
     do throws(RPCError) { try await writer.send(pending) } catch { result = .gone }
@@ -478,7 +478,7 @@ final class ExecuteCall {
         // The row may belong to a prepared transaction that is committed but not yet applied here. That can happen
         // while the fragment runs, so look before it.
         let written = Self.isKeyed(fragment) && readAt == nil ? Self.written(fragment) : []
-        let mayMiss = service.prepared.hasUnsettled(written) || service.clock.hasPromised(written)
+        let mayMiss = service.hasUnsettled(written)
         // With several keys it could miss only some, and rows that were sent cannot be taken back.
         if fragment.locking == .keyedRows, !Self.isKeyed(fragment), readAt == nil {
           try await settle(Self.written(fragment))
@@ -501,11 +501,9 @@ final class ExecuteCall {
     return all
   }
 
-  /// See `PreparedTransactions.settle` and `ShardClock.promise`.
   @discardableResult
   private func settle(_ tablets: [TabletID]) async throws(EngineFailure) -> Bool {
-    let hasWaited = await service.clock.keepPromises(on: tablets)
-    do { return try await service.prepared.settle(tablets) || hasWaited } catch { throw EngineFailure(error: error) }
+    do { return try await service.settle(tablets) } catch { throw EngineFailure(error: error) }
   }
 
   private func execute(

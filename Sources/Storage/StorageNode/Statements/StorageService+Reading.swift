@@ -17,11 +17,23 @@ extension StorageService {
     else { return nil }
     let tablet = fragment.tablets[0]
     guard reconciler.hasReached(max(metadataIndex, machine.state.metadataIndex)),
-      !moves.refuses(tablet.id, isWrite: false), !prepared.hasUnsettled([tablet.id]), !clock.hasPromised([tablet.id]),
-      obstacle(to: tablet) == nil,
+      !moves.refuses(tablet.id, isWrite: false), !hasUnsettled([tablet.id]), obstacle(to: tablet) == nil,
       replica.mayRead()
     else { return nil }
     return engine.lookUp(fragment, session: session, in: id)
+  }
+
+  /// Whether the newest rows of the tablets may lack a commit that somebody has seen: one of a prepared transaction, or one that
+  /// a snapshot contains although it is still being logged.
+  func hasUnsettled(_ tablets: [TabletID]) -> Bool { clock.hasUnsettled(tablets) || prepared.hasUnsettled(tablets) }
+
+  /// Waits for those commits. False if there were none.
+  ///
+  /// - Parameter tablets: nil: all.
+  @discardableResult
+  func settle(_ tablets: [TabletID]?) async throws(SQLError) -> Bool {
+    let hasWaited = await clock.settle(tablets)
+    return try await prepared.settle(tablets) || hasWaited
   }
 
   /// Why a request cannot use a tablet as it was planned; nil if it can, or if the tablet is about to get the definition

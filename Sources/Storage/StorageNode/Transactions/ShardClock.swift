@@ -10,8 +10,8 @@ final class ShardClock {
   var metadataIndex: @LoopActor () -> UInt64 = { 0 }
   private var waiters: [Timestamp: [UnsafeContinuation<Void, Never>]] = [:]
 
-  /// Set while commits are being logged that a transaction's snapshot may contain; they are not later than this.
-  private var promised: Timestamp?
+  /// The latest snapshot of a transaction, while commits that it may contain are still being logged.
+  private var openSnapshot: Timestamp?
 
   private var now: Timestamp {
     Timestamp(metadataIndex: metadataIndex(), microseconds: UInt64(clamping: Loop.wallClockMicroseconds()))
@@ -54,29 +54,28 @@ final class ShardClock {
   func end(_ timestamp: Timestamp?) {
     guard let timestamp else { return }
     clock.endCommit(timestamp)
-    if !hasPromised(nil) { promised = nil }
+    if !hasUnsettled(nil) { openSnapshot = nil }
     for waiter in waiters.removeValue(forKey: timestamp) ?? [] { waiter.resume() }
   }
 
   /// A transaction takes its snapshot. Statements that begin later must not see less, though some of it is still being logged.
-  func promise() {
-    promised = clock.last
-    if !hasPromised(nil) { promised = nil }
+  func noteSnapshot() {
+    openSnapshot = clock.last
+    if !hasUnsettled(nil) { openSnapshot = nil }
   }
 
   /// Whether such a commit is not applied yet.
   ///
   /// - Parameter tablets: nil: all.
-  func hasPromised(_ tablets: @autoclosure () -> [TabletID]?) -> Bool {
-    guard let promised else { return false }
-    return clock.close(tablets(), at: promised) != nil
+  func hasUnsettled(_ tablets: [TabletID]?) -> Bool {
+    guard let openSnapshot else { return false }
+    return clock.close(tablets, at: openSnapshot) != nil
   }
 
   /// Waits for those commits. False if there were none.
-  @discardableResult
-  func keepPromises(on tablets: [TabletID]?) async -> Bool {
-    guard let promised, hasPromised(tablets) else { return false }
-    await settle(tablets, at: promised)
+  func settle(_ tablets: [TabletID]?) async -> Bool {
+    guard let openSnapshot, hasUnsettled(tablets) else { return false }
+    await settle(tablets, at: openSnapshot)
     return true
   }
 

@@ -85,7 +85,6 @@ struct ComputeRun: RoleCommand {
       guard loop > 0 else { return role }
       let process = ProcessMetrics()
       process.start()
-      role.isFurtherLoop = true
       role.addedMetrics = {
         var set = process.collect()
         set.add(compute.metrics)

@@ -83,7 +83,7 @@ struct NodeRole {
   /// For a further loop of a compute node: what the first one adds to the metrics that it serves.
   var addedMetrics: (@LoopActor () -> MetricSet)?
   /// The first loop of its node serves the monitoring and watches the parent process.
-  var isFurtherLoop = false
+  var isFurtherLoop: Bool { addedMetrics != nil }
 }
 
 /// Exit code of a node that was removed from its cluster: restarting it is useless.
