@@ -13,7 +13,8 @@ BADGES = 12
 NAMES = ("job", "duty", "badge")
 
 TABLES = (
-    "drop table if exists job", "create table job (key int primary key, round int not null, taken int not null)",
+    # The key's columns are in another order than the table's.
+    "drop table if exists job", "create table job (key int, round int, taken int not null, primary key (round, key))",
     "drop table if exists duty", "create table duty (key int primary key, pair int not null, is_on int not null)",
     "drop table if exists badge", "create table badge (key serial primary key, name int not null unique, worn int not null)")
 

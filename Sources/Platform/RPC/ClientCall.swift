@@ -61,11 +61,13 @@ final class ClientCall: RPCStream {
 
   override func receivedHeader(_ name: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>) -> Bool {
     if name.isEqual(to: ":status") {
-      httpStatus = Int(String(decoding: value, as: UTF8.self))
+      httpStatus = value.isEqual(to: "200") ? 200 : Int(String(decoding: value, as: UTF8.self))
     } else if name.isEqual(to: "content-type") {
       isGRPC = value.starts(with: "application/grpc")
     } else if name.isEqual(to: "grpc-status") {
-      statusCode = Int(String(decoding: value, as: UTF8.self)).flatMap(RPCStatusCode.init) ?? .unknown
+      statusCode =
+        value.isEqual(to: "0")
+        ? .ok : Int(String(decoding: value, as: UTF8.self)).flatMap(RPCStatusCode.init) ?? .unknown
     } else if name.isEqual(to: "grpc-message") {
       statusMessage = StatusText.percentDecode(value)
     } else if name.isEqual(to: "grpc-encoding") {
@@ -131,7 +133,7 @@ final class ClientCall: RPCStream {
   }
 
   override func streamClosed(_ code: UInt32) {
-    complete(Self.error(http2: code))
+    if !isComplete { complete(Self.error(http2: code)) }
   }
 
   override func streamLost(_ reason: NetworkError?) {

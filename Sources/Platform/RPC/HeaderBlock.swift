@@ -36,6 +36,8 @@ struct HeaderBlock {
   }
 
   mutating func add(_ metadata: RPCMetadata) {
+    // Most calls have none, and an iterator would be allocated.
+    guard !metadata.isEmpty else { return }
     for (name, value) in metadata where Self.isAllowed(name) { add(name, value, isIndexed: false) }
   }
 

@@ -87,7 +87,7 @@ enum BenchValue {
   /// A value of the given size, at least 8 bytes.
   static func data(_ count: Int, _ number: UInt64) -> Data {
     var data = Data(repeating: UInt8(ascii: "x"), count: max(8, count))
-    for position in 0..<8 { data[position] = UInt8(truncatingIfNeeded: number >> (8 * position)) }
+    data.withUnsafeMutableBytes { $0.storeBytes(of: number.littleEndian, as: UInt64.self) }
     return data
   }
 }

@@ -40,14 +40,13 @@ final class KunlogMember: BenchMember {
     lastSequence += 1
     let position = append.writer / Self.writersPerClient
     while clients.count <= position { clients.append("\(run)-\(clients.count)") }
-    var request = Kunlog_Metadata_V1_AppendRequest()
-    request.principal = "bench"
-    request.requestID.client = clients[position]
-    request.requestID.sequence = lastSequence
-    request.omitEvents = true
+    var note = Kunlog_Metadata_V1_RecordNote()
+    (note.topic, note.content) = ("bench", BenchValue.data(append.valueBytes, lastSequence))
     var command = Kunlog_Metadata_V1_Command()
-    command.recordNote.topic = "bench"
-    command.recordNote.content = BenchValue.data(append.valueBytes, lastSequence)
+    command.recordNote = note
+    var request = Kunlog_Metadata_V1_AppendRequest()
+    (request.principal, request.omitEvents) = ("bench", true)
+    request.requestID = RequestID(client: clients[position], sequence: lastSequence).wire
     request.commands = Array(repeating: command, count: append.events)
     return request
   }
