@@ -90,7 +90,9 @@ package final class MySQLBackend {
 
   var status: ServerStatus {
     var status: ServerStatus = variables.isAutocommit ? .autocommit : []
-    if session.transaction?.isBlock == true { status.insert(.inTransaction) }
+    if let block = session.transaction, block.isBlock {
+      status.insert(block.isReadOnly ? [.inTransaction, .inReadOnlyTransaction] : .inTransaction)
+    }
     if variables.mode.contains(.noBackslashEscapes) { status.insert(.noBackslashEscapes) }
     return status
   }

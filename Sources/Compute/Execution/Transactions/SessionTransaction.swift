@@ -26,7 +26,7 @@ package final class SessionTransaction {
   private(set) var isSerializable = false
   /// Whether the running statement writes.
   var isWriting = false
-  var isReadOnly: Bool
+  package var isReadOnly: Bool
   /// It is read-only, and has been or will be nothing else.
   var cannotWrite: Bool { isReadOnly && written.isEmpty && savepoints.allSatisfy(\.isReadOnly) }
   /// READ UNCOMMITTED: the same as READ COMMITTED, but shown.

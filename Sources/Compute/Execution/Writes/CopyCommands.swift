@@ -217,6 +217,8 @@ final class TableCopySink: CopySink {
       pending.append(values)
       if pending.count >= Self.batchRows || pendingBytes >= Self.batchBytes { try await flush() }
     }
+    // A large request leaves over several turns of the loop. Without them, the shard would wait until this batch is read.
+    if sending != nil { await session.writes.nextTurn() }
   }
 
   func finish() async throws(SQLError) -> StatementOutcome {
