@@ -229,7 +229,7 @@ extension MySQLBackend {
       if let former { session.transaction?.takeModes(of: former) }
     case .savepoint where session.transaction == nil && variables.isAutocommit: break
     default:
-      if session.transaction == nil, !variables.isAutocommit { try begin([]) }
+      if case .savepoint = statement.kind, session.transaction == nil { try begin([]) }
       // Variables are no part of transactions.
       let settings = session.settings
       _ = try await session.transactions.run(statement)

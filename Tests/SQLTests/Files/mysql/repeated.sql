@@ -231,3 +231,8 @@ SELECT amount FROM item WHERE id = 1;
 -- session: main
 COMMIT;
 --> OK
+
+-- A savepoint that does not exist begins no transaction.
+SET autocommit = 0;
+ROLLBACK TO nothing;
+SELECT @@in_transaction;
