@@ -153,7 +153,7 @@ let package = Package(
         target("MySQLValues", ["BinaryCoding", "SQLTypes"]),
         target("StreamFormats", ["SQLTypes"], optimizedForSize),
         tests("SQLTypesTests", ["SQLTypes"]),
-        tests("StreamFormatsTests", ["SQLTypes", "StreamFormats"]),
+        tests("StreamFormatsTests", ["SQLTypes", "StreamFormats", "TestChance"]),
       ]),
     area(
       "Metadata",
@@ -242,7 +242,7 @@ let package = Package(
         tests(
           "SQLPlanTests",
           ["Metadata", "MySQLValues", "SQLParser", "SQLPlan", "SQLTypes", "SQLite", "SystemCatalog", hashTrees]),
-        tests("SQLiteTests", ["SQLite", "SQLTypes"]),
+        tests("SQLiteTests", ["SQLite", "SQLTypes", "TestChance"]),
       ]),
     area(
       "Storage",
@@ -341,7 +341,9 @@ let package = Package(
             "ProtocolStorage", "SQLPlan",
             "SQLTypes", "SessionModel", "StorageModel", "TestCluster",
           ]),
-        tests("MySQLTests", ["MySQLParser", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel"]),
+        tests(
+          "MySQLTests",
+          ["MySQLParser", "MySQLValues", "MySQLWire", "SQLTree", "SQLTypes", "SessionModel", "TestChance"]),
         tests("PostgresWireTests", ["PostgresWire", "SessionModel"]),
         tests("TableLockingTests", ["Metadata", "TableLocking"]),
       ]),
@@ -376,6 +378,7 @@ let package = Package(
         tests("BackupTests", ["Backup", "ProtocolStorage"]),
       ]),
     [
+      support(target("TestChance", [], unoptimized)),
       support(
         target(
           "TestCluster",
@@ -391,7 +394,7 @@ let package = Package(
         ["BinaryCoding", "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "SQLTypes", "TestCluster"],
         exclude: ["Files", "README.md"]),
       target("Coordination", ["Metadata", "SQLTypes"]),
-      tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes"]),
+      tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes", "TestChance"]),
       target(
         "Simulator",
         ["Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes", hashTrees],

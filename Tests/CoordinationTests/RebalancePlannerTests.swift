@@ -1,20 +1,10 @@
 import Coordination
 import Foundation
 import Metadata
+import TestChance
 import Testing
 
 private let megabyte: UInt64 = 1 << 20
-
-private struct Chance: RandomNumberGenerator {
-  var state: UInt64
-  mutating func next() -> UInt64 {
-    state &+= 0x9e37_79b9_7f4a_7c15
-    var value = state
-    value = (value ^ (value >> 30)) &* 0xbf58_476d_1ce4_e5b9
-    value = (value ^ (value >> 27)) &* 0x94d0_49bb_1331_11eb
-    return value ^ (value >> 31)
-  }
-}
 
 /// Tablets by shard: how many of one size each has.
 private func cluster(_ counts: [Int], sizeBytes: UInt64 = 10 * megabyte, load: Double = 0) -> RebalanceCluster {
@@ -202,7 +192,7 @@ private func randomCluster(
   }
 
   @Test func aSecondPlanIsEmptyAndNoiseMovesNothing() {
-    var chance = Chance(state: 1)
+    var chance = Chance(seed: 1)
     for seed in 0..<400 {
       let before = randomCluster(
         shards: Int.random(in: 1...12, using: &chance), tablets: Int.random(in: 0...300, using: &chance),
@@ -312,7 +302,7 @@ private func randomCluster(
   }
 
   @Test func plansWithClassesEndAndDoNotOscillate() {
-    var chance = Chance(state: 3)
+    var chance = Chance(seed: 3)
     let names = ["hot", "cold", "archive", "none"]
     for seed in 0..<300 {
       var before = randomCluster(
@@ -346,7 +336,7 @@ private func randomCluster(
 
   /// `tools/test --long` has a million tablets.
   @Test func manyShardsWithAThousandTabletsEachComeToRest() {
-    var chance = Chance(state: 7)
+    var chance = Chance(seed: 7)
     let shards = ProcessInfo.processInfo.environment["KUNLOG_LONG_TESTS"] == nil ? 100 : 1000
     var before = randomCluster(shards: shards, tablets: shards * 1000, &chance)
     for place in 0..<shards / 50 { before.shards[place * 7].isDraining = true }

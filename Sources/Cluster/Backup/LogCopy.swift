@@ -11,12 +11,12 @@ package final class LogCopy: @unchecked Sendable {
   private var cutter = PieceCutter()
   private var entries = LogEntries()
   private var entryBytes = 0
-  private var storing: Pipeline<(piece: BackupStep.Piece, isSnapshot: Bool)>
+  private var storing: OrderedJobs<(piece: BackupStep.Piece, isSnapshot: Bool)>
 
   package init(_ repository: Repository, continuing log: BackupStep.Log = BackupStep.Log()) {
     self.repository = repository
     self.log = log
-    storing = Pipeline(width: repository.jobs)
+    storing = OrderedJobs(width: repository.jobs)
   }
 
   package func add(snapshot bytes: Data, at index: UInt64) throws {

@@ -64,7 +64,7 @@ package final class Repository: Sendable {
   package struct Reader {
     fileprivate let repository: Repository
     fileprivate var waiting: ArraySlice<BackupStep.Piece>
-    fileprivate var fetching: Pipeline<[UInt8]>
+    fileprivate var fetching: OrderedJobs<[UInt8]>
 
     /// nil after the last.
     package mutating func next() throws -> [UInt8]? {
@@ -76,7 +76,7 @@ package final class Repository: Sendable {
   }
 
   package func reader(of pieces: [BackupStep.Piece]) -> Reader {
-    Reader(repository: self, waiting: pieces[...], fetching: Pipeline(width: jobs))
+    Reader(repository: self, waiting: pieces[...], fetching: OrderedJobs(width: jobs))
   }
 
   // MARK: Steps

@@ -27,7 +27,7 @@ final class ChangeWriter {
     (self.target, self.tables, columns) = (target, tables, tables.map(\.stored))
   }
 
-  func add(_ change: RowChange, to place: Int) throws {
+  func add(_ change: SourceChange, to place: Int) throws {
     hasChanges = true
     let table = tables[place]
     guard change.old == nil || !table.key.isEmpty && change.unchanged.isEmpty && !change.cascades else {
@@ -104,7 +104,7 @@ final class ChangeWriter {
   }
 
   /// Writes an update or delete as it is.
-  private func write(_ change: RowChange, to place: Int) throws {
+  private func write(_ change: SourceChange, to place: Int) throws {
     let old = change.old ?? []
     let filter =
       tables[place].key.isEmpty

@@ -30,7 +30,7 @@ struct ImportedTable: Sendable, Equatable {
 }
 
 /// A changed row, with the values of its table's `stored` columns.
-struct RowChange {
+struct SourceChange {
   /// nil for an insert. Of a table with a key it may have only that.
   var old: [Field]?
   /// nil for a delete.
@@ -53,7 +53,7 @@ protocol ChangeFeed: AnyObject {
 
 enum FeedItem {
   /// With the place of the table.
-  case change(Int, RowChange)
+  case change(Int, SourceChange)
   case truncate(Int)
   /// The end of a transaction, or of a part of the log without changes.
   case position(LogPosition)

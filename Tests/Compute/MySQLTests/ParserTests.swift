@@ -3,6 +3,7 @@ import MySQLParser
 import MySQLValues
 import SQLTree
 import SQLTypes
+import TestChance
 import Testing
 
 @Suite struct ParserTests {

@@ -1,5 +1,6 @@
 import MySQLParser
 import SQLTypes
+import TestChance
 import Testing
 
 // Each line has the function that refuses, a text, and a part of the message. tools/lint checks that no refusal lacks one.

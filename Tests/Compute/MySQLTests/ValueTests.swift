@@ -1,5 +1,6 @@
 import MySQLValues
 import SQLTypes
+import TestChance
 import Testing
 
 @Suite struct ValueTests {

@@ -2,6 +2,7 @@ import MySQLValues
 import MySQLWire
 import SQLTypes
 import SessionModel
+import TestChance
 import Testing
 
 @Suite struct WireTests {

@@ -1,5 +1,6 @@
 import SQLTypes
 import SQLite
+import TestChance
 import Testing
 
 @Suite("The inputs of a compute node's query")
@@ -21,10 +22,10 @@ struct InputRowsTests {
 
   @Test("Joins with them give what joins with tables give", arguments: 1...5 as ClosedRange<UInt64>)
   func likeTables(seed: UInt64) throws {
-    var chance = Chance(state: seed)
+    var chance = Chance(seed: seed)
     let (inputs, tables) = (try database(), try database())
     for name in ["a", "b"] {
-      let rows = (0..<40).map { _ in Self.values.map { chance.one(of: $0) } }
+      let rows = (0..<40).map { _ in Self.values.map { chance.pick($0) } }
       let input = InputRows(columnCount: 5)
       for part in [rows[..<7], rows[7...]] { try input.append(part.flatMap(RowCodec.encode), rowCount: part.count) }
       try inputs.addInput(name, declaration: "CREATE TABLE \(name) \(Self.columns)", input)
@@ -36,8 +37,8 @@ struct InputRowsTests {
       "a.price COLLATE BINARY = b.price", "a.bytes = b.bytes", "a.n IN (b.n, 2)", "(a.n = b.n OR a.word = b.word)",
     ]
     for _ in 0..<60 {
-      let condition = (0...chance.one(of: [0, 1])).map { _ in chance.one(of: conditions) }.joined(separator: " AND ")
-      let join = chance.one(of: ["JOIN", "LEFT JOIN", "FULL JOIN"])
+      let condition = (0...chance.pick([0, 1])).map { _ in chance.pick(conditions) }.joined(separator: " AND ")
+      let join = chance.pick(["JOIN", "LEFT JOIN", "FULL JOIN"])
       for sql in [
         "SELECT count(*), count(a.n), total(length(b.word)) FROM a \(join) b ON \(condition)",
         "SELECT (SELECT count(*) FROM b WHERE \(condition)) FROM a",

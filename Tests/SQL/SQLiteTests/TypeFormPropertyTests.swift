@@ -1,4 +1,5 @@
 import SQLTypes
+import TestChance
 import Testing
 
 /// A type, and what its random texts are made of.
@@ -15,9 +16,9 @@ private let samples: [(String, [String])] = [
 @Test("A random text is refused, or its value survives its text and its binary form", arguments: samples)
 func randomTexts(name: String, pieces: [String]) throws {
   let type = try #require(SQLType.named(name))
-  var (chance, accepted) = (Chance(state: 7), 0)
+  var (chance, accepted) = (Chance(seed: 7), 0)
   for _ in 0..<4000 {
-    let text = (0..<Int.random(in: 1...7, using: &chance)).map { _ in chance.one(of: pieces) }.joined()
+    let text = (0..<Int.random(in: 1...7, using: &chance)).map { _ in chance.pick(pieces) }.joined()
     guard let value = try? TypeInput.parse(text, as: type, context: .standard) else { continue }
     accepted += 1
     let printed = try #require(TypeOutput.text(value, as: type, context: .standard))
@@ -27,7 +28,7 @@ func randomTexts(name: String, pieces: [String]) throws {
     // Damage must not end the process.
     guard let place = bytes.indices.randomElement(using: &chance) else { continue }
     bytes[place] = .random(in: 0...255, using: &chance)
-    _ = try? BinaryFormat.decode(bytes.dropLast(chance.one(of: [0, 1])), as: type, context: .standard)
+    _ = try? BinaryFormat.decode(bytes.dropLast(chance.pick([0, 1])), as: type, context: .standard)
   }
   #expect(accepted > 5)
 }

@@ -1,4 +1,5 @@
 import StreamFormats
+import TestChance
 import Testing
 
 /// Real servers' events are read by tools/check-streams.

@@ -1,4 +1,5 @@
 import StreamFormats
+import TestChance
 import Testing
 
 @Suite struct DumpedInsertTests {

@@ -1,4 +1,5 @@
 import StreamFormats
+import TestChance
 import Testing
 
 /// tools/check-streams follows real servers through a failover.

@@ -1,5 +1,6 @@
 import SQLTypes
 import StreamFormats
+import TestChance
 import Testing
 
 struct ReplicationTests {

@@ -140,7 +140,7 @@ final class BinlogFeed: ChangeFeed {
   }
 
   private func change(_ old: [Field]?, _ new: [Field]?, in table: ImportedTable, _ checksForeignKeys: Bool) throws
-    -> RowChange
+    -> SourceChange
   {
     func stored(_ row: [Field]) throws -> [Field] {
       try zip(row, table.columns).filter { !$1.isGenerated }.map { value, column in
@@ -150,7 +150,7 @@ final class BinlogFeed: ChangeFeed {
     let cascades =
       checksForeignKeys && old != nil
       && table.columns.indices.contains { table.columns[$0].cascades && (new == nil || old?[$0] != new?[$0]) }
-    return RowChange(old: try old.map(stored), new: try new.map(stored), cascades: cascades)
+    return SourceChange(old: try old.map(stored), new: try new.map(stored), cascades: cascades)
   }
 
   private func take(statement text: String, in database: String) throws {

@@ -105,6 +105,6 @@ final class PostgresFeed: ChangeFeed {
       zip(values, columns).map { if case .text(let bytes) = $0 { convert(bytes, $1) } else { nil } }
     }
     let unchanged = new.map { values in values.indices.filter { values[$0] == .unchanged } } ?? []
-    return .change(place, RowChange(old: old.map(fields), new: new.map(fields), unchanged: unchanged))
+    return .change(place, SourceChange(old: old.map(fields), new: new.map(fields), unchanged: unchanged))
   }
 }

@@ -170,6 +170,14 @@ def counters() -> None:
     same(ask(connect(), "SELECT lower(page), n FROM hit ORDER BY page"), [("a", 18), ("b", 18)])
 
 
+def status_flags() -> None:
+    """In a transaction: 1; autocommit: 2; read-only: 0x2000."""
+    session = connect()
+    for sql, flags in (("START TRANSACTION READ ONLY", 0x2003), ("COMMIT", 2), ("BEGIN", 3), ("COMMIT", 2)):
+        ask(session, sql)
+        same(session.server_status & 0x2003, flags)
+
+
 def taken_ids() -> None:
     """Rows get the next values of this node's range from elsewhere. No later statement harms them or loses its own row."""
     near, far = connect(local_infile=True), connect(port=PORT + 4)
@@ -363,7 +371,7 @@ def reflection() -> None:
     same([(index.name, index.unique) for index in table.indexes], [("page", True)])
 
 
-for check in (both_protocols, logins, grants, texts, counters, taken_ids, binary_parameters, definitions, referring_column,
-              renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs, reflection):
+for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
+              referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs, reflection):
     check()
     print(check.__name__, flush=True)

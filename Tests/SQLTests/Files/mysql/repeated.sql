@@ -234,5 +234,9 @@ COMMIT;
 
 -- A savepoint that does not exist begins no transaction.
 SET autocommit = 0;
+--> OK
 ROLLBACK TO nothing;
+--> ERROR 1305 42000: SAVEPOINT nothing does not exist
 SELECT @@in_transaction;
+--> [@@in_transaction int]
+--> 0

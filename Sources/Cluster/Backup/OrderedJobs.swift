@@ -4,7 +4,7 @@ import Synchronization
 
 /// Runs blocking jobs side by side, and gives their results in the order in which they were added. While one job waits
 /// for a disk or a command, others use the processor. Blocks.
-struct Pipeline<Value: Sendable> {
+struct OrderedJobs<Value: Sendable> {
   private final class Job: Sendable {
     let done = DispatchSemaphore(value: 0)
     let result = Mutex<Result<Value, any Error>?>(nil)

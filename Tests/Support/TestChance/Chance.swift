@@ -1,0 +1,23 @@
+import Foundation
+
+/// The same numbers for the same seed.
+package struct Chance: RandomNumberGenerator {
+  /// `KUNLOG_FUZZ=100 tools/test MySQLTests` makes the random tests a hundred times as long.
+  package static let factor = ProcessInfo.processInfo.environment["KUNLOG_FUZZ"].flatMap { Int($0) } ?? 1
+  private var state: UInt64
+
+  package init(seed: UInt64 = 0) { state = 0x9e37_79b9_7f4a_7c15 ^ seed }
+
+  package mutating func next() -> UInt64 {
+    state ^= state << 13
+    state ^= state >> 7
+    state ^= state << 17
+    return state
+  }
+
+  package mutating func pick<Item>(_ items: some Collection<Item>) -> Item { items.randomElement(using: &self)! }
+
+  package mutating func some<Item>(_ items: some Collection<Item>, upTo count: Int) -> [Item] {
+    (0..<pick(0...count)).map { _ in pick(items) }
+  }
+}
