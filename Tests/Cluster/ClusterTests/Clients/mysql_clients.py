@@ -372,6 +372,7 @@ def reflection() -> None:
 
 
 for check in (both_protocols, logins, grants, texts, counters, status_flags, taken_ids, binary_parameters, definitions,
-              referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs, reflection):
+              referring_column, renaming_busy_tables, references_between_collations, packets, bad_input, stored_programs,
+              reflection):
     check()
     print(check.__name__, flush=True)
