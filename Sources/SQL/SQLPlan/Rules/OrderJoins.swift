@@ -3,7 +3,7 @@ import SQLTypes
 /// Orders an inner join on a shard by the sizes of its tables, which SQLite does not know.
 ///
 /// It does so if no condition can use an index, so that one table must be scanned. Otherwise SQLite begins with the index, and what
-/// the condition leaves is hard to estimate. `OrderLookups` has the exception.
+/// the condition leaves is hard to estimate. `OrderLookups` orders some of those joins.
 struct OrderJoins {
   /// The work for a search in an index, and for a row that is put into a temporary one, in rows of a scan.
   private static let searchCost = 6.0
