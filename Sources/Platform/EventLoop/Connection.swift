@@ -141,6 +141,20 @@ package final class Connection: TurnParticipant {
     readingChanged()
   }
 
+  /// Makes the connection recover soon after a partition. By default TCP doubles the pause between retransmissions, up to
+  /// two minutes. Linux before 6.15 cannot limit the pause, so there the connection ends before the pause exceeds 2 s.
+  package func limitRetransmissionBackoff() {
+    guard state == .open else { return }
+    // TCP_RTO_MAX_MS, which older headers lack.
+    let maximumPause: Int32 = 44
+    if !setOption(maximumPause, milliseconds: 1000) { _ = setOption(TCP_USER_TIMEOUT, milliseconds: 5000) }
+  }
+
+  private func setOption(_ name: Int32, milliseconds: Int32) -> Bool {
+    var value = milliseconds
+    return setsockopt(descriptor, Int32(IPPROTO_TCP), name, &value, socklen_t(MemoryLayout<Int32>.size)) == 0
+  }
+
   // MARK: Addressees
 
   /// Precedes an addressee's number. No record of TLS begins with it.

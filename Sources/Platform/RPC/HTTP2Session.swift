@@ -15,6 +15,8 @@ package final class HTTP2Session: TurnParticipant {
 
   /// Time for a peer to send its first frames.
   private static let prefaceMilliseconds = 10_000
+  /// The round trip is measured again after this many frames of data, and at most once a second.
+  private static let framesPerMeasurement = 16
 
   let connection: Connection
   let options: RPCOptions
@@ -29,6 +31,10 @@ package final class HTTP2Session: TurnParticipant {
   private var isGoingAway = false
   private(set) var lastReceived = Loop.now
   private var pingSent: UInt64?
+  private var framesUntilMeasurement = 0
+  private var nextMeasurement: UInt64 = 0
+  /// A long round trip that a second ping has yet to confirm.
+  private var unconfirmedMilliseconds: Int?
   private var keepaliveTimer: LoopTimer?
   private var prefaceTimer: LoopTimer?
 
@@ -58,6 +64,7 @@ package final class HTTP2Session: TurnParticipant {
     connection.onBytes = { self.receive($0) }
     connection.onDrain = { self.schedule() }
     connection.onClose = { self.connectionClosed($0) }
+    connection.limitRetransmissionBackoff()
     startTimers()
     schedule()
   }
@@ -115,17 +122,43 @@ package final class HTTP2Session: TurnParticipant {
 
   private func checkLiveness() {
     let now = Loop.now
+    let due = lastReceived &+ UInt64(options.keepaliveMilliseconds) * 1_000_000
     if let pingSent {
-      if now > pingSent &+ UInt64(options.keepaliveTimeoutMilliseconds) * 1_000_000, lastReceived < pingSent {
+      if now > max(pingSent, due) &+ UInt64(options.keepaliveTimeoutMilliseconds) * 1_000_000 {
         connection.abort(.timedOut("keepalive of \(connection.peerAddress)"))
       }
       return
     }
     if case .client = role, streams.isEmpty { return }
-    guard now > lastReceived &+ UInt64(options.keepaliveMilliseconds) * 1_000_000 else { return }
-    pingSent = now
+    if now > due { ping() }
+  }
+
+  private func ping() {
+    guard let raw else { return }
+    pingSent = Loop.now
     nghttp2_submit_ping(raw, UInt8(NGHTTP2_FLAG_NONE.rawValue), nil)
     schedule()
+  }
+
+  /// Pings only after data has arrived: other gRPC servers disconnect a client that pings an idle connection often.
+  private func measureIfDue() {
+    framesUntilMeasurement -= 1
+    guard framesUntilMeasurement <= 0, lastReceived >= nextMeasurement, pingSent == nil else { return }
+    (framesUntilMeasurement, nextMeasurement) = (Self.framesPerMeasurement, lastReceived &+ 1_000_000_000)
+    ping()
+  }
+
+  private func receivedPingAnswer() {
+    guard let sent = pingSent else { return }
+    pingSent = nil
+    let sample = Int((Loop.now - sent) / 1_000_000)
+    if unconfirmedMilliseconds == nil, sample > RoundTrip.milliseconds {
+      // The ping may have waited out a pause or a partition, which says nothing about the next call.
+      unconfirmedMilliseconds = sample
+      return ping()
+    }
+    RoundTrip.record(milliseconds: min(sample, unconfirmedMilliseconds ?? sample))
+    unconfirmedMilliseconds = nil
   }
 
   /// Accepts no new streams and ends the connection once the open ones have ended.
@@ -293,11 +326,12 @@ package final class HTTP2Session: TurnParticipant {
       stream(id)?.receivedHeaders()
       if endsStream { stream(id)?.receivedEnd() }
     case NGHTTP2_DATA.rawValue:
+      measureIfDue()
       if endsStream { stream(id)?.receivedEnd() }
     case NGHTTP2_SETTINGS.rawValue:
       prefaceTimer?.cancel()
     case NGHTTP2_PING.rawValue:
-      if flags & UInt8(NGHTTP2_FLAG_ACK.rawValue) != 0 { pingSent = nil }
+      if flags & UInt8(NGHTTP2_FLAG_ACK.rawValue) != 0 { receivedPingAnswer() }
     case NGHTTP2_GOAWAY.rawValue:
       guard case .client = role else { return }
       isGoingAway = true

@@ -133,7 +133,7 @@ package final class RPCChannel {
     state = .connecting
     Connection.connect(
       host: host, port: port, tls: tls, addressee: options.addressee,
-      timeoutMilliseconds: options.connectTimeoutMilliseconds
+      timeoutMilliseconds: RoundTrip.extend(options.connectTimeoutMilliseconds)
     ) {
       [self] result in
       switch result {

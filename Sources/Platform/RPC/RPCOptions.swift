@@ -19,12 +19,12 @@ package struct RPCOptions: Sendable, Hashable {
   package var keepaliveMilliseconds = 10_000
   /// Time for a peer to answer a ping; then the connection ends.
   package var keepaliveTimeoutMilliseconds = 10_000
-  /// Time to connect, including TLS.
+  /// Time to connect, including TLS. `RoundTrip` extends it.
   package var connectTimeoutMilliseconds = 5000
   /// Delay between a failed connection attempt and the next; doubles up to the maximum, with jitter.
   package var initialBackoffMilliseconds = 100
   /// The longest delay between connection attempts.
-  package var maximumBackoffMilliseconds = 3000
+  package var maximumBackoffMilliseconds = 500
   /// For a channel: see `Connection.connect`.
   package var addressee: UInt8?
 
