@@ -105,7 +105,8 @@ package struct CommitParticipant: Sendable, Equatable {
 
   /// The last decision applied by the shard.
   package private(set) var decisionIndex: UInt64
-  private let patience: UInt64
+  /// See the initializer. The shell adjusts it to the round trip.
+  package var patienceMilliseconds: UInt64
   private let mutants: CoordinationMutants
   private var entries: [GlobalTransactionID: Entry] = [:]
   private var byTablet: [TabletID: Set<GlobalTransactionID>] = [:]
@@ -124,7 +125,7 @@ package struct CommitParticipant: Sendable, Equatable {
   ///   - decisionIndex: the last decision applied by the shard.
   ///   - mutants: deliberate bugs for the simulator to find; none in production.
   package init(patienceMilliseconds: UInt64, decisionIndex: UInt64, mutants: CoordinationMutants = []) {
-    patience = patienceMilliseconds
+    self.patienceMilliseconds = patienceMilliseconds
     self.decisionIndex = decisionIndex
     self.mutants = mutants
   }
@@ -236,7 +237,8 @@ package struct CommitParticipant: Sendable, Equatable {
     holds = holds.filter { $0.value > now }
     var effects = carryOut()
     for id in entries.keys.sorted() {
-      guard let entry = entries[id], entry.decision == nil, !entry.isAsking, now >= entry.since + patience else {
+      guard let entry = entries[id], entry.decision == nil, !entry.isAsking, now >= entry.since + patienceMilliseconds
+      else {
         continue
       }
       if mutants.contains(.abortsAlone) {

@@ -10,6 +10,18 @@ package struct Message: Sendable, Equatable {
   package var body: Body
   /// The sender's disk; 0 if not given.
   package var fromDisk: UInt64
+  /// Only in the messages of a round and their answers.
+  package var network = NetworkReport()
+
+  /// What the sender has measured. Older programs ignore it and send the defaults.
+  package struct NetworkReport: Sendable, Equatable {
+    /// From the leader: the group's latency.
+    package var latency = Latency()
+    /// From the leader: a member is silent.
+    package var asksForReach = false
+    /// From a follower that was asked: how many other members answer it (`Reach`).
+    package var reach: UInt8 = 0
+  }
 
   /// Makes a message.
   package init(from: NodeID, to: NodeID, term: UInt64, body: Body, fromDisk: UInt64 = 0) {

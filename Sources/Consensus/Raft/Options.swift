@@ -5,6 +5,10 @@ package struct Options: Sendable, Equatable {
   /// Time without a leader after which a node starts an election; each wait is drawn from 1.1 to 1.5 times this. Also
   /// how long a leader continues without a quorum, and how long followers refuse votes after hearing from a leader.
   package var electionTimeoutMilliseconds: UInt64 = 250
+  /// The election timeout grows with the measured round trip (`Latency`) up to this; 0: nothing is measured.
+  package var maximumElectionTimeoutMilliseconds: UInt64 = 0
+  /// How long a voter must reach more members than the leader before the leader hands over to it (`Reach`); 0: never.
+  package var partialPartitionMilliseconds: UInt64 = 0
   /// When there is a reason not to wait for the timeout (the connection to the leader broke, an election was lost), the
   /// first voter campaigns at once and each further one this much later, so that they do not compete.
   package var promptCampaignMilliseconds: UInt64 = 20
@@ -13,10 +17,10 @@ package struct Options: Sendable, Equatable {
   /// Whether a leader tells followers at once what is committed. Otherwise they learn it with the next entries, read
   /// round or heartbeat, which halves the messages for groups whose followers serve no reads.
   package var announcesCommits = true
-  /// How long a follower supports no other leader after it has confirmed a read; 0: leases are off. After a broken
-  /// connection a group waits for the rest of it. The same on all members; lower it only while all are stopped.
+  /// The longest time for which a follower supports no other leader after it has confirmed a read, and so how long it
+  /// does not vote after a restart; 0: leases are off. Lower it only while all members are stopped.
   package var leaseMilliseconds: UInt64 = 0
-  /// The lease that a leader asks for, if it is shorter. This one can be changed at any time.
+  /// The lease that a leader asks for while round trips are short. This one can be changed at any time.
   package var askedLeaseMilliseconds = UInt64.max
   /// Whether heartbeats renew the lease even without reads.
   package var keepsIdleLeases = false
@@ -40,9 +44,6 @@ package struct Options: Sendable, Equatable {
   /// Most entries that a learner may be behind when promoted.
   package var promotionLagEntries: UInt64 = 1_000
 
-  /// How long a due write may make no progress before the disk counts as stalled. A leader without a disk serves nobody
-  /// and steps down; another one leads within two election timeouts.
-  package var stalledWriteMilliseconds: UInt64 { electionTimeoutMilliseconds * 3 / 2 }
   /// How much longer a leader goes on with a stalled disk. For groups in which a change of leader loses work.
   package var diskGraceMilliseconds: UInt64 = 0
   /// Write latency from which a disk counts as slow, so that others should lead if they can.

@@ -35,6 +35,8 @@ package struct Progress: Sendable, Equatable {
   package var leaseEnd: UInt64 = 0
   /// The latest round in which the member has agreed to rest.
   var restRound: UInt64 = 0
+  /// Since when the member has reached more members than the leader.
+  var reachesMoreSince: UInt64?
   /// The commit index that was last sent.
   package var sentCommitIndex: UInt64 = 0
   /// When it was last sent entries up to the end of the log.

@@ -12,7 +12,7 @@ extension Raft {
   var hasLiveLeader: Bool {
     if role == .leader { return true }
     guard let leaderID, let contact = lastLeaderContact else { return false }
-    let patience = leaderID == brokenLeaderID ? silenceOfBroken : options.electionTimeoutMilliseconds
+    let patience = leaderID == brokenLeaderID ? silenceOfBroken : electionTimeoutMilliseconds
     return now < max(contact + patience, rest.trustedUntil)
   }
 
@@ -38,7 +38,7 @@ extension Raft {
   }
 
   /// Whether a write has taken so long that the disk is assumed to hang.
-  package var isDiskStalled: Bool { writes.stalledMilliseconds(at: now) >= options.stalledWriteMilliseconds }
+  package var isDiskStalled: Bool { writes.stalledMilliseconds(at: now) >= stalledWriteMilliseconds }
 
   private var isDiskSlow: Bool { writes.latencyMilliseconds(at: now) >= options.slowWriteMilliseconds }
 
@@ -67,7 +67,7 @@ extension Raft {
     } else if isDiskSlow, deferredCampaigns < 2 {
       // Let others campaign first, twice (tikv #18058).
       deferredCampaigns += 1
-      electionDeadline = now + options.promptCampaignMilliseconds * UInt64(configuration.members.count) + promptWait()
+      electionDeadline = now + promptCampaignMilliseconds * UInt64(configuration.members.count) + promptWait()
     } else {
       preCampaign()
     }
@@ -80,8 +80,8 @@ extension Raft {
     where member.id < id && member.id != lostLeaderID && configuration.isVoter(member.id) {
       rank += 1
     }
-    return 1 + rank * options.promptCampaignMilliseconds
-      + random.next(below: options.promptCampaignMilliseconds / 4 + 1)
+    return 1 + rank * promptCampaignMilliseconds
+      + random.next(below: promptCampaignMilliseconds / 4 + 1)
   }
 
   /// Schedules an early campaign, unless there were too many already.
@@ -116,6 +116,7 @@ extension Raft {
     isOwnVoteDurable = false
     electionDeadline = now + electionWait()
     setHardState(HardState(term: hardState.term + 1, vote: id))
+    stopwatch.election = (hardState.term, now)
     forEachOtherVoter { raft, voter in raft.requestVote(of: voter, isTransfer: isTransfer) }
   }
 
@@ -138,7 +139,7 @@ extension Raft {
       hasten()
     } else if !isGranted {
       // A silent voter may be dead and leave the election undecided for long: campaign again after one answer's time.
-      hasten(afterMilliseconds: options.promptCampaignMilliseconds)
+      hasten(afterMilliseconds: promptCampaignMilliseconds)
     }
   }
 
@@ -165,6 +166,7 @@ extension Raft {
 
   mutating func receivePreVoteResponse(_ message: Message, isGranted: Bool) {
     if !isGranted, message.term > hardState.term { return becomeFollower(term: message.term, leader: nil) }
+    reach.answeredAt[message.from] = now
     guard role == .preCandidate, !isGranted || message.term == hardState.term + 1 else { return }
     recordVote(from: message.from, isGranted: isGranted)
   }

@@ -9,10 +9,11 @@ extension Raft {
     uncommitted = UncommittedBytes()
     reads = PendingReads()
     lease = LeadersLease()
+    stopwatch.round = nil
     rest = Rest(workedAt: now)
     isLateTickExcused = false
     heartbeatDeadline = now + options.heartbeatMilliseconds
-    quorumCheckDeadline = now + options.electionTimeoutMilliseconds
+    quorumCheckDeadline = now + electionTimeoutMilliseconds
     flushedIndex = terms.lastIndex
     alignProgress()
     firstIndexOfTerm = append(.noOp, [])
@@ -35,15 +36,15 @@ extension Raft {
     let isReckless = options.mutants.contains(.leadsWithHungDisk)
     let stalled =
       max(writes.stalledMilliseconds(at: now), options.diskGraceMilliseconds) - options.diskGraceMilliseconds
-    if stalled >= options.stalledWriteMilliseconds, !isReckless { return handOver() }
+    if stalled >= stalledWriteMilliseconds, !isReckless { return handOver() }
     if now >= quorumCheckDeadline + options.heartbeatMilliseconds, !isLateTickExcused {
       // This node itself was delayed: process messages that arrived meanwhile first.
       isLateTickExcused = true
       quorumCheckDeadline = now + options.heartbeatMilliseconds
     } else if now >= quorumCheckDeadline {
       isLateTickExcused = false
-      quorumCheckDeadline = now + options.electionTimeoutMilliseconds
-      let oldest = now - min(now, options.electionTimeoutMilliseconds)
+      quorumCheckDeadline = now + electionTimeoutMilliseconds
+      let oldest = now - min(now, electionTimeoutMilliseconds)
       let isFollowed = configuration.hasQuorum { member in
         member == id || (slot(of: member).map { progress[$0].lastContactMilliseconds >= oldest } ?? false)
       }
@@ -56,7 +57,7 @@ extension Raft {
     if now >= heartbeatDeadline {
       heartbeatDeadline = now + options.heartbeatMilliseconds
       // A leader whose disk hangs must not prevent an election (etcd #13527).
-      if stalled < options.electionTimeoutMilliseconds || isReckless { startRound() }
+      if stalled < electionTimeoutMilliseconds || isReckless { startRound() }
     }
   }
 

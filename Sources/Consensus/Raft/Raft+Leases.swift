@@ -30,7 +30,11 @@ extension Raft {
     }
   }
 
-  private var askedMilliseconds: UInt64 { min(options.askedLeaseMilliseconds, options.leaseMilliseconds) }
+  /// The first round trip of a lease has passed when it is granted, and its renewal takes another one.
+  private var askedMilliseconds: UInt64 {
+    let needed = extendsLeases ? 4 * UInt64(latency.usualMilliseconds) : 0
+    return min(max(options.askedLeaseMilliseconds, needed), options.leaseMilliseconds)
+  }
 
   /// How much of a lease the leader uses.
   private var usableMilliseconds: UInt64 {
@@ -67,10 +71,10 @@ extension Raft {
   }
 
   /// A follower grants its leader a lease, unless it would be longer than what a restart waits for.
-  mutating func grantLease(to leader: NodeID, round: UInt64, milliseconds: UInt64, end: UInt64) {
-    guard milliseconds <= options.leaseMilliseconds else { return send(.heartbeatResponse(round: round), to: leader) }
+  mutating func grantLease(round: UInt64, milliseconds: UInt64, end: UInt64) -> Message.Body {
+    guard milliseconds <= options.leaseMilliseconds else { return .heartbeatResponse(round: round) }
     grantedUntil = max(grantedUntil, now + milliseconds)
-    send(.leaseGranted(round: round, end: end), to: leader)
+    return .leaseGranted(round: round, end: end)
   }
 
   mutating func receiveLease(from follower: NodeID, round: UInt64, end: UInt64) {

@@ -53,8 +53,8 @@ extension Raft {
     }
   }
 
-  private mutating func startTransfer(to target: NodeID) {
-    transfer = Transfer(target: target, deadline: now + options.electionTimeoutMilliseconds)
+  mutating func startTransfer(to target: NodeID) {
+    transfer = Transfer(target: target, deadline: now + electionTimeoutMilliseconds)
     lease.isGivenUp = true
     isReplicationDue = true
     continueTransfer()

@@ -34,24 +34,18 @@ extension Raft {
     case .voteRequest(let lastIndex, let lastTerm, let isTransfer):
       receiveVoteRequest(message, lastIndex: lastIndex, lastTerm: lastTerm, isTransfer: isTransfer)
     case .voteResponse(let isGranted):
+      measureElection()
       if role == .candidate { recordVote(from: from, isGranted: isGranted) }
     case .appendRequest(let request):
       if follow(from) { receiveAppend(request, from: from) }
     case .heartbeatRequest(let commitIndex, let round):
-      if follow(from) {
-        receiveCommitIndex(commitIndex, from: from)
-        send(.heartbeatResponse(round: round), to: from)
-      }
+      answerRound(message, commitIndex: commitIndex) { _ in .heartbeatResponse(round: round) }
     case .leaseRequest(let commitIndex, let round, let milliseconds, let end):
-      if follow(from) {
-        receiveCommitIndex(commitIndex, from: from)
-        grantLease(to: from, round: round, milliseconds: milliseconds, end: end)
+      answerRound(message, commitIndex: commitIndex) {
+        $0.grantLease(round: round, milliseconds: milliseconds, end: end)
       }
     case .restOffer(let commitIndex, let round, let milliseconds):
-      if follow(from) {
-        receiveCommitIndex(commitIndex, from: from)
-        receiveRestOffer(from: from, round: round, milliseconds: milliseconds)
-      }
+      answerRound(message, commitIndex: commitIndex) { $0.answerRestOffer(round: round, milliseconds: milliseconds) }
     case .commitAdvanced(let commitIndex):
       if follow(from) { receiveCommitIndex(commitIndex, from: from) }
     case .promiseRecalled(let position):
@@ -65,9 +59,15 @@ extension Raft {
     case .appendRejected(let previousIndex, let hintIndex, let hintTerm, let round):
       receiveRejected(
         from: from, previousIndex: previousIndex, hintIndex: hintIndex, hintTerm: hintTerm, round: round)
-    case .heartbeatResponse(let round): receiveHeartbeatResponse(from: from, round: round)
-    case .leaseGranted(let round, let end): receiveLease(from: from, round: round, end: end)
-    case .restAgreed(let round): receiveRestAgreed(from: from, round: round)
+    case .heartbeatResponse(let round):
+      if round > 0 { receiveReach(message.network.reach, from: from) }
+      receiveHeartbeatResponse(from: from, round: round)
+    case .leaseGranted(let round, let end):
+      receiveReach(message.network.reach, from: from)
+      receiveLease(from: from, round: round, end: end)
+    case .restAgreed(let round):
+      receiveReach(message.network.reach, from: from)
+      receiveRestAgreed(from: from, round: round)
     case .timeoutNow:
       if role != .leader, mayCampaign, !isDiskStalled { campaign(isTransfer: true) }
     case .readIndexRequest(let id): readIndex(id: id, from: from)
@@ -77,6 +77,15 @@ extension Raft {
       // A deposed leader may only know an old configuration; `receive` has already dropped its message.
       if disk != 0, recorded != disk { effects.append(.foreignDisk(recorded: recorded)) }
     }
+  }
+
+  private mutating func answerRound(_ message: Message, commitIndex: UInt64, _ answer: (inout Raft) -> Message.Body) {
+    latency = message.network.latency
+    guard follow(message.from) else { return }
+    receiveCommitIndex(commitIndex, from: message.from)
+    let network = Message.NetworkReport(reach: message.network.asksForReach ? probeReach() : 0)
+    let body = answer(&self)
+    send(body, to: message.from, network: network)
   }
 
   /// Tells a sender with an old term about the new one, if its message expects an answer.

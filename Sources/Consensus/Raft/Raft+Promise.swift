@@ -24,7 +24,7 @@ extension Raft {
   mutating func askForPromise(_ leader: NodeID) {
     guard let promised, promised.term == hardState.term, !options.mutants.contains(.keepsUnknownPromise) else { return }
     guard promiseQuestionDue.term != promised.term || now >= promiseQuestionDue.time else { return }
-    promiseQuestionDue = (promised.term, now + options.electionTimeoutMilliseconds)
+    promiseQuestionDue = (promised.term, now + electionTimeoutMilliseconds)
     if promiseQuestionID == 0 { promiseQuestionID = random.next() | 1 }
     send(.promiseQuestion(id: promiseQuestionID), to: leader)
   }

@@ -54,6 +54,7 @@ extension Raft {
   /// Asks all members for confirmation; also serves as the heartbeat.
   mutating func startRound() {
     reads.round += 1
+    timeRound()
     (roundMilliseconds, heartbeatDeadline) = (now, now + options.heartbeatMilliseconds)
     if options.spareIntervalMilliseconds > 0, progress.contains(where: { $0.nextIndex <= terms.lastIndex }) {
       isReplicationDue = true
@@ -61,10 +62,11 @@ extension Raft {
     let asksForLease = takeLeaseWish()
     if asksForLease { rest.workedAt = now }
     rest.offeredRound = mayOfferRest ? reads.round : 0
+    let network = Message.NetworkReport(latency: latency, asksForReach: asksForReach)
     for slot in progress.indices {
       let known = min(commitIndex, progress[slot].matchIndex)
       progress[slot].sentCommitIndex = max(progress[slot].sentCommitIndex, known)
-      send(roundRequest(commitIndex: known, asksForLease: asksForLease), to: progress[slot].id)
+      send(roundRequest(commitIndex: known, asksForLease: asksForLease), to: progress[slot].id, network: network)
     }
     releaseReads()
     restIfAgreed()
@@ -84,6 +86,7 @@ extension Raft {
     }
     guard confirmed > reads.confirmedRound else { return }
     reads.confirmedRound = confirmed
+    measureRound()
     var done = 0
     while done < reads.unconfirmed.count, reads.unconfirmed[done].round <= confirmed {
       let read = reads.unconfirmed[done]

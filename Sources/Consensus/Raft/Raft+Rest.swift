@@ -22,7 +22,7 @@ extension Raft {
 
   /// As leader: whether the member answers in time.
   package func isAlive(_ member: Progress, atMilliseconds time: UInt64) -> Bool {
-    rest.isResting || max(member.lastContactMilliseconds, rest.endedAt) + options.electionTimeoutMilliseconds >= time
+    rest.isResting || max(member.lastContactMilliseconds, rest.endedAt) + electionTimeoutMilliseconds >= time
   }
 
   /// There is work, or a reason to look whether the others are still there.
@@ -32,9 +32,12 @@ extension Raft {
       return endRest()
     }
     guard rest.isResting, let leaderID, let contact = lastLeaderContact else { return }
-    let timeout = options.electionTimeoutMilliseconds
+    let timeout = electionTimeoutMilliseconds
+    // A third of the configured timeout, and all that slow round trips have added to it.
+    let patience = options.electionTimeoutMilliseconds / 3 + timeout - options.electionTimeoutMilliseconds
     rest.isResting = false
-    rest.trustedUntil = min(rest.trustedUntil, max(contact + timeout, now + timeout / 3))
+    rest.trustedUntil = min(
+      rest.trustedUntil, max(contact + timeout, now + max(patience, 2 * UInt64(latency.usualMilliseconds))))
     electionDeadline = min(electionDeadline, rest.trustedUntil + promptWait())
     // An answer to no round, which makes the leader start one.
     send(.heartbeatResponse(round: 0), to: leaderID)
@@ -44,24 +47,24 @@ extension Raft {
   mutating func endRest() {
     guard rest.isResting else { return }
     (rest.isResting, rest.endedAt) = (false, now)
-    (heartbeatDeadline, quorumCheckDeadline) = (now, now + options.electionTimeoutMilliseconds)
+    (heartbeatDeadline, quorumCheckDeadline) = (now, now + electionTimeoutMilliseconds)
   }
 
   /// Whether a leader has had no work for as long as a rest lasts, and all members have its log.
   var mayOfferRest: Bool {
     options.restMilliseconds > 0 && now >= rest.workedAt + options.restMilliseconds && transfer == nil
-      && reads.count == 0 && min(commitIndex, writes.durableIndex) == terms.lastIndex
+      && !asksForReach && reads.count == 0 && min(commitIndex, writes.durableIndex) == terms.lastIndex
       && progress.allSatisfy { $0.isConnected && $0.mode == .replicating && $0.matchIndex == terms.lastIndex }
   }
 
   /// A follower agrees, unless it has its own reasons to watch the leader closely.
-  mutating func receiveRestOffer(from leader: NodeID, round: UInt64, milliseconds: UInt64) {
-    guard milliseconds <= options.restMilliseconds, leader != brokenLeaderID, promised == nil else {
-      return send(.heartbeatResponse(round: round), to: leader)
+  mutating func answerRestOffer(round: UInt64, milliseconds: UInt64) -> Message.Body {
+    guard milliseconds <= options.restMilliseconds, leaderID != brokenLeaderID, promised == nil else {
+      return .heartbeatResponse(round: round)
     }
-    (rest.isResting, rest.trustedUntil) = (true, now + milliseconds + options.electionTimeoutMilliseconds)
+    (rest.isResting, rest.trustedUntil) = (true, now + milliseconds + electionTimeoutMilliseconds)
     electionDeadline += milliseconds
-    send(.restAgreed(round: round), to: leader)
+    return .restAgreed(round: round)
   }
 
   mutating func receiveRestAgreed(from follower: NodeID, round: UInt64) {

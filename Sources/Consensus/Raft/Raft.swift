@@ -23,6 +23,8 @@ package struct Raft: Sendable, ~Copyable {
   package var awaitedFollowers = 0
   /// Entries up to this one go to all followers at once, and so does the news of their commit, whatever the options say.
   package var urgentIndex: UInt64 = 0
+  /// Whether leases grow with the round trip. Set it only if no member can restart with a lower `leaseMilliseconds`.
+  package var extendsLeases = false
 
   /// The node's role in its group.
   package internal(set) var role = Role.follower
@@ -83,6 +85,9 @@ package struct Raft: Sendable, ~Copyable {
   var grantedUntil: UInt64 = 0
 
   var rest = Rest()
+  var latency = Latency()
+  var stopwatch = Stopwatch()
+  var reach = Reach()
 
   // Campaigning. This node's own vote counts once it is durable.
   var votes: [NodeID: Bool] = [:]
@@ -266,8 +271,12 @@ package struct Raft: Sendable, ~Copyable {
   }
 
   /// Sends once the given write, and the hard state that the message reveals, are durable.
-  mutating func send(_ body: Message.Body, to peer: NodeID, term: UInt64? = nil, after sequence: UInt64 = 0) {
-    let message = Message(from: id, to: peer, term: term ?? hardState.term, body: body, fromDisk: disk)
+  mutating func send(
+    _ body: Message.Body, to peer: NodeID, term: UInt64? = nil, after sequence: UInt64 = 0,
+    network: Message.NetworkReport = .init()
+  ) {
+    var message = Message(from: id, to: peer, term: term ?? hardState.term, body: body, fromDisk: disk)
+    message.network = network
     let needed = options.mutants.contains(.votesBeforeDurable) ? sequence : max(hardStateSequence, sequence)
     effects.append(.send(message, after: needed <= writes.writtenSequence ? 0 : needed))
   }
@@ -306,7 +315,7 @@ package struct Raft: Sendable, ~Copyable {
   }
 
   mutating func electionWait() -> UInt64 {
-    let timeout = options.electionTimeoutMilliseconds
+    let timeout = electionTimeoutMilliseconds
     return timeout + timeout / 10 + random.next(below: timeout * 2 / 5)
   }
 }

@@ -166,6 +166,9 @@ package struct ReplicaCore: Sendable, ~Copyable {
   /// See `Raft.awaitedFollowers`.
   package mutating func setAwaitedFollowers(_ count: Int) { raft.awaitedFollowers = count }
 
+  /// See `Raft.extendsLeases`.
+  package mutating func extendLeases() { raft.extendsLeases = true }
+
   /// See `Raft.urgentIndex`.
   package mutating func hurry(through index: UInt64) { raft.urgentIndex = index }
 
@@ -312,7 +315,7 @@ package struct ReplicaCore: Sendable, ~Copyable {
   private mutating func tick() {
     if now >= readSweepDeadline {
       reads.sweep(
-        atMilliseconds: now, retryAfterMilliseconds: options.raft.electionTimeoutMilliseconds, &actions)
+        atMilliseconds: now, retryAfterMilliseconds: raft.electionTimeoutMilliseconds, &actions)
       readSweepDeadline = reads.isEmpty ? .max : now + Self.readSweepMilliseconds
     }
     if now >= applyDeadline { applyNext() }
