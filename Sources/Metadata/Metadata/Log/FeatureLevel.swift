@@ -79,6 +79,8 @@ package enum FeatureLevel {
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).
   package static let transactionalDefinitions: UInt32 = 4
+  /// Read leases grow with the round trip. An older program would not wait them out after a restart.
+  package static let longLeases: UInt32 = 18
 }
 
 extension Image {
