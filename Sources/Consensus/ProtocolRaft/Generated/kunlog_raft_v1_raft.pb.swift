@@ -450,6 +450,17 @@ package nonisolated struct Kunlog_Raft_V1_Heartbeat: Sendable {
   /// In answers only: the receiver will. One that does not know rests never says so, and gets heartbeats as usual.
   package var rests: Bool = false
 
+  /// In requests only: the time that a quorum takes to answer, usually and at worst. The receiver's timeouts follow it.
+  package var usualLatencyMilliseconds: UInt32 = 0
+
+  package var peakLatencyMilliseconds: UInt32 = 0
+
+  /// In requests only: a member does not answer the leader.
+  package var asksForReach: Bool = false
+
+  /// In answers to such requests: how many other members answer the sender; 0 if it cannot lead.
+  package var reach: UInt32 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -1419,7 +1430,7 @@ nonisolated extension Kunlog_Raft_V1_AppendRejected: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Raft_V1_Heartbeat: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Heartbeat"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}commit_index\0\u{1}round\0\u{3}promise_question\0\u{3}lease_milliseconds\0\u{3}lease_end\0\u{3}rest_milliseconds\0\u{1}rests\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}commit_index\0\u{1}round\0\u{3}promise_question\0\u{3}lease_milliseconds\0\u{3}lease_end\0\u{3}rest_milliseconds\0\u{1}rests\0\u{3}usual_latency_milliseconds\0\u{3}peak_latency_milliseconds\0\u{3}asks_for_reach\0\u{1}reach\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1434,6 +1445,10 @@ nonisolated extension Kunlog_Raft_V1_Heartbeat: SwiftProtobuf.Message, SwiftProt
       case 5: try { try decoder.decodeSingularFixed64Field(value: &self.leaseEnd) }()
       case 6: try { try decoder.decodeSingularUInt64Field(value: &self.restMilliseconds) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.rests) }()
+      case 8: try { try decoder.decodeSingularUInt32Field(value: &self.usualLatencyMilliseconds) }()
+      case 9: try { try decoder.decodeSingularUInt32Field(value: &self.peakLatencyMilliseconds) }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.asksForReach) }()
+      case 11: try { try decoder.decodeSingularUInt32Field(value: &self.reach) }()
       default: break
       }
     }
@@ -1461,6 +1476,18 @@ nonisolated extension Kunlog_Raft_V1_Heartbeat: SwiftProtobuf.Message, SwiftProt
     if self.rests != false {
       try visitor.visitSingularBoolField(value: self.rests, fieldNumber: 7)
     }
+    if self.usualLatencyMilliseconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.usualLatencyMilliseconds, fieldNumber: 8)
+    }
+    if self.peakLatencyMilliseconds != 0 {
+      try visitor.visitSingularUInt32Field(value: self.peakLatencyMilliseconds, fieldNumber: 9)
+    }
+    if self.asksForReach != false {
+      try visitor.visitSingularBoolField(value: self.asksForReach, fieldNumber: 10)
+    }
+    if self.reach != 0 {
+      try visitor.visitSingularUInt32Field(value: self.reach, fieldNumber: 11)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1472,6 +1499,10 @@ nonisolated extension Kunlog_Raft_V1_Heartbeat: SwiftProtobuf.Message, SwiftProt
     if lhs.leaseEnd != rhs.leaseEnd {return false}
     if lhs.restMilliseconds != rhs.restMilliseconds {return false}
     if lhs.rests != rhs.rests {return false}
+    if lhs.usualLatencyMilliseconds != rhs.usualLatencyMilliseconds {return false}
+    if lhs.peakLatencyMilliseconds != rhs.peakLatencyMilliseconds {return false}
+    if lhs.asksForReach != rhs.asksForReach {return false}
+    if lhs.reach != rhs.reach {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -172,7 +172,7 @@ package nonisolated struct Kunlog_Metadata_V1_GroupMember: Sendable {
 
   package var standing: Kunlog_Metadata_V1_MemberStanding = .unspecified
 
-  /// The rest as the leader sees it; not set elsewhere.
+  /// Set by the leader only.
   package var matchIndex: UInt64 {
     get {_matchIndex ?? 0}
     set {_matchIndex = newValue}
@@ -182,7 +182,7 @@ package nonisolated struct Kunlog_Metadata_V1_GroupMember: Sendable {
   /// Clears the value of `matchIndex`. Subsequent reads from it will return its default value.
   package mutating func clearMatchIndex() {self._matchIndex = nil}
 
-  /// Heard of within the last election timeout.
+  /// At the leader: heard of within the last election timeout. At a follower: connected to it.
   package var isAlive: Bool {
     get {_isAlive ?? false}
     set {_isAlive = newValue}
@@ -192,7 +192,7 @@ package nonisolated struct Kunlog_Metadata_V1_GroupMember: Sendable {
   /// Clears the value of `isAlive`. Subsequent reads from it will return its default value.
   package mutating func clearIsAlive() {self._isAlive = nil}
 
-  /// Near enough to the log's end to be given a vote.
+  /// Near enough to the log's end to be given a vote. Set by the leader only.
   package var isCaughtUp: Bool {
     get {_isCaughtUp ?? false}
     set {_isCaughtUp = newValue}
