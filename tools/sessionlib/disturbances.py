@@ -1,4 +1,4 @@
-"""What happens to the cluster while sessions work: processes are killed or stand still, tables move, split and merge."""
+"""What happens to the cluster while sessions work: processes are killed or paused, links are cut, tables move, split and merge."""
 
 from __future__ import annotations
 
@@ -7,10 +7,12 @@ import os
 import random
 import signal
 import subprocess
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from .cluster import Cluster, Failure, Process
 from .guards import NAMES
+from .machines import PARTITION_KINDS, Machines, Partition
 from .report import Event
 from .statements import PARTITIONS
 from .workload import DOMAINS
@@ -35,6 +37,29 @@ class Intervals:
     pause: float = 0
     move: float = 0
     split: float = 0
+    partition: float = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Outages:
+    """What pauses and partitions are like."""
+
+    # The shortest and the longest.
+    seconds: tuple[float, float] = (0.5, 5)
+    # None: any.
+    paused_role: str | None = None
+    partition_kinds: tuple[str, ...] = PARTITION_KINDS
+
+
+@dataclass(frozen=True, slots=True)
+class Outage:
+    """A pause or a partition that is under way."""
+
+    until: float
+    end: Callable[[], None]
+    end_text: str
+    # None for a partition.
+    paused: Process | None = None
 
 
 @dataclass(slots=True)
@@ -42,11 +67,12 @@ class Disturbances:
     cluster: Cluster
     chance: random.Random
     intervals: Intervals
+    outages: Outages
     events: list[Event] = field(default_factory=list)
     _last: dict[str, float] = field(default_factory=dict)
     _places: dict[str, int] = field(default_factory=places)
-    # Who stands still, and until when.
-    _paused: tuple[Process, float] | None = None
+    # One at a time, so that each group keeps a majority.
+    outage: Outage | None = None
     # The commands that split or merge a table, while they run, and the tables that they have split.
     _reshaping: dict[str, subprocess.Popen[str]] = field(default_factory=dict)
     _split: set[str] = field(default_factory=set)
@@ -56,32 +82,56 @@ class Disturbances:
         return self.intervals.move > 0 or self.intervals.split > 0
 
     def act(self, now: float) -> None:
-        if self._paused and now >= self._paused[1]:
-            self.resume(now)
-        if self._is_due("kill", self.intervals.kill, now) and (victim := self._victim(now)):
-            self._signal(victim, signal.SIGKILL)
+        self.resume_if_due(now)
+        is_partitioned = self.outage is not None and self.outage.paused is None
+        if not is_partitioned and self._is_due("kill", self.intervals.kill, now) and (victim := self._victim(now)):
+            self._signal(victim.loops()[:1], signal.SIGKILL)
             self.events.append(Event(now, f"kill -9 {victim}", is_kill=True))
-        if self._is_due("pause", self.intervals.pause, now) and not self._paused and (victim := self._victim(now)):
-            self._signal(victim, signal.SIGSTOP)
-            self._paused = victim, now + self.chance.uniform(0.5, 5)
-            self.events.append(Event(now, f"pause {victim}"))
+        if self._is_due("partition", self.intervals.partition, now) and not self.outage:
+            self._partition(now)
+        if self._is_due("pause", self.intervals.pause, now) and not self.outage:
+            self._pause(now)
         if self._is_due("move", self.intervals.move, now):
             self._move(now)
         if self._is_due("split", self.intervals.split, now):
             self._reshape(now)
 
     def end(self) -> None:
-        """Ends the commands that still run."""
+        """Ends the commands that still run, and the outage."""
+        self.resume(0)
         for command in self._reshaping.values():
             command.kill()
             command.communicate()
 
     def resume(self, now: float) -> None:
-        """Ends a pause."""
-        if self._paused:
-            self._signal(self._paused[0], signal.SIGCONT)
-            self.events.append(Event(now, f"{self._paused[0].name} goes on"))
-            self._paused = None
+        """Ends the outage."""
+        if self.outage:
+            self.outage.end()
+            self.events.append(Event(now, self.outage.end_text))
+            self.outage = None
+
+    def resume_if_due(self, now: float) -> None:
+        if self.outage and now >= self.outage.until:
+            self.resume(now)
+
+    def _pause(self, now: float) -> None:
+        if not (victim := self._victim(now, self.outages.paused_role)):
+            return
+        pids, text = victim.loops(), str(victim)
+        if len(pids) > 1 and self.chance.random() < 0.3:
+            pids, text = [self.chance.choice(pids)], f"one loop of {victim}"
+        self._signal(pids, signal.SIGSTOP)
+        until = now + self.chance.uniform(*self.outages.seconds)
+        self.outage = Outage(until, lambda: self._signal(pids, signal.SIGCONT), f"{victim.name} goes on", victim)
+        self.events.append(Event(now, f"pause {text}"))
+
+    def _partition(self, now: float) -> None:
+        machines = self.cluster
+        assert isinstance(machines, Machines)
+        partition = Partition.random(self.chance.choice(self.outages.partition_kinds), self.chance)
+        machines.cut(partition)
+        self.outage = Outage(now + self.chance.uniform(*self.outages.seconds), lambda: machines.heal(partition), "all links are up")
+        self.events.append(Event(now, partition.text))
 
     def _is_due(self, kind: str, interval: float, now: float) -> bool:
         if interval <= 0 or now - self._last.get(kind, 0) < interval:
@@ -89,20 +139,20 @@ class Disturbances:
         self._last[kind] = now
         return True
 
-    def _victim(self, now: float) -> Process | None:
-        away = {self._paused[0].name} if self._paused else set[str]()
+    def _victim(self, now: float, role: str | None = None) -> Process | None:
+        away = {self.outage.paused.name} if self.outage and self.outage.paused else set[str]()
         try:
-            return self.cluster.victim(self.chance, away)
+            return self.cluster.victim(self.chance, away, role)
         except Failure as failure:
             # A command may meet what was killed last.
             self.events.append(Event(now, f"no victim: {str(failure).splitlines()[0]}"))
             return None
 
     @staticmethod
-    def _signal(process: Process, number: signal.Signals) -> None:
-        if process.pid is not None:
+    def _signal(pids: list[int], number: signal.Signals) -> None:
+        for pid in pids:
             with contextlib.suppress(ProcessLookupError):
-                os.kill(process.pid, number)
+                os.kill(pid, number)
 
     def _move(self, now: float) -> None:
         table = self.chance.choice(sorted(self._places))

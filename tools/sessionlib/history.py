@@ -17,6 +17,8 @@ class Row(NamedTuple):
         return f"{self.table}[{self.key}]"
 
 
+# The statement was committed, but its answer was lost.
+RESULT_LOST = "40003"
 # The error of a statement whose connection ended without one.
 LOST = "lost"
 
@@ -155,8 +157,8 @@ class Transaction:
         return self.told if self.outcome is Outcome.COMMITTED else math.inf
 
     def may_have_run(self, step: Step) -> bool:
-        """A statement without an answer may have been carried out where it is itself what is in doubt."""
-        return step.answer is not None or (self.outcome is Outcome.UNKNOWN and self.style is not Style.BLOCK)
+        """A statement without an answer may have been carried out where it is itself what is in doubt, or committed."""
+        return step.answer is not None or (self.outcome is not Outcome.REFUSED and self.style is not Style.BLOCK)
 
 
 @dataclass(slots=True)

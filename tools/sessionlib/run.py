@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import random
 import time
 from collections import Counter
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
-from . import definitions, guards
+from . import counters, definitions, guards
 from .check import check
 from .disturbances import Disturbances
 from .history import Answer, Append, Change, Fault, History, Level, Look, Outcome, Row, Step, Style, Transaction, Value
@@ -18,6 +19,9 @@ from .session import Client, ClientThread, Server, Session
 from .statements import tables
 from .wire import Lost, Result
 from .workload import DOMAINS, ROUND_KEYS, Layout, Workload
+
+# How long clients work on after an outage that has prolonged their round.
+RECOVERY_SECONDS = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +51,11 @@ class Runner:
     reports: Tally = field(default_factory=Tally)
     dumps: Tally = field(default_factory=Tally)
     commits: Counter[Level] = field(default_factory=Counter)
+    increments: Counter[str] = field(default_factory=Counter)
+
+    @property
+    def locks(self) -> tuple[counters.Lock, ...]:
+        return () if "counters" in self.options.without else counters.LOCKS
 
     def clock(self) -> float:
         """Seconds since the run began."""
@@ -81,7 +90,7 @@ class Runner:
         client = self.client("tables")
         number = 0
         try:
-            for statement in [*tables(self.server.is_sharded), *guards.TABLES]:
+            for statement in [*tables(self.server.is_sharded), *guards.TABLES, *(counters.TABLES if self.locks else ())]:
                 self.insist(client, statement)
             while self.clock() < self.options.seconds:
                 number += 1
@@ -101,12 +110,14 @@ class Runner:
         began = self.clock()
         for row, value in layout.initial.items():
             self.insist(client, f"insert into {row.table} values ({row.key}, '{value}') on conflict do nothing")
-        for statement in guards.fill(layout.number):
+        for statement in [*guards.fill(layout.number), *(lock.fill(layout.number) for lock in self.locks)]:
             self.insist(client, statement)
         threads = self.threads(layout)
         self.work(threads)
         final = self.look_at_all(client, layout)
         faults = self.silences(threads) + self.find_locks(client, layout, final) + self.find_unguarded(client)
+        faults += self.check_counters(client, layout, threads)
+        self.await_schema_changes(client)
         names = {str(row[0]) for row in self.insist(client, definitions.NAMES)[-1].rows}
         faults += self.catalog.check(names, self.clock())
         history = self.history(layout, threads, final)
@@ -128,6 +139,12 @@ class Runner:
             threads.append(Session(self.client(f"{name} nodes", number % 2 == 0), workload, until))
         if "guards" not in options.without:
             threads += [guards.Worker(self.client(f"{prefix} worker {number}"), until) for number in range(guards.WORKERS)]
+        for lock in self.locks:
+            # One at each node, so that some go on during an outage.
+            for number, node in zip(range(3), itertools.cycle(self.server.addresses)):
+                client = self.client(f"{prefix} {lock.name} {number}", number == 1)
+                client.server = replace(self.server, addresses={node: self.server.addresses[node]})
+                threads.append(counters.Incrementer(client, until, lock, layout.number))
         if "definitions" not in options.without:
             threads.append(definitions.Definer(self.client(f"{prefix} definitions"), until, self.catalog))
         if "reports" not in options.without:
@@ -144,9 +161,17 @@ class Runner:
         while any(thread.is_alive() for thread in threads):
             if self.disturbances and self.clock() < until:
                 self.disturbances.act(self.clock())
+                # An outage may be longer than a round. Only the end of the run cuts it short.
+                if outage := self.disturbances.outage:
+                    for thread in threads:
+                        thread.until = max(until, min(outage.until + RECOVERY_SECONDS, self.options.seconds))
+            elif self.disturbances and self.clock() < threads[0].until:
+                self.disturbances.resume_if_due(self.clock())
             elif self.disturbances:
                 self.disturbances.resume(self.clock())
             time.sleep(0.05)
+        if self.disturbances:
+            self.disturbances.resume(self.clock())
         for thread in threads:
             if thread.failure is not None:
                 raise thread.failure
@@ -177,6 +202,25 @@ class Runner:
     def find_unguarded(self, client: Client) -> list[Fault]:
         counts = {meaning: self.insist(client, text)[-1].rows[0][0] for text, meaning in guards.CHECKS.items()}
         return [Fault(f"{count} {meaning}", (), (), self.clock()) for meaning, count in counts.items() if count != "0"]
+
+    def check_counters(self, client: Client, layout: Layout, threads: list[ClientThread]) -> list[Fault]:
+        incrementers = [thread for thread in threads if isinstance(thread, counters.Incrementer)]
+        faults = []
+        for lock in self.locks:
+            increments = [one for thread in incrementers if thread.lock is lock for one in thread.increments]
+            self.increments[lock.name] += sum(one.outcome is Outcome.COMMITTED for one in increments)
+            final = int(self.insist(client, lock.read(layout.number))[-1].rows[0][0] or 0)
+            faults += counters.check(lock.name, increments, final, self.clock())
+        return faults
+
+    def await_schema_changes(self, client: Client) -> None:
+        """What a failed online ALTER TABLE has added stays in the catalog until the log has ended its schema change."""
+        text = "select statement from kunlog.schema_changes where state not in ('completed', 'failed')"
+        end = self.clock() + self.server.seconds
+        while self.server.is_sharded and (rows := self.insist(client, text)[-1].rows):
+            if self.clock() > end:
+                raise Unanswered(f"the end of the schema change '{rows[0][0]}'")
+            time.sleep(0.1)
 
     def silences(self, threads: list[ClientThread]) -> list[Fault]:
         return [
@@ -216,6 +260,8 @@ class Runner:
         print(f"Committed: {', '.join(f'{self.commits[level]} {level.value}' for level in Level)}")
         if "definitions" not in self.options.without:
             print(f"Definitions: {self.catalog.summary()}")
+        if self.locks:
+            print(f"Increments: {counters.summary(self.increments)}")
         kills = [event.at for event in self.events if event.is_kill]
         if "reports" not in self.options.without:
             print(f"Reports: {self.reports.summary(kills)}")

@@ -10,21 +10,17 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from .history import LOST, Action, Level, Outcome, RollBackTo, Savepoint, Step, Style, Transaction
+from .history import LOST, RESULT_LOST, Action, Level, Outcome, RollBackTo, Savepoint, Step, Style, Transaction
 from .statements import answer, sql
 from .wire import Connection, Lost, Result, Silent
 from .workload import End, Program, Workload
 
-# What an error of these classes leaves is not known, where the statement was to commit: connection, operator, system, internal.
-DOUBTFUL_CLASSES = ("08", "57P", "58", "XX")
-
 
 def outcome_of(error: str | None) -> Outcome:
     """What became of a commit that was answered so."""
-    if error is None:
+    if error in (None, RESULT_LOST):
         return Outcome.COMMITTED
-    is_doubtful = error in (LOST, "40003") or error.startswith(DOUBTFUL_CLASSES)
-    return Outcome.UNKNOWN if is_doubtful else Outcome.REFUSED
+    return Outcome.UNKNOWN if error in (LOST, "08007") else Outcome.REFUSED
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +86,7 @@ class Client:
         except Lost:
             self.close()
             raise
-        # 57P..: the server says that it ends the connection.
+        # 57P..: this node cannot serve, so the client takes another.
         if results and (results[-1].error or "").startswith("57P"):
             self.close()
         return results

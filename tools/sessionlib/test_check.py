@@ -6,12 +6,13 @@ import unittest
 from random import Random
 from typing import Any
 
-from . import dumps
+from . import counters, dumps
 from .check import check
 from .clocks import offsets
 from .definitions import Catalog, Kind
 from .graph import SEARCHES, Graph, shortest_circle
 from .history import (
+    LOST,
     Action,
     Answer,
     Append,
@@ -30,6 +31,7 @@ from .history import (
     Value,
 )
 from .reporter import Survivor, Tally
+from .session import outcome_of
 
 # Registers of sessions 1 and 2, a register that all change with its list, and another list on the other shard.
 ONE, TWO, OTHER = Row("register_1", 1), Row("register_1", 2), Row("register_1", 3)
@@ -414,6 +416,35 @@ class DefinitionTests(unittest.TestCase):
         self.catalog.record_error("drop index extra_1", "55P03", "lock timeout", 0)
         self.catalog.record_error("drop index extra_1", "42704", "no such index", 0)
         self.assertEqual(self.faults(), ["'drop index extra_1' gets an error that no client can expect: 42704 no such index"])
+
+
+class OutcomeTests(unittest.TestCase):
+    def test_each_answer_allows_only_its_number_of_commits(self) -> None:
+        allowed = {"40003": [1], "08007": [0, 1], LOST: [0, 1], "08006": [0], "40001": [0], "57P03": [0], "57014": [0]}
+        for error, counts in allowed.items():
+            for count in 0, 1, 2:
+                story = Story()
+                story.run("1.1", (Append(LIST, "x"), error), style=Style.AUTOCOMMIT, outcome=outcome_of(error))
+                self.assertEqual(not story.faults(list=" x" * count), count in counts, (error, count))
+
+
+class CounterTests(unittest.TestCase):
+    def faults(self, final: int, *answers: tuple[int, str | None]) -> list[str]:
+        increments = [counters.Increment(value, outcome_of(error), "n", at, at + 1) for at, (value, error) in enumerate(answers)]
+        return [fault.text for fault in counters.check("a lock", increments, final, 9)]
+
+    def test_a_write_in_doubt_may_count_or_not(self) -> None:
+        for final in 1, 2:
+            self.assertEqual(self.faults(final, (1, "08007"), (1, None), (2, LOST)), [])
+
+    def test_two_holders_of_a_lock_are_found(self) -> None:
+        self.assertEqual(self.faults(1, (1, None), (1, None)), [
+            "two sessions raised the counter under a lock to 1: n from 0.000 to 1.000, and n from 1.000 to 2.000"])
+
+    def test_a_lost_write_and_a_refused_one_that_counts_are_found(self) -> None:
+        self.assertEqual(self.faults(0, (1, None)), ["the counter under a lock is 0, but 1 was committed"])
+        self.assertEqual(
+            self.faults(2, (1, "40001"), (2, None)), ["the counter under a lock reached 1, but every such write was refused"])
 
 
 class ClockTests(unittest.TestCase):

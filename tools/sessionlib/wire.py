@@ -81,7 +81,8 @@ class Connection:
             if result is None:
                 return results
             state = result.error_field(pq.DiagnosticField.SQLSTATE)
-            if result.status in ERROR_STATES and state is None:
+            is_fatal = result.error_field(pq.DiagnosticField.SEVERITY_NONLOCALIZED) == b"FATAL"
+            if result.status in ERROR_STATES and (state is None or is_fatal):
                 raise Lost(result.error_message.decode(errors="replace").strip())
             results.append(self._read(result, state.decode() if state else None))
 

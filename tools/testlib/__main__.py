@@ -33,7 +33,7 @@ def scripts(program: str) -> dict[str, list[str]]:
         "sessions-checker": [sys.executable, "-B", "-m", "unittest", "-q", "sessionlib.test_check"],
         "check-sessions": [
             "tools/check-sessions", "--kunlog", program, "--seconds", "20", "--sessions", "6", "--kill-every", "6",
-            "--move-every", "4", "--pause-every", "9", "--clock-skew", "500"],
+            "--move-every", "4", "--pause-every", "9", "--clock-skew", "500", "--without", "counters"],
         "check-lives": lives,
         "check-lives-mysql": [*lives, "--mysql"],
         "check-streams": ["tools/check-streams", "--kunlog", program, *([] if os.getenv("KUNLOG_LONG_TESTS") else USUAL_STREAMS)],
