@@ -33,7 +33,7 @@ def main() -> int:
     failed = 0
     with ExitStack() as stack:
         scratch = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-applications-", dir="/var/tmp"))
-        port = arguments.port or stack.enter_context(quick_start(find_kunlog(arguments.kunlog, ROOT), scratch))[1]
+        port = arguments.port or stack.enter_context(quick_start(find_kunlog(arguments.kunlog, ROOT), scratch, loops=2))[1]
         for name in arguments.names or APPLICATIONS:
             began = time.monotonic()
             try:

@@ -145,14 +145,14 @@ def consecutive_ports(count):
 
 
 @contextlib.contextmanager
-def quick_start(program, directory):
+def quick_start(program, directory, loops=None):
     """A quick start of its own: 3 meta, 2 x 3 storage, 3 compute nodes, a manager. The first compute node's port."""
     first, data = consecutive_ports(40), os.path.join(directory, "kunlog")
     progress("starting Kunlog …")
     try:
         run([
             program, "quickstart", "start", "--data", data, "--detach", "--node-port", str(first), "--metrics-port",
-            str(first + 13), "--postgres-port", str(first + 30)], timeout=120)
+            str(first + 13), "--postgres-port", str(first + 30), *(["--compute-loops", str(loops)] if loops else [])], timeout=120)
         yield data, first + 30
     finally:
         with contextlib.suppress(Failure):

@@ -71,20 +71,21 @@ def servers(given: argparse.Namespace) -> Iterator[tuple[Pair, Cluster | None]]:
         elif not reference_port:
             scratch = scratch_postgresql(newest_postgresql(None), given.scratch, ["-c", "fsync=off"])
             reference_port = stack.enter_context(scratch).port
+        loops = 1 if given.mysql else 2
         if not port:
             directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-lives-", dir=given.scratch))
-            data, port = stack.enter_context(quick_start(find_kunlog(given.kunlog, str(ROOT)), directory))
+            data, port = stack.enter_context(quick_start(find_kunlog(given.kunlog, str(ROOT)), directory, loops))
             port += 3 if given.mysql else 0
         pair: tuple[Server, Server]
         if given.mysql:
-            # One compute node: each has its own range of AUTO_INCREMENT values.
+            # One loop of one compute node: each has its own range of AUTO_INCREMENT values.
             pair = MySQLServer("MariaDB", [reference_port]), MySQLServer("Kunlog", [port])
         else:
             ports = [port, port + 1] if data else [port]
             pair = PostgreSQLServer("PostgreSQL", [reference_port]), PostgreSQLServer("Kunlog", ports)
         for server in pair:
             stack.callback(server.close)
-        yield Pair(*pair), Cluster(find_kunlog(given.kunlog, str(ROOT)), data) if data else None
+        yield Pair(*pair), Cluster(find_kunlog(given.kunlog, str(ROOT)), data, loops) if data else None
 
 
 class Check:

@@ -25,8 +25,8 @@ Moments = Generator[str, None, None]
 class Cluster:
     """A quick start, as its operator sees it."""
 
-    def __init__(self, program: str, data: str) -> None:
-        self.program, self.data = program, data
+    def __init__(self, program: str, data: str, loops: int) -> None:
+        self.program, self.data, self.loops = program, data, loops
 
     def command(self, *arguments: str) -> str:
         return run([self.program, *arguments, "--data", self.data], timeout=600)
@@ -35,7 +35,7 @@ class Cluster:
         return json.loads(self.command(*arguments, "--json"))
 
     def start(self, *options: str) -> None:
-        self.command("quickstart", "start", "--detach", *options)
+        self.command("quickstart", "start", "--detach", "--compute-loops", str(self.loops), *options)
 
     def stop(self) -> None:
         self.command("quickstart", "stop")
@@ -118,7 +118,8 @@ class Stages:
     def restore(self, _: list[str]) -> Moments:
         cluster, kunlog = self.operator(), self.pair.kunlog
         with tempfile.TemporaryDirectory(prefix="kunlog-lives-", dir=self.scratch) as directory:
-            restored, port, ports = Cluster(cluster.program, f"{directory}/restored"), consecutive_ports(150), kunlog.ports
+            restored = Cluster(cluster.program, f"{directory}/restored", cluster.loops)
+            port, ports = consecutive_ports(150), kunlog.ports
             cluster.command("backup", "create", "--folder", f"{directory}/backup")
             run([
                 cluster.program, "backup", "restore", "--folder", f"{directory}/backup", "--into", restored.data,

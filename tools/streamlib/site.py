@@ -72,7 +72,7 @@ class Site(ExitStack):
         self.program, self.seconds, self.mysqld = program, seconds, mysqld
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="kunlog-streams-", dir="/var/tmp")))
         self.folder.chmod(0o755)
-        self.data, self.port = self.enter_context(quick_start(program, str(self.folder)))
+        self.data, self.port = self.enter_context(quick_start(program, str(self.folder), loops=2))
         self.cluster = Database("kunlog", "127.0.0.1", self.port, "abc", "abc", "postgres")
         self.password_file = self.folder / "password"
         self.password_file.write_text("abc\n")

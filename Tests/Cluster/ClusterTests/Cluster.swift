@@ -15,7 +15,7 @@ final class Cluster {
   let ports: Ports
   private var isRunning = false
 
-  /// Starts 13 processes and returns when psql can connect.
+  /// Starts 13 nodes and returns when psql can connect. Compute nodes have two loops, as on a machine with several cores.
   init() throws {
     ports = try .free()
     try start()
@@ -59,7 +59,7 @@ final class Cluster {
   }
 
   func start() throws {
-    try kunlog(["quickstart", "--data", data, "--detach"] + portOptions)
+    try kunlog(["quickstart", "--data", data, "--detach", "--compute-loops", "2"] + portOptions)
     isRunning = true
   }
 

@@ -23,7 +23,7 @@ def restored(*options):
     place = f"{data}/restored"
     run(kunlog, "backup", "restore", "--into", place, *PORTS, *options)
     try:
-        run(kunlog, "quickstart", "--data", place, "--detach")
+        run(kunlog, "quickstart", "--data", place, "--detach", "--compute-loops", 2)
         with connect(port + 20) as copy:
             yield copy
         run(kunlog, "log", "verify", "--data", place)

@@ -88,6 +88,18 @@ def kill(kunlog: str, data: str, name: str) -> None:
     eventually(f"{name} is gone", lambda: current() != pid)
 
 
+@contextlib.contextmanager
+def paused(kunlog: str, data: str, name: str):
+    """Stops a node of a quick start with all its loops, until the end of the block."""
+    first = next(process["pid"] for process in processes(kunlog, data) if process["name"] == name)
+    pids = run("ps", "-o", "pid=", "--pid", first, "--ppid", first).split()
+    run("kill", "-STOP", *pids)
+    try:
+        yield
+    finally:
+        run("kill", "-CONT", *pids)
+
+
 class Writers:
     """Clients that move money between two shards and keep a ledger. Like a pool, they connect again when a session has ended."""
 

@@ -1,14 +1,12 @@
 """Table locks over three compute nodes: table_locks.py KUNLOG DATA PORT. It stops and kills a compute node."""
 
 import itertools
-import os
-import signal
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
 import pymysql
-from operating import connect, eventually, kill, processes
+from operating import connect, eventually, kill, paused
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 first, second, third = (connect(port + node) for node in range(3))
@@ -148,13 +146,9 @@ with pymysql.connect(host="127.0.0.1", port=port + 4, user="abc", password="abc"
 # A node that is silent does not keep a lock from being taken, and the client is told.
 notices = []
 first.add_notice_handler(lambda notice: notices.append(notice.message_primary))
-silent = next(process["pid"] for process in processes(kunlog, data) if process["name"] == "compute-3")
-os.kill(silent, signal.SIGSTOP)
-try:
+with paused(kunlog, data, "compute-3"):
     first.execute("begin; lock t")
-finally:
-    os.kill(silent, signal.SIGCONT)
-assert len(notices) == 1 and notices[0].endswith("has not confirmed the table lock"), notices
+assert notices and all(notice.endswith("has not confirmed the table lock") for notice in notices), notices
 eventually("the node learns of the lock", lambda: tried(third, "access share") == "55P03")
 
 # A node that starts knows the locks before it serves. Those of a dead node's sessions go.
