@@ -74,23 +74,23 @@ package final class ManagerNode {
     mirrors = MirrorKeeper(client: client)
     imports = ImportRunner(client: client, tls: configuration.tls)
     election = ManagerElection(nodeID: configuration.nodeID, client: client)
-    migrations = MigrationRunner(client: client) { [unowned self] in channel(to: $0) }
-    rebalancer = Rebalancer(client: client, tls: configuration.tls) { [unowned self] in channel(to: $0) }
+    migrations = MigrationRunner(client: client) { [self] in channel(to: $0) }
+    rebalancer = Rebalancer(client: client, tls: configuration.tls) { [self] in channel(to: $0) }
     keeper = ReplicaKeeper(client: client, tls: configuration.tls, starter: configuration.starter) {
-      [unowned self] in channel(to: $0)
+      [self] in channel(to: $0)
     }
-    verification = BackgroundVerification(client: client, tls: configuration.tls) { [unowned self] in channel(to: $0) }
+    verification = BackgroundVerification(client: client, tls: configuration.tls) { [self] in channel(to: $0) }
     election.onChange = { [weak self] epoch in
       self?.migrations.act(in: epoch)
       self?.imports.act(in: epoch)
     }
     resolver = TransactionResolver(
       client: client,
-      isServing: { [unowned self] in
+      isServing: { [self] in
         ComputeLoops(client.image)[$0] == nil ? nil : isServing[ComputeLoops(client.image).owner(of: $0)]
       }
     ) {
-      [unowned self] in channel(to: $0)
+      [self] in channel(to: $0)
     }
   }
 

@@ -9,7 +9,7 @@ import SQLTypes
 @LoopActor
 package final class ReplicationSlots: SlotFunctions {
   let shards: ShardStreams
-  private unowned let services: ExecutionServices
+  private let services: ExecutionServices
   /// Sessions that may hold slots.
   private var users: Set<SessionReference> = []
 

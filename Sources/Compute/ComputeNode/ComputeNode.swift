@@ -148,7 +148,7 @@ package final class ComputeNode {
     let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
     services.activity.serve(on: server, tls: configuration.nodeTLS)
     services.tableLocks.serve(on: server, tls: configuration.nodeTLS)
-    server.handle(OperationMethods.admitImport) { [unowned self] request, _ in try await admit(request) }
+    server.handle(OperationMethods.admitImport) { [self] request, _ in try await admit(request) }
     try startServer()
     metadata.observe(withOutcomes: false) { [weak self] _ in
       self?.storage.meetTargets()
@@ -193,7 +193,7 @@ package final class ComputeNode {
     guard let loops else {
       throw SQLError(.outOfMemory, "the loops of the node cannot share memory", hint: "Use --loops 1.")
     }
-    loops.cancel = { [unowned self] in await services.activity.cancelAtOtherLoops($0, key: $1) }
+    loops.cancel = { [self] in await services.activity.cancelAtOtherLoops($0, key: $1) }
     guard !isFirstLoop else { return try server.start { loops.handOver(peer: $0, to: $1) } }
     try server.start(listens: false)
     loops.receive(peer: server.adopt) { [weak self] connection, number in

@@ -15,7 +15,7 @@ final class LeaderWatch {
     let call: RPCCall
   }
 
-  private unowned let channels: MetadataChannels
+  private let channels: MetadataChannels
   private var questions: [UInt64: Question] = [:]
   private var lastNumber: UInt64 = 0
   private var timer: LoopTimer?

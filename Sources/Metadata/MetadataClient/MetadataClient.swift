@@ -142,7 +142,7 @@ package final class MetadataClient {
   package func wait(for index: UInt64, timeoutMilliseconds: Int = 10_000) async throws(MetadataError) {
     guard image.index < index else { return }
     guard !isStopped else { throw .stopped }
-    try await waiters.wait(for: index, timeoutMilliseconds: timeoutMilliseconds) { [unowned self] in self.image.index }
+    try await waiters.wait(for: index, timeoutMilliseconds: timeoutMilliseconds) { [self] in self.image.index }
   }
 
   /// Returns once the image contains what was just appended. If the followed node has sent nothing new meanwhile, it

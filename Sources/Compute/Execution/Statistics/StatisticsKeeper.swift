@@ -50,8 +50,10 @@ package final class StatisticsKeeper: SessionClient {
 
   private func wake() {
     guard task == nil, !isStopped, dialect != nil else { return }
-    task = LoopActor.start { [weak self, delayMilliseconds] in
-      guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self, !isStopped else { return }
+    task = LoopActor.start { [weak self, weak services, delayMilliseconds] in
+      guard (try? await loopSleep(milliseconds: delayMilliseconds)) != nil, let self, let services, !isStopped
+      else { return }
+      defer { extendLifetime(services) }
       for table in due() where restsUntil[table] ?? 0 <= Loop.now && !isStopped { await analyze(table) }
       task = nil
       if !isStopped, !due().isEmpty { wake() }

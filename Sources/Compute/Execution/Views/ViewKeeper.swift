@@ -15,7 +15,7 @@ package final class ViewKeeper: SessionClient {
   private static let retryMilliseconds = 1000
 
   private let id: ObjectID
-  private unowned let services: ExecutionServices
+  private let services: ExecutionServices
   private let dialect: any Dialect
   private var session: ComputeSession?
   private var follower: ViewFollower?

@@ -13,7 +13,7 @@ final class BackupSource {
   private static let stallMilliseconds = 600_000
   private static let messageBytes = 256 << 10
 
-  private unowned let service: StorageService
+  private let service: StorageService
   /// By backup; `until` is in microseconds on the wall clock.
   private var holds: [Int64: (after: UInt64, until: Int64)] = [:]
   /// Has a line for each hold, so that a node that starts again does not trim its log.

@@ -31,7 +31,7 @@ package final class MetadataCopy {
     self.client = client
     file = MetadataCopyFile(path: configuration.dataDirectory + "/metadata-copy")
     client.observe { [weak self] in self?.changed($0) }
-    server.handleStream(BackupMethods.readMetadata) { [unowned self] request, writer, _ in
+    server.handleStream(BackupMethods.readMetadata) { [self] request, writer, _ in
       guard Array(request.clusterID) == configuration.clusterID.rawValue else {
         throw RPCError(.failedPrecondition, "this node belongs to another cluster")
       }

@@ -116,16 +116,16 @@ final class MoveDesk {
   // MARK: Steps
 
   func register(on server: RPCServer) {
-    server.handle(MoveMethods.step) { [unowned self] request, _ in
+    server.handle(MoveMethods.step) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       return try await step(request)
     }
-    server.handleStream(MoveMethods.readRows) { [unowned self] request, writer, _ in
+    server.handleStream(MoveMethods.readRows) { [self] request, writer, _ in
       try check(request.clusterID, request.shardID)
       try await source.sendRows(
         MigrationID(rawValue: request.migrationID), checksum: Array(request.checksum), writer)
     }
-    server.handleStream(MoveMethods.readChanges) { [unowned self] request, writer, context in
+    server.handleStream(MoveMethods.readChanges) { [self] request, writer, context in
       try check(request.clusterID, request.shardID)
       try await catchUp(request.metadataIndex)
       guard machine.isLeader else { throw RPCError(.failedPrecondition, "this replica does not lead its shard") }
@@ -215,10 +215,10 @@ final class MoveDesk {
     case .checksumOrigin: return ("checksum", { [source] in try await source.checksum(migration, $0) })
     case .checksumFollower: return ("checksum of the copy", { [target] in try await target.checksum(migration, $0) })
     case .fence(let reads):
-      return (reads ? "fence reads" : "fence", { [unowned self] _ in try await fence(migration, reads: reads) })
+      return (reads ? "fence reads" : "fence", { [self] _ in try await fence(migration, reads: reads) })
     case .cleanSource, .cleanTarget:
       let index = request.metadataIndex
-      return ("clean", { [unowned self] _ in try await clean(migration, index) })
+      return ("clean", { [self] _ in try await clean(migration, index) })
     }
   }
 

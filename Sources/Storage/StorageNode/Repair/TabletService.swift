@@ -24,7 +24,7 @@ final class TabletService {
   private static let patienceMilliseconds: UInt64 = 30_000
   private static let conflictsPerRead = 256
 
-  private unowned let service: StorageService
+  private let service: StorageService
   private let logger: Logger
   private var expectations: [UInt64: Expectation] = [:]
   /// Whether it sends or receives a tablet.

@@ -43,7 +43,7 @@ final class ShardMembers {
     admin = GroupAdmin(.shard(shard), clusterID: configuration.clusterID, replica: replica, recorder: recorder) {
       feed.image
     }
-    replica.refuse { [unowned replica] in
+    replica.refuse {
       feed.image.removedNodes.contains(NodeID(rawValue: $0)) || recovery?.excludes($0, from: replica) == true
     }
     feed.observe { [weak self] in self?.look() }

@@ -64,16 +64,16 @@ final class StorageService {
       logger: logger)
     fullsync = FullsyncGate(configuration.shardID, feed: feed, replica: replica)
     clock = machine.clock
-    clock.metadataIndex = { [unowned machine] in max(feed.image.index, machine.state.decisionIndex) }
+    clock.metadataIndex = { max(feed.image.index, machine.state.decisionIndex) }
     transactions = OpenTransactions(engine: machine.engine)
     prepared = PreparedTransactions(machine: machine, feed: feed, replica: replica, open: transactions)
     batcher = WriteBatcher(
       engine: machine.engine,
-      commit: { [unowned self] (id, members, changes) async throws(ReplicaError) in
+      commit: { [self] (id, members, changes) async throws(ReplicaError) in
         try await propose(id, ShardEntry.Body(members: members, changesets: changes))
       },
       confirm: { () async throws(ReplicaError) in try await replica.readIndex() },
-      areRowsLocked: { [unowned self] in engine.hasLockedRows($0, besides: briefTransactions) })
+      areRowsLocked: { [self] in engine.hasLockedRows($0, besides: briefTransactions) })
     streams = StreamSource(self)
     let noteDepartures: @LoopActor () -> Void = { [weak self] in
       guard let self else { return }
@@ -92,7 +92,7 @@ final class StorageService {
   func register(on server: RPCServer) {
     moves.register(on: server)
     streams.register(on: server)
-    server.handleStream(StorageMethods.execute) { [unowned self] request, writer, context, end in
+    server.handleStream(StorageMethods.execute) { [self] request, writer, context, end in
       do throws(RPCError) {
         try check(request.clusterID, request.shardID)
         let call = ExecuteCall(
@@ -102,10 +102,10 @@ final class StorageService {
         end(error)
       }
     }
-    server.handleMessages(StorageMethods.executeSeries) { [unowned self] writer, context, end in
+    server.handleMessages(StorageMethods.executeSeries) { [self] writer, context, end in
       SeriesCall(service: self, writer: writer, context: context, end: end).receive
     }
-    server.handle(StorageMethods.commit) { [unowned self] request, _ in
+    server.handle(StorageMethods.commit) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       clock.observe(Timestamp(wire: request.clock))
       var response = await commit(TransactionName(Array(request.transactionID)))
@@ -113,37 +113,37 @@ final class StorageService {
       response.clock = clock.last.wire
       return response
     }
-    server.handle(StorageMethods.confirm) { [unowned self] request, _ in
+    server.handle(StorageMethods.confirm) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       guard machine.isLeader, await leadsStill() else { return .with { $0.notLeader = notLeader } }
       let index = replica.commitIndex
       guard let error = await fullsync.pass(index) else { return .with { $0.committedIndex = index } }
       return .with { $0.failure = Failures.message(error) }
     }
-    server.handle(StorageMethods.prepare) { [unowned self] request, _ in
+    server.handle(StorageMethods.prepare) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       return await prepare(request)
     }
-    server.handle(StorageMethods.finish) { [unowned self] request, _ in
+    server.handle(StorageMethods.finish) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       return await finish(request)
     }
-    server.handle(StorageMethods.hold) { [unowned self] request, _ in
+    server.handle(StorageMethods.hold) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       return await hold(Array(request.name))
     }
-    server.handle(StorageMethods.transactions) { [unowned self] request, _ in
+    server.handle(StorageMethods.transactions) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       return await list(onlyBlocking: request.onlyBlocking)
     }
-    server.handle(StorageMethods.rollback) { [unowned self] request, _ in
+    server.handle(StorageMethods.rollback) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       if let entry = transactions[TransactionName(Array(request.transactionID))] {
         await transactions.rollback(entry)
       }
       return Kunlog_Storage_V1_RollbackResponse()
     }
-    server.handle(StorageMethods.keepAlive) { [unowned self] request, context in
+    server.handle(StorageMethods.keepAlive) { [self] request, context in
       try check(request.clusterID, request.shardID)
       let known = request.transactionIds.compactMap { transactions[TransactionName(Array($0))] }
       for entry in known { entry.heard(on: context.connectionProbe) }
@@ -153,7 +153,7 @@ final class StorageService {
         if machine.isLeader { $0.loggingIds = known.filter(\.isCommitting).map { Data($0.id.bytes) } }
       }
     }
-    server.handle(StorageMethods.status) { [unowned self] request, _ in
+    server.handle(StorageMethods.status) { [self] request, _ in
       if request.missesLeader { replica.wake() }
       return request.onlySpace ? space() : await status(usage: request.usage)
     }
@@ -169,7 +169,7 @@ final class StorageService {
       return then()
     }
     requestsAtWork += 1
-    let task = LoopActor.start { [unowned self] in
+    let task = LoopActor.start { [self] in
       await call.run()
       requestsAtWork -= 1
       ended(call)

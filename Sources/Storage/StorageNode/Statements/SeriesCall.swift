@@ -6,7 +6,7 @@ import StorageWire
 /// Serves one call of `ExecuteSeries`: keeps its plans, and starts an `ExecuteCall` for each request.
 @LoopActor
 final class SeriesCall {
-  private unowned let service: StorageService
+  private let service: StorageService
   private let writer: RPCWriter<Kunlog_Storage_V1_ExecuteResponse>
   private let context: RPCContext
   private let end: RPCStreamEnd

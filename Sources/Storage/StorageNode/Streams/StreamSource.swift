@@ -19,7 +19,7 @@ final class StreamSource {
   private static let gatherMilliseconds = 25
   private static let heartbeatMilliseconds = 1000
 
-  private unowned let service: StorageService
+  private let service: StorageService
   private var machine: ShardStateMachine { service.machine }
   /// The entry after which each valid slot needs the log.
   private var starts: [String: UInt64] = [:]
@@ -41,9 +41,9 @@ final class StreamSource {
   func stop() { timer?.cancel() }
 
   func register(on server: RPCServer) {
-    server.handle(StorageMethods.beginStream) { [unowned self] request, context in try await begin(request, context) }
-    server.handle(StorageMethods.closeStream) { [unowned self] request, _ in try await close(request) }
-    server.handleStream(StorageMethods.readStream) { [unowned self] request, writer, context in
+    server.handle(StorageMethods.beginStream) { [self] request, context in try await begin(request, context) }
+    server.handle(StorageMethods.closeStream) { [self] request, _ in try await close(request) }
+    server.handleStream(StorageMethods.readStream) { [self] request, writer, context in
       do { try await read(request, writer, context) } catch let error as ReplicaError {
         if case .compacted = error { throw RPCError(.dataLoss, "its log does not go back so far") }
         throw RPCError(.unavailable, "\(error)")
