@@ -3,11 +3,16 @@ import Logging
 import Metadata
 
 /// Follows the log at one meta node after another and passes each message to its owner. If the stream ends or falls
-/// silent, it continues at the next node, from the owner's position. All reconnecting happens here; the owner, which
+/// silent, or the node loses its leader, it continues at the next node, from the owner's position. All reconnecting happens here; the owner, which
 /// has the records, checks for gaps and duplicates.
 @LoopActor
 final class LogFollower {
   typealias Message = MetadataSubscription.Message
+
+  /// Idle meta nodes send a bookmark every 1 to 1.25 s.
+  private static let silenceMilliseconds = 1500
+  /// The shortest stay at a node without a leader, because the other nodes may have none either.
+  private static let stayNanoseconds: UInt64 = 500_000_000
 
   /// Where the next stream starts; nil: none is needed any more.
   private let request: @LoopActor () -> MetadataSubscription.Request?
@@ -62,6 +67,9 @@ final class LogFollower {
     guard let request = request() else { return stop() }
     let endpoint = channels.endpoint(at: turn)
     let subscription = MetadataSubscription(request, on: channels.channel(endpoint))
+    // The first message keeps the longer default if it is an image, or if the last node sent nothing: all may be slow.
+    if turn.failures == 0, !request.wantsImage { subscription.silenceMilliseconds = Self.silenceMilliseconds }
+    let stayUntil = Loop.now + Self.stayNanoseconds
     self.subscription = subscription
     followed = endpoint
     var heardOf = false
@@ -69,7 +77,11 @@ final class LogFollower {
     do throws(MetadataError) {
       while !isStopped, let message = try await subscription.next() {
         heardOf = true
+        subscription.silenceMilliseconds = Self.silenceMilliseconds
         try await take(message)
+        if let state = subscription.follower, state.leaderID == nil, state.heardAt > stayUntil {
+          throw MetadataError.unavailable("it knows no leader, and may be cut off")
+        }
       }
     } catch {
       if !isStopped {

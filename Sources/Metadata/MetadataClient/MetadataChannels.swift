@@ -41,7 +41,7 @@ final class MetadataChannels {
   /// The position of a log follower: it stays at a node while that works, and goes to the next one after a failure.
   struct Turn {
     fileprivate var position: Int
-    fileprivate var failures = 0
+    fileprivate(set) var failures = 0
 
     mutating func ended(heardOf: Bool) {
       failures = heardOf ? 0 : failures + 1
@@ -61,7 +61,7 @@ final class MetadataChannels {
   /// The delay before the next node is tried: minimal until all have failed.
   func backoffMilliseconds(_ turn: Turn) -> Int {
     guard turn.failures >= known.count else { return 10 }
-    let most = min(2_000, 50 << min(turn.failures / known.count, 6))
+    let most = min(500, 50 << min(turn.failures / known.count, 6))
     return Int.random(in: most / 2...most)
   }
 

@@ -73,7 +73,8 @@ package final class MetadataSubscription {
   }
 
   /// Meta nodes send something about once a second; one that is silent for this long is abandoned.
-  static let silenceMilliseconds = 5_000
+  var silenceMilliseconds = 5_000
+  private static let checkMilliseconds = 500
 
   /// The last report of the meta node at the other end, about once a second.
   package private(set) var follower: MetadataFollower?
@@ -87,7 +88,7 @@ package final class MetadataSubscription {
 
   package init(_ request: Request, on channel: RPCChannel) {
     reader = channel.serverStream(MetadataMethods.subscribe, request.wire)
-    watchdog = LoopTimer(everyMilliseconds: 1_000) { [weak self] in self?.checkSilence() }
+    watchdog = LoopTimer(everyMilliseconds: Self.checkMilliseconds) { [weak self] in self?.checkSilence() }
   }
 
   /// The next message; nil at the end of a stream that was requested to end.
@@ -140,9 +141,15 @@ package final class MetadataSubscription {
   }
 
   private func checkSilence() {
-    guard let waitsSince, Loop.now > waitsSince + UInt64(Self.silenceMilliseconds) * 1_000_000 else { return }
-    isSilent = true
-    cancel()
+    guard let since = waitsSince else { return }
+    let left = RoundTrip.extend(silenceMilliseconds, trips: 2) - Int((Loop.now - since) / 1_000_000)
+    guard left < Self.checkMilliseconds else { return }
+    // Never at once: if this process was paused, it first reads what has arrived.
+    LoopTimer(afterMilliseconds: max(left, 20)) { [weak self] in
+      guard let self, waitsSince == since else { return }
+      isSilent = true
+      cancel()
+    }
   }
 }
 

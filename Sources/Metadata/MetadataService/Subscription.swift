@@ -39,6 +39,8 @@ final class Subscription {
   private let start = Loop.now
   private var lastSent = Loop.now
   private var leaderlessSince: UInt64?
+  /// Whether the subscriber may assume that this replica has a leader.
+  private var hadLeader: Bool
   /// A task is running for it.
   private var isBusy = false
   private var isConfirmed = false
@@ -54,6 +56,7 @@ final class Subscription {
     self.group = group
     self.writer = writer
     self.end = end
+    hadLeader = service.replica.leaderID != nil
     connection = context.connection
     revocable = AppendDesk.Asker(context).flatMap { $0.caller.isRevocable ? $0 : nil }
     // The call holds these closures, and releases them when it ends.
@@ -127,7 +130,10 @@ final class Subscription {
     lastSent = Loop.now
   }
 
-  private var isBookmarkDue: Bool { milliseconds(since: lastSent) >= bookmarkMilliseconds }
+  /// The loss of the leader is reported without delay, so that the subscriber can move to another replica.
+  private var isBookmarkDue: Bool {
+    milliseconds(since: lastSent) >= bookmarkMilliseconds || (hadLeader && service.replica.leaderID == nil)
+  }
 
   /// A subscriber with a limit on staleness gets bookmarks more often.
   private var bookmarkMilliseconds: Int {
@@ -151,7 +157,7 @@ final class Subscription {
     do throws(RPCError) { try checkStaleness() } catch { return finish(error) }
     let silence = milliseconds(since: lastSent)
     if !writer.isReady, silence > Self.stallMilliseconds { cursor.dropPending() }
-    if silence >= bookmarkMilliseconds { pump() }
+    if isBookmarkDue { pump() }
   }
 
   /// The heartbeats of a resting group are too rare for a low limit on staleness.
@@ -255,7 +261,8 @@ final class Subscription {
   }
 
   private func checkLeader() throws(RPCError) {
-    guard service.replica.leaderID == nil else {
+    hadLeader = service.replica.leaderID != nil
+    guard !hadLeader else {
       leaderlessSince = nil
       return
     }
