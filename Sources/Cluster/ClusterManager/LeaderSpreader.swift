@@ -38,11 +38,23 @@ final class LeaderSpreader {
   private func transfer(_ shard: ShardID, to leader: NodeID, _ image: Image) async {
     guard let group = ReplicationGroupClient(of: shard, in: image, tls: tls) else { return }
     defer { group.close() }
+    guard await reachesAllThatAnswer(leader, in: group) else {
+      return logger.warning("shard \(shard) keeps its leader: node \(leader) cannot reach all other replicas")
+    }
     do throws(MetadataError) {
       try await group.transferLeadership(to: leader, sparesTransactions: true)
       logger.notice("node \(leader) now leads shard \(shard), because another machine led too many shards")
     } catch {
       logger.warning("shard \(shard) keeps its leader: \(error)")
+    }
+  }
+
+  /// A leader that is cut off from a live replica would hand the leadership back at once.
+  private func reachesAllThatAnswer(_ node: NodeID, in group: ReplicationGroupClient) async -> Bool {
+    let opinions = await group.opinions()
+    guard let own = opinions.first(where: { $0.nodeID == node }) else { return false }
+    return !own.members.contains { member in
+      member.isAlive == false && opinions.contains { $0.member(member.nodeID)?.isAlive == true }
     }
   }
 }

@@ -124,6 +124,8 @@ package final class GRPCTransport: RaftTransport {
 
   package func send(_ message: Message) { links[message.to]?.send(message, &encodedEntries) }
 
+  package func isConnected(to member: NodeID) -> Bool { links[member]?.isOpen == true }
+
   package func stop() async {
     isStopped = true
     receiver = nil

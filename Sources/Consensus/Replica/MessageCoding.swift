@@ -27,7 +27,7 @@ extension Message {
     case .promiseRecalled(let position):
       wire.promiseRecalled = .with { ($0.lastIndex, $0.lastTerm) = (position.index, position.term) }
     case .promiseKept: wire.promiseKept = .init()
-    case .promiseQuestion(let id): wire.heartbeatResponse = .with { $0.promiseQuestion = id }
+    case .promiseQuestion(let id): wire.heartbeatResponse = heartbeat { $0.promiseQuestion = id }
     case .promiseAnswer(let id, let position):
       wire.promiseRecalled = .with { ($0.lastIndex, $0.lastTerm, $0.question) = (position.index, position.term, id) }
     case .appendAccepted(let match, let round):
@@ -37,17 +37,19 @@ extension Message {
         ($0.previousIndex, $0.hintIndex, $0.hintTerm, $0.round) = (previous, hint, term, round)
       }
     case .heartbeatRequest(let commit, let round):
-      wire.heartbeatRequest = .with { ($0.commitIndex, $0.round) = (commit, round) }
-    case .heartbeatResponse(let round): wire.heartbeatResponse = .with { $0.round = round }
+      wire.heartbeatRequest = heartbeat { ($0.commitIndex, $0.round) = (commit, round) }
+    case .heartbeatResponse(let round): wire.heartbeatResponse = heartbeat { $0.round = round }
     case .leaseRequest(let commit, let round, let milliseconds, let end):
-      wire.heartbeatRequest = .with {
+      wire.heartbeatRequest = heartbeat {
         ($0.commitIndex, $0.round, $0.leaseMilliseconds, $0.leaseEnd) = (commit, round, milliseconds, end)
       }
     case .leaseGranted(let round, let end):
-      wire.heartbeatResponse = .with { ($0.round, $0.leaseEnd) = (round, end) }
+      wire.heartbeatResponse = heartbeat { ($0.round, $0.leaseEnd) = (round, end) }
     case .restOffer(let commit, let round, let milliseconds):
-      wire.heartbeatRequest = .with { ($0.commitIndex, $0.round, $0.restMilliseconds) = (commit, round, milliseconds) }
-    case .restAgreed(let round): wire.heartbeatResponse = .with { ($0.round, $0.rests) = (round, true) }
+      wire.heartbeatRequest = heartbeat {
+        ($0.commitIndex, $0.round, $0.restMilliseconds) = (commit, round, milliseconds)
+      }
+    case .restAgreed(let round): wire.heartbeatResponse = heartbeat { ($0.round, $0.rests) = (round, true) }
     case .commitAdvanced(let commit): wire.commitAdvanced = .with { $0.commitIndex = commit }
     case .timeoutNow: wire.timeoutNow = .init()
     case .readIndexRequest(let id): wire.readIndexRequest = .with { $0.id = id }
@@ -61,9 +63,27 @@ extension Message {
     return wire
   }
 
+  private func heartbeat(_ fill: (inout Kunlog_Raft_V1_Heartbeat) -> Void) -> Kunlog_Raft_V1_Heartbeat {
+    var wire = Kunlog_Raft_V1_Heartbeat()
+    wire.usualLatencyMilliseconds = UInt32(network.latency.usualMilliseconds)
+    wire.peakLatencyMilliseconds = UInt32(network.latency.peakMilliseconds)
+    (wire.asksForReach, wire.reach) = (network.asksForReach, UInt32(network.reach))
+    fill(&wire)
+    return wire
+  }
+
   /// Decodes a received message.
   package init(wire: Kunlog_Raft_V1_Message, from: NodeID, to: NodeID, fromDisk: UInt64 = 0) throws(MalformedMessage) {
     self.init(from: from, to: to, term: wire.term, body: try Body(wire: wire), fromDisk: fromDisk)
+    switch wire.body {
+    case .heartbeatRequest(let request):
+      network.latency = Latency(
+        usualMilliseconds: UInt16(clamping: request.usualLatencyMilliseconds),
+        peakMilliseconds: UInt16(clamping: request.peakLatencyMilliseconds))
+      network.asksForReach = request.asksForReach
+    case .heartbeatResponse(let response): network.reach = UInt8(clamping: response.reach)
+    default: break
+    }
   }
 }
 

@@ -18,6 +18,8 @@ package protocol RaftTransport: AnyObject {
     _ offer: SnapshotOffer, from path: String, to member: NodeID, then: @escaping @LoopActor (Bool) -> Void)
   /// Ignores members for which the predicate holds: they were permanently removed, and may not know it.
   func refuse(_ isRefused: @escaping @LoopActor (UInt64) -> Bool)
+  /// Whether messages to the member are being sent.
+  func isConnected(to member: NodeID) -> Bool
   /// Closes all connections.
   func stop() async
 }
@@ -25,6 +27,9 @@ package protocol RaftTransport: AnyObject {
 extension RaftTransport {
   /// By default nobody is refused.
   package func refuse(_ isRefused: @escaping @LoopActor (UInt64) -> Bool) {}
+
+  /// A transport without connections always sends.
+  package func isConnected(to member: NodeID) -> Bool { true }
 }
 
 /// Receives what a transport delivers.

@@ -171,6 +171,12 @@ package final class Replica<Machine: StateMachine>: TurnParticipant {
   /// Ends the group's rest, because somebody waits for its leader or depends on fresh news of it.
   package func wake() { handle(.wake) }
 
+  /// Whether the stream to a member is open. It closes some seconds after the member falls silent.
+  package func isConnected(to member: UInt64) -> Bool { transport.isConnected(to: member) }
+
+  /// See `Raft.extendsLeases`.
+  package func extendLeases() { core.extendLeases() }
+
   /// The leader, if known.
   package var leaderID: UInt64? { core.raft.leaderID }
 

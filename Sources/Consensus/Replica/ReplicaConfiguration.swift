@@ -82,3 +82,12 @@ package struct ReplicaConfiguration: Sendable {
     return log
   }
 }
+
+extension ReplicaConfiguration {
+  /// Lets timeouts follow the round trip, and leaders hand over in a partial partition.
+  package mutating func adaptToNetwork() {
+    raft.maximumElectionTimeoutMilliseconds = 3000
+    // After a partition, some connections recover more than a second before others. That must not move the leader.
+    raft.partialPartitionMilliseconds = 2000
+  }
+}

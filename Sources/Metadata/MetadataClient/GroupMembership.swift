@@ -23,7 +23,8 @@ package struct GroupMembership: Sendable, Hashable {
     package var standing: Standing
     /// The last entry durable there; nil unless the leader answered.
     package var matchIndex: UInt64?
-    /// Whether the leader heard from it within the last election timeout; nil unless the leader answered.
+    /// Whether the leader heard from it within the last election timeout. If a follower answered: whether it is connected
+    /// to the member; nil from older programs.
     package var isAlive: Bool?
     /// Whether it is close enough to the log's end to become a voter; nil unless the leader answered.
     package var isCaughtUp: Bool?

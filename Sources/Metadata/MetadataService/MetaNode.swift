@@ -117,6 +117,7 @@ package final class MetaNode {
     // Only for outcomes of transactions: `AppendDesk` hurries all other records.
     (replicaConfiguration.raft.announcesCommits, replicaConfiguration.raft.spareIntervalMilliseconds) = (false, 10)
     replicaConfiguration.raft.restMilliseconds = 1000
+    replicaConfiguration.adaptToNetwork()
     replicaConfiguration.segmentBytes = configuration.segmentBytes
     replicaConfiguration.snapshotLogBytes = configuration.snapshotLogBytes
     replicaConfiguration.keptEntries = configuration.keptEntries

@@ -196,9 +196,11 @@ package final class GroupAdmin<Machine: StateMachine> {
           $0.name = image.nodes[Metadata.NodeID(rawValue: member.id)]?.name ?? ""
           $0.address = member.address
           $0.standing = member.isLeaving ? .leaving : member.isVoter ? .voter : .learner
-          guard let match = member.matchIndex, let isAlive = member.isAlive else { return }
-          $0.matchIndex = match
+          let isAlive =
+            member.isAlive ?? (member.id == replica.configuration.nodeID || replica.isConnected(to: member.id))
           $0.isAlive = isAlive
+          guard let match = member.matchIndex else { return }
+          $0.matchIndex = match
           $0.isCaughtUp = isAlive && match + lag >= status.lastIndex && match >= max(1, status.configurationIndex)
         }
       }

@@ -184,6 +184,7 @@ package enum Mutant: String, CaseIterable, Sendable {
     if let lease = leaseMutant {
       settings.raftMutants = lease
       settings.replica.raft.leaseMilliseconds = settings.replica.raft.heartbeatMilliseconds * 4
+      settings.replica.raft.askedLeaseMilliseconds = .max
       settings.replica.raft.keepsIdleLeases = true
     }
     switch self {

@@ -41,6 +41,7 @@ extension World {
     node.core = ReplicaCore(
       id: node.id, options: replica, recovered: recovered, appliedIndex: applied,
       seed: node.seed ^ UInt64(node.generation) << 20, atMilliseconds: milliseconds(node))
+    node.core.extendLeases()
     node.status = .running
     node.timerDue = .max
     node.isDiskFull = false

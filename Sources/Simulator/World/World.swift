@@ -233,6 +233,11 @@ struct WorldSettings {
     if options.seed > 1_000, leases.below(2) == 0 {
       replica.raft.restMilliseconds = replica.raft.heartbeatMilliseconds * leases.between(1, 8)
     }
+    if options.seed > 1_000, leases.below(4) > 0 {
+      replica.raft.maximumElectionTimeoutMilliseconds = replica.raft.electionTimeoutMilliseconds * leases.between(2, 5)
+      replica.raft.partialPartitionMilliseconds = leases.between(500, 3_000)
+      replica.raft.askedLeaseMilliseconds = replica.raft.leaseMilliseconds / leases.between(1, 4)
+    }
     options.mutant?.turnOn(&self)
     let cycle = (options.cycleSeconds ?? min(options.seconds, 600)) * 1_000_000
     calmMicroseconds = min(90_000_000, cycle * 2 / 5)

@@ -64,8 +64,10 @@ package struct StorageNodeConfiguration: Sendable {
     // A busy disk stalls for a second or two, and a change of leader rolls open transactions back.
     replica.raft.diskGraceMilliseconds = 4000
     replica.raft.announcesCommits = false
-    // An election waits for what is left of a lease. Leaders of older versions ask for the longer one.
-    (replica.raft.leaseMilliseconds, replica.raft.askedLeaseMilliseconds) = (90, 60)
+    // An election waits for what is left of a lease. A restart waits for the longest one, which is about as long as it
+    // waits for a leader anyway.
+    (replica.raft.leaseMilliseconds, replica.raft.askedLeaseMilliseconds) = (400, 60)
+    replica.adaptToNetwork()
     replica.raft.restMilliseconds = 1000
     replica.raft.spareIntervalMilliseconds = 10
     replica.applyDelayMilliseconds = 400

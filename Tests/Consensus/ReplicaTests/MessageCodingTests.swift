@@ -25,6 +25,20 @@ struct MessageCodingTests {
     ] as [Message.Body])
   func roundTrip(written: Message.Body) throws { #expect(try body(wire(written)) == written) }
 
+  @Test("Heartbeats and their answers carry what the sender has measured")
+  func networkReports() throws {
+    var request = Message(from: 1, to: 2, term: 7, body: .restOffer(commitIndex: 3, round: 4, milliseconds: 1000))
+    request.network.latency = Latency(usualMilliseconds: 170, peakMilliseconds: 240)
+    request.network.asksForReach = true
+    var response = Message(from: 1, to: 2, term: 7, body: .leaseGranted(round: 4, end: 990))
+    response.network.reach = 2
+    var encoded = EncodedEntries()
+    for message in [request, response] {
+      let wire = message.wire(&encoded)
+      #expect(try Message(wire: wire, from: 1, to: 2) == message)
+    }
+  }
+
   @Test("A program that does not know the question takes it for the answer to an old round")
   func olderPrograms() throws {
     var question = wire(.promiseQuestion(id: 9))

@@ -88,6 +88,7 @@ final class ShardMembers {
 
   private func look() {
     guard isWatching, !isStopped else { return }
+    if feed.image.featureLevel >= FeatureLevel.longLeases { replica.extendLeases() }
     guard !feed.image.removedNodes.contains(configuration.nodeID) else {
       isStopped = true
       onRemoval?(
