@@ -2,13 +2,14 @@ import EventLoop
 import Logging
 import Metadata
 import MetadataClient
+import RPC
 
 /// Ensures that a single manager acts: its epoch is in the log, and each of its appends names it. A manager takes over
 /// if the acting one resigned, was removed, or does not answer.
 @LoopActor
 final class ManagerElection {
   /// How long the acting manager may be silent before another takes over.
-  private static let patienceMilliseconds: UInt64 = 1500
+  private static var patienceMilliseconds: UInt64 { UInt64(RoundTrip.extend(1500)) }
 
   private let nodeID: NodeID
   private let client: MetadataClient

@@ -203,7 +203,8 @@ package final class ManagerNode {
     let probes = nodes.map { node in
       let channel = channel(to: node)
       return LoopActor.start { [configuration] in
-        (try? await RPCHealth.isServing(channel, timeoutMilliseconds: configuration.probeIntervalMilliseconds)) ?? false
+        (try? await RPCHealth.isServing(
+          channel, timeoutMilliseconds: RoundTrip.extend(configuration.probeIntervalMilliseconds))) ?? false
       }
     }
     for (node, probe) in zip(nodes, probes) {

@@ -250,7 +250,8 @@ final class MigrationRunner {
     var best: (node: NodeID, index: UInt64)?
     for id in client.image.shards[shard]?.replicas ?? [] {
       guard let definition = client.image.nodes[id],
-        let role = try? await ReplicaRole.ask(channel(definition), timeoutMilliseconds: 300), !role.isLeader
+        let role = try? await ReplicaRole.ask(channel(definition), timeoutMilliseconds: RoundTrip.extend(300)),
+        !role.isLeader
       else { continue }
       if role.appliedIndex > best?.index ?? 0 { best = (id, role.appliedIndex) }
     }

@@ -175,7 +175,8 @@ final class Rebalancer {
   private func measure(_ image: Image) async -> Bool {
     let answers = image.shards.values.sorted { $0.id < $1.id }.map { shard in
       let task = Task { @LoopActor in
-        await ShardUsage.ask(replicas: shard.replicas, timeoutMilliseconds: Self.callMilliseconds) { id in
+        await ShardUsage.ask(replicas: shard.replicas, timeoutMilliseconds: RoundTrip.extend(Self.callMilliseconds)) {
+          id in
           image.nodes[id].map(channel)
         }
       }

@@ -117,7 +117,7 @@ final class ReplicaKeeper {
       if let failed = failedAt[shard.id], now - failed < Self.backoffMilliseconds { continue }
       let group = ReplicationGroupClient(of: shard.id, in: image, tls: tls)
       defer { group?.close() }
-      let membership = try? await group?.membership(timeoutMilliseconds: Self.callMilliseconds)
+      let membership = try? await group?.membership(timeoutMilliseconds: RoundTrip.extend(Self.callMilliseconds))
       shards.append(
         FailurePolicy.Shard(
           id: shard.id, replicas: shard.replicas, group: membership.map(Self.group),
@@ -139,7 +139,7 @@ final class ReplicaKeeper {
     var spares: [NodeID] = []
     for node in image.nodes.values.sorted(by: { $0.id < $1.id })
     where node.role == .storage && !used.contains(node.id) && isAnswering[node.id] == true && node.failure == nil {
-      let role = try? await ReplicaRole.ask(channel(node), timeoutMilliseconds: Self.callMilliseconds)
+      let role = try? await ReplicaRole.ask(channel(node), timeoutMilliseconds: RoundTrip.extend(Self.callMilliseconds))
       if role?.shardID == shard { spares.append(node.id) }
     }
     return spares

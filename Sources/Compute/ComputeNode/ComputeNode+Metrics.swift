@@ -40,7 +40,7 @@ extension ComputeNode {
   package func metricsOfFurtherLoops() async -> [[UInt8]] {
     let others = metadata.image.nodes[configuration.nodeID]?.loops.dropFirst() ?? []
     let answers = await loopChannels.ask(
-      others, OperationMethods.describe, .with { $0.withMetrics = true }, timeoutMilliseconds: 500)
+      others, OperationMethods.describe, .with { $0.withMetrics = true }, timeoutMilliseconds: RoundTrip.extend(500))
     for (loop, answer) in answers { loopMetrics[loop.id] = Array(answer.metrics) }
     return others.compactMap { loopMetrics[$0.id] }
   }

@@ -21,7 +21,8 @@ final class LeaderWatch {
   private var timer: LoopTimer?
   private var suspects: Set<MetadataEndpoint> = []
 
-  private static let patienceMilliseconds = 150
+  /// An append takes one round trip to the leader and one from there to its followers.
+  private static var patienceMilliseconds: Int { RoundTrip.extend(150, trips: 2) }
   private static let tickMilliseconds = 50
 
   init(_ channels: MetadataChannels) { self.channels = channels }
@@ -65,7 +66,7 @@ final class LeaderWatch {
       guard questions.values.contains(where: { $0.endpoint == suspect }), timer != nil else { return }
       guard
         let status = try? await MetadataStatus.ask(
-          channels.channel(endpoint), missesLeader: true, timeoutMilliseconds: 200),
+          channels.channel(endpoint), missesLeader: true, timeoutMilliseconds: RoundTrip.extend(200)),
         let leader = status.leaderAddress, leader != suspect
       else { continue }
       channels.leader = leader

@@ -150,7 +150,7 @@ package final class MetadataClient {
   func follow(to index: UInt64, timeoutMilliseconds: Int) async throws(MetadataError) {
     guard image.index < index else { return }
     let before = image.index
-    let timer = LoopTimer(afterMilliseconds: Self.lagMilliseconds) { [weak self] in
+    let timer = LoopTimer(afterMilliseconds: RoundTrip.extend(Self.lagMilliseconds)) { [weak self] in
       guard let self, self.image.index == before, self.isReady else { return }
       self.log?.leave()
     }

@@ -95,6 +95,7 @@ final class RemovalWatch {
     let channel = RPCChannel(host: host, port: port, tls: tls)
     defer { channel.close() }
     let request = Kunlog_Metadata_V1_ListMembersRequest.with { $0.clusterID = .init(service.clusterID.rawValue) }
-    return (try? await channel.unary(AdminMethods.listMembers, request, timeoutMilliseconds: 1_000))?.kind
+    return (try? await channel.unary(AdminMethods.listMembers, request, timeoutMilliseconds: RoundTrip.extend(1_000)))?
+      .kind
   }
 }

@@ -6,7 +6,7 @@ import StorageWire
 // A machine that hangs or is cut off breaks no connection. Requests would wait for it long after its shard has elected
 // another leader.
 extension StorageClient {
-  /// How often to look at a node. It has half as long to answer a question.
+  /// How often to look at a node. It has half as long to answer a question, plus the round trip.
   private static let silenceMilliseconds = 150
   private static let askingMilliseconds = 20
 
@@ -18,13 +18,15 @@ extension StorageClient {
       let heard = link.channel.lastReceived
       let silentMilliseconds = Int((Loop.now - min(heard, Loop.now)) / 1_000_000)
       guard link.isAwaited, silentMilliseconds > Self.silenceMilliseconds / 2,
-        await link.role(Self.silenceMilliseconds / 2) == nil
+        await link.role(RoundTrip.extend(Self.silenceMilliseconds / 2, trips: 1)) == nil
       else { continue }
       while link.isAwaited, link.channel.lastReceived == heard,
         let shard = image().shards.values.first(where: { $0.replicas.contains(node) })
       {
         for other in shard.replicas where other != node {
-          guard await self.link(to: other)?.role(Self.silenceMilliseconds, missesLeader: true) == "leader" else {
+          guard
+            await self.link(to: other)?.role(RoundTrip.extend(Self.silenceMilliseconds), missesLeader: true) == "leader"
+          else {
             continue
           }
           isLeading(other, shard.id)

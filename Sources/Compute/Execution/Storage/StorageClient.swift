@@ -22,7 +22,7 @@ package final class StorageClient: ShardAccess {
   /// connection.
   private static let commitPatienceMilliseconds = 600_000
   /// Time limit for questions whose answers would soon be stale: who waits for whom, who is still at work.
-  private static let waitsMilliseconds = 200
+  private static var waitsMilliseconds: Int { RoundTrip.extend(200) }
   /// Time limit for a list of all transactions.
   private static let transactionsMilliseconds = 2000
   /// Interval of the messages that keep open transactions alive.

@@ -1,6 +1,7 @@
 import Coordination
 import EventLoop
 import Metadata
+import RPC
 import SQLPlan
 import SQLTypes
 import StorageModel
@@ -106,7 +107,8 @@ final class SharedSnapshot {
 /// acknowledged before, whatever the machines' clocks say.
 @LoopActor
 final class ClusterSnapshots {
-  /// A transaction does not wait longer for a shard that it may never read.
+  /// A transaction does not wait longer for a shard that it may never read. The first question may have to connect to two
+  /// replicas, and the leader may have to ask its followers.
   private static let patienceMilliseconds = 1000
   /// Shards keep their history for 3 s after a question.
   private static let renewalMilliseconds = 1000
@@ -190,7 +192,7 @@ final class ClusterSnapshots {
     for shard in wanted {
       ask(question, shard, telling: clock, catchingUp: index) { round.answered(shard, appliedIndex: $0) }
     }
-    await round.end(afterMilliseconds: Self.patienceMilliseconds)
+    await round.end(afterMilliseconds: RoundTrip.extend(Self.patienceMilliseconds, trips: 8))
     for shard in round.waiting where silent.insert(shard).inserted { awaitReturn(of: shard) }
     return round.asked
   }

@@ -4,6 +4,7 @@ import Logging
 import Metadata
 import MetadataClient
 import Metrics
+import RPC
 import SQLTypes
 import SessionModel
 
@@ -19,7 +20,7 @@ package final class TransactionCoordinator {
   /// How often shards that have prepared hear that others are at work. They lose patience after several times this long.
   private static let preparingMilliseconds = 150
   /// For so long they are told to wait in any case: a new leader of the log or of a shard, or a busy machine, takes that long.
-  private static let graceNanoseconds: UInt64 = 1_500_000_000
+  private static var graceNanoseconds: UInt64 { UInt64(RoundTrip.extend(1500, trips: 10)) * 1_000_000 }
   /// Applied decisions are removed from the log in batches of this size, or after `resolveMilliseconds`.
   private static let resolveBatch = 256
   private static let resolveMilliseconds = 100

@@ -82,7 +82,7 @@ final class RoomWatch {
       $0 != configuration.nodeID && Loop.now >= silentUntil[$0] ?? 0
     }
     let answers = await DiskSpace.ask(
-      replicas: replicas, timeoutMilliseconds: Self.askMilliseconds, channel: channel)
+      replicas: replicas, timeoutMilliseconds: RoundTrip.extend(Self.askMilliseconds), channel: channel)
     for replica in replicas where answers[replica] == nil { silentUntil[replica] = Loop.now + Self.silenceNanoseconds }
     others = answers
     lookedAt = Loop.now

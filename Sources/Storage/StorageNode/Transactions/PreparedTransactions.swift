@@ -2,6 +2,7 @@ import Coordination
 import EventLoop
 import Logging
 import Metadata
+import RPC
 import Replica
 import SQLTypes
 import StorageEngine
@@ -12,7 +13,7 @@ import StorageEngine
 final class PreparedTransactions {
   /// If a coordinator has neither decided for this time nor said that others still prepare, the shard asks the metadata
   /// log to abort.
-  static let patienceMilliseconds: UInt64 = 600
+  static var patienceMilliseconds: UInt64 { UInt64(RoundTrip.extend(600, trips: 4)) }
   private static let tickMilliseconds = 50
   /// How long a shown commit waits for another entry to share a write with, and how long if open transactions promise one.
   private static let lingerMilliseconds = (alone: 5, amongOthers: 25)
@@ -185,6 +186,7 @@ final class PreparedTransactions {
       return
     }
     readDecisions()
+    participant.patienceMilliseconds = Self.patienceMilliseconds
     step(.tick)
     if !stranded.isEmpty { failWaiters() }
   }
