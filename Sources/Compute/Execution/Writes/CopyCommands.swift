@@ -91,7 +91,7 @@ struct CopyCommands {
       let outcome = try await session.withReplanning(scope) { () throws(AttemptFailure) in
         try await session.writes.write(analyzed, plan, [], scope, mayCommit: false)
       }
-      source = StaticSource(outcome.rows ?? RowBatch(columnCount: columns.count))
+      source = try await outcome.result() ?? StaticSource(RowBatch(columnCount: columns.count))
     }
     return .copyOut(session.rows(columns, source, scope) { .copied(rows: $0) }, options)
   }

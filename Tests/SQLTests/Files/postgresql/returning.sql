@@ -38,3 +38,8 @@ UPDATE alarm SET id = id WHERE id > 8 RETURNING level;
 --> 0
 --> NaN
 --> UPDATE 3
+
+-- COPY gives every row of RETURNING, however many batches they fill.
+CREATE TABLE outbox (id int PRIMARY KEY);
+COPY (INSERT INTO outbox SELECT generate_series(1, 2500) RETURNING id) TO STDOUT;
+COPY (DELETE FROM outbox RETURNING id) TO STDOUT;
