@@ -32,7 +32,7 @@ extension DefinitionCommands {
         text: text, tree: .select(select), parameterTypes: analyzed.parameterTypes, columns: analyzed.resultColumns)
     case .execute(let prepared, let arguments):
       query = try session.preparedStatements.command(prepared)
-      parameters = try await session.expressions.scalarValues(arguments, query.parameterTypes, text: text)
+      parameters = try await session.preparedStatements.values(of: arguments, for: prepared, text: text)
     }
     guard case .select(let select)? = query.tree else {
       throw SQLError(.wrongObjectType, "prepared statement is not a SELECT")

@@ -50,12 +50,16 @@ struct ExplainCommand {
     }
     let start = Loop.now
     let analyzed: AnalyzedStatement
+    var parameters = parameters
     switch inner {
     case .select, .insert, .update, .delete, .merge:
       analyzed = try await session.plans.plan(inner, text: command.text, declaredTypes: command.declaredTypes)
-    case .execute(let name, _):
-      guard let tree = try session.preparedStatements.command(name).tree else { return .empty }
-      analyzed = try await session.plans.current(session.preparedStatements.command(name), tree)
+    case .execute(let name, let arguments):
+      let prepared = try session.preparedStatements.command(name)
+      guard let tree = prepared.tree else { return .empty }
+      session.transactions.beginImplicitly()
+      let values = try await session.preparedStatements.values(of: arguments, for: name, text: command.text)
+      (analyzed, parameters) = try await session.plans.current(prepared, tree, values)
     default:
       return .rows(explanation([format.utilityStatement], format, scope))
     }

@@ -21,6 +21,19 @@ package struct PreparedStatementCommands {
     return command
   }
 
+  /// Evaluates the arguments of EXECUTE. Throws 42601 unless there is one for each parameter.
+  package func values(of arguments: [Expression], for name: String, text: String) async throws(SQLError)
+    -> [StoredValue]
+  {
+    let types = try command(name).parameterTypes
+    guard arguments.count == types.count else {
+      throw SQLError(
+        .syntaxError, "wrong number of parameters for prepared statement \"\(name)\"",
+        detail: "Expected \(types.count) parameters but got \(arguments.count).")
+    }
+    return try await session.expressions.scalarValues(arguments, types, text: text)
+  }
+
   func run(
     _ tree: Statement, _ command: PreparedCommand, _ scope: StatementScope, endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
@@ -68,14 +81,9 @@ package struct PreparedStatementCommands {
   ) async throws(SQLError) -> StatementResult {
     let command = try command(name)
     guard let tree = command.tree else { return .empty }
-    guard arguments.count == command.parameterTypes.count else {
-      throw SQLError(
-        .syntaxError, "wrong number of parameters for prepared statement \"\(name)\"",
-        detail: "Expected \(command.parameterTypes.count) parameters but got \(arguments.count).")
-    }
     session.transactions.beginImplicitly()
     session.transaction?.hasRun = true
-    let values = try await session.expressions.scalarValues(arguments, command.parameterTypes, text: text)
+    let values = try await values(of: arguments, for: name, text: text)
     if tree.writesInWith { return try await WritesInWith(session: session).run(command, tree, values, scope) }
     return try await session.runPlanned(command, tree, values, scope, endsTransaction: endsTransaction)
   }

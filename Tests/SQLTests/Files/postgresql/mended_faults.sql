@@ -442,3 +442,13 @@ SELECT rolname FROM pg_roles WHERE oid = 'again'::regrole;
 --> again
 DROP ROLE again;
 --> DROP ROLE
+
+-- EXECUTE has its arguments inside EXPLAIN and CREATE TABLE AS too. DO hides the plan.
+CREATE TABLE tally (id int PRIMARY KEY, total int);
+INSERT INTO tally VALUES (1, 10), (2, 20);
+PREPARE add_to_tally (int, int) AS UPDATE tally SET total = total + $2 WHERE id = $1;
+PREPARE one_tally (int) AS SELECT total FROM tally WHERE id = $1;
+DO $$BEGIN EXECUTE 'EXPLAIN ANALYZE EXECUTE add_to_tally (2, 3 + 4)'; EXECUTE 'EXPLAIN EXECUTE one_tally (1)'; END$$;
+SELECT * FROM tally;
+EXPLAIN ANALYZE EXECUTE add_to_tally (2);
+CREATE TABLE tally_copy AS EXECUTE one_tally;
