@@ -281,6 +281,8 @@ package final class ComputeSession: SessionBackend {
     _ command: PreparedCommand, _ tree: Statement, _ parameters: [StoredValue], _ scope: StatementScope,
     endsTransaction: Bool
   ) async throws(SQLError) -> StatementResult {
+    // Only the first statement may restart the transaction: a restart undoes the earlier ones.
+    if scope.rest == nil { transaction?.canRestart = false }
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
       if scope.rest == nil || transaction == nil {
@@ -306,6 +308,7 @@ package final class ComputeSession: SessionBackend {
       transactions.beginStatement(canRestart: false, isLast: endsTransaction)
       return try await CopyCommands(session: self).run(statement, command, scope, endsTransaction: endsTransaction)
     case .explain(let inner, let options):
+      transactions.beginStatement(canRestart: false, isLast: endsTransaction)
       return try await ExplainCommand(session: self).run(inner, options, command, parameters, scope)
     case .prepare, .execute, .deallocate:
       return try await preparedStatements.run(tree, command, scope, endsTransaction: endsTransaction)

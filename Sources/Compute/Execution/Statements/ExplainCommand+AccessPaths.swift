@@ -9,7 +9,6 @@ extension ExplainCommand {
   func accessPaths(
     _ plan: QueryPlan, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(SQLError) -> [(sql: String, lines: [(text: String, isNested: Bool)])] {
-    session.transactions.beginImplicitly()
     let fragments: [Fragment]
     switch plan.bind(parameters) {
     case .pushdown(let fragment): fragments = [fragment]

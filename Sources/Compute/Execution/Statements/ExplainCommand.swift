@@ -57,7 +57,6 @@ struct ExplainCommand {
     case .execute(let name, let arguments):
       let prepared = try session.preparedStatements.command(name)
       guard let tree = prepared.tree else { return .empty }
-      session.transactions.beginImplicitly()
       let values = try await session.preparedStatements.values(of: arguments, for: name, text: command.text)
       (analyzed, parameters) = try await session.plans.current(prepared, tree, values)
     default:
@@ -115,7 +114,6 @@ struct ExplainCommand {
   private func analyzeRun(
     _ analyzed: AnalyzedStatement, _ parameters: [StoredValue], _ scope: StatementScope
   ) async throws(SQLError) -> Explanation.Work {
-    session.transactions.beginImplicitly()
     let start = Loop.now
     scope.shardWork = [:]
     var work = Explanation.Work()

@@ -81,8 +81,7 @@ package struct PreparedStatementCommands {
   ) async throws(SQLError) -> StatementResult {
     let command = try command(name)
     guard let tree = command.tree else { return .empty }
-    session.transactions.beginImplicitly()
-    session.transaction?.hasRun = true
+    session.transactions.beginStatement(canRestart: true, isLast: endsTransaction)
     let values = try await values(of: arguments, for: name, text: text)
     if tree.writesInWith { return try await WritesInWith(session: session).run(command, tree, values, scope) }
     return try await session.runPlanned(command, tree, values, scope, endsTransaction: endsTransaction)

@@ -23,11 +23,12 @@ package struct TransactionControl {
   func beginStatement(canRestart: Bool, isLast: Bool) {
     beginImplicitly()
     guard let transaction = session.transaction else { return }
+    transaction.canRestart =
+      canRestart && !transaction.isBlock && !transaction.hasRun && !transaction.hasNestedStatements
+      && transaction.joined.isEmpty
     transaction.hasRun = true
     transaction.statements += 1
     if !isLast { transaction.hasSeveralStatements = true }
-    transaction.canRestart =
-      canRestart && !transaction.isBlock && transaction.statements == 1 && !transaction.hasNestedStatements
   }
 
   private func makeTransaction(isBlock: Bool) -> SessionTransaction {

@@ -162,6 +162,24 @@ import Testing
     #expect(try await values(cluster) == ["1"])
   }
 
+  @Test func `A stale route restarts a transaction only in its first statement`() async throws {
+    let cluster = try await cluster()
+    try await cluster.run("insert into t values (1), (2)")
+    try await cluster.run("prepare bump as update t set b = b + 1; prepare one as insert into t values (1)")
+    for sql in [
+      "insert into t values (1); execute bump", "insert into t values (1); explain analyze execute bump",
+      "insert into t values (1); begin; execute bump", "execute one; update t set b = b + 1",
+      "explain analyze execute one; update t set b = b + 1", "create table u (a int); update t set b = b + 1",
+    ] {
+      cluster.shards.staleShard = two
+      #expect(await cluster.failure(sql)?.sqlState == .serializationFailure, "\(sql)")
+      try await cluster.run("rollback")
+    }
+    cluster.shards.staleShard = two
+    #expect(try await cluster.run("execute bump") == "UPDATE 2")
+    #expect(try await cluster.query("select a, b from t order by a") == [["1", "1"], ["2", "1"]])
+  }
+
   @Test func `A commit whose answer is lost is asked for again`() async throws {
     let cluster = try await cluster()
     cluster.shards.requestFault = .confirmationLost

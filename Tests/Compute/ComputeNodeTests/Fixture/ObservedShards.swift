@@ -28,6 +28,8 @@ final class ObservedShards: ShardAccess {
 
   /// Hits the next request only.
   var requestFault: RequestFault?
+  /// The next write to this shard is refused, as if its tablet had moved.
+  var staleShard: ShardID?
   /// Thrown instead of a commit.
   var commitFailure: ShardFailure?
   /// While this is set, commits wait as on a shard without a majority.
@@ -41,6 +43,10 @@ final class ObservedShards: ShardAccess {
 
   func execute(_ request: ShardRequest) -> any ShardCall {
     requests.append(request)
+    if request.shardID == staleShard, request.fragments.contains(where: \.isWrite) {
+      staleShard = nil
+      return FailingCall(nil, .staleRoute(requiredIndex: 0))
+    }
     switch requestFault.take() {
     case nil: return real.execute(request)
     case .notSent(let failure): return FailingCall(nil, failure)
