@@ -368,7 +368,6 @@ package final class ComputeSession: SessionBackend {
         guard analyzed.command == .call else { return .rows(rows(columns, source, scope) { .selected(rows: $0) }) }
         return columns.isEmpty ? .done(.command("CALL")) : .rows(rows(columns, source, scope) { _ in .command("CALL") })
       case .write(let plan):
-        if !temporary.onCommit.isEmpty { temporary.writes(analyzed.dependencies.tables.keys) }
         let written = try await writes.write(
           analyzed, plan, parameters, scope,
           mayCommit: endsTransaction && transaction?.isBlock != true && !hasOwnCatalog

@@ -22,6 +22,7 @@ package struct WriteExecution {
     defer { session.transaction?.isWriting = false }
     for locks in analyzed.subqueryLocks { try await lock(locks, parameters, scope) }
     try failing { () throws(SQLError) in try admit(analyzed) }
+    if !session.temporary.onCommit.isEmpty { session.temporary.writes(analyzed.dependencies.tables.keys) }
     var outcome = WriteOutcome(returning: analyzed.columns.count, checks: plan.checks, session)
     switch plan {
     case .insert(let insert): try await self.insert(insert, parameters, &outcome, scope, mayCommit: mayCommit)

@@ -284,3 +284,10 @@ SELECT * FROM copied;
 --> 2 | b | 5
 DROP TABLE copied;
 --> DROP TABLE
+
+-- ON COMMIT DELETE ROWS also deletes what WITH and COPY have written.
+-- unpartitioned: it is temporary
+CREATE TEMP TABLE scratch_pad (n int) ON COMMIT DELETE ROWS;
+WITH added AS (INSERT INTO scratch_pad VALUES (1) RETURNING n) SELECT n FROM added;
+COPY (INSERT INTO scratch_pad VALUES (2) RETURNING n) TO STDOUT;
+SELECT count(*) FROM scratch_pad;
