@@ -65,6 +65,7 @@ MYSQL_BAD_DEFINITION = r"^(?!1064|1105|1205|1213)\d{4}: "
 REFUSALS = [
     Exclusion("sql.md, ALTER TABLE: another type for a column that a generated one uses", kunlog="^(0A000|1235): .*used by a gen"),
     Exclusion("sql.md: a default that is too long", "^ALTER .* SET DEFAULT ", kunlog="^22001: "),
+    Exclusion("sql.md, Foreign keys: a swap of keys with ON UPDATE CASCADE", kunlog="^(0A000|1235): swapping keys"),
     Exclusion("sql.md, Foreign keys: ON CONFLICT that changes a referenced key", "ON CONFLICT", kunlog="^0A000: .*(refer|foreign)"),
     Exclusion(
         "mysql.md, character sets: a definition cannot hold a zero byte", r"^(CREATE|ALTER) .*\\0", kunlog="^(1067|1105|1235): "),

@@ -15,6 +15,8 @@ struct CheckedKeys {
   struct Change: Hashable {
     var old: [StoredValue]
     var new: [StoredValue]?
+    /// The number of its row in the statement.
+    var row: Int
   }
 
   let checks: ReferenceChecks
@@ -26,6 +28,7 @@ struct CheckedKeys {
   private(set) var changes: [[Change]]
   /// The place of a check with MATCH FULL that found a row with some nulls.
   private(set) var halfNull: Int?
+  private var rowCount = 0
 
   init(_ checks: ReferenceChecks) {
     self.checks = checks
@@ -37,6 +40,7 @@ struct CheckedKeys {
   /// Adds the values that a tablet returned for one row.
   mutating func add(_ values: ArraySlice<StoredValue>) {
     let first = values.startIndex
+    rowCount += 1
     for (place, check) in checks.referencing.enumerated() {
       let key = check.values.map { values[first + $0] }
       guard key.contains(.null) else {
@@ -52,7 +56,8 @@ struct CheckedKeys {
     for (place, check) in checks.referenced.enumerated() where check.isReferenced(values, isOld: true) {
       // A row that leaves the referenced partition is deleted from it.
       let new = check.new != nil && check.isReferenced(values, isOld: false) ? check.new : nil
-      let change = Change(old: check.old.map { values[first + $0] }, new: new?.map { values[first + $0] })
+      let change = Change(
+        old: check.old.map { values[first + $0] }, new: new?.map { values[first + $0] }, row: rowCount)
       if !change.old.contains(.null), change.old != change.new { changes[place].append(change) }
     }
   }

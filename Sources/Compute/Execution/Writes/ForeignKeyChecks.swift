@@ -27,10 +27,10 @@ struct ForeignKeyChecks {
     let groups = zip(keys.checks.referenced, keys.changes).flatMap { check, changes in
       [(check, changes.filter { $0.new == nil }), (check, changes.filter { $0.new != nil })]
     }
-    for (check, changes) in groups where !changes.isEmpty {
-      guard let reference = current(check.reference.key.id) else { continue }
-      try await act(on: changes, reference, scope)
+    let changed = groups.compactMap { check, changes in
+      changes.isEmpty ? nil : current(check.reference.key.id).map { ($0, changes) }
     }
+    if !changed.isEmpty { try await actInOrder(changed, scope) }
     for (check, changes) in groups where !changes.isEmpty {
       guard let reference = current(check.reference.key.id),
         action(reference, isDelete: changes[0].new == nil) == .noAction
@@ -174,6 +174,45 @@ struct ForeignKeyChecks {
   }
 
   // MARK: Actions
+
+  /// Carries out the actions for groups of deleted or of changed keys, in the rounds of `CascadeOrder`.
+  private func actInOrder(_ groups: [(Reference, [CheckedKeys.Change])], _ scope: StatementScope) async throws(SQLError)
+  {
+    var order = CascadeOrder()
+    for (reference, changes) in groups where changes.count > 1 && cascades(changes, reference) {
+      guard let parent = session.image.tables[reference.key.referencedTableID] else { continue }
+      order.add(changes, types: reference.key.referencedColumns.map { parent.columns[$0 - 1].type })
+    }
+    let rounds = order.rounds()
+    let byRound = groups.map { reference, changes in
+      (reference, Dictionary(grouping: changes) { $0.new == nil ? 0 : rounds[$0.row] ?? 0 })
+    }
+    for round in [0] + Set(rounds.values).sorted() {
+      for (reference, all) in byRound {
+        guard let changes = all[round] else { continue }
+        if round == CascadeOrder.cyclic, cascades(changes, reference) {
+          try await refuseCycle(changes, reference, scope)
+        } else {
+          try await act(on: changes, reference, scope)
+        }
+      }
+    }
+  }
+
+  private func cascades(_ changes: [CheckedKeys.Change], _ reference: Reference) -> Bool {
+    changes[0].new != nil && reference.key.options.onUpdate == .cascade
+  }
+
+  /// Throws 0A000 if rows refer to keys that were swapped. PostgreSQL and MySQL refuse every swap, as a duplicate key.
+  private func refuseCycle(_ changes: [CheckedKeys.Change], _ reference: Reference, _ scope: StatementScope)
+    async throws(SQLError)
+  {
+    guard try await !used(changes.map(\.old), reference, scope).isEmpty else { return }
+    throw SQLError(
+      .featureNotSupported,
+      "swapping keys is not supported with ON UPDATE CASCADE of foreign key \"\(reference.key.name)\"",
+      hint: "First give one of the rows an unused key, in a statement of its own.", constraint: reference.key.name)
+  }
 
   /// Carries out ON DELETE and ON UPDATE, except for NO ACTION.
   private func act(

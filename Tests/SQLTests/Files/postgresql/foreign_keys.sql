@@ -289,3 +289,17 @@ SELECT amount FROM hashed UNION ALL SELECT amount FROM ranged ORDER BY 1;
 --> 5
 --> 9007199254740993
 --> NULL
+
+-- When keys shift, each child stays with its parent, also if two foreign keys lead to it.
+CREATE TABLE storey (level int PRIMARY KEY, name text);
+CREATE TABLE office (level int PRIMARY KEY REFERENCES storey ON UPDATE CASCADE, name text);
+CREATE TABLE desk (name text, level int REFERENCES office ON UPDATE CASCADE REFERENCES storey ON UPDATE CASCADE);
+INSERT INTO storey VALUES (4, 'top'), (3, 'upper'), (2, 'lower'), (1, 'ground');
+INSERT INTO office SELECT * FROM storey;
+INSERT INTO desk SELECT name, level FROM storey;
+UPDATE storey SET level = level + 1;
+SELECT * FROM storey JOIN office USING (level) JOIN desk USING (level);
+UPDATE storey SET level = 7 - level;
+--> ERROR 23505
+-- differs: a swap of keys is refused only if a cascade has to follow it
+--< ERROR 0A000
