@@ -20,6 +20,8 @@ struct PartitionKeys {
     var strategy: PartitionStrategy?
     var isSplit: Bool
     var types: [SQLType]
+    /// A collation that ignores case or accents places keys differently. Equal types may differ in it.
+    var foldings: [TextCollation?]
     var bounds: [PartitionBound]
   }
 
@@ -34,7 +36,9 @@ struct PartitionKeys {
     while let node = nodes.popLast() {
       guard !node.isLoose, node.computedKey == nil, node.keyTypes.allSatisfy(node.canPrune) else { return nil }
       levels.append(
-        Level(strategy: node.strategy, isSplit: node.isSplit, types: node.keyTypes, bounds: node.children.map(\.bound)))
+        Level(
+          strategy: node.strategy, isSplit: node.isSplit, types: node.keyTypes, foldings: node.keyTypes.map(\.folding),
+          bounds: node.children.map(\.bound)))
       columns += node.keyColumns.map { .column(relation: id, index: $0, rewriter.rangeTable[id].columns[$0].type) }
       nodes += node.children.map(\.node)
     }

@@ -276,3 +276,14 @@ SELECT id, count(*) FROM letter WHERE id IN (14, 15) GROUP BY id;
 --> 15 | 2
 DROP TABLE letter, account;
 --> DROP TABLE
+
+-- Equal texts lie in different pieces if only one of two keys ignores letter case.
+CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE TABLE tag (word text COLLATE caseless PRIMARY KEY);
+CREATE TABLE mention (word text PRIMARY KEY);
+INSERT INTO tag SELECT 'Word' || n FROM generate_series(1, 30) n;
+INSERT INTO mention SELECT 'WORD' || n FROM generate_series(1, 30) n;
+SELECT count(*) FROM tag JOIN mention ON mention.word = tag.word;
+SELECT count(*) FROM mention WHERE NOT EXISTS (SELECT FROM tag WHERE tag.word = mention.word);
+SELECT count(*) FROM tag JOIN mention ON mention.word = tag.word WHERE tag.word IN ('word1', 'word2', 'word3');
+SELECT count(*) FROM mention a JOIN mention b ON a.word = lower(b.word) COLLATE caseless;
