@@ -359,7 +359,8 @@ let package = Package(
         target(
           "Imports",
           [
-            "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "Metrics", "OperationsWire",
+            "CLibPQ", "CMariaDB", "EventLoop", "Metadata", "MetadataClient", "Metrics", "MySQLParser", "MySQLValues",
+            "OperationsWire", "SQLTree",
             "ProtocolOperations", "RPC",
             "SQLTypes", "StreamFormats",
           ], optimizedForSize),

@@ -97,11 +97,14 @@ COLUMNS = {
 def values(site: Site) -> None:
     source, target, url = pair(site, "kinds")
     source(KINDS + ROWS)
+    source("CREATE DATABASE spare; CREATE TABLE spare.child (a int); CREATE DATABASE child; CREATE TABLE child.other (a int)")
     site.start_import(url, "--keep-source")
     changes = ROWS + """
         UPDATE kinds SET small = 1 WHERE id = @last; UPDATE child SET b = 'X' WHERE b = 'x'; DELETE FROM kinds ORDER BY id LIMIT 1;
         DELETE FROM keyless WHERE hex(t) = '41' LIMIT 1; UPDATE keyless SET a = a + 1;"""
     source("TRUNCATE keyless;" + changes + "INSERT INTO kinds (id) VALUES (5000); DELETE FROM kinds WHERE id = 5000;")
+    # Both contain the name of an imported table, but empty a table of another database.
+    source("TRUNCATE spare.child; TRUNCATE TABLE `child`.`other`")
     site.hand_over("cut", "kinds")
     expect_same(source, target, COLUMNS)
     expect("the next id", target(changes + "SELECT @last > 5000, count(*) > 0 FROM few"), "1\t1")

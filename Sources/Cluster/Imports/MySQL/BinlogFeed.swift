@@ -1,4 +1,7 @@
 import Metadata
+import MySQLParser
+import MySQLValues
+import SQLTree
 import SQLTypes
 import StreamFormats
 
@@ -20,6 +23,8 @@ final class BinlogFeed: ChangeFeed {
   private let address: ServerAddress
   private let tables: [ImportedTable]
   private let isWholeDatabase: Bool
+  /// Whether the server ignores letter case in the names of tables and databases.
+  private let namesIgnoreCase: Bool
   private var decoder: BinlogDecoder
   private let characterSets = CharacterSets()
   private let server: UInt64?
@@ -43,6 +48,7 @@ final class BinlogFeed: ChangeFeed {
       database.address, tables, plan.tables.isEmpty, start.value, start.restart
     )
     (server, gtids) = (try database.serverID, start.gtids?.restart)
+    namesIgnoreCase = try database.text("SELECT @@lower_case_table_names") != "0"
     if let wanted = start.gtids?.applied {
       guard try database.loggedGTIDs()?.contains(wanted) == true else {
         throw ImportFailure("\(address.text) lacks transactions that have been imported (\(wanted.text))", .copyAgain)
@@ -164,6 +170,12 @@ final class BinlogFeed: ChangeFeed {
       return add(outcome == "XA COMMIT " ? items : [])
     }
     let words = Self.words(text)
+    if words.contains(where: { $0.lowercased() == "truncate" }), let name = Self.truncatedTable(text) {
+      let place = tables.firstIndex {
+        isSame(name.schema ?? database, address.database) && isSame(name.name, $0.name)
+      }
+      return add(place.map { [.truncate($0)] } ?? [])
+    }
     let (start, isHere) = (words.prefix(2).joined(separator: " ").lowercased(), database == address.database)
     let named = tables.indices.filter { place in
       words.indices.contains {
@@ -177,11 +189,23 @@ final class BinlogFeed: ChangeFeed {
       !Self.harmless.contains(where: start.hasPrefix) || start == "drop database" && words.contains(address.database),
       isUndone || !named.isEmpty || isWholeDatabase && (isHere || words.contains(address.database))
     else { return }
-    if start.hasPrefix("truncate"), named.count == 1 { return add([.truncate(named[0])]) }
     let subject = named.first.map { tables[$0].text } ?? "database \(address.database)"
     throw ImportFailure(
       "\(address.text) has changed \(subject) by a statement, which an import cannot follow: \(PasswordMask.recorded(String(text.prefix(200))))",
       .copyAgain)
+  }
+
+  /// The table that a TRUNCATE names; nil for other statements, and for one that cannot be parsed.
+  private static func truncatedTable(_ text: String) -> RelationName? {
+    // TRUNCATE has no strings, so double quotes enclose a name.
+    switch try? MySQLParser.parse(text, mode: .ansiQuotes).statement {
+    case .definition(.truncate(let name))?, .with(_, .definition(.truncate(let name)))?: name
+    default: nil
+    }
+  }
+
+  private func isSame(_ name: String, _ other: String) -> Bool {
+    namesIgnoreCase ? name.lowercased() == other.lowercased() : name == other
   }
 
   /// The words and quoted names of a statement, without comments.
