@@ -95,6 +95,7 @@ def values(site: Site) -> None:
           i interval, j jsonb, a int[], m mood, twice int GENERATED ALWAYS AS (id * 2) STORED);
         CREATE TABLE "Other"."Child" (a int REFERENCES kinds ON DELETE CASCADE, b text, u int UNIQUE, PRIMARY KEY (a, b));
         CREATE TABLE keyless (a int, j json);
+        CREATE TABLE derived (a int, b int, c int GENERATED ALWAYS AS (-b) STORED, PRIMARY KEY (a, c));
         CREATE TABLE parts (id int PRIMARY KEY, v text) PARTITION BY RANGE (id);
         CREATE TABLE low PARTITION OF parts FOR VALUES FROM (0) TO (10); CREATE TABLE high PARTITION OF parts DEFAULT;
         CREATE TABLE audit (id serial PRIMARY KEY, note text); CREATE VIEW glad AS SELECT id FROM kinds WHERE m = 'glad';
@@ -120,8 +121,10 @@ def values(site: Site) -> None:
     changes = insert + """; UPDATE kinds SET f = 2 WHERE id = 2; UPDATE "Other"."Child" SET u = u + 10;
         DELETE FROM kinds WHERE id = (SELECT min(id) FROM kinds WHERE id <> 2); UPDATE parts SET id = id + 7; TRUNCATE keyless;
         INSERT INTO keyless VALUES (1, '{}'), (1, '{}'), (2, NULL); UPDATE keyless SET late = 5 WHERE a = 2;
+        INSERT INTO derived VALUES (1, 1), (1, 2), (1, 3); DELETE FROM derived WHERE b IN (2, 11, 13);
+        UPDATE derived SET b = b + 10;
         DELETE FROM keyless WHERE ctid = (SELECT ctid FROM keyless WHERE a = 1 LIMIT 1)"""
-    tables = ["kinds", '"Other"."Child"', "keyless", "low", "high", "audit", "glad"]
+    tables = ["kinds", '"Other"."Child"', "keyless", "derived", "low", "high", "audit", "glad"]
     for request, writer in (("cut", source), ("reverse", target)):
         writer.psql(changes)
         site.hand_over(request, "shop")

@@ -10,6 +10,8 @@ struct ImportedTable: Sendable, Equatable {
     /// As its server writes it.
     var type: String
     var isGenerated = false
+    /// Whether it is part of the primary key, or of the key that stands in for it.
+    var isInKey = false
     /// MySQL's: of a text.
     var characterSet = ""
     /// MySQL's: a foreign key with an action refers to it. The binlog lacks what such actions change.
@@ -27,6 +29,13 @@ struct ImportedTable: Sendable, Equatable {
   /// The columns that are copied.
   var stored: [Column] { columns.filter { !$0.isGenerated } }
   var text: String { "table \(schema).\(name)" }
+
+  /// Adds the next column. A key with a generated column counts as none: changes lack that column, and the rest is not unique.
+  mutating func add(_ column: Column) {
+    if column.isInKey { key.append(stored.count) }
+    columns.append(column)
+    if columns.contains(where: { $0.isInKey && $0.isGenerated }) { key = [] }
+  }
 }
 
 /// A changed row, with the values of its table's `stored` columns.

@@ -32,11 +32,10 @@ extension MySQLDatabase {
     {
       guard var table = tables.removeValue(forKey: row[0]) else { continue }
       let isGenerated = ["VIRTUAL", "STORED", "PERSISTENT"].contains(where: row[3].contains)
-      // The server also shows the first unique key without NULL like this.
-      if row[5] == "PRI", !isGenerated { table.key.append(table.stored.count) }
-      table.columns.append(
+      // The server also shows the first unique key without NULL as PRI.
+      table.add(
         .init(
-          name: row[1], type: row[2], isGenerated: isGenerated, characterSet: row[4],
+          name: row[1], type: row[2], isGenerated: isGenerated, isInKey: row[5] == "PRI", characterSet: row[4],
           cascades: acting.contains { $0 == [row[0], row[1]] }))
       tables[row[0]] = table
     }

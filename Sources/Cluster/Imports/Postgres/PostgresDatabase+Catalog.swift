@@ -25,9 +25,8 @@ extension PostgresDatabase {
       if tables.last?.schema != row[0] || tables.last?.name != row[1] {
         tables.append(ImportedTable(schema: row[0], name: row[1], columns: [], sizeBytes: UInt64(row[2]) ?? 0))
       }
-      let last = tables.count - 1
-      if row[6] == "t", row[5] != "t" { tables[last].key.append(tables[last].stored.count) }
-      tables[last].columns.append(.init(name: row[3], type: row[4], isGenerated: row[5] == "t"))
+      tables[tables.count - 1].add(
+        .init(name: row[3], type: row[4], isGenerated: row[5] == "t", isInKey: row[6] == "t"))
     }
     return tables.filter { $0.isNamed(by: plan.tables) }
   }
