@@ -72,6 +72,12 @@ struct RoleCommands {
     if role.isSuperuser || change.isSuperuser != nil {
       try checkSuperuser("must be superuser to alter superuser roles or change superuser attribute")
     }
+    // Whoever can log in as such a role reads all published changes. SET ROLE does not make its password one's own.
+    if session.image.option(OptionName.replicates, of: role.id) != nil,
+      role.id != session.login.id || options.contains(where: { $0.name != "password" })
+    {
+      try checkSuperuser("must be superuser to alter replication roles or change replication attribute")
+    }
     try await session.append([.alterRole(role.id, change)] + attachments(options, of: role.id))
   }
 

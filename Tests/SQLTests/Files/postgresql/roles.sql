@@ -340,3 +340,16 @@ SELECT count(*) FROM pg_namespace WHERE nspname IN ('works', 'annex');
 --> 0
 DROP ROLE maker, second, third;
 --> DROP ROLE
+
+-- CREATEROLE is not enough to take over a role with REPLICATION.
+CREATE ROLE feeder REPLICATION;
+CREATE ROLE registrar CREATEROLE IN ROLE feeder;
+SET SESSION AUTHORIZATION registrar;
+ALTER ROLE feeder LOGIN;
+ALTER ROLE feeder PASSWORD 'known';
+ALTER ROLE feeder VALID UNTIL 'infinity';
+SET ROLE feeder;
+ALTER ROLE feeder PASSWORD 'known';
+RESET SESSION AUTHORIZATION;
+ALTER ROLE feeder LOGIN;
+DROP ROLE feeder, registrar;
