@@ -33,7 +33,11 @@ extension MySQLBackend {
         _ = try await session.execute(bound.command, parameters: [], endsTransaction: true)
       }
     }
-    try await execute(bound) { rows, columns throws(SQLError) in try await client?.send(rows, columns, self) }
+    try await execute(bound) { rows, columns throws(SQLError) in
+      do throws(SQLError) { try await client?.send(rows, columns, self) } catch {
+        throw session.commitProgress.resultError(error)
+      }
+    }
   }
 
   /// - Parameter deliver: called at least once if the statement has a result.

@@ -97,6 +97,7 @@ package final class MySQLSession: ClientSession {
   func commandEnded() {
     flush()
     isBusy = false
+    backend?.session.commitProgress = .notSent
     endIfDrained()
     wake()
   }
@@ -158,7 +159,7 @@ package final class MySQLSession: ClientSession {
 
   package func terminate(_ error: SQLError) {
     guard !isGone else { return }
-    stream.send(MySQLError(error))
+    stream.send(MySQLError(backend?.session.commitProgress.terminationError(error) ?? error))
     end()
   }
 

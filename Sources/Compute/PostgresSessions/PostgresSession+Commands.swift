@@ -183,7 +183,7 @@ extension PostgresSession {
         for message in try machine.rowsBegin(source.columns) { output.append(message) }
       } catch {
         cursor.close()
-        throw error
+        throw backend.commitProgress.resultError(error)
       }
       return try await sendRows(cursor, rowLimit: rowLimit, portal: portal)
     case .copyOut(let source, let options): return try await sendCopy(source, options, backend)
@@ -216,7 +216,7 @@ extension PostgresSession {
       try cursor.source.pause()
     } catch {
       cursor.close()
-      throw error
+      throw backend?.commitProgress.resultError(error) ?? error
     }
     if let portal { cursors[portal] = cursor }
     return machine.rowsSuspended(status: status)

@@ -72,7 +72,7 @@ extension PostgresSession {
       }
     } catch {
       source.close()
-      throw error
+      throw backend.commitProgress.resultError(error)
     }
     encoder.appendEnd(to: &output)
     return machine.copyOutEnded(source.outcome(rowCount: sent), status: backend.transactionStatus)

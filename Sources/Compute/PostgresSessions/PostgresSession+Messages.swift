@@ -41,7 +41,10 @@ extension PostgresSession {
       nextStep = nil
       for id in step.dropped { drop(id) }
       for reply in step.replies { output.append(reply) }
-      if case .readyForQuery(.idle)? = step.replies.last { isBetweenTransactions = true }
+      if case .readyForQuery(let status)? = step.replies.last {
+        if status == .idle { isBetweenTransactions = true }
+        backend?.commitProgress = .notSent
+      }
       switch step.effect {
       case .awaitMessage: break
       case .flush:
@@ -132,7 +135,8 @@ extension PostgresSession {
         nextStep = machine.rowsEnded(outcome, status: backend.transactionStatus)
       }
       listener.statistics.ended(statement.kind, nil, startedAt: startedAt)
-    } catch {
+    } catch let cause {
+      let error = backend.commitProgress.resultError(cause)
       listener.statistics.ended(statement.kind, error, startedAt: startedAt)
       nextStep = error.endsSession ? machine.fatal(error) : machine.failed(error)
     }

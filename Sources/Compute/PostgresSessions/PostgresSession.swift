@@ -169,7 +169,7 @@ final class PostgresSession: ClientSession {
     guard !isGone else { return }
     isGone = true
     // The client reads this if it is idle or waits for an answer, but not in the middle of a row or a handshake.
-    output.append(.errorResponse(.fatal, error))
+    output.append(.errorResponse(.fatal, backend?.commitProgress.terminationError(error) ?? error))
     flush()
     backend?.cancel()
     connection.close()

@@ -86,7 +86,11 @@ package final class MetadataClientAccess: MetadataAccess {
       let result = try await client.append(request)
       return (result.index, result.events)
     } catch {
-      throw error.sqlError
+      switch error {
+      // These also come after the append, while this node waits for the record.
+      case .timedOut, .stopped, .outdated: throw MetadataError.outcomeUnknown(error.description).sqlError
+      default: throw error.sqlError
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import SQLRoutines
 import SQLTypes
 
 /// The scope of the running statement, through which everything that it waits for can be stopped.
@@ -23,6 +24,25 @@ extension ComputeSession {
     } catch {
       throw scope.reason(for: error)
     }
+  }
+
+  /// Runs the body in a scope that neither a timeout nor a cancel request stops. Both still reach the running statement.
+  func uninterrupted<Failure>(_ body: () async throws(Failure) -> Void) async throws(Failure) {
+    let outer = scope
+    let inner = outer.map { StatementScope(within: $0, sees: .own) } ?? StatementScope(counter: services.counter)
+    inner.settle()
+    scope = inner
+    defer {
+      finish(inner)
+      if isClosed { outer?.cancel() } else if outer?.isOver == false { scope = outer }
+    }
+    try await body()
+  }
+
+  /// Notes that the statement's implicit transaction is committed.
+  func settle(_ scope: StatementScope) {
+    commitProgress = .confirmed
+    scope.settle()
   }
 
   func finish(_ scope: StatementScope) {
@@ -75,6 +95,7 @@ extension ComputeSession {
     let metadata = services.metadata
     return try await inScope { (scope) throws(SQLError) in
       try scope.check()
+      if commitProgress == .notSent, !hasOwnCatalog { commitProgress = .sent }
       let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
         () async -> Result<[Event], SQLError> in
         do throws(SQLError) { return .success(try await metadata.append(request).events) } catch {

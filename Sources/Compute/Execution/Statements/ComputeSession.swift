@@ -84,6 +84,7 @@ package final class ComputeSession: SessionBackend {
       if transaction == nil, !unheard.isEmpty { notifications.deliver() }
     }
   }
+  package var commitProgress = CommitProgress.notSent
   /// Remaining statements of a query of several. They run in one transaction, as in a block.
   var statementsLeft = 0
   /// Set by MySQL's dialect.
@@ -224,6 +225,7 @@ package final class ComputeSession: SessionBackend {
     statementMicroseconds = services.now
     (sequences.firstOfStatement, sequences.givenInStatement) = (nil, nil)
     hidesRows = false
+    commitProgress = .notSent
   }
 
   package func commitImplicitTransaction() async throws(SQLError) { try await transactions.commitImplicitTransaction() }
@@ -263,7 +265,9 @@ package final class ComputeSession: SessionBackend {
   /// Commits an implicit transaction after its last statement, before the client is told that the statement succeeded.
   /// If rows are still to be read, `ResultRows` commits after the last one, because reading can still fail.
   private func commit(with result: StatementResult) async throws(SQLError) {
-    guard let transaction, !transaction.isBlock, !transaction.written.isEmpty else { return }
+    guard let transaction, !transaction.isBlock, !transaction.written.isEmpty || commitProgress == .confirmed else {
+      return
+    }
     switch result {
     case .copyIn: return
     case .rows(let source), .copyOut(let source, _):
@@ -274,7 +278,7 @@ package final class ComputeSession: SessionBackend {
     case .empty, .done: break
     }
     try await commitImplicitTransaction()
-    scope?.settle()
+    if let scope { settle(scope) }
   }
 
   func run(
@@ -283,6 +287,7 @@ package final class ComputeSession: SessionBackend {
   ) async throws(SQLError) -> StatementResult {
     // Only the first statement may restart the transaction: a restart undoes the earlier ones.
     if scope.rest == nil { transaction?.canRestart = false }
+    if temporary.isOverdue { try await temporaryObjects.catchUp(before: tree) }
     switch tree {
     case .select, .insert, .update, .delete, .merge, .call:
       if scope.rest == nil || transaction == nil {

@@ -72,6 +72,9 @@ package protocol SessionBackend: AnyObject {
   /// Commits the implicit transaction at the end of a simple query or at Sync. Does nothing if there is none.
   func commitImplicitTransaction() async throws(SQLError)
 
+  /// Of the running statement. The protocol's session resets it once the client has its answer.
+  var commitProgress: CommitProgress { get set }
+
   /// Called after any error, in the backend or before it. Rolls back an implicit transaction and marks a block as
   /// failed.
   func transactionFailed() async

@@ -150,6 +150,7 @@ private struct ShortPath {
         (try? answers.forEach { try outcome.add($0, to: write.chunk) }) != nil, outcome.uncheckedKeys == nil
       else { return nil }
       transaction.used(write.chunk.fragments)
+      if isAlone { session.commitProgress = .confirmed }
       session.skippedRows = write.offered - outcome.affected
       return .done(
         analyzed.outcome(rows: outcome.affected, firstID: session.sequences.firstOfStatement),
@@ -181,6 +182,7 @@ private struct ShortCommit {
     let scope = session.newScope()
     session.began(command, [], scope)
     session.scope = scope
+    session.commitProgress = .sent
     let request = ShardRequest(
       shardID: shard, metadataIndex: 0, transactionID: block.id, isContinuation: true, fragments: [], commits: true,
       session: session.shardSession)
@@ -234,7 +236,8 @@ extension ComputeSession {
     _ statement: any ParsedStatement, parameters: [StoredValue], endsTransaction: Bool,
     then: @escaping @LoopActor (ShortAnswer) -> Void
   ) -> ShortAnswer? {
-    guard let command = statement as? PreparedCommand, statementsLeft == 0, statementSettings.replicaReading == nil
+    guard let command = statement as? PreparedCommand, statementsLeft == 0, statementSettings.replicaReading == nil,
+      !temporary.isOverdue
     else { return .unfinished }
     if case .transaction(let begin)? = command.tree, begin.kind == .begin, transaction == nil {
       return runAtOnce(command) { () throws(SQLError) in try transactions.begin(begin) }

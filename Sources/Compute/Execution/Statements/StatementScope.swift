@@ -109,10 +109,10 @@ package final class StatementScope {
     if let failure { throw failure }
   }
 
-  /// The error to report to the client. After a stop, other errors are only its consequences, except an unknown
-  /// outcome.
+  /// The error to report to the client. After a stop, other errors are only its consequences, except those that
+  /// say that it is, or may be, committed.
   func reason(for error: SQLError) -> SQLError {
-    error.sqlState == .transactionResolutionUnknown ? error : failure ?? error
+    [.transactionResolutionUnknown, .statementCompletionUnknown].contains(error.sqlState) ? error : failure ?? error
   }
 
   /// Stops the statement with an error and interrupts what it waits for. Only the first call counts.

@@ -11,13 +11,15 @@ package struct TemporaryObjects {
   package var onCommit: [ObjectID: OnCommitAction] = [:]
   /// Whether one of these tables may have rows that the transaction's end deletes.
   private(set) var hasRows = false
+  /// The ON COMMIT actions of the last transaction have failed. The next statement must carry them out first.
+  fileprivate(set) var isOverdue = false
 
   /// Notes that rows of the tables are written.
   mutating func writes(_ tables: some Sequence<ObjectID>) {
     if tables.contains(where: { onCommit[$0] != nil }) { hasRows = true }
   }
 
-  mutating func emptied() { hasRows = false }
+  mutating func emptied() { (hasRows, isOverdue) = (false, false) }
 }
 
 /// Creates and drops a session's temporary schema.
@@ -57,13 +59,22 @@ package struct TemporaryObjectCommands {
     let tables = session.temporary.onCommit.filter { session.image.tables[$0.key] != nil }
     let dropped = tables.filter { $0.value == .drop }.map(\.key).sorted()
     let cleared = session.temporary.hasRows ? tables.filter { $0.value == .deleteRows }.map(\.key).sorted() : []
-    guard !dropped.isEmpty || !cleared.isEmpty else { return }
-    session.temporary.onCommit = tables.filter { $0.value == .deleteRows }
-    session.temporary.emptied()
+    guard !dropped.isEmpty || !cleared.isEmpty || session.temporary.isOverdue else { return }
     var commands: [Command] = []
     if !dropped.isEmpty { commands.append(.dropTables(dropped, isCascade: true)) }
     if !cleared.isEmpty { commands.append(.truncateTables(cleared, restartsSequences: false)) }
-    if !commands.isEmpty { try await session.append(commands) }
+    session.temporary.isOverdue = true
+    if !commands.isEmpty { try await session.appendAtOnce(commands) }
+    session.temporary.onCommit = tables.filter { $0.value == .deleteRows }
+    session.temporary.emptied()
+  }
+
+  /// Carries out overdue ON COMMIT actions. DROP and DISCARD do not wait for them, because they may remove the obstacle.
+  func catchUp(before statement: Statement) async throws(SQLError) {
+    switch statement {
+    case .transaction, .drop, .discard: break
+    default: try await session.uninterrupted { () throws(SQLError) in try await transactionEnded() }
+    }
   }
 
   /// DISCARD TEMP.

@@ -10,7 +10,7 @@ extension TransactionControl {
   /// rolled back and has ended.
   func complete(_ transaction: SessionTransaction) async throws(SQLError) {
     do {
-      try session.tableLocks.checkNotLost()
+      if !hasTakenEffect(transaction) { try session.tableLocks.checkNotLost() }
       guard !transaction.references.isEmpty || transaction.definitions != nil || !transaction.pending.triggers.isEmpty
       else { return }
       while !transaction.pending.triggers.isEmpty {
@@ -25,6 +25,12 @@ extension TransactionControl {
       await releaseTableLocks(of: transaction)
       throw error
     }
+  }
+
+  /// Whether the statement of an implicit transaction has committed by itself, so that it is too late to refuse the commit.
+  private func hasTakenEffect(_ transaction: SessionTransaction) -> Bool {
+    !transaction.isBlock && transaction.written.isEmpty && transaction.definitions == nil
+      && (session.commitProgress == .confirmed || transaction.hasDefined)
   }
 
   /// Runs the pending checks of foreign keys (nil: all). An error shows a key only to a role that may read its table.

@@ -177,7 +177,7 @@ package struct TransactionControl {
     // The names of what it has defined are free for the next statement.
     if let abandoning { try? await session.waiting { () throws(SQLError) in await abandoning.value } }
     await releaseTableLocks(of: block)
-    try await transactionEnded()
+    await transactionEnded()
     if block.hasDefined {
       session.report(
         .warning(
@@ -233,7 +233,7 @@ package struct TransactionControl {
     settingsAfterTransaction(isCommitted: true)
     await releaseTableLocks(of: transaction)
     if !transaction.pending.isSilent { await session.notifications.committed(transaction.pending) }
-    try await transactionEnded()
+    await transactionEnded()
   }
 
   /// Before the client hears of the end, every compute node knows what the transaction has defined.
@@ -241,9 +241,18 @@ package struct TransactionControl {
     await session.tableLocks.release(hasDefined: transaction.definitionCount > 0)
   }
 
-  private func transactionEnded() async throws(SQLError) {
-    try await session.usedAdvisoryLocks?.transactionEnded()
-    try await session.temporaryObjects.transactionEnded()
+  /// Cleans up when the outcome is final. A failure is only a warning: an error would say that nothing was committed.
+  private func transactionEnded() async {
+    guard session.usedAdvisoryLocks != nil || !session.temporary.onCommit.isEmpty else { return }
+    await session.uninterrupted {
+      do throws(SQLError) { try await session.usedAdvisoryLocks?.transactionEnded() } catch {
+        session.report(.warning(.warning, "could not release the transaction's advisory locks", detail: error.message))
+      }
+      do throws(SQLError) { try await session.temporaryObjects.transactionEnded() } catch {
+        session.report(
+          .warning(.warning, "ON COMMIT actions are put off until the next statement", detail: error.message))
+      }
+    }
   }
 
   func failed() async {
@@ -282,6 +291,7 @@ package struct TransactionControl {
     transaction.forgetShards()
     guard !written.isEmpty || definitions != nil else { return }
     let id = transaction.id
+    session.commitProgress = .sent
     try await session.inScope { (scope) throws(SQLError) in
       if let shard = written.first, written.count == 1, definitions == nil {
         do throws(ShardFailure) {
@@ -317,7 +327,9 @@ package struct TransactionControl {
   /// After the decision, so that no locks are held while a follower is late.
   private func awaitFullsync(on shards: Set<ShardID>) async throws(SQLError) {
     for shard in shards.sorted() where session.image.shards[shard]?.fullsync.level ?? 0 > 0 {
-      do { try await session.services.shards.confirm(on: shard) } catch { throw commitError(error, shard: shard) }
+      do { try await session.services.shards.confirm(on: shard) } catch {
+        throw commitError(error, shard: shard).asUnknownCommit
+      }
     }
   }
 

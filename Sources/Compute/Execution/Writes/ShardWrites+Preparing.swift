@@ -27,7 +27,7 @@ extension ShardWrites {
       attempt.requests[chunk.shardID] = try impatientRequest(chunk, transaction)
     }
     let isCommitted = try await failingAsync { () throws(SQLError) in try await attempt.commit() }
-    if isCommitted { scope.settle() }
+    if isCommitted { session.settle(scope) }
     outcome.rowNumbers = []
     for chunk in chunks {
       // Nor would a second try reach a shard that has been looked for in vain.
@@ -63,6 +63,7 @@ extension ShardWrites {
     /// False: it is aborted.
     func commit() async throws(SQLError) -> Bool {
       let shards = Set(requests.keys)
+      session.commitProgress = .sent
       do throws(SQLError) {
         try await session.transactions.awaitCommit(on: shards, scope) { [self] () throws(SQLError) in
           try await session.services.coordinator.commit(name, on: shards, firstPhase: { await self.write($0, $1) }) {

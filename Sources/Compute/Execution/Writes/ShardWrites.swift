@@ -152,7 +152,9 @@ struct ShardWrites {
   }
 
   private func start(_ request: ShardRequest, _ chunk: WriteChunk, _ transaction: SessionTransaction) -> ShardReader {
-    if !request.commits {
+    if request.commits {
+      session.commitProgress = .sent
+    } else {
       let redefines = transaction.redefines(chunk.fragments)
       transaction.wrote(
         chunk.shardID,
@@ -182,7 +184,7 @@ struct ShardWrites {
         case .rows(let fragment, _, _):
           if !chunk.sources[fragment].fragment.isNumbered, !request.commits { try await outcome.storeRows() }
         case .done: finished += 1
-        case .committed, .prepared: return scope.settle()
+        case .committed, .prepared: return session.settle(scope)
         }
       }
       // Only the confirmation proves that the commit happened.
@@ -225,10 +227,10 @@ struct ShardWrites {
       guard isComplete else {
         throw .failed(
           SQLError(
-            SQLState(rawValue: "08007"), "the statement was committed, but its result was lost",
+            .statementCompletionUnknown, "the statement was committed, but its result was lost",
             detail: "The connection to shard \(request.shardID) broke."))
       }
-      reader.scope.settle()
+      session.settle(reader.scope)
     case .statement(let error, let violation):
       if request.commits { session.services.shards.rollback(request.transactionID, on: request.shardID) }
       throw .failed(explained(error, violation, request, chunk, reader))

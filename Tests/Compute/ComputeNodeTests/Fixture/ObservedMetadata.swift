@@ -18,6 +18,8 @@ final class ObservedMetadata: MetadataAccess {
   private(set) var forgotten = 0
   /// Runs before the next append only.
   var beforeAppend: (@LoopActor () async -> Void)?
+  /// Thrown instead of the next append.
+  var appendFailure: SQLError?
   /// The log gets this decision of each transaction just before the session's.
   var earlierDecision: TransactionOutcome?
   /// Thrown instead of asking for a decision.
@@ -51,6 +53,7 @@ final class ObservedMetadata: MetadataAccess {
 
   func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
     await beforeAppend.take()?()
+    if let failure = appendFailure.take() { throw failure }
     return try await real.append(request)
   }
 

@@ -10,6 +10,7 @@ import SessionModel
 /// cancelled), `begin`, `commit`, `rollback`, `copy … from stdin`, `copy … to stdout`, `notice x`, `deallocate x`.
 @LoopActor
 final class FakeBackend: SessionBackend {
+  var commitProgress = CommitProgress.notSent
   struct Statement: ParsedStatement {
     let words: [String]
     let parameterTypes: [SQLType]

@@ -1,0 +1,30 @@
+import SQLTypes
+
+/// How far the running statement has come with a commit. Any error but 08007 and 40003 tells the client that there was none.
+package enum CommitProgress: Sendable {
+  case notSent
+  /// The commit may take effect, or has.
+  case sent
+  /// The statement's implicit transaction is committed. Only its result is left to send.
+  case confirmed
+
+  /// The client's error if the statement's rows cannot be sent.
+  package func resultError(_ cause: SQLError) -> SQLError {
+    guard self == .confirmed else { return cause }
+    return SQLError(
+      .statementCompletionUnknown, "the statement is committed, but its rows could not be sent", detail: cause.message)
+  }
+
+  /// The client's last error if its session is ended before the statement's answer.
+  package func terminationError(_ cause: SQLError) -> SQLError { self == .notSent ? cause : cause.asUnknownCommit }
+}
+
+extension SQLError {
+  /// 08007, with this error as the cause.
+  var asUnknownCommit: SQLError {
+    guard sqlState != .transactionResolutionUnknown else { return self }
+    return SQLError(
+      .transactionResolutionUnknown, "it is unknown whether the transaction was committed", detail: message,
+      hint: "Look whether its changes are there before you repeat it.")
+  }
+}
