@@ -142,6 +142,7 @@ extension TypeResolver {
 
   /// The values in a type in which they can be compared. Literals give way to columns.
   func comparable(_ values: [TypedExpression], by symbol: String = "=") throws(SQLError) -> [TypedExpression] {
+    let values = try withFullYears(values)
     let type = try comparisonType(values)
     return try values.enumerated().map { place, value throws(SQLError) in
       var value = value
@@ -161,6 +162,35 @@ extension TypeResolver {
       value = try converted(value, to: type.base)
       guard let collation = type.collation, value.type.folding != type.folding else { return value }
       return .collate(value, collation)
+    }
+  }
+
+  /// Beside a YEAR column, a constant from 1 to 99 means the year that the column would store for it.
+  private func withFullYears(_ values: [TypedExpression]) throws(SQLError) -> [TypedExpression] {
+    let candidates = values.count == 2 ? values[...] : values.prefix(1)
+    guard
+      case .column(let relation, _, _)? = candidates.first(where: {
+        $0.type == .int2 && declaredType(of: $0)?.name == .year
+      }),
+      case .table(let table) = analyzer.rangeTable[relation].source
+    else { return values }
+    return try values.map { value throws(SQLError) in
+      guard value.relations.isEmpty, !value.isNullLiteral, !value.isVolatile, !value.hasAggregate, !value.hasWindow,
+        value.kind.isNumber || value.kind == .text || value.type == .unknown
+      else { return value }
+      if let literal = value.literal {
+        let year = MySQLValue(literal, value.type).double()
+        guard let whole = Int(exactly: year), (1...99).contains(whole) else { return value }
+        return .integer(whole + (whole < 70 ? 2000 : 1900))
+      }
+      // The session then plans with the values themselves, which can prune partitions.
+      if case .parameter = value, planner.session.variables == nil, planner.image.isDivided(table) {
+        throw SQLError(.featureNotSupported, "a shared plan cannot compare a parameter with a year")
+      }
+      let century = call(
+        "century", [try converted(value, to: .float8)], .int8,
+        .inline("(CASE WHEN $1 BETWEEN 1 AND 69 THEN 2000 WHEN $1 BETWEEN 70 AND 99 THEN 1900 ELSE 0 END)"))
+      return try arithmetic("+", value, century)
     }
   }
 

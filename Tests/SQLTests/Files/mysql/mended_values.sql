@@ -121,3 +121,14 @@ DROP DATABASE fault_f;
 --> OK, 2 affected
 -- differs: affected rows
 --< OK, 1 affected
+
+-- Beside a YEAR column, two digits mean the year that it would store for them.
+CREATE TABLE vintage (y year PRIMARY KEY, n int);
+INSERT INTO vintage VALUES (20, 20), (69, 69), (70, 70), (1999, 99), (0, 0);
+SELECT n FROM vintage WHERE y = 20;
+SELECT n FROM vintage WHERE '99' = y OR y = 2069 OR y = 0;
+SELECT n FROM vintage WHERE y IN (70, 2020, NULL);
+SELECT n FROM vintage WHERE y BETWEEN 80 AND 30;
+SELECT n FROM vintage WHERE y > 10 + 10;
+SELECT n FROM vintage WHERE y = n OR y + 0 = 20;
+DELETE FROM vintage WHERE y <=> 69;
