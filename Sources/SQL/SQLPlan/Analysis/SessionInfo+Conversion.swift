@@ -36,9 +36,10 @@ extension SQLType {
   /// The collation with which GROUP BY, DISTINCT and UNION find equal values; nil if their bytes tell.
   var equalityCollation: String? {
     guard isArray || composite != nil else { return sqliteCollation }
-    // After ADD ATTRIBUTE, older values of a composite type have fewer fields.
+    // After ADD ATTRIBUTE, older values of a composite type have fewer fields. A float in an array may be -0.
     let hasSeveralForms = hasPart {
-      $0.sqliteCollation != nil || $0.sqliteKeyFunction != nil || $0.composite != nil && $0.oid != SQLType.record.oid
+      $0.sqliteCollation != nil || $0.sqliteKeyFunction != nil || $0.sqliteColumnType == "REAL"
+        || $0.composite != nil && $0.oid != SQLType.record.oid
     }
     return hasSeveralForms ? sqliteOrderCollation : nil
   }

@@ -207,3 +207,12 @@ SELECT DISTINCT justify_hours(max(span)) FROM loan GROUP BY id ORDER BY 1;
 SELECT DISTINCT interval '1 day' FROM loan;
 --> [interval interval]
 --> 1 day
+
+-- In an array, -0 keeps its sign and equals 0.
+CREATE TABLE drift (id int PRIMARY KEY, wide float8[], narrow real[]);
+INSERT INTO drift VALUES (1, '{0,1}', '{0}'), (2, '{-0,1}', '{-0}'), (3, '{NaN}', '{-0}'), (4, '{NaN}', '{NULL}');
+SELECT count(DISTINCT wide), count(DISTINCT narrow) FROM drift;
+SELECT sum(id) FROM drift GROUP BY wide;
+SELECT count(*) FROM (SELECT DISTINCT narrow FROM drift) d;
+SELECT count(*) FROM (SELECT wide FROM drift UNION SELECT '{-0,1}') d;
+SELECT id FROM drift WHERE wide IN ('{0,1}', '{2}');
