@@ -169,10 +169,11 @@ extension Analyzer {
     for index in columns.indices {
       columns[index].tableOID = 0
       columns[index].columnNumber = 0
-      guard !isAll else { continue }
+      guard !isAll || operation != .union else { continue }
       try checkEquality(types[index])
-      if types[index].sqliteKeyFunction != nil {
-        throw unsupported("\(name) over type interval", hint: "Use SELECT DISTINCT over UNION ALL, or EXISTS.")
+      if types[index].groupingFunction != nil {
+        throw unsupported(
+          "\(name) over type \(types[index].base.displayName)", hint: "Use SELECT DISTINCT over UNION ALL, or EXISTS.")
       }
     }
     var query = Query(

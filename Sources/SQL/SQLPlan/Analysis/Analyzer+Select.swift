@@ -208,7 +208,7 @@ extension Analyzer {
           .invalidColumnReference, "for SELECT DISTINCT, ORDER BY expressions must appear in select list")
       }
       for target in targets { try checkEquality(target.type) }
-      guard targets.contains(where: { $0.type.sqliteKeyFunction != nil }) else { return .all }
+      guard targets.contains(where: { $0.type.groupingFunction != nil }) else { return .all }
       // SQLite's DISTINCT compares the values that it returns, and these are equal by their keys.
       return .on(targets)
     case .on(let expressions):

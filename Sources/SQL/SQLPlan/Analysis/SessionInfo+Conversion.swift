@@ -44,6 +44,17 @@ extension SQLType {
     return hasSeveralForms ? sqliteOrderCollation : nil
   }
 
+  /// The function that gives equal values the same bytes for GROUP BY and DISTINCT, if no collation can compare them.
+  var groupingFunction: String? {
+    switch withoutDomain.oid {
+    case SQLType.numrange.oid: "pg_numrange_key"
+    case SQLType.nummultirange.oid: "pg_nummultirange_key"
+    default: sqliteKeyFunction
+    }
+  }
+
+  static let nummultirange = SQLType(oid: 4532)
+
   /// Whether the meaning of its texts depends on TimeZone, DateStyle, IntervalStyle or the clock.
   var isTemporal: Bool { hasPart { $0.category == .dateTime || $0.category == .timespan } }
 }

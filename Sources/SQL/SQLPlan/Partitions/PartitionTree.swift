@@ -117,7 +117,9 @@ extension PartitionTree.Node {
   /// types by their bytes; and equal composite values or numeric ranges may still have different bytes.
   func canPrune(by type: SQLType) -> Bool {
     let base = type.withoutDomain
-    guard PartitionHash.isReliable(for: type), base.oid != SQLType.jsonb.oid else { return false }
+    guard PartitionHash.isReliable(for: type), base.oid != SQLType.jsonb.oid, base != .nummultirange else {
+      return false
+    }
     guard strategy != .hash else { return true }
     let byBytes: [SQLType] = base.oid == type.oid ? [.citext, .timetz] : [.citext, .timetz, .numeric, .interval]
     return !byBytes.contains { $0.oid == base.oid }

@@ -47,8 +47,8 @@ extension SQLWriter {
       guard place > 0, !select.groupBy.isEmpty else { continue }
       let tests: [SQLText] = select.groupBy.enumerated().map { index, item in
         let other: SQLText = "\(name).c\(index + 1)"
-        return "\(key("g\(first).c\(index + 1)", item.type)) IS "
-          + (item.type.sqliteKeyFunction == nil ? other : key(other, item.type))
+        return "\(groupingKey("g\(first).c\(index + 1)", item.type)) IS "
+          + (item.type.groupingFunction == nil ? other : groupingKey(other, item.type))
       }
       source += " ON " + tests.joined(separator: " AND ")
     }

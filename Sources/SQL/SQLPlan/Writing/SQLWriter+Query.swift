@@ -140,7 +140,7 @@ extension SQLWriter {
         let isSorted =
           if case .column(let id, let index, _) = item { sortedColumns[id]?.contains(index) == true } else { false }
         let value = try withOuterNames(outerNames) { (writer) throws(SQLError) in try writer.expression(item) }
-        keys.append(key((isSorted ? "+" : "") + value, item.type))
+        keys.append(groupingKey((isSorted ? "+" : "") + value, item.type))
       }
       text += " GROUP BY " + keys.joined(separator: ", ")
     }
@@ -179,7 +179,7 @@ extension SQLWriter {
       order.append(sortItem(sortKey, "k\(index + 1)"))
     }
     var partition: [SQLText] = []
-    for item in keys { partition.append(key(try expression(item), item.type)) }
+    for item in keys { partition.append(groupingKey(try expression(item), item.type)) }
     let inner: SQLText = query.orderBy.isEmpty ? "" : " ORDER BY \(try sortList(query.orderBy))"
     targets.append("row_number() OVER (PARTITION BY \(partition.joined(separator: ", "))\(inner)) AS n")
     let names = try nameOuterColumns(in: select.groupBy, of: select, &targets)

@@ -30,7 +30,7 @@ extension SQLWriter {
     var pieces: [SQLText] = []
     if !call.partitionBy.isEmpty {
       var keys: [SQLText] = []
-      for item in call.partitionBy { keys.append(key(try expression(item), item.type)) }
+      for item in call.partitionBy { keys.append(groupingKey(try expression(item), item.type)) }
       pieces.append("PARTITION BY " + keys.joined(separator: ", "))
     }
     if !call.orderBy.isEmpty { pieces.append("ORDER BY " + (try sortList(call.orderBy))) }

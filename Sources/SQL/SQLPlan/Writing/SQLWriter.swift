@@ -289,6 +289,11 @@ struct SQLWriter {
     type.equalityCollation.map { "\(text) COLLATE \(trusted: $0)" } ?? indexKey(text, type)
   }
 
+  /// The same for finding groups of equal values.
+  func groupingKey(_ text: SQLText, _ type: SQLType) -> SQLText {
+    type.groupingFunction.map { "\(trusted: $0)(\(text))" } ?? key(text, type)
+  }
+
   /// The same as indexes have it. They compare arrays and composite values by their bytes.
   func indexKey(_ text: SQLText, _ type: SQLType) -> SQLText {
     if let function = type.sqliteKeyFunction { return "\(trusted: function)(\(text))" }
@@ -439,13 +444,13 @@ struct SQLWriter {
       }
     var text: SQLText
     if call.isDistinct, let first = call.arguments.first {
-      guard first.type.sqliteKeyFunction == nil || call.signature.name == "count" else {
+      guard first.type.groupingFunction == nil || call.signature.name == "count" else {
         throw SQLError(.featureNotSupported, "DISTINCT over type \(first.type.displayName) is not supported")
       }
       if let sorted = try distinctAggregate(call, arguments) {
         text = sorted
       } else {
-        arguments[0] = "DISTINCT " + key(arguments[0], first.type)
+        arguments[0] = "DISTINCT " + groupingKey(arguments[0], first.type)
         text = implementation.sql(arguments: arguments, types: call.arguments.map(\.type))
       }
     } else {

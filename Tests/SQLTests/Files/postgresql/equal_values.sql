@@ -216,3 +216,18 @@ SELECT sum(id) FROM drift GROUP BY wide;
 SELECT count(*) FROM (SELECT DISTINCT narrow FROM drift) d;
 SELECT count(*) FROM (SELECT wide FROM drift UNION SELECT '{-0,1}') d;
 SELECT id FROM drift WHERE wide IN ('{0,1}', '{2}');
+
+-- Numeric ranges are equal whatever the scales of their bounds.
+CREATE TABLE band (id int PRIMARY KEY, one numrange, many nummultirange);
+INSERT INTO band VALUES (1, '[1,2)', '{[1,2),[3,)}'), (2, '[1.0,2.00)', '{[1.0,2),[3.00,)}'), (4, 'empty', '{}'),
+  (8, '[1,2]', '{[1,2)}');
+SELECT count(DISTINCT one), count(DISTINCT many) FROM band;
+SELECT sum(id) FROM band GROUP BY one, many;
+SELECT id, sum(id) OVER (PARTITION BY many) FROM band;
+SELECT count(*) FROM (SELECT DISTINCT many FROM band) d;
+SELECT id FROM band WHERE many IN ('{[1.000,2),[3,)}', '{}');
+SELECT id FROM band WHERE many IN (SELECT many FROM band WHERE id = 2);
+SELECT count(*) FROM (SELECT many FROM band UNION SELECT many FROM band) d;
+--> [count int8]
+-- differs: SQLite's UNION compares the stored bytes, so it is refused
+--< ERROR 0A000

@@ -243,7 +243,7 @@ struct ExpressionAnalyzer: AnalyzerPart {
     let typed = try all(items, scope)
     if mysql == nil, operand.type.composite == nil,
       let type = try? typing.commonType([operand] + typed, context: "IN", at: location),
-      type.oid != SQLType.numrange.oid,
+      ![SQLType.numrange, .nummultirange].contains(type.withoutDomain),
       typing.canCoerce(operand.type, type, .implicit), typed.allSatisfy({ typing.canCoerce($0.type, type, .implicit) })
     {
       _ = try typing.operatorCandidate("=", type, type, at: location)
