@@ -23,6 +23,8 @@ package enum OperationMethods {
     service: sessions, method: "Activity")
   package static let stopSession = RPCMethod<Kunlog_Operations_V1_StopRequest, Kunlog_Operations_V1_Done>(
     service: sessions, method: "Stop")
+  package static let deliver = RPCMethod<Kunlog_Operations_V1_PeerMessage, Kunlog_Operations_V1_PeerAnswer>(
+    service: sessions, method: "Deliver")
   package static let notify = RPCMethod<Kunlog_Operations_V1_Notifications, Kunlog_Operations_V1_Done>(
     service: sessions, method: "Notify")
   package static let lockTables = RPCMethod<SessionLocks, Kunlog_Operations_V1_LockAnswer>(

@@ -58,6 +58,7 @@ struct RequestDecider {
     }
     try TransactionDecider(decision).checkTransactions(request)
     if let epoch = request.managerEpoch { try ClusterDecider(decision).checkManagerEpoch(epoch) }
+    try EpochDecider(decision).check(request.loopEpoch)
     for precondition in request.preconditions {
       let version = decision.image.versions[precondition.objectID] ?? 0
       guard version == precondition.version else {

@@ -17,6 +17,7 @@ extension AppendRequest {
         }
       }
       $0.managerEpoch = managerEpoch ?? 0
+      $0.loopEpoch = loopEpoch
       $0.commands = commands.map(\.wire)
     }
   }
@@ -29,7 +30,7 @@ extension AppendRequest {
       preconditions: wire.preconditions.map {
         Precondition(objectID: ObjectID(rawValue: $0.objectID), version: $0.version)
       },
-      managerEpoch: wire.managerEpoch == 0 ? nil : wire.managerEpoch,
+      managerEpoch: wire.managerEpoch == 0 ? nil : wire.managerEpoch, loopEpoch: wire.loopEpoch,
       commands: try mapped(wire.commands, Command.init(wire:)))
   }
 }

@@ -17,6 +17,9 @@ extension NodeEvent {
           $0.nodeID = id.rawValue
           $0.graceSeconds = seconds
         })
+    case .epochBegun(let epoch): .epochBegun(epoch.wire())
+    case .epochFenced(let epoch, let reason): .epochFenced(epoch.wire(reason: reason))
+    case .epochRetired(let epoch): .epochRetired(epoch.wire())
     case .loopsSet(let id, let count):
       .nodeLoopsSet(.with { ($0.nodeID, $0.loops) = (id.rawValue, UInt32(clamping: count)) })
     }
@@ -29,6 +32,9 @@ extension NodeEvent {
     case .nodeReturned(let event): self = .returned(NodeID(rawValue: event.nodeID))
     case .nodeDrainBegun(let event):
       self = .drainBegun(NodeID(rawValue: event.nodeID), graceSeconds: event.graceSeconds)
+    case .epochBegun(let event): self = .epochBegun(LoopEpoch(wire: event))
+    case .epochFenced(let event): self = .epochFenced(LoopEpoch(wire: event), reason: event.reason)
+    case .epochRetired(let event): self = .epochRetired(LoopEpoch(wire: event))
     case .nodeLoopsSet(let event): self = .loopsSet(NodeID(rawValue: event.nodeID), count: Int(event.loops))
     default: return nil
     }
@@ -51,6 +57,9 @@ extension NodeCommand {
           $0.nodeID = id.rawValue
           $0.graceSeconds = seconds
         })
+    case .beginEpoch(let loop): .beginEpoch(.with { $0.loopID = loop.rawValue })
+    case .fenceEpoch(let number, let reason): .fenceEpoch(.with { ($0.epoch, $0.reason) = (number, reason) })
+    case .retireEpoch(let number): .retireEpoch(.with { $0.epoch = number })
     case .setLoops(let id, let count):
       .setNodeLoops(.with { ($0.nodeID, $0.loops) = (id.rawValue, UInt32(clamping: count)) })
     }
@@ -63,8 +72,19 @@ extension NodeCommand {
     case .markNodeWell(let command): self = .markWell(NodeID(rawValue: command.nodeID))
     case .drainNode(let command):
       self = .drain(NodeID(rawValue: command.nodeID), graceSeconds: command.graceSeconds)
+    case .beginEpoch(let command): self = .beginEpoch(loop: NodeID(rawValue: command.loopID))
+    case .fenceEpoch(let command): self = .fenceEpoch(command.epoch, reason: command.reason)
+    case .retireEpoch(let command): self = .retireEpoch(command.epoch)
     case .setNodeLoops(let command): self = .setLoops(NodeID(rawValue: command.nodeID), count: Int(command.loops))
     default: return nil
     }
   }
+}
+
+extension LoopEpoch {
+  fileprivate func wire(reason: String = "") -> Kunlog_Metadata_V1_LoopEpoch {
+    .with { ($0.loopID, $0.epoch, $0.reason) = (loop.rawValue, number, reason) }
+  }
+
+  fileprivate init(wire: Kunlog_Metadata_V1_LoopEpoch) { self.init(loop: NodeID(rawValue: wire.loopID), number: wire.epoch) }
 }

@@ -108,7 +108,7 @@ package final class RPCChannel {
   }
 
   private func failLater(_ call: ClientCall, _ error: RPCError) {
-    LoopActor.post { call.complete(error) }
+    LoopActor.post { call.complete(error.unsent) }
   }
 
   private func open(_ call: ClientCall, _ session: HTTP2Session) {
@@ -182,7 +182,7 @@ package final class RPCChannel {
   private func failWaiting(_ error: RPCError) {
     let calls = waiting
     waiting = []
-    for call in calls { call.complete(error) }
+    for call in calls { call.complete(error.unsent) }
   }
 }
 

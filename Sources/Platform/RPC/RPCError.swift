@@ -50,6 +50,8 @@ package struct RPCError: Error, Sendable, Equatable, CustomStringConvertible {
   package var message: String
   /// Trailing metadata, for programs.
   package var metadata: RPCMetadata
+  /// Whether the call failed before anything was sent. Otherwise the server may have carried it out, or still do so.
+  package private(set) var isUnsent = false
 
   /// Makes an error; the message is sent to the client, truncated to 4 KiB.
   package init(_ code: RPCStatusCode, _ message: String, metadata: RPCMetadata = []) {
@@ -61,6 +63,12 @@ package struct RPCError: Error, Sendable, Equatable, CustomStringConvertible {
   /// Makes an error; the message is sent to the client, truncated to 4 KiB.
   package init(code: RPCStatusCode, message: String, metadata: RPCMetadata = []) {
     self.init(code, message, metadata: metadata)
+  }
+
+  var unsent: RPCError {
+    var error = self
+    error.isUnsent = true
+    return error
   }
 
   package var description: String { message.isEmpty ? code.description : "\(code): \(message)" }

@@ -12,21 +12,23 @@ package struct ShardSession: Sendable, Equatable {
     package let formats: ValueFormats
     /// The session's `work_mem`; 0: the default.
     package let workMemoryBytes: Int
+    /// The `LoopEpoch` in which the session acts; 0: none.
+    package let epoch: UInt64
 
     package init(
       timeZone: String, user: String, sessionUser: String = "", database: String,
       formats: ValueFormats = ValueFormats(),
-      workMemoryBytes: Int = 0
+      workMemoryBytes: Int = 0, epoch: UInt64 = 0
     ) {
       (self.timeZone, self.user, self.sessionUser, self.database) = (timeZone, user, sessionUser, database)
-      (self.formats, self.workMemoryBytes) = (formats, workMemoryBytes)
+      (self.formats, self.workMemoryBytes, self.epoch) = (formats, workMemoryBytes, epoch)
     }
 
     package static func == (left: Settings, right: Settings) -> Bool {
       left === right
         || left.timeZone == right.timeZone && left.user == right.user && left.sessionUser == right.sessionUser
           && left.database == right.database && left.workMemoryBytes == right.workMemoryBytes
-          && left.formats == right.formats
+          && left.formats == right.formats && left.epoch == right.epoch
     }
   }
 

@@ -175,7 +175,7 @@ extension ShardSession {
       Settings(
         timeZone: wire.timeZone, user: wire.user, sessionUser: wire.sessionUser, database: wire.database,
         formats: formats,
-        workMemoryBytes: Int(clamping: wire.workMemoryBytes)))
+        workMemoryBytes: Int(clamping: wire.workMemoryBytes), epoch: wire.epoch))
   }
 
   package var wire: Kunlog_Storage_V1_SessionContext {
@@ -184,6 +184,7 @@ extension ShardSession {
       $0.statementTimeMicroseconds = statementTimeMicroseconds
       $0.timeZone = settings.timeZone
       $0.user = settings.user
+      $0.epoch = settings.epoch
       $0.sessionUser = settings.sessionUser
       $0.workMemoryBytes = UInt64(clamping: settings.workMemoryBytes)
       $0.database = settings.database

@@ -14,6 +14,12 @@ package enum StorageMethods {
   package static let seriesFragments = 16
   package static let commit = RPCMethod<Kunlog_Storage_V1_CommitRequest, Kunlog_Storage_V1_CommitResponse>(
     service: service, method: "Commit")
+  package static let resolve = RPCMethod<Kunlog_Storage_V1_CommitRequest, Kunlog_Storage_V1_CommitResponse>(
+    service: service, method: "Resolve")
+  package static let fence = RPCMethod<Kunlog_Storage_V1_FenceRequest, Kunlog_Storage_V1_FenceResponse>(
+    service: service, method: "Fence")
+  package static let advisoryLocks = RPCMethod<Kunlog_Storage_V1_AdvisoryLocksRequest, Kunlog_Storage_V1_AdvisoryLocksResponse>(
+    service: service, method: "AdvisoryLocks")
   package static let prepare = RPCMethod<Kunlog_Storage_V1_PrepareRequest, Kunlog_Storage_V1_PrepareResponse>(
     service: service, method: "Prepare")
   package static let finish = RPCMethod<Kunlog_Storage_V1_FinishRequest, Kunlog_Storage_V1_FinishResponse>(

@@ -143,6 +143,9 @@ private func catalogSample(_ kind: CommandKind, _ id: ObjectID) -> Command {
   case .setShardClass: .shard(.setClass(ShardID(rawValue: 9), "cold"))
   case .markNodeFailed: .node(.markFailed(NodeID(rawValue: 88), reason: "test"))
   case .markNodeWell: .node(.markWell(NodeID(rawValue: 88)))
+  case .beginEpoch: .node(.beginEpoch(loop: NodeID(rawValue: 88)))
+  case .fenceEpoch: .node(.fenceEpoch(88_000, reason: "r"))
+  case .retireEpoch: .node(.retireEpoch(88_000))
   case .setNodeLoops: .node(.setLoops(NodeID(rawValue: 88), count: 2))
   case .drainNode: .node(.drain(NodeID(rawValue: 88), graceSeconds: 1))
   case .createSlot: .stream(.createSlot(ReplicationSlot(name: "s", databaseID: id, isTemporary: false, holder: nil)))
@@ -192,6 +195,7 @@ func ownSamples(_ kind: CommandKind, _ role: AccessRole) throws -> (own: Command
   case .undoDefinitions: return both { .transaction(.undoDefinitions(transaction($0), after: 1)) }
   case .setSetting:
     return (.setSetting(name: RebalanceSettings.crowdedName, value: "1"), .setSetting(name: "a", value: "b"))
+  case .beginEpoch: return both { .node(.beginEpoch(loop: $0)) }
   case .setNodeLoops: return both { .node(.setLoops($0, count: 2)) }
   case .electManager: return both { .manager(.elect($0, after: 0)) }
   default: throw AccessSampleMissing(kind: kind)

@@ -34,7 +34,8 @@ package enum AccessPolicy {
       Rule(always: [.compute, .admin])
     case .decideTransaction: Rule(always: [.manager, .admin, .operator], own: [.compute, .storage])
     case .resolveTransaction, .settleTransactions: Rule(always: [.manager, .admin, .operator], own: .compute)
-    case .addDefinitions, .undoDefinitions, .setNodeLoops: Rule(always: .admin, own: .compute)
+    case .addDefinitions, .undoDefinitions, .setNodeLoops, .beginEpoch: Rule(always: .admin, own: .compute)
+    case .fenceEpoch, .retireEpoch: Rule(always: [.compute, .admin])
     case .electManager: Rule(always: .admin, own: .manager)
     case .resignManager: Rule(always: [.manager, .admin, .operator])
     case .planSchemaChange: Rule(always: [.compute, .manager, .admin])
@@ -73,6 +74,7 @@ package enum AccessPolicy {
     switch command {
     case .registerNode(let node): node.id == caller.nodeID && node.role == caller.role.nodeRole
     case .updateNodeAddress(let id, _, _, _), .node(.setLoops(let id, _)): id == caller.nodeID
+    case .node(.beginEpoch(let loop)): loop.belongs(to: caller.nodeID)
     case .transaction(.decide(let id, let outcome, _)):
       caller.role == .storage ? outcome == .abort : id.coordinator.belongs(to: caller.nodeID)
     case .transaction(.resolve(let id)), .transaction(.settle(before: let id)),
@@ -133,6 +135,9 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case execute = "kunlog.storage.v1.Storage/Execute"
   case executeSeries = "kunlog.storage.v1.Storage/ExecuteSeries"
   case commit = "kunlog.storage.v1.Storage/Commit"
+  case resolve = "kunlog.storage.v1.Storage/Resolve"
+  case fence = "kunlog.storage.v1.Storage/Fence"
+  case advisoryLocks = "kunlog.storage.v1.Storage/AdvisoryLocks"
   case prepare = "kunlog.storage.v1.Storage/Prepare"
   case finish = "kunlog.storage.v1.Storage/Finish"
   case confirm = "kunlog.storage.v1.Storage/Confirm"
@@ -165,6 +170,7 @@ package enum AccessMethod: String, Sendable, Hashable, CaseIterable {
   case stopSession = "kunlog.operations.v1.Sessions/Stop"
   case notify = "kunlog.operations.v1.Sessions/Notify"
   case lockTables = "kunlog.operations.v1.Sessions/LockTables"
+  case deliver = "kunlog.operations.v1.Sessions/Deliver"
   case join = "kunlog.operations.v1.Sessions/Join"
   case admitImport = "kunlog.operations.v1.Sessions/AdmitImport"
   case healthCheck = "grpc.health.v1.Health/Check"
@@ -186,6 +192,7 @@ extension AccessPolicy {
     case .exchange, .installSnapshot: AccessRoles(node)
     case .execute, .executeSeries, .commit, .prepare, .finish, .hold, .rollback, .keepAlive, .notify, .touched: .compute
     case .confirm, .vacuum, .lockTables, .join, .beginStream, .closeStream, .readStream: .compute
+    case .resolve, .fence, .advisoryLocks, .deliver: .compute
     case .moveStep, .admitImport: [.manager, .admin]
     case .readMovedRows, .readMovedChanges, .readTablet: .storage
     case .tabletChecksums, .markShardLog, .rebuildTablet: [.manager, .admin, .operator]

@@ -123,6 +123,7 @@ extension Command {
     case .shard(.setClass): (FeatureLevel.shardClasses, "shard classes")
     case .shard: (FeatureLevel.coordination, "draining and removing shards and their replicas")
     case .node(.setLoops): (FeatureLevel.loops, "compute nodes with several loops")
+    case .node(.beginEpoch), .node(.fenceEpoch), .node(.retireEpoch): (FeatureLevel.epochs, "epochs of compute nodes")
     case .node: (FeatureLevel.coordination, "marking and draining nodes")
     default: nil
     }
@@ -139,16 +140,19 @@ package struct AppendRequest: Sendable, Hashable {
   package var preconditions: [Precondition]
   /// The epoch of the requesting manager: refused with 40001 once it has ended. nil: not a manager's request.
   package var managerEpoch: UInt64?
+  /// The epoch of the requesting loop of a compute node: refused with 40001 once it is fenced. 0: none.
+  package var loopEpoch: UInt64
   package var commands: [Command]
   package init(
     principal: String, requestID: RequestID? = nil, cause: UInt64? = nil, preconditions: [Precondition] = [],
-    managerEpoch: UInt64? = nil, commands: [Command]
+    managerEpoch: UInt64? = nil, loopEpoch: UInt64 = 0, commands: [Command]
   ) {
     self.principal = principal
     self.requestID = requestID
     self.cause = cause
     self.preconditions = preconditions
     self.managerEpoch = managerEpoch
+    self.loopEpoch = loopEpoch
     self.commands = commands
   }
 }

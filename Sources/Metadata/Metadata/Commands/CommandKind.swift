@@ -87,6 +87,9 @@ package enum CommandKind: String, Sendable, Hashable, CaseIterable {
   case markNodeWell = "MarkNodeWell"
   case drainNode = "DrainNode"
   case setNodeLoops = "SetNodeLoops"
+  case beginEpoch = "BeginEpoch"
+  case fenceEpoch = "FenceEpoch"
+  case retireEpoch = "RetireEpoch"
   case createSlot = "CreateSlot"
   case holdSlot = "HoldSlot"
   case advanceSlot = "AdvanceSlot"
@@ -184,6 +187,9 @@ extension Command {
     case .node(.markWell): .markNodeWell
     case .node(.drain): .drainNode
     case .node(.setLoops): .setNodeLoops
+    case .node(.beginEpoch): .beginEpoch
+    case .node(.fenceEpoch): .fenceEpoch
+    case .node(.retireEpoch): .retireEpoch
     case .stream(.createSlot): .createSlot
     case .stream(.holdSlot): .holdSlot
     case .stream(.advanceSlot): .advanceSlot

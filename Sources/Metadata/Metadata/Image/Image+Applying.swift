@@ -77,11 +77,9 @@ extension Image {
     switch event {
     case .nodeRegistered(let node): nodes[node.id] = node
     case .nodeAddressChanged(let id, let host, let port, let postgresPort):
-      guard var node = nodes[id] else { return }
-      node.host = host
-      node.port = port
-      node.postgresPort = postgresPort
-      nodes[id] = node
+      nodes[id]?.host = host
+      nodes[id]?.port = port
+      nodes[id]?.postgresPort = postgresPort
     case .nodeRemoved(let id):
       nodes[id] = nil
       removedNodes.insert(id)
@@ -89,6 +87,7 @@ extension Image {
     case .node(.returned(let id)): nodes[id]?.failure = nil
     case .node(.drainBegun(let id, let seconds)): nodes[id]?.drainSeconds = seconds
     case .node(.loopsSet(let id, let count)): nodes[id]?.loopCount = count
+    case .node(let event): epochs.apply(event)
     default: break
     }
   }

@@ -76,9 +76,14 @@ private struct ImageActivity: Sendable, Equatable {
   var migrations = MigrationTable()
   var schemaChanges = SchemaChangeTable()
   var streams = StreamTable()
+  var epochs = EpochTable()
 }
 
 extension Image {
+  package var epochs: EpochTable {
+    get { activity.value.epochs }
+    _modify { yield &activity.value.epochs }
+  }
   package var streams: StreamTable {
     get { activity.value.streams }
     _modify { yield &activity.value.streams }

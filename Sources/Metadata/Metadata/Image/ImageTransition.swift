@@ -16,7 +16,7 @@ package struct ImageTransition {
     appendCatalogEvents(to: &events)
     events += newer.attachmentEvents(since: older) + newer.commentEvents(since: older)
     appendActivity(to: &events)
-    events += newer.streams.events(since: older.streams)
+    events += newer.streams.events(since: older.streams) + newer.epochs.events(since: older.epochs)
     for tablet in changed(newer.tablets, older.tablets) {
       if let old = older.tablets[tablet.id], old.tableID == tablet.tableID, old.shardID == tablet.shardID,
         old.epoch == tablet.epoch

@@ -117,6 +117,7 @@ package struct ImageTree: Sendable {
         ImageEntry("migrations", migrationsNode),
         ImageEntry("schema_changes", schemaChangesNode),
         ImageEntry("streams", image.streams.treeNode),
+        ImageEntry("epochs", image.epochs.treeNode),
         ImageEntry("manager", managerNode),
         ImageEntry("compaction_holds", holdsNode),
         ImageEntry("notes", notesNode),

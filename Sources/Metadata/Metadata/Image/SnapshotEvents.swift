@@ -99,6 +99,6 @@ package struct SnapshotEvents: Sendable {
     for installed in image.extensions.values.sorted(by: { $0.id < $1.id }) {
       events.append(.type(.extensionCreated(installed)))
     }
-    return events + image.streams.events(since: StreamTable())
+    return events + image.streams.events(since: StreamTable()) + image.epochs.events(since: EpochTable())
   }
 }

@@ -127,6 +127,7 @@ extension Event {
     case .tableOptionsChanged: FeatureLevel.shardClasses
     case .shard(.fullsyncSet): FeatureLevel.fullsync
     case .node(.loopsSet): FeatureLevel.loops
+    case .node(.epochBegun), .node(.epochFenced), .node(.epochRetired): FeatureLevel.epochs
     case .migration(.planned(let plan)) where plan.options.givesWay: FeatureLevel.pieces
     case .tabletCreated(let tablet) where tablet.piece != nil || tablet.isPinned: FeatureLevel.pieces
     case .tableAltered, .indexAltered, .schemaAltered: FeatureLevel.alterations

@@ -3,7 +3,7 @@ import SQLTypes
 /// Gates event types: a cluster's level is raised only when every process supports the events of the new level.
 package enum FeatureLevel {
   /// The newest level implemented by this program.
-  package static let newest: UInt32 = 17
+  package static let newest: UInt32 = 18
   /// The level that this process supports: the newest, unless it was told to behave like an older program.
   ///
   /// Unsafe: set by a process's main function before other threads exist, and only read afterwards.
@@ -75,6 +75,8 @@ package enum FeatureLevel {
   package static let streams: UInt32 = 16
   /// Compute nodes with several loops (`NodeEvent.loopsSet`). Shards of this level also take a commit in a series of requests.
   package static let loops: UInt32 = 17
+  /// Loops of compute nodes have epochs (`EpochTable`), and shards keep the outcomes of commits until they are acknowledged.
+  package static let epochs: UInt32 = 18
   /// Foreign keys, as parts of tables.
   package static let foreignKeys: UInt32 = 4
   /// Definitions that take effect with the commit of a transaction (`TransactionDefinitions`).

@@ -8,10 +8,15 @@ package enum NodeEvent: Sendable, Hashable {
   case drainBegun(NodeID, graceSeconds: UInt32)
   /// The compute node has so many loops from now on. Since feature level 17.
   case loopsSet(NodeID, count: Int)
+  /// See `EpochTable.State`. Since feature level 18.
+  case epochBegun(LoopEpoch)
+  case epochFenced(LoopEpoch, reason: String)
+  case epochRetired(LoopEpoch)
 
   package var nodeID: NodeID {
     switch self {
     case .failed(let id, _), .returned(let id), .drainBegun(let id, _), .loopsSet(let id, _): id
+    case .epochBegun(let epoch), .epochFenced(let epoch, _), .epochRetired(let epoch): epoch.loop.loopOwner
     }
   }
 
@@ -22,11 +27,14 @@ package enum NodeEvent: Sendable, Hashable {
     case .returned: "NodeReturned"
     case .drainBegun: "NodeDrainBegun"
     case .loopsSet: "NodeLoopsSet"
+    case .epochBegun: "EpochBegun"
+    case .epochFenced: "EpochFenced"
+    case .epochRetired: "EpochRetired"
     }
   }
 
   /// All kinds.
-  package static let kinds = ["NodeFailed", "NodeReturned", "NodeDrainBegun", "NodeLoopsSet"]
+  package static let kinds = ["NodeFailed", "NodeReturned", "NodeDrainBegun", "NodeLoopsSet", "EpochBegun", "EpochFenced", "EpochRetired"]
 }
 
 /// Commands about a node other than its registration and removal (topology.proto).
@@ -39,4 +47,10 @@ package enum NodeCommand: Sendable, Hashable {
   case drain(NodeID, graceSeconds: UInt32)
   /// For compute nodes. The sessions of loops beyond the count have ended.
   case setLoops(NodeID, count: Int)
+  /// Gives a loop a new epoch, and fences its present one.
+  case beginEpoch(loop: NodeID)
+  /// Changes nothing unless the epoch is live.
+  case fenceEpoch(UInt64, reason: String)
+  /// The requester has made sure that nothing of the epoch can reach rows any more.
+  case retireEpoch(UInt64)
 }

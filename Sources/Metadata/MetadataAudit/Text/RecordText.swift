@@ -101,6 +101,10 @@ enum EventText {
     case .node(.failed(let id, let reason)): return "\(names[id]): \(reason)"
     case .node(.drainBegun(let id, let seconds)): return "\(names[id]), within \(seconds) s"
     case .node(.loopsSet(let id, let count)): return "\(names[id]): \(count)"
+    case .node(.epochBegun(let epoch)), .node(.epochRetired(let epoch)):
+      return "\(names[epoch.loop.loopOwner]), epoch \(epoch.number)"
+    case .node(.epochFenced(let epoch, let reason)):
+      return "\(names[epoch.loop.loopOwner]), epoch \(epoch.number): \(reason)"
     case .node(let event): return names[event.nodeID]
     case .stream(let event): return text(event)
     default: return catalogText(event, names)

@@ -11,7 +11,7 @@ extension ClusterDecider {
       guard !reason.isEmpty else { throw Rejection(.invalidParameterValue, "a failure has a reason") }
       if node.failure == nil {
         decision.emit(.node(.failed(id, reason: reason)))
-        for loop in node.loops { DatabaseDecider(decision).endSessions(of: loop.id) }
+        end(node.loops, reason: reason)
       }
     case .markWell(let id):
       if try decision.node(id).failure != nil { decision.emit(.node(.returned(id))) }
@@ -34,6 +34,17 @@ extension ClusterDecider {
       }
       if node.drainSeconds != seconds { decision.emit(.node(.drainBegun(id, graceSeconds: seconds))) }
     case .setLoops(let id, let count): try setLoops(of: decision.node(id), count)
+    case .beginEpoch(let loop): try EpochDecider(decision).begin(loop)
+    case .fenceEpoch(let number, let reason): try EpochDecider(decision).fence(number, reason: reason)
+    case .retireEpoch(let number): EpochDecider(decision).retire(number)
+    }
+  }
+
+  /// The cluster goes on without these loops.
+  func end(_ loops: [NodeDefinition], reason: String) {
+    for loop in loops {
+      EpochDecider(decision).fence(loop: loop.id, reason: reason)
+      DatabaseDecider(decision).endSessions(of: loop.id)
     }
   }
 
@@ -49,7 +60,7 @@ extension ClusterDecider {
       throw Rejection(
         .duplicateObject, "a loop of node \(node.id) would have the id of node \(id)", hint: "Use --loops 1.")
     }
-    for loop in node.loops.dropFirst(count) { DatabaseDecider(decision).endSessions(of: loop.id) }
+    end(Array(node.loops.dropFirst(count)), reason: "its node has fewer loops")
     if count != node.loopCount { decision.emit(.node(.loopsSet(node.id, count: count))) }
   }
 

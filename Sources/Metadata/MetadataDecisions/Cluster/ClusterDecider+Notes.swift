@@ -34,6 +34,8 @@ extension ClusterDecider {
         hint: "Run a newer version of kunlog.")
     }
     guard level > decision.image.featureLevel else { return }
+    let bringsEpochs = decision.image.featureLevel < FeatureLevel.epochs && level >= FeatureLevel.epochs
     decision.emit(.featureLevelRaised(level))
+    if bringsEpochs { try EpochDecider(decision).beginAll() }
   }
 }

@@ -91,7 +91,7 @@ struct ClusterDecider {
       throw Rejection(.dependentObjectsStillExist, "node \(id) is a replica of shard \(shard.id)")
     }
     if decision.image.manager.nodeID == id { decision.emit(.manager(.resigned(epoch: decision.image.manager.epoch))) }
-    for loop in node.loops { DatabaseDecider(decision).endSessions(of: loop.id) }
+    end(node.loops, reason: "its node was removed")
     decision.emit(.nodeRemoved(id))
   }
 
