@@ -398,7 +398,10 @@ let package = Package(
       tests("CoordinationTests", ["Coordination", "Metadata", "MetadataDecisions", "SQLTypes", "TestChance"]),
       target(
         "Simulator",
-        ["Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes", "MetadataDecisions", "TableLocking", hashTrees],
+        [
+          "Coordination", "Metadata", "MetadataLog", "Raft", "ReplicaCore", "SegmentedLog", "SQLTypes",
+          "MetadataDecisions", "TableLocking", hashTrees,
+        ],
         optimizedForSize),
       .executableTarget(
         name: "kunlog",

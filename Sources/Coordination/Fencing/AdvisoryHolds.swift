@@ -60,7 +60,11 @@ package struct AdvisoryHolds: Sendable {
   package mutating func granted(_ lock: Lock, isOfTransaction: Bool) -> Bool {
     guard sequence > reportedSequence || mutants.contains(.believesLateGrant) else { return false }
     unwanted.remove(lock.name)
-    if isOfTransaction { held[lock, default: Uses()].isOfTransaction = true } else { held[lock, default: Uses()].ofSession += 1 }
+    if isOfTransaction {
+      held[lock, default: Uses()].isOfTransaction = true
+    } else {
+      held[lock, default: Uses()].ofSession += 1
+    }
     return true
   }
 

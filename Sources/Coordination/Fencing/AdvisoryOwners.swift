@@ -1,3 +1,5 @@
+import Metadata
+
 /// The sessions that hold or want advisory locks at a shard's leader. The locks themselves are in its `LockTable`.
 ///
 /// They are not logged. So a new leader grants nothing until it has the holders of every epoch that is not retired, and no
@@ -18,6 +20,11 @@ package struct AdvisoryOwners: Sendable {
   /// Each leadership has its own.
   package init(mutants: FencingMutants = []) { self.mutants = mutants }
 
+  /// The shard that keeps all advisory locks.
+  package static func home(in image: Image) -> ShardID? {
+    image.shards.values.filter { !$0.replicas.isEmpty }.map(\.id).min()
+  }
+
   package var all: [TransactionName] { owners.keys.sorted() }
 
   package func owners(of epoch: UInt64) -> [TransactionName] { all.filter { owners[$0]?.epoch == epoch } }
@@ -30,7 +37,9 @@ package struct AdvisoryOwners: Sendable {
 
   package mutating func admit(_ owner: TransactionName, epoch: UInt64, sequence: UInt64) -> Admission {
     guard isRestored || mutants.contains(.grantsUnrestored) else { return .unrestored }
-    guard sequence >= owners[owner]?.sequence ?? 0 || mutants.contains(.obeysOvertakenRelease) else { return .overtaken }
+    guard sequence >= owners[owner]?.sequence ?? 0 || mutants.contains(.obeysOvertakenRelease) else {
+      return .overtaken
+    }
     owners[owner] = (epoch, sequence)
     return .admitted
   }

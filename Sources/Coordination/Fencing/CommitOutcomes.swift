@@ -34,7 +34,9 @@ package struct CommitOutcomes: Sendable, Equatable {
   package subscript(ticket: CommitTicket) -> Answer {
     let forgotten: Answer = mutants.contains(.takesForgottenForAborted) ? .cancelled : .forgotten
     guard let last = outcomes[ticket.slotKey] else { return roster.hasEnded(ticket.epoch) ? forgotten : .open }
-    guard last.ticket.sequence == ticket.sequence else { return last.ticket.sequence < ticket.sequence ? .open : forgotten }
+    guard last.ticket.sequence == ticket.sequence else {
+      return last.ticket.sequence < ticket.sequence ? .open : forgotten
+    }
     return last.index == 0 ? .cancelled : .committed(index: last.index, affected: last.affected)
   }
 

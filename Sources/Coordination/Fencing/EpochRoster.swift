@@ -18,7 +18,9 @@ package struct EpochRoster: Sendable, Equatable {
   }
 
   /// Whether the epoch is fenced or retired.
-  package func hasEnded(_ epoch: UInt64) -> Bool { epoch == 0 ? requiresEpochs : epoch <= last && !live.contains(epoch) }
+  package func hasEnded(_ epoch: UInt64) -> Bool {
+    epoch == 0 ? requiresEpochs : epoch <= last && !live.contains(epoch)
+  }
 
   package func isRetired(_ epoch: UInt64) -> Bool { hasEnded(epoch) && !fenced.contains(epoch) }
 

@@ -30,7 +30,9 @@ package struct NotificationInbox<Channel: Hashable & Sendable>: Sendable {
     if firstOpen > sender.firstOpen {
       (sender.firstOpen, sender.transactions) = (firstOpen, sender.transactions.filter { $0.key >= firstOpen })
     }
-    guard transaction >= sender.firstOpen, part >= sender.transactions[transaction]?.nextPart ?? 0, part < .max else { return false }
+    guard transaction >= sender.firstOpen, part >= sender.transactions[transaction]?.nextPart ?? 0, part < .max else {
+      return false
+    }
     sender.transactions[transaction] = (part + 1, channels)
     return true
   }

@@ -46,10 +46,12 @@ extension MetadataClient {
   /// Requests the decision on a transaction over several shards. Returns the valid one and its record's index at once:
   /// the local image may not contain it yet. nil: the log has forgotten it, because all participants had finished.
   package func decide(
-    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID], loopEpoch: UInt64 = 0, timeoutMilliseconds: Int? = nil
+    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID], loopEpoch: UInt64 = 0,
+    timeoutMilliseconds: Int? = nil
   ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)? {
     let request = AppendRequest(
-      principal: configuration.principal, loopEpoch: loopEpoch, commands: [.transaction(.decide(id, outcome, participants: participants))])
+      principal: configuration.principal, loopEpoch: loopEpoch,
+      commands: [.transaction(.decide(id, outcome, participants: participants))])
     let deadline = Deadline(milliseconds: timeoutMilliseconds ?? configuration.appendTimeoutMilliseconds)
     do throws(MetadataError) {
       let result = try await appendUnfollowed(request, deadline)

@@ -86,5 +86,7 @@ extension LoopEpoch {
     .with { ($0.loopID, $0.epoch, $0.reason) = (loop.rawValue, number, reason) }
   }
 
-  fileprivate init(wire: Kunlog_Metadata_V1_LoopEpoch) { self.init(loop: NodeID(rawValue: wire.loopID), number: wire.epoch) }
+  fileprivate init(wire: Kunlog_Metadata_V1_LoopEpoch) {
+    self.init(loop: NodeID(rawValue: wire.loopID), number: wire.epoch)
+  }
 }

@@ -122,3 +122,11 @@ package struct AdvisoryLock: Sendable, Hashable {
     self.reclaims = reclaims
   }
 }
+
+extension ShardFragment {
+  /// A fragment that takes or releases an advisory lock.
+  package init(_ lock: AdvisoryLock, _ wait: LockWait) {
+    self.init(tablets: [], sql: "")
+    (advisoryLock, lockWait) = (lock, wait)
+  }
+}

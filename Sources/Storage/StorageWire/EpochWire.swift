@@ -19,7 +19,9 @@ extension EpochRoster {
 
 extension CommitOutcomes.Outcome {
   package init(wire: Kunlog_Storage_V1_CommitOutcome) {
-    self.init(CommitTicket(epoch: wire.epoch, slot: wire.slot, sequence: wire.sequence), index: wire.index, affected: wire.affected)
+    self.init(
+      CommitTicket(epoch: wire.epoch, slot: wire.slot, sequence: wire.sequence), index: wire.index,
+      affected: wire.affected)
   }
 
   package var wire: Kunlog_Storage_V1_CommitOutcome {

@@ -18,7 +18,9 @@ package enum StorageMethods {
     service: service, method: "Resolve")
   package static let fence = RPCMethod<Kunlog_Storage_V1_FenceRequest, Kunlog_Storage_V1_FenceResponse>(
     service: service, method: "Fence")
-  package static let advisoryLocks = RPCMethod<Kunlog_Storage_V1_AdvisoryLocksRequest, Kunlog_Storage_V1_AdvisoryLocksResponse>(
+  package static let advisoryLocks = RPCMethod<
+    Kunlog_Storage_V1_AdvisoryLocksRequest, Kunlog_Storage_V1_AdvisoryLocksResponse
+  >(
     service: service, method: "AdvisoryLocks")
   package static let prepare = RPCMethod<Kunlog_Storage_V1_PrepareRequest, Kunlog_Storage_V1_PrepareResponse>(
     service: service, method: "Prepare")

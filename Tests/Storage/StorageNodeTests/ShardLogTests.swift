@@ -59,9 +59,9 @@ struct ShardLogTests {
   @Test("The transactions that committed last are remembered, the oldest forgotten")
   func recent() throws {
     var state = ShardState(metadataIndex: 9)
-    for number in 1...(RecentTransactions.capacity + 2) {
+    for number in 1...(CommitsBeforeEpochs.keptCount + 2) {
       state.recent.append(
-        RecentTransactions.Transaction(
+        CommitsBeforeEpochs.Transaction(
           id: TransactionName(Array("\(number)".utf8)), index: UInt64(number), affected: [1]))
     }
     #expect(state.recent[TransactionName(Array("2".utf8))] == nil)

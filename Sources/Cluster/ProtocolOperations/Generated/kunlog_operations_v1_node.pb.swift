@@ -139,6 +139,147 @@ package nonisolated struct Kunlog_Operations_V1_RestartRequest: Sendable {
   package init() {}
 }
 
+/// Without a kind it only asks for an answer.
+package nonisolated struct Kunlog_Operations_V1_PeerMessage: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var fromEpoch: UInt64 = 0
+
+  package var toEpoch: UInt64 = 0
+
+  package var toLoop: UInt64 = 0
+
+  /// The receiver first catches up to this record.
+  package var metadataIndex: UInt64 = 0
+
+  package var kind: Kunlog_Operations_V1_PeerMessage.OneOf_Kind? = nil
+
+  package var tableLocks: Kunlog_Operations_V1_SessionLocks {
+    get {
+      if case .tableLocks(let v)? = kind {return v}
+      return Kunlog_Operations_V1_SessionLocks()
+    }
+    set {kind = .tableLocks(newValue)}
+  }
+
+  /// Asks for the strong table locks of all sessions.
+  package var listTableLocks: Bool {
+    get {
+      if case .listTableLocks(let v)? = kind {return v}
+      return false
+    }
+    set {kind = .listTableLocks(newValue)}
+  }
+
+  /// Asks for the advisory locks of all sessions. Grants that are still on their way no longer count.
+  package var listAdvisoryLocks: Bool {
+    get {
+      if case .listAdvisoryLocks(let v)? = kind {return v}
+      return false
+    }
+    set {kind = .listAdvisoryLocks(newValue)}
+  }
+
+  /// The sender holds advisory locks, so the receiver is to notice if it falls silent.
+  package var watchSender: Bool {
+    get {
+      if case .watchSender(let v)? = kind {return v}
+      return false
+    }
+    set {kind = .watchSender(newValue)}
+  }
+
+  package var notifications: Kunlog_Operations_V1_NotificationPart {
+    get {
+      if case .notifications(let v)? = kind {return v}
+      return Kunlog_Operations_V1_NotificationPart()
+    }
+    set {kind = .notifications(newValue)}
+  }
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated enum OneOf_Kind: Equatable, Sendable {
+    case tableLocks(Kunlog_Operations_V1_SessionLocks)
+    /// Asks for the strong table locks of all sessions.
+    case listTableLocks(Bool)
+    /// Asks for the advisory locks of all sessions. Grants that are still on their way no longer count.
+    case listAdvisoryLocks(Bool)
+    /// The sender holds advisory locks, so the receiver is to notice if it falls silent.
+    case watchSender(Bool)
+    case notifications(Kunlog_Operations_V1_NotificationPart)
+
+  }
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Operations_V1_PeerAnswer: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The receiver has not reached the metadata index, or is in another epoch. It has done nothing.
+  package var isBehind: Bool = false
+
+  package var isGranted: Bool = false
+
+  /// For `list_table_locks`. The list replaces all messages up to `sequence`, once the asker has reached `metadata_index`.
+  package var tableLocks: [Kunlog_Operations_V1_SessionLocks] = []
+
+  package var sequence: UInt64 = 0
+
+  package var metadataIndex: UInt64 = 0
+
+  package var holdsAdvisoryLocks: Bool = false
+
+  /// Each is a kunlog.storage.v1.AdvisoryHolder.
+  package var advisoryHolders: [Data] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// A transaction announces its channels before its commit (part 0), and sends its notifications afterwards.
+package nonisolated struct Kunlog_Operations_V1_NotificationPart: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Rises within the sender's epoch.
+  package var transaction: UInt64 = 0
+
+  /// All transactions before this one have ended.
+  package var firstOpen: UInt64 = 0
+
+  package var part: UInt32 = 0
+
+  package var isLast: Bool = false
+
+  /// The outcome of the commit is unknown, so listeners may have missed something.
+  package var isLost: Bool = false
+
+  package var channels: [String] = []
+
+  package var notifications: Kunlog_Operations_V1_Notifications {
+    get {_notifications ?? Kunlog_Operations_V1_Notifications()}
+    set {_notifications = newValue}
+  }
+  /// Returns true if `notifications` has been explicitly set.
+  package var hasNotifications: Bool {self._notifications != nil}
+  /// Clears the value of `notifications`. Subsequent reads from it will return its default value.
+  package mutating func clearNotifications() {self._notifications = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _notifications: Kunlog_Operations_V1_Notifications? = nil
+}
+
 package nonisolated struct Kunlog_Operations_V1_SessionName: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -185,7 +326,7 @@ package nonisolated struct Kunlog_Operations_V1_SessionLocks: Sendable {
   /// Clears the value of `session`. Subsequent reads from it will return its default value.
   package mutating func clearSession() {self._session = nil}
 
-  /// Rises with each message about the session. An overtaken message changes nothing.
+  /// Rises with each message of the session's loop. An overtaken message changes nothing.
   package var sequence: UInt64 = 0
 
   /// The node first catches up to this metadata index, so that those who have waited see what the session has defined.
@@ -894,6 +1035,253 @@ nonisolated extension Kunlog_Operations_V1_RestartRequest: SwiftProtobuf.Message
 
   package static func ==(lhs: Kunlog_Operations_V1_RestartRequest, rhs: Kunlog_Operations_V1_RestartRequest) -> Bool {
     if lhs.node != rhs.node {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".PeerMessage"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}from_epoch\0\u{3}to_epoch\0\u{3}to_loop\0\u{3}metadata_index\0\u{3}table_locks\0\u{3}list_table_locks\0\u{3}list_advisory_locks\0\u{3}watch_sender\0\u{1}notifications\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.fromEpoch) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.toEpoch) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.toLoop) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 5: try {
+        var v: Kunlog_Operations_V1_SessionLocks?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .tableLocks(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .tableLocks(v)
+        }
+      }()
+      case 6: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .listTableLocks(v)
+        }
+      }()
+      case 7: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .listAdvisoryLocks(v)
+        }
+      }()
+      case 8: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .watchSender(v)
+        }
+      }()
+      case 9: try {
+        var v: Kunlog_Operations_V1_NotificationPart?
+        var hadOneofValue = false
+        if let current = self.kind {
+          hadOneofValue = true
+          if case .notifications(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.kind = .notifications(v)
+        }
+      }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.fromEpoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.fromEpoch, fieldNumber: 1)
+    }
+    if self.toEpoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.toEpoch, fieldNumber: 2)
+    }
+    if self.toLoop != 0 {
+      try visitor.visitSingularUInt64Field(value: self.toLoop, fieldNumber: 3)
+    }
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 4)
+    }
+    switch self.kind {
+    case .tableLocks?: try {
+      guard case .tableLocks(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    }()
+    case .listTableLocks?: try {
+      guard case .listTableLocks(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 6)
+    }()
+    case .listAdvisoryLocks?: try {
+      guard case .listAdvisoryLocks(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 7)
+    }()
+    case .watchSender?: try {
+      guard case .watchSender(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 8)
+    }()
+    case .notifications?: try {
+      guard case .notifications(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    }()
+    case nil: break
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_PeerMessage, rhs: Kunlog_Operations_V1_PeerMessage) -> Bool {
+    if lhs.fromEpoch != rhs.fromEpoch {return false}
+    if lhs.toEpoch != rhs.toEpoch {return false}
+    if lhs.toLoop != rhs.toLoop {return false}
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.kind != rhs.kind {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".PeerAnswer"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_behind\0\u{3}is_granted\0\u{3}table_locks\0\u{1}sequence\0\u{3}metadata_index\0\u{3}holds_advisory_locks\0\u{3}advisory_holders\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBoolField(value: &self.isBehind) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isGranted) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.tableLocks) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.holdsAdvisoryLocks) }()
+      case 7: try { try decoder.decodeRepeatedBytesField(value: &self.advisoryHolders) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.isBehind != false {
+      try visitor.visitSingularBoolField(value: self.isBehind, fieldNumber: 1)
+    }
+    if self.isGranted != false {
+      try visitor.visitSingularBoolField(value: self.isGranted, fieldNumber: 2)
+    }
+    if !self.tableLocks.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.tableLocks, fieldNumber: 3)
+    }
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 4)
+    }
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 5)
+    }
+    if self.holdsAdvisoryLocks != false {
+      try visitor.visitSingularBoolField(value: self.holdsAdvisoryLocks, fieldNumber: 6)
+    }
+    if !self.advisoryHolders.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.advisoryHolders, fieldNumber: 7)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_PeerAnswer, rhs: Kunlog_Operations_V1_PeerAnswer) -> Bool {
+    if lhs.isBehind != rhs.isBehind {return false}
+    if lhs.isGranted != rhs.isGranted {return false}
+    if lhs.tableLocks != rhs.tableLocks {return false}
+    if lhs.sequence != rhs.sequence {return false}
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.holdsAdvisoryLocks != rhs.holdsAdvisoryLocks {return false}
+    if lhs.advisoryHolders != rhs.advisoryHolders {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Operations_V1_NotificationPart: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".NotificationPart"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}transaction\0\u{3}first_open\0\u{1}part\0\u{3}is_last\0\u{3}is_lost\0\u{1}channels\0\u{1}notifications\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.transaction) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.firstOpen) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.part) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isLast) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.isLost) }()
+      case 6: try { try decoder.decodeRepeatedStringField(value: &self.channels) }()
+      case 7: try { try decoder.decodeSingularMessageField(value: &self._notifications) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.transaction != 0 {
+      try visitor.visitSingularUInt64Field(value: self.transaction, fieldNumber: 1)
+    }
+    if self.firstOpen != 0 {
+      try visitor.visitSingularUInt64Field(value: self.firstOpen, fieldNumber: 2)
+    }
+    if self.part != 0 {
+      try visitor.visitSingularUInt32Field(value: self.part, fieldNumber: 3)
+    }
+    if self.isLast != false {
+      try visitor.visitSingularBoolField(value: self.isLast, fieldNumber: 4)
+    }
+    if self.isLost != false {
+      try visitor.visitSingularBoolField(value: self.isLost, fieldNumber: 5)
+    }
+    if !self.channels.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.channels, fieldNumber: 6)
+    }
+    try { if let v = self._notifications {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Operations_V1_NotificationPart, rhs: Kunlog_Operations_V1_NotificationPart) -> Bool {
+    if lhs.transaction != rhs.transaction {return false}
+    if lhs.firstOpen != rhs.firstOpen {return false}
+    if lhs.part != rhs.part {return false}
+    if lhs.isLast != rhs.isLast {return false}
+    if lhs.isLost != rhs.isLost {return false}
+    if lhs.channels != rhs.channels {return false}
+    if lhs._notifications != rhs._notifications {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

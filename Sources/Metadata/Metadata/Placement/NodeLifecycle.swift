@@ -34,7 +34,9 @@ package enum NodeEvent: Sendable, Hashable {
   }
 
   /// All kinds.
-  package static let kinds = ["NodeFailed", "NodeReturned", "NodeDrainBegun", "NodeLoopsSet", "EpochBegun", "EpochFenced", "EpochRetired"]
+  package static let kinds = [
+    "NodeFailed", "NodeReturned", "NodeDrainBegun", "NodeLoopsSet", "EpochBegun", "EpochFenced", "EpochRetired",
+  ]
 }
 
 /// Commands about a node other than its registration and removal (topology.proto).

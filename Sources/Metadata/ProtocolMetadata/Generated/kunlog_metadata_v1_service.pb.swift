@@ -60,6 +60,9 @@ package nonisolated struct Kunlog_Metadata_V1_AppendRequest: Sendable {
   /// The epoch in which the asker manages: refused (40001) once it has ended, with who manages now. 0: not asked as a manager.
   package var managerEpoch: UInt64 = 0
 
+  /// The epoch of the compute node's loop that asks: refused (40001) once it is fenced. 0: none. Since feature level 18.
+  package var loopEpoch: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -696,7 +699,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.metadata.v1"
 
 nonisolated extension Kunlog_Metadata_V1_AppendRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".AppendRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}principal\0\u{3}request_id\0\u{1}cause\0\u{1}preconditions\0\u{1}commands\0\u{3}omit_events\0\u{3}manager_epoch\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}principal\0\u{3}request_id\0\u{1}cause\0\u{1}preconditions\0\u{1}commands\0\u{3}omit_events\0\u{3}manager_epoch\0\u{3}loop_epoch\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -712,6 +715,7 @@ nonisolated extension Kunlog_Metadata_V1_AppendRequest: SwiftProtobuf.Message, S
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.commands) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.omitEvents) }()
       case 8: try { try decoder.decodeSingularUInt64Field(value: &self.managerEpoch) }()
+      case 9: try { try decoder.decodeSingularUInt64Field(value: &self.loopEpoch) }()
       default: break
       }
     }
@@ -746,6 +750,9 @@ nonisolated extension Kunlog_Metadata_V1_AppendRequest: SwiftProtobuf.Message, S
     if self.managerEpoch != 0 {
       try visitor.visitSingularUInt64Field(value: self.managerEpoch, fieldNumber: 8)
     }
+    if self.loopEpoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.loopEpoch, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -758,6 +765,7 @@ nonisolated extension Kunlog_Metadata_V1_AppendRequest: SwiftProtobuf.Message, S
     if lhs.commands != rhs.commands {return false}
     if lhs.omitEvents != rhs.omitEvents {return false}
     if lhs.managerEpoch != rhs.managerEpoch {return false}
+    if lhs.loopEpoch != rhs.loopEpoch {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

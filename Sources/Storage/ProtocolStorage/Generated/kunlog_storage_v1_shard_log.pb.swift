@@ -95,6 +95,24 @@ package nonisolated struct Kunlog_Storage_V1_ShardEntry: @unchecked Sendable {
     set {_uniqueStorage()._kind = .arrival(newValue)}
   }
 
+  /// The log has no later commits of the epochs that have ended. Since feature level 18, as the next one.
+  package var roster: Kunlog_Storage_V1_EpochRoster {
+    get {
+      if case .roster(let v)? = _storage._kind {return v}
+      return Kunlog_Storage_V1_EpochRoster()
+    }
+    set {_uniqueStorage()._kind = .roster(newValue)}
+  }
+
+  /// The log has no later commit with this ticket.
+  package var cancellation: Kunlog_Storage_V1_CommitOutcome {
+    get {
+      if case .cancellation(let v)? = _storage._kind {return v}
+      return Kunlog_Storage_V1_CommitOutcome()
+    }
+    set {_uniqueStorage()._kind = .cancellation(newValue)}
+  }
+
   /// For restores: the leader's clock (since 1970), and the last record of the metadata log that it knew of.
   package var timeMicroseconds: Int64 {
     get {_storage._timeMicroseconds}
@@ -138,6 +156,10 @@ package nonisolated struct Kunlog_Storage_V1_ShardEntry: @unchecked Sendable {
     case finish(Kunlog_Storage_V1_FinishEntry)
     case fence(Kunlog_Storage_V1_FenceEntry)
     case arrival(Kunlog_Storage_V1_ArrivalEntry)
+    /// The log has no later commits of the epochs that have ended. Since feature level 18, as the next one.
+    case roster(Kunlog_Storage_V1_EpochRoster)
+    /// The log has no later commit with this ticket.
+    case cancellation(Kunlog_Storage_V1_CommitOutcome)
 
   }
 
@@ -559,6 +581,13 @@ package nonisolated struct Kunlog_Storage_V1_CommittedTransaction: Sendable {
   /// Rows changed by each fragment, if the request has also committed. A retry is answered with them.
   package var affected: [UInt64] = []
 
+  /// Its ticket, see CommitRequest.
+  package var epoch: UInt64 = 0
+
+  package var slot: UInt32 = 0
+
+  package var sequence: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -961,7 +990,7 @@ package nonisolated struct Kunlog_Storage_V1_ShardState: Sendable {
   /// The metadata index of the last schema entry.
   package var metadataIndex: UInt64 = 0
 
-  /// The transactions that committed last, oldest first.
+  /// The last transactions that committed without a ticket, oldest first.
   package var recent: [Kunlog_Storage_V1_RememberedTransaction] = []
 
   /// Parts of incomplete transactions.
@@ -975,6 +1004,41 @@ package nonisolated struct Kunlog_Storage_V1_ShardState: Sendable {
   package var fences: [Kunlog_Storage_V1_TabletFence] = []
 
   package var arrivals: [Kunlog_Storage_V1_TabletArrival] = []
+
+  package var roster: Kunlog_Storage_V1_EpochRoster {
+    get {_roster ?? Kunlog_Storage_V1_EpochRoster()}
+    set {_roster = newValue}
+  }
+  /// Returns true if `roster` has been explicitly set.
+  package var hasRoster: Bool {self._roster != nil}
+  /// Clears the value of `roster`. Subsequent reads from it will return its default value.
+  package mutating func clearRoster() {self._roster = nil}
+
+  package var outcomes: [Kunlog_Storage_V1_CommitOutcome] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _roster: Kunlog_Storage_V1_EpochRoster? = nil
+}
+
+/// The last outcome of a slot, see CommitRequest.
+package nonisolated struct Kunlog_Storage_V1_CommitOutcome: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var epoch: UInt64 = 0
+
+  package var slot: UInt32 = 0
+
+  package var sequence: UInt64 = 0
+
+  /// The entry of the commit; 0: it was cancelled.
+  package var index: UInt64 = 0
+
+  package var affected: [UInt64] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1114,7 +1178,7 @@ fileprivate nonisolated let _protobuf_package = "kunlog.storage.v1"
 
 nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ShardEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}transaction\0\u{1}schema\0\u{1}part\0\u{1}abandoned\0\u{1}finish\0\u{1}fence\0\u{1}arrival\0\u{3}time_microseconds\0\u{3}metadata_index\0\u{1}timestamp\0\u{3}oldest_snapshot\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}transaction\0\u{1}schema\0\u{1}part\0\u{1}abandoned\0\u{1}finish\0\u{1}fence\0\u{1}arrival\0\u{3}time_microseconds\0\u{3}metadata_index\0\u{1}timestamp\0\u{3}oldest_snapshot\0\u{1}roster\0\u{1}cancellation\0")
 
   fileprivate class _StorageClass {
     var _kind: Kunlog_Storage_V1_ShardEntry.OneOf_Kind?
@@ -1245,6 +1309,32 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
         case 9: try { try decoder.decodeSingularUInt64Field(value: &_storage._metadataIndex) }()
         case 10: try { try decoder.decodeSingularMessageField(value: &_storage._timestamp) }()
         case 11: try { try decoder.decodeSingularMessageField(value: &_storage._oldestSnapshot) }()
+        case 12: try {
+          var v: Kunlog_Storage_V1_EpochRoster?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .roster(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .roster(v)
+          }
+        }()
+        case 13: try {
+          var v: Kunlog_Storage_V1_CommitOutcome?
+          var hadOneofValue = false
+          if let current = _storage._kind {
+            hadOneofValue = true
+            if case .cancellation(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._kind = .cancellation(v)
+          }
+        }()
         default: break
         }
       }
@@ -1286,7 +1376,7 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
         guard case .arrival(let v)? = _storage._kind else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 7)
       }()
-      case nil: break
+      default: break
       }
       if _storage._timeMicroseconds != 0 {
         try visitor.visitSingularInt64Field(value: _storage._timeMicroseconds, fieldNumber: 8)
@@ -1300,6 +1390,17 @@ nonisolated extension Kunlog_Storage_V1_ShardEntry: SwiftProtobuf.Message, Swift
       try { if let v = _storage._oldestSnapshot {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
       } }()
+      switch _storage._kind {
+      case .roster?: try {
+        guard case .roster(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+      }()
+      case .cancellation?: try {
+        guard case .cancellation(let v)? = _storage._kind else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 13)
+      }()
+      default: break
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1972,7 +2073,7 @@ nonisolated extension Kunlog_Storage_V1_Preparation: SwiftProtobuf.Message, Swif
 
 nonisolated extension Kunlog_Storage_V1_CommittedTransaction: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".CommittedTransaction"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_id\0\u{1}affected\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_id\0\u{1}affected\0\u{1}epoch\0\u{1}slot\0\u{1}sequence\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1982,6 +2083,9 @@ nonisolated extension Kunlog_Storage_V1_CommittedTransaction: SwiftProtobuf.Mess
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularBytesField(value: &self.transactionID) }()
       case 2: try { try decoder.decodeRepeatedUInt64Field(value: &self.affected) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.slot) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
       default: break
       }
     }
@@ -1994,12 +2098,24 @@ nonisolated extension Kunlog_Storage_V1_CommittedTransaction: SwiftProtobuf.Mess
     if !self.affected.isEmpty {
       try visitor.visitPackedUInt64Field(value: self.affected, fieldNumber: 2)
     }
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 3)
+    }
+    if self.slot != 0 {
+      try visitor.visitSingularUInt32Field(value: self.slot, fieldNumber: 4)
+    }
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_CommittedTransaction, rhs: Kunlog_Storage_V1_CommittedTransaction) -> Bool {
     if lhs.transactionID != rhs.transactionID {return false}
     if lhs.affected != rhs.affected {return false}
+    if lhs.epoch != rhs.epoch {return false}
+    if lhs.slot != rhs.slot {return false}
+    if lhs.sequence != rhs.sequence {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2750,7 +2866,7 @@ nonisolated extension Kunlog_Storage_V1_LoggedIndexPart: SwiftProtobuf.Message, 
 
 nonisolated extension Kunlog_Storage_V1_ShardState: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ShardState"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}metadata_index\0\u{1}recent\0\u{1}pending\0\u{1}prepared\0\u{3}decision_index\0\u{1}fences\0\u{1}arrivals\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}metadata_index\0\u{1}recent\0\u{1}pending\0\u{1}prepared\0\u{3}decision_index\0\u{1}fences\0\u{1}arrivals\0\u{1}roster\0\u{1}outcomes\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2765,12 +2881,18 @@ nonisolated extension Kunlog_Storage_V1_ShardState: SwiftProtobuf.Message, Swift
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.decisionIndex) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.fences) }()
       case 7: try { try decoder.decodeRepeatedMessageField(value: &self.arrivals) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._roster) }()
+      case 9: try { try decoder.decodeRepeatedMessageField(value: &self.outcomes) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.metadataIndex != 0 {
       try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 1)
     }
@@ -2792,6 +2914,12 @@ nonisolated extension Kunlog_Storage_V1_ShardState: SwiftProtobuf.Message, Swift
     if !self.arrivals.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.arrivals, fieldNumber: 7)
     }
+    try { if let v = self._roster {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
+    if !self.outcomes.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.outcomes, fieldNumber: 9)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2803,6 +2931,58 @@ nonisolated extension Kunlog_Storage_V1_ShardState: SwiftProtobuf.Message, Swift
     if lhs.decisionIndex != rhs.decisionIndex {return false}
     if lhs.fences != rhs.fences {return false}
     if lhs.arrivals != rhs.arrivals {return false}
+    if lhs._roster != rhs._roster {return false}
+    if lhs.outcomes != rhs.outcomes {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_CommitOutcome: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".CommitOutcome"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}epoch\0\u{1}slot\0\u{1}sequence\0\u{1}index\0\u{1}affected\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.slot) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
+      case 5: try { try decoder.decodeRepeatedUInt64Field(value: &self.affected) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 1)
+    }
+    if self.slot != 0 {
+      try visitor.visitSingularUInt32Field(value: self.slot, fieldNumber: 2)
+    }
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 3)
+    }
+    if self.index != 0 {
+      try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 4)
+    }
+    if !self.affected.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.affected, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_CommitOutcome, rhs: Kunlog_Storage_V1_CommitOutcome) -> Bool {
+    if lhs.epoch != rhs.epoch {return false}
+    if lhs.slot != rhs.slot {return false}
+    if lhs.sequence != rhs.sequence {return false}
+    if lhs.index != rhs.index {return false}
+    if lhs.affected != rhs.affected {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -424,7 +424,7 @@ package nonisolated struct Kunlog_Storage_V1_AdvisoryLock: Sendable {
   /// Release it.
   package var releases: Bool = false
 
-  /// The transaction had the lock under another leader.
+  /// The transaction had the lock under another leader. Only without an epoch.
   package var reclaims: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -610,6 +610,18 @@ package nonisolated struct Kunlog_Storage_V1_ExecuteRequest: @unchecked Sendable
   /// Clears the value of `prepare`. Subsequent reads from it will return its default value.
   package mutating func clearPrepare() {_uniqueStorage()._prepare = nil}
 
+  /// With `session.epoch`: the ticket of a commit, see CommitRequest. The first request of a transaction and requests
+  /// for advisory locks have only a sequence, by which the shard recognizes those that were overtaken.
+  package var slot: UInt32 {
+    get {_storage._slot}
+    set {_uniqueStorage()._slot = newValue}
+  }
+
+  package var sequence: UInt64 {
+    get {_storage._sequence}
+    set {_uniqueStorage()._sequence = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -722,6 +734,16 @@ package nonisolated struct Kunlog_Storage_V1_SeriesRequest: @unchecked Sendable 
   /// Clears the value of `prepare`. Subsequent reads from it will return its default value.
   package mutating func clearPrepare() {_uniqueStorage()._prepare = nil}
 
+  package var slot: UInt32 {
+    get {_storage._slot}
+    set {_uniqueStorage()._slot = newValue}
+  }
+
+  package var sequence: UInt64 {
+    get {_storage._sequence}
+    set {_uniqueStorage()._sequence = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -780,6 +802,9 @@ package nonisolated struct Kunlog_Storage_V1_SessionContext: Sendable {
 
   /// default_text_search_config and the three thresholds of pg_trgm, with blanks between them; empty: the defaults.
   package var searchSettings: String = String()
+
+  /// The epoch of the compute node's loop in which the session acts; 0: the cluster is below feature level 18.
+  package var epoch: UInt64 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -970,6 +995,9 @@ package nonisolated struct Kunlog_Storage_V1_SQLFailure: Sendable {
   /// The shard has lost the transaction. The client can only start a new one.
   package var transactionLost: Bool = false
 
+  /// The epoch of the request, if it is refused because that epoch has ended.
+  package var fencedEpoch: UInt64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -984,6 +1012,9 @@ package nonisolated struct Kunlog_Storage_V1_NotLeader: Sendable {
   package var leaderNodeID: UInt64 = 0
 
   package var leaderAddress: String = String()
+
+  /// The replica has proposed nothing of the request. Otherwise its commit may be in the log.
+  package var isUnproposed: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1025,6 +1056,14 @@ package nonisolated struct Kunlog_Storage_V1_CommitRequest: Sendable {
   package var hasClock: Bool {self._clock != nil}
   /// Clears the value of `clock`. Subsequent reads from it will return its default value.
   package mutating func clearClock() {self._clock = nil}
+
+  /// The commit's ticket; epoch 0: none. The shard keeps the last outcome of each slot. A higher sequence in the same slot
+  /// acknowledges that outcome.
+  package var epoch: UInt64 = 0
+
+  package var slot: UInt32 = 0
+
+  package var sequence: UInt64 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1084,6 +1123,9 @@ package nonisolated struct Kunlog_Storage_V1_CommitResponse: Sendable {
   /// Clears the value of `clock`. Subsequent reads from it will return its default value.
   package mutating func clearClock() {self._clock = nil}
 
+  /// From `Resolve`: the rows that each fragment has changed.
+  package var affected: [UInt64] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -1099,6 +1141,154 @@ package nonisolated struct Kunlog_Storage_V1_CommitResponse: Sendable {
   package init() {}
 
   fileprivate var _clock: Kunlog_Storage_V1_Timestamp? = nil
+}
+
+/// The epochs of compute nodes as of a metadata index. Other epochs up to `last` are retired.
+package nonisolated struct Kunlog_Storage_V1_EpochRoster: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var metadataIndex: UInt64 = 0
+
+  package var last: UInt64 = 0
+
+  package var live: [UInt64] = []
+
+  package var fenced: [UInt64] = []
+
+  /// Requests of sessions without an epoch are refused.
+  package var requiresEpochs: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Storage_V1_FenceRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var clusterID: Data = Data()
+
+  package var shardID: UInt32 = 0
+
+  /// The caller's.
+  package var epoch: UInt64 = 0
+
+  /// If set, the answer comes once it is in the shard's log.
+  package var roster: Kunlog_Storage_V1_EpochRoster {
+    get {_roster ?? Kunlog_Storage_V1_EpochRoster()}
+    set {_roster = newValue}
+  }
+  /// Returns true if `roster` has been explicitly set.
+  package var hasRoster: Bool {self._roster != nil}
+  /// Clears the value of `roster`. Subsequent reads from it will return its default value.
+  package mutating func clearRoster() {self._roster = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _roster: Kunlog_Storage_V1_EpochRoster? = nil
+}
+
+package nonisolated struct Kunlog_Storage_V1_FenceResponse: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var notLeader: Kunlog_Storage_V1_NotLeader {
+    get {_notLeader ?? Kunlog_Storage_V1_NotLeader()}
+    set {_notLeader = newValue}
+  }
+  /// Returns true if `notLeader` has been explicitly set.
+  package var hasNotLeader: Bool {self._notLeader != nil}
+  /// Clears the value of `notLeader`. Subsequent reads from it will return its default value.
+  package mutating func clearNotLeader() {self._notLeader = nil}
+
+  /// The caller's epoch has ended.
+  package var isFenced: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _notLeader: Kunlog_Storage_V1_NotLeader? = nil
+}
+
+/// The advisory locks of a session.
+package nonisolated struct Kunlog_Storage_V1_AdvisoryHolder: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var transactionID: Data = Data()
+
+  package var epoch: UInt64 = 0
+
+  /// Of its last request.
+  package var sequence: UInt64 = 0
+
+  package var locks: [Kunlog_Storage_V1_AdvisoryLock] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Storage_V1_AdvisoryLocksRequest: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var clusterID: Data = Data()
+
+  package var shardID: UInt32 = 0
+
+  /// The caller's.
+  package var epoch: UInt64 = 0
+
+  /// Not 0: `holders` are all of the cluster, collected after this leader had named its term.
+  package var term: UInt64 = 0
+
+  package var holders: [Kunlog_Storage_V1_AdvisoryHolder] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+package nonisolated struct Kunlog_Storage_V1_AdvisoryLocksResponse: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var notLeader: Kunlog_Storage_V1_NotLeader {
+    get {_notLeader ?? Kunlog_Storage_V1_NotLeader()}
+    set {_notLeader = newValue}
+  }
+  /// Returns true if `notLeader` has been explicitly set.
+  package var hasNotLeader: Bool {self._notLeader != nil}
+  /// Clears the value of `notLeader`. Subsequent reads from it will return its default value.
+  package mutating func clearNotLeader() {self._notLeader = nil}
+
+  package var isFenced: Bool = false
+
+  package var term: UInt64 = 0
+
+  /// The leader knows all holders, and grants locks.
+  package var isRestored: Bool = false
+
+  /// The owners of the caller's epoch.
+  package var transactionIds: [Data] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _notLeader: Kunlog_Storage_V1_NotLeader? = nil
 }
 
 /// The id of a transaction over several shards (gtid), see kunlog.metadata.v1.GlobalTransactionID.
@@ -2177,7 +2367,7 @@ nonisolated extension Kunlog_Storage_V1_AdvisoryLock: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ExecuteRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0\u{1}prepare\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}fragments\0\u{1}commit\0\u{3}read_only\0\u{3}repeatable_read\0\u{1}session\0\u{3}lock_timeout_milliseconds\0\u{1}continues\0\u{1}savepoints\0\u{3}rollback_to_savepoint\0\u{1}snapshot\0\u{1}serializable\0\u{3}read_at\0\u{3}is_unasked\0\u{3}reads_newest\0\u{3}clock_question\0\u{1}clock\0\u{3}asked_term\0\u{3}replica_point\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0")
 
   fileprivate class _StorageClass {
     var _clusterID: Data = Data()
@@ -2203,6 +2393,8 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
     var _askedTerm: UInt64 = 0
     var _replicaPoint: Kunlog_Storage_V1_ReplicaPoint? = nil
     var _prepare: Kunlog_Storage_V1_PrepareRequest? = nil
+    var _slot: UInt32 = 0
+    var _sequence: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2236,6 +2428,8 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       _askedTerm = source._askedTerm
       _replicaPoint = source._replicaPoint
       _prepare = source._prepare
+      _slot = source._slot
+      _sequence = source._sequence
     }
   }
 
@@ -2277,6 +2471,8 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         case 21: try { try decoder.decodeSingularUInt64Field(value: &_storage._askedTerm) }()
         case 22: try { try decoder.decodeSingularMessageField(value: &_storage._replicaPoint) }()
         case 23: try { try decoder.decodeSingularMessageField(value: &_storage._prepare) }()
+        case 24: try { try decoder.decodeSingularUInt32Field(value: &_storage._slot) }()
+        case 25: try { try decoder.decodeSingularUInt64Field(value: &_storage._sequence) }()
         default: break
         }
       }
@@ -2358,6 +2554,12 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
       try { if let v = _storage._prepare {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 23)
       } }()
+      if _storage._slot != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._slot, fieldNumber: 24)
+      }
+      if _storage._sequence != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._sequence, fieldNumber: 25)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2390,6 +2592,8 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
         if _storage._askedTerm != rhs_storage._askedTerm {return false}
         if _storage._replicaPoint != rhs_storage._replicaPoint {return false}
         if _storage._prepare != rhs_storage._prepare {return false}
+        if _storage._slot != rhs_storage._slot {return false}
+        if _storage._sequence != rhs_storage._sequence {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -2441,7 +2645,7 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SeriesRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0\u{1}prepare\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}plan\0\u{1}definition\0\u{3}metadata_index\0\u{3}transaction_id\0\u{1}parameters\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}read_at\0\u{1}clock\0\u{1}savepoints\0\u{3}further_parameters\0\u{1}prepare\0\u{1}slot\0\u{1}sequence\0")
 
   fileprivate class _StorageClass {
     var _plan: UInt32 = 0
@@ -2456,6 +2660,8 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
     var _savepoints: [UInt32] = []
     var _furtherParameters: [Data] = []
     var _prepare: Kunlog_Storage_V1_PrepareRequest? = nil
+    var _slot: UInt32 = 0
+    var _sequence: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -2478,6 +2684,8 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       _savepoints = source._savepoints
       _furtherParameters = source._furtherParameters
       _prepare = source._prepare
+      _slot = source._slot
+      _sequence = source._sequence
     }
   }
 
@@ -2508,6 +2716,8 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
         case 10: try { try decoder.decodeRepeatedUInt32Field(value: &_storage._savepoints) }()
         case 11: try { try decoder.decodeRepeatedBytesField(value: &_storage._furtherParameters) }()
         case 12: try { try decoder.decodeSingularMessageField(value: &_storage._prepare) }()
+        case 13: try { try decoder.decodeSingularUInt32Field(value: &_storage._slot) }()
+        case 14: try { try decoder.decodeSingularUInt64Field(value: &_storage._sequence) }()
         default: break
         }
       }
@@ -2556,6 +2766,12 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
       try { if let v = _storage._prepare {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
       } }()
+      if _storage._slot != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._slot, fieldNumber: 13)
+      }
+      if _storage._sequence != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._sequence, fieldNumber: 14)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -2577,6 +2793,8 @@ nonisolated extension Kunlog_Storage_V1_SeriesRequest: SwiftProtobuf.Message, Sw
         if _storage._savepoints != rhs_storage._savepoints {return false}
         if _storage._furtherParameters != rhs_storage._furtherParameters {return false}
         if _storage._prepare != rhs_storage._prepare {return false}
+        if _storage._slot != rhs_storage._slot {return false}
+        if _storage._sequence != rhs_storage._sequence {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -2628,7 +2846,7 @@ nonisolated extension Kunlog_Storage_V1_SnapshotPoint: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SessionContext"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0\u{3}search_settings\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_time_microseconds\0\u{3}statement_time_microseconds\0\u{3}time_zone\0\u{1}user\0\u{1}database\0\u{3}date_style\0\u{3}interval_style\0\u{3}bytea_output\0\u{3}extra_float_digits\0\u{3}session_user\0\u{3}work_memory_bytes\0\u{3}search_settings\0\u{1}epoch\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2648,6 +2866,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
       case 10: try { try decoder.decodeSingularStringField(value: &self.sessionUser) }()
       case 11: try { try decoder.decodeSingularUInt64Field(value: &self.workMemoryBytes) }()
       case 12: try { try decoder.decodeSingularStringField(value: &self.searchSettings) }()
+      case 13: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
       default: break
       }
     }
@@ -2690,6 +2909,9 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if !self.searchSettings.isEmpty {
       try visitor.visitSingularStringField(value: self.searchSettings, fieldNumber: 12)
     }
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 13)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2706,6 +2928,7 @@ nonisolated extension Kunlog_Storage_V1_SessionContext: SwiftProtobuf.Message, S
     if lhs.sessionUser != rhs.sessionUser {return false}
     if lhs.workMemoryBytes != rhs.workMemoryBytes {return false}
     if lhs.searchSettings != rhs.searchSettings {return false}
+    if lhs.epoch != rhs.epoch {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -2949,7 +3172,7 @@ nonisolated extension Kunlog_Storage_V1_FragmentDone: SwiftProtobuf.Message, Swi
 
 nonisolated extension Kunlog_Storage_V1_SQLFailure: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SQLFailure"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}sql_state\0\u{1}message\0\u{1}detail\0\u{1}hint\0\u{1}fragment\0\u{3}constraint_kind\0\u{3}tablet_id\0\u{1}columns\0\u{3}constraint_name\0\u{3}parameter_row\0\u{3}failing_row\0\u{3}transaction_lost\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}sql_state\0\u{1}message\0\u{1}detail\0\u{1}hint\0\u{1}fragment\0\u{3}constraint_kind\0\u{3}tablet_id\0\u{1}columns\0\u{3}constraint_name\0\u{3}parameter_row\0\u{3}failing_row\0\u{3}transaction_lost\0\u{3}fenced_epoch\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2969,6 +3192,7 @@ nonisolated extension Kunlog_Storage_V1_SQLFailure: SwiftProtobuf.Message, Swift
       case 10: try { try decoder.decodeSingularUInt32Field(value: &self.parameterRow) }()
       case 11: try { try decoder.decodeSingularBytesField(value: &self.failingRow) }()
       case 12: try { try decoder.decodeSingularBoolField(value: &self.transactionLost) }()
+      case 13: try { try decoder.decodeSingularUInt64Field(value: &self.fencedEpoch) }()
       default: break
       }
     }
@@ -3011,6 +3235,9 @@ nonisolated extension Kunlog_Storage_V1_SQLFailure: SwiftProtobuf.Message, Swift
     if self.transactionLost != false {
       try visitor.visitSingularBoolField(value: self.transactionLost, fieldNumber: 12)
     }
+    if self.fencedEpoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.fencedEpoch, fieldNumber: 13)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3027,6 +3254,7 @@ nonisolated extension Kunlog_Storage_V1_SQLFailure: SwiftProtobuf.Message, Swift
     if lhs.parameterRow != rhs.parameterRow {return false}
     if lhs.failingRow != rhs.failingRow {return false}
     if lhs.transactionLost != rhs.transactionLost {return false}
+    if lhs.fencedEpoch != rhs.fencedEpoch {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -3034,7 +3262,7 @@ nonisolated extension Kunlog_Storage_V1_SQLFailure: SwiftProtobuf.Message, Swift
 
 nonisolated extension Kunlog_Storage_V1_NotLeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".NotLeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}leader_node_id\0\u{3}leader_address\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}leader_node_id\0\u{3}leader_address\0\u{3}is_unproposed\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3044,6 +3272,7 @@ nonisolated extension Kunlog_Storage_V1_NotLeader: SwiftProtobuf.Message, SwiftP
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.leaderNodeID) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.leaderAddress) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isUnproposed) }()
       default: break
       }
     }
@@ -3056,12 +3285,16 @@ nonisolated extension Kunlog_Storage_V1_NotLeader: SwiftProtobuf.Message, SwiftP
     if !self.leaderAddress.isEmpty {
       try visitor.visitSingularStringField(value: self.leaderAddress, fieldNumber: 2)
     }
+    if self.isUnproposed != false {
+      try visitor.visitSingularBoolField(value: self.isUnproposed, fieldNumber: 3)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_NotLeader, rhs: Kunlog_Storage_V1_NotLeader) -> Bool {
     if lhs.leaderNodeID != rhs.leaderNodeID {return false}
     if lhs.leaderAddress != rhs.leaderAddress {return false}
+    if lhs.isUnproposed != rhs.isUnproposed {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -3104,7 +3337,7 @@ nonisolated extension Kunlog_Storage_V1_StaleRoute: SwiftProtobuf.Message, Swift
 
 nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".CommitRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}transaction_id\0\u{1}clock\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{3}transaction_id\0\u{1}clock\0\u{1}epoch\0\u{1}slot\0\u{1}sequence\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3116,6 +3349,9 @@ nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, Sw
       case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.transactionID) }()
       case 4: try { try decoder.decodeSingularMessageField(value: &self._clock) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.slot) }()
+      case 7: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
       default: break
       }
     }
@@ -3138,6 +3374,15 @@ nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, Sw
     try { if let v = self._clock {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
     } }()
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 5)
+    }
+    if self.slot != 0 {
+      try visitor.visitSingularUInt32Field(value: self.slot, fieldNumber: 6)
+    }
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -3146,6 +3391,9 @@ nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, Sw
     if lhs.shardID != rhs.shardID {return false}
     if lhs.transactionID != rhs.transactionID {return false}
     if lhs._clock != rhs._clock {return false}
+    if lhs.epoch != rhs.epoch {return false}
+    if lhs.slot != rhs.slot {return false}
+    if lhs.sequence != rhs.sequence {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -3153,7 +3401,7 @@ nonisolated extension Kunlog_Storage_V1_CommitRequest: SwiftProtobuf.Message, Sw
 
 nonisolated extension Kunlog_Storage_V1_CommitResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".CommitResponse"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}committed_index\0\u{1}failure\0\u{3}not_leader\0\u{3}unknown_transaction\0\u{1}clock\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}committed_index\0\u{1}failure\0\u{3}not_leader\0\u{3}unknown_transaction\0\u{1}clock\0\u{1}affected\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -3204,6 +3452,7 @@ nonisolated extension Kunlog_Storage_V1_CommitResponse: SwiftProtobuf.Message, S
         }
       }()
       case 5: try { try decoder.decodeSingularMessageField(value: &self._clock) }()
+      case 6: try { try decoder.decodeRepeatedUInt64Field(value: &self.affected) }()
       default: break
       }
     }
@@ -3236,12 +3485,303 @@ nonisolated extension Kunlog_Storage_V1_CommitResponse: SwiftProtobuf.Message, S
     try { if let v = self._clock {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
     } }()
+    if !self.affected.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.affected, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: Kunlog_Storage_V1_CommitResponse, rhs: Kunlog_Storage_V1_CommitResponse) -> Bool {
     if lhs.kind != rhs.kind {return false}
     if lhs._clock != rhs._clock {return false}
+    if lhs.affected != rhs.affected {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_EpochRoster: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".EpochRoster"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}metadata_index\0\u{1}last\0\u{1}live\0\u{1}fenced\0\u{3}requires_epochs\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.last) }()
+      case 3: try { try decoder.decodeRepeatedUInt64Field(value: &self.live) }()
+      case 4: try { try decoder.decodeRepeatedUInt64Field(value: &self.fenced) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.requiresEpochs) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.metadataIndex != 0 {
+      try visitor.visitSingularUInt64Field(value: self.metadataIndex, fieldNumber: 1)
+    }
+    if self.last != 0 {
+      try visitor.visitSingularUInt64Field(value: self.last, fieldNumber: 2)
+    }
+    if !self.live.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.live, fieldNumber: 3)
+    }
+    if !self.fenced.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.fenced, fieldNumber: 4)
+    }
+    if self.requiresEpochs != false {
+      try visitor.visitSingularBoolField(value: self.requiresEpochs, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_EpochRoster, rhs: Kunlog_Storage_V1_EpochRoster) -> Bool {
+    if lhs.metadataIndex != rhs.metadataIndex {return false}
+    if lhs.last != rhs.last {return false}
+    if lhs.live != rhs.live {return false}
+    if lhs.fenced != rhs.fenced {return false}
+    if lhs.requiresEpochs != rhs.requiresEpochs {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_FenceRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".FenceRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}epoch\0\u{1}roster\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._roster) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.clusterID.isEmpty {
+      try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
+    }
+    if self.shardID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 2)
+    }
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 3)
+    }
+    try { if let v = self._roster {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_FenceRequest, rhs: Kunlog_Storage_V1_FenceRequest) -> Bool {
+    if lhs.clusterID != rhs.clusterID {return false}
+    if lhs.shardID != rhs.shardID {return false}
+    if lhs.epoch != rhs.epoch {return false}
+    if lhs._roster != rhs._roster {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_FenceResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".FenceResponse"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}not_leader\0\u{3}is_fenced\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._notLeader) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isFenced) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._notLeader {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if self.isFenced != false {
+      try visitor.visitSingularBoolField(value: self.isFenced, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_FenceResponse, rhs: Kunlog_Storage_V1_FenceResponse) -> Bool {
+    if lhs._notLeader != rhs._notLeader {return false}
+    if lhs.isFenced != rhs.isFenced {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_AdvisoryHolder: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".AdvisoryHolder"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}transaction_id\0\u{1}epoch\0\u{1}sequence\0\u{1}locks\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.transactionID) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.sequence) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.locks) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.transactionID.isEmpty {
+      try visitor.visitSingularBytesField(value: self.transactionID, fieldNumber: 1)
+    }
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 2)
+    }
+    if self.sequence != 0 {
+      try visitor.visitSingularUInt64Field(value: self.sequence, fieldNumber: 3)
+    }
+    if !self.locks.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.locks, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_AdvisoryHolder, rhs: Kunlog_Storage_V1_AdvisoryHolder) -> Bool {
+    if lhs.transactionID != rhs.transactionID {return false}
+    if lhs.epoch != rhs.epoch {return false}
+    if lhs.sequence != rhs.sequence {return false}
+    if lhs.locks != rhs.locks {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_AdvisoryLocksRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".AdvisoryLocksRequest"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{3}shard_id\0\u{1}epoch\0\u{1}term\0\u{1}holders\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.clusterID) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.shardID) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
+      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.term) }()
+      case 5: try { try decoder.decodeRepeatedMessageField(value: &self.holders) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.clusterID.isEmpty {
+      try visitor.visitSingularBytesField(value: self.clusterID, fieldNumber: 1)
+    }
+    if self.shardID != 0 {
+      try visitor.visitSingularUInt32Field(value: self.shardID, fieldNumber: 2)
+    }
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 3)
+    }
+    if self.term != 0 {
+      try visitor.visitSingularUInt64Field(value: self.term, fieldNumber: 4)
+    }
+    if !self.holders.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.holders, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_AdvisoryLocksRequest, rhs: Kunlog_Storage_V1_AdvisoryLocksRequest) -> Bool {
+    if lhs.clusterID != rhs.clusterID {return false}
+    if lhs.shardID != rhs.shardID {return false}
+    if lhs.epoch != rhs.epoch {return false}
+    if lhs.term != rhs.term {return false}
+    if lhs.holders != rhs.holders {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Kunlog_Storage_V1_AdvisoryLocksResponse: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".AdvisoryLocksResponse"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}not_leader\0\u{3}is_fenced\0\u{1}term\0\u{3}is_restored\0\u{3}transaction_ids\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._notLeader) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isFenced) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.term) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isRestored) }()
+      case 5: try { try decoder.decodeRepeatedBytesField(value: &self.transactionIds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._notLeader {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if self.isFenced != false {
+      try visitor.visitSingularBoolField(value: self.isFenced, fieldNumber: 2)
+    }
+    if self.term != 0 {
+      try visitor.visitSingularUInt64Field(value: self.term, fieldNumber: 3)
+    }
+    if self.isRestored != false {
+      try visitor.visitSingularBoolField(value: self.isRestored, fieldNumber: 4)
+    }
+    if !self.transactionIds.isEmpty {
+      try visitor.visitRepeatedBytesField(value: self.transactionIds, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: Kunlog_Storage_V1_AdvisoryLocksResponse, rhs: Kunlog_Storage_V1_AdvisoryLocksResponse) -> Bool {
+    if lhs._notLeader != rhs._notLeader {return false}
+    if lhs.isFenced != rhs.isFenced {return false}
+    if lhs.term != rhs.term {return false}
+    if lhs.isRestored != rhs.isRestored {return false}
+    if lhs.transactionIds != rhs.transactionIds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

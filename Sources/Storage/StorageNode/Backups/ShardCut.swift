@@ -40,7 +40,7 @@ package struct ShardCut {
     case .finish(let id, _, _): transactions.isPast(id)
     case .part(_, _, _, let isLast): isLast
     case .arrival, .fence: true
-    case .transactions, .schema, .abandoned, .mark: false
+    case .transactions, .schema, .abandoned, .mark, .roster, .cancellation: false
     }
   }
 }

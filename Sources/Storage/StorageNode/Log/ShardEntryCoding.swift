@@ -39,13 +39,21 @@ package struct ShardEntry: Equatable {
     case arrival(TabletID, ArrivalEntry)
     /// Changes nothing. Replicas that wait for this number take checksums here.
     case mark(UInt64)
+    /// No commits of the epochs that have ended follow.
+    case roster(EpochRoster)
+    /// No commit with this ticket follows.
+    case cancellation(CommitTicket)
   }
   /// A transaction that commits with an entry.
   package struct Member: Equatable {
     var id: TransactionName
     var affected: [UInt64]
+    /// That of the compute node's loop; 0: none.
+    var epoch: UInt64
+    var ticket: CommitTicket?
 
-    package init(id: TransactionName, affected: [UInt64]) {
+    package init(id: TransactionName, affected: [UInt64], epoch: UInt64 = 0, ticket: CommitTicket? = nil) {
+      (self.epoch, self.ticket) = (ticket?.epoch ?? epoch, ticket)
       self.id = id
       self.affected = affected
     }
@@ -116,6 +124,8 @@ extension ShardEntry {
       case .fence(let tablet, let fence): $0.fence = fence.message(tablet)
       case .arrival(let tablet, let arrival): $0.arrival = arrival.message(tablet)
       case .mark(let mark): $0.schema.mark = mark
+      case .roster(let roster): $0.roster = roster.wire
+      case .cancellation(let ticket): $0.cancellation = CommitOutcomes.Outcome(ticket, index: 0).wire
       case .schema(let metadataIndex, let changes):
         $0.schema.metadataIndex = metadataIndex
         $0.schema.changes = changes.map(TabletChangeCoding.message)
@@ -159,6 +169,8 @@ extension ShardEntry {
       kind = .fence(TabletID(rawValue: fence.tabletID), try FenceEntry(fence))
     case .arrival(let arrival):
       kind = .arrival(TabletID(rawValue: arrival.tabletID), try ArrivalEntry(arrival))
+    case .roster(let roster): kind = .roster(EpochRoster(wire: roster))
+    case .cancellation(let outcome): kind = .cancellation(CommitOutcomes.Outcome(wire: outcome).ticket)
     case .schema(let entry) where entry.mark != 0: kind = .mark(entry.mark)
     case .schema(let entry):
       kind = .schema(metadataIndex: entry.metadataIndex, try entry.changes.map(TabletChangeCoding.change))
@@ -196,6 +208,7 @@ extension ShardEntry {
         .with {
           $0.transactionID = Data(member.id.bytes)
           $0.affected = member.affected
+          ($0.epoch, $0.slot, $0.sequence) = (member.epoch, member.ticket?.slot ?? 0, member.ticket?.sequence ?? 0)
         }
       }
       $0.changesets = try changesets.map(message)
@@ -206,7 +219,9 @@ extension ShardEntry {
   static func body(of entry: Kunlog_Storage_V1_TransactionEntry) throws -> Body {
     Body(
       members: entry.transactions.map {
-        Member(id: TransactionName(Array($0.transactionID)), affected: $0.affected)
+        Member(
+          id: TransactionName(Array($0.transactionID)), affected: $0.affected, epoch: $0.epoch,
+          ticket: $0.sequence == 0 ? nil : CommitTicket(epoch: $0.epoch, slot: $0.slot, sequence: $0.sequence))
       },
       changesets: try entry.changesets.map(changeset),
       preparation: entry.hasPreparation ? preparation(entry.preparation) : nil)
@@ -249,7 +264,8 @@ extension ShardEntry {
 package struct ShardState: Equatable, Sendable {
   /// The metadata index of the last schema entry.
   package var metadataIndex: UInt64 = 0
-  package var recent = RecentTransactions()
+  package var recent = CommitsBeforeEpochs()
+  package var outcomes = CommitOutcomes()
   package var parts = TransactionParts()
   /// Prepared transactions that are not decided yet.
   var prepared: [GlobalTransactionID: PreparedTransaction] = [:]
@@ -261,7 +277,7 @@ package struct ShardState: Equatable, Sendable {
   package var arrivals: [TabletID: TabletArrival] = [:]
 
   package init(
-    metadataIndex: UInt64 = 0, recent: RecentTransactions = RecentTransactions(),
+    metadataIndex: UInt64 = 0, recent: CommitsBeforeEpochs = CommitsBeforeEpochs(),
     parts: TransactionParts = TransactionParts(), prepared: [GlobalTransactionID: PreparedTransaction] = [:],
     decisionIndex: UInt64 = 0, fences: [TabletID: TabletFence] = [:], arrivals: [TabletID: TabletArrival] = [:]
   ) {
@@ -302,6 +318,8 @@ extension ShardState {
           $0.affected = transaction.affected
         }
       }
+      if outcomes.roster != EpochRoster() { $0.roster = outcomes.roster.wire }
+      $0.outcomes = outcomes.all.map(\.wire)
       $0.pending = try parts.all.map { key, parts in
         try .with {
           $0.nodeID = key.nodeID
@@ -332,10 +350,12 @@ extension ShardState {
     decisionIndex = message.decisionIndex
     for transaction in message.recent {
       recent.append(
-        RecentTransactions.Transaction(
+        CommitsBeforeEpochs.Transaction(
           id: TransactionName(Array(transaction.transactionID)), index: transaction.index,
           affected: transaction.affected))
     }
+    outcomes.apply(EpochRoster(wire: message.roster))
+    for outcome in message.outcomes { outcomes.apply(CommitOutcomes.Outcome(wire: outcome)) }
     for pending in message.pending where !pending.pieces.isEmpty {
       parts.restore(
         TransactionParts.Key(nodeID: pending.nodeID, life: pending.life, transaction: pending.transaction),

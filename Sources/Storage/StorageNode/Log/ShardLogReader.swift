@@ -68,7 +68,7 @@ struct ShardLogReader: Sendable {
       parts.abandon(
         TransactionParts.Key(nodeID: entry.origin.nodeID, life: entry.origin.life, transaction: transaction))
       return .none
-    case .fence, .arrival, .mark: return .none
+    case .fence, .arrival, .mark, .roster, .cancellation: return .none
     }
   }
 

@@ -89,6 +89,10 @@ extension ShardStateMachine {
     try entry(.schema(metadataIndex: metadataIndex, changes))
   }
 
+  func rosterEntry(_ roster: EpochRoster) throws -> [UInt8] { try entry(.roster(roster), after: roster.metadataIndex) }
+
+  func cancellationEntry(_ ticket: CommitTicket) throws -> [UInt8] { try entry(.cancellation(ticket)) }
+
   /// Makes an entry at which replicas take checksums.
   func markEntry(_ mark: UInt64) throws -> [UInt8] { try entry(.mark(mark)) }
 }

@@ -6,8 +6,8 @@ import Replica
 import SQLTypes
 import StorageEngine
 
-/// The replicated state of a shard: the engine's tablets, the metadata index of their schema, and the transactions that
-/// committed last.
+/// The replicated state of a shard: the engine's tablets, the metadata index of their schema, and the outcomes
+/// of commits.
 ///
 /// For an entry that this replica has proposed itself, the transaction is still open in the engine and is committed
 /// there. The changes of other entries are applied. The engine's checkpoint contains the rest of the state. After a
@@ -271,6 +271,12 @@ package final class ShardStateMachine: StateMachine {
       for case .drop(let tablet) in changes { state.dropped(tablet) }
       return .engine(.schema(changes, index: entry.index))
     case .mark(let mark): return .mark(mark)
+    case .roster(let roster):
+      state.outcomes.apply(roster)
+      return .kept
+    case .cancellation(let ticket):
+      state.outcomes.apply(CommitOutcomes.Outcome(ticket, index: 0))
+      return .kept
     case .fence(let tablet, let fence):
       guard state.apply(fence, to: tablet, at: entry.index) else { return .void }
       return fence.action == .writes ? .departing(tablet, epoch: fence.epoch) : .kept
@@ -472,9 +478,12 @@ package final class ShardStateMachine: StateMachine {
 
   private func remember(_ members: [ShardEntry.Member], _ index: UInt64) {
     committedTransactions &+= UInt64(members.count)
-    for member in members where !member.id.bytes.isEmpty {
-      state.recent.append(
-        RecentTransactions.Transaction(id: member.id, index: index, affected: member.affected))
+    for member in members {
+      if let ticket = member.ticket {
+        state.outcomes.apply(CommitOutcomes.Outcome(ticket, index: index, affected: member.affected))
+      } else if !member.id.bytes.isEmpty {
+        state.recent.append(CommitsBeforeEpochs.Transaction(id: member.id, index: index, affected: member.affected))
+      }
     }
   }
 

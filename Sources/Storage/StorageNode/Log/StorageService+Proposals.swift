@@ -38,7 +38,7 @@ extension StorageService {
       throw .failed("\(error)")
     }
     do throws(ReplicaError) {
-      return try await replica.propose(payload)
+      return try await epochs.propose(payload, of: body.members)
     } catch {
       await failed(error, sequence, id)
       throw error
@@ -85,7 +85,7 @@ extension StorageService {
       throw error as? ReplicaError ?? .failed("\(error)")
     }
     do throws(ReplicaError) {
-      let index = try await proposePart(last.payload, in: leadership)
+      let index = try await proposePart(last.payload, of: body.members, in: leadership)
       if index > 0 { return index }
     } catch {
       await failed(error, last.sequence, id)
@@ -122,12 +122,14 @@ extension StorageService {
   }
 
   /// Proposes a part and waits for its commit. Tries again while the replica is overloaded.
-  private func proposePart(_ payload: [UInt8], in leadership: UInt64) async throws(ReplicaError) -> UInt64 {
+  private func proposePart(_ payload: [UInt8], of members: [ShardEntry.Member] = [], in leadership: UInt64)
+    async throws(ReplicaError) -> UInt64
+  {
     let deadline = Loop.now + UInt64(Self.partPatienceMilliseconds) * 1_000_000
     while true {
       guard isLeading(leadership) else { throw .lostLeadership }
       do throws(ReplicaError) {
-        return try await replica.propose(payload)
+        return try await epochs.propose(payload, of: members)
       } catch {
         guard case .overloaded = error, Loop.now < deadline else { throw error }
         try? await loopSleep(milliseconds: 20)

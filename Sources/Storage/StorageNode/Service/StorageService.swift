@@ -30,6 +30,8 @@ final class StorageService {
   let moves: MoveDesk
   let clock: ShardClock
   let fullsync: FullsyncGate
+  let epochs: ShardEpochs
+  private(set) var advisoryLocks: AdvisoryLockKeeper!
   private(set) var batcher: WriteBatcher!
   private(set) var streams: StreamSource!
   /// Running single writes. A retry waits for the original.
@@ -44,10 +46,7 @@ final class StorageService {
   private var tidier: LoopTimer?
   private var readCounter: UInt64 = 0
   /// When this replica began to lead, on the loop's clock.
-  private var leadingSince: UInt64 = 0
-  /// How long a new leader gives no advisory locks, except to sessions that had them. These notice the change within a
-  /// second.
-  private static let reclaimMilliseconds: UInt64 = 2000
+  private(set) var leadingSince: UInt64 = 0
 
   init(
     configuration: StorageNodeConfiguration, feed: any MetadataFeed, machine: ShardStateMachine,
@@ -65,6 +64,7 @@ final class StorageService {
     fullsync = FullsyncGate(configuration.shardID, feed: feed, replica: replica)
     clock = machine.clock
     clock.metadataIndex = { max(feed.image.index, machine.state.decisionIndex) }
+    epochs = ShardEpochs(feed: feed, machine: machine, replica: replica)
     transactions = OpenTransactions(engine: machine.engine)
     prepared = PreparedTransactions(machine: machine, feed: feed, replica: replica, open: transactions)
     batcher = WriteBatcher(
@@ -75,6 +75,11 @@ final class StorageService {
       confirm: { () async throws(ReplicaError) in try await replica.readIndex() },
       areRowsLocked: { [self] in engine.hasLockedRows($0, besides: briefTransactions) })
     streams = StreamSource(self)
+    advisoryLocks = AdvisoryLockKeeper(self)
+    epochs.onChange = { [self] in
+      transactions.rollbackEnded(epochs.roster)
+      advisoryLocks.releaseRetired()
+    }
     let noteDepartures: @LoopActor () -> Void = { [weak self] in
       guard let self else { return }
       // A follower's metadata may be older than its log.
@@ -92,6 +97,7 @@ final class StorageService {
   func register(on server: RPCServer) {
     moves.register(on: server)
     streams.register(on: server)
+    registerEpochs(on: server)
     server.handleStream(StorageMethods.execute) { [self] request, writer, context, end in
       do throws(RPCError) {
         try check(request.clusterID, request.shardID)
@@ -108,7 +114,7 @@ final class StorageService {
     server.handle(StorageMethods.commit) { [self] request, _ in
       try check(request.clusterID, request.shardID)
       clock.observe(Timestamp(wire: request.clock))
-      var response = await commit(TransactionName(Array(request.transactionID)))
+      var response = await commit(TransactionName(Array(request.transactionID)), request.ticket)
       if let error = await confirm(response.committedIndex) { response.failure = Failures.message(error) }
       response.clock = clock.last.wire
       return response
@@ -138,9 +144,9 @@ final class StorageService {
     }
     server.handle(StorageMethods.rollback) { [self] request, _ in
       try check(request.clusterID, request.shardID)
-      if let entry = transactions[TransactionName(Array(request.transactionID))] {
-        await transactions.rollback(entry)
-      }
+      let id = TransactionName(Array(request.transactionID))
+      advisoryLocks.remove(id)
+      if let entry = transactions[id] { await transactions.rollback(entry) }
       return Kunlog_Storage_V1_RollbackResponse()
     }
     server.handle(StorageMethods.keepAlive) { [self] request, context in
@@ -156,6 +162,22 @@ final class StorageService {
     server.handle(StorageMethods.status) { [self] request, _ in
       if request.missesLeader { replica.wake() }
       return request.onlySpace ? space() : await status(usage: request.usage)
+    }
+  }
+
+  private func registerEpochs(on server: RPCServer) {
+    server.handle(StorageMethods.resolve) { [self] request, _ in
+      try check(request.clusterID, request.shardID)
+      guard let ticket = request.ticket else { throw RPCError(.invalidArgument, "the request has no ticket") }
+      return await resolve(ticket, of: TransactionName(Array(request.transactionID)))
+    }
+    server.handle(StorageMethods.fence) { [self] request, _ in
+      try check(request.clusterID, request.shardID)
+      return await fence(request)
+    }
+    server.handle(StorageMethods.advisoryLocks) { [self] request, _ in
+      try check(request.clusterID, request.shardID)
+      return try await advisoryLocks.answer(request)
     }
   }
 
@@ -192,21 +214,15 @@ final class StorageService {
   }
 
   func leadershipChanged(_ isLeader: Bool) {
+    advisoryLocks.leadershipChanged()
     if isLeader {
       leadingSince = Loop.now
+      epochs.beganLeading()
     } else {
       transactions.forgetAll()
     }
     prepared.leadershipChanged(isLeader)
     moves.leadershipChanged(isLeader)
-  }
-
-  /// Waits until all sessions had time to reclaim the advisory locks that they had under the former leader.
-  func awaitReclaims() async {
-    let end = leadingSince + Self.reclaimMilliseconds * 1_000_000
-    while Loop.now < end, machine.isLeader {
-      try? await loopSleep(milliseconds: Int((end - Loop.now) / 1_000_000) + 1)
-    }
   }
 
   func stop() async {
@@ -253,23 +269,21 @@ final class StorageService {
 
   // MARK: Committing
 
-  /// Commits an open transaction, or returns the outcome of one that has ended.
-  private func commit(_ id: TransactionName) async -> Kunlog_Storage_V1_CommitResponse {
+  /// Commits an open transaction.
+  private func commit(_ id: TransactionName, _ ticket: CommitTicket?) async -> Kunlog_Storage_V1_CommitResponse {
     if let entry = transactions[id], entry.isBusy { await transactions.rested(entry) }
-    // The client asks about a single write whose answer it has lost or not awaited. If the write is being logged, its
-    // outcome is known soon; otherwise it is cancelled.
-    while batcher.isLogging(orGivesUp: id), machine.isLeader { try? await loopSleep(milliseconds: 5) }
-    guard machine.isLeader else { return .with { $0.notLeader = notLeader } }
-    if let done = machine.state.recent[id] { return .with { $0.committedIndex = done.index } }
-    guard let entry = transactions[id] else {
-      return await unknown(id)
-    }
+    guard let ticket else { return await commitWithoutTicket(id) }
+    guard !epochs.hasEnded(ticket.epoch) else { return .with { $0.failure = ShardEpochs.refusal(of: ticket.epoch) } }
+    // A ticket is sent only once, to the node at which the transaction ran.
+    guard machine.isLeader, let entry = transactions[id] else { return .with { $0.unknownTransaction = true } }
     entry.isBusy = true
-    return await commit(entry, affected: [])
+    return await commit(entry, ticket, affected: [])
   }
 
   /// Commits an open transaction that the caller has marked busy, and closes it.
-  func commit(_ entry: OpenTransactions.Entry, affected: [UInt64]) async -> Kunlog_Storage_V1_CommitResponse {
+  func commit(_ entry: OpenTransactions.Entry, _ ticket: CommitTicket?, affected: [UInt64]) async
+    -> Kunlog_Storage_V1_CommitResponse
+  {
     defer { transactions.close(entry) }
     // From now on nobody else may roll it back, since the client must get the true outcome of the commit.
     entry.isCommitting = true
@@ -280,7 +294,7 @@ final class StorageService {
         guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
         return .with { $0.committedIndex = 0 }
       }
-      let member = ShardEntry.Member(id: entry.id, affected: affected)
+      let member = ShardEntry.Member(id: entry.id, affected: affected, ticket: ticket)
       let index = try await propose(entry.id, ShardEntry.Body(members: [member], changesets: changes))
       return .with { $0.committedIndex = index }
     } catch let error as SQLError {
@@ -302,6 +316,8 @@ final class StorageService {
   func replicaFailure(_ error: any Error) -> Kunlog_Storage_V1_CommitResponse {
     switch error as? ReplicaError {
     case .notLeader, .lostLeadership, .stopped: return .with { $0.notLeader = notLeader }
+    case .failed(let reason):
+      return .with { $0.failure = Failures.message(.unknownCommit("The shard has failed: \(reason)")) }
     case .diskFull(let path):
       return .with {
         $0.failure = Failures.message(
@@ -315,14 +331,6 @@ final class StorageService {
     default:
       return .with { $0.failure = Failures.message(SQLError(.internalError, "the shard cannot commit: \(error)")) }
     }
-  }
-
-  /// The answer for a transaction that is neither open nor among the last committed. Only the present leader can know
-  /// that.
-  private func unknown(_ id: TransactionName) async -> Kunlog_Storage_V1_CommitResponse {
-    guard await leadsStill() else { return .with { $0.notLeader = notLeader } }
-    if let done = machine.state.recent[id] { return .with { $0.committedIndex = done.index } }
-    return .with { $0.unknownTransaction = true }
   }
 
   // MARK: Status

@@ -16,10 +16,13 @@ struct DecodedRequest {
   var fragments: [ShardFragment]
   var readAt: Timestamp?
   var clock: Timestamp
+  var slot: UInt32
+  var sequence: UInt64
   var preparation: Kunlog_Storage_V1_PrepareRequest?
 
   init(_ message: Kunlog_Storage_V1_ExecuteRequest) {
     options = message
+    (slot, sequence) = (message.slot, message.sequence)
     metadataIndex = message.metadataIndex
     transaction = TransactionName(Array(message.transactionID))
     session = ShardSession(wire: message.session)
@@ -32,6 +35,7 @@ struct DecodedRequest {
   /// Fills a plan with the values of one use.
   mutating func fill(with use: Kunlog_Storage_V1_SeriesRequest) {
     metadataIndex = use.metadataIndex
+    (slot, sequence) = (use.slot, use.sequence)
     transaction = TransactionName(use.transactionID.array)
     session.transactionTimeMicroseconds = use.transactionTimeMicroseconds
     session.statementTimeMicroseconds = use.statementTimeMicroseconds

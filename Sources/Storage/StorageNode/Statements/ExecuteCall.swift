@@ -42,6 +42,13 @@ final class ExecuteCall {
   /// The result, for the metrics.
   private(set) var result = ExecuteStatistics.Result.ok
 
+  /// That of the compute node's loop; 0: none.
+  let epoch: UInt64
+  /// See `ExecuteRequest.sequence`.
+  let sequence: UInt64
+  private let ticket: CommitTicket?
+  /// Whether its commit may be in the log.
+  private var mayHaveCommitted = false
   private let metadataIndex: UInt64
   private let isInSeries: Bool
   let startedAt = Loop.now
@@ -61,6 +68,9 @@ final class ExecuteCall {
     fragments = decoded.fragments
     readAt = decoded.readAt
     preparation = decoded.preparation
+    (epoch, sequence) = (decoded.session.settings.epoch, decoded.sequence)
+    ticket =
+      epoch > 0 && decoded.options.commit ? CommitTicket(epoch: epoch, slot: decoded.slot, sequence: sequence) : nil
     service.clock.observe(decoded.clock)
   }
 
@@ -68,7 +78,7 @@ final class ExecuteCall {
   func answersAtOnce() -> Bool {
     let open = request.continues && !request.commit && request.rollbackToSavepoint == 0 ? service.transactions[id] : nil
     guard id.bytes.isEmpty || open?.isBusy == false, fragments.count == 1, readAt == nil, !request.hasSnapshot,
-      !request.repeatableRead,
+      !request.repeatableRead, !service.epochs.hasEnded(epoch),
       let rows = service.readAtOnce(fragments[0], session, in: open?.id, metadataIndex: metadataIndex)
     else { return false }
     open?.heard(on: context.connectionProbe)
@@ -94,6 +104,7 @@ final class ExecuteCall {
       }
       try validate()
       if !isAtFollower { try await catchUp() }
+      try checkEpoch()
       session.logsWholeRows = service.streams.logsWholeRows
       if request.hasClockQuestion, request.clockQuestion.hasCloses {
         try await close(at: Timestamp(wire: request.clockQuestion.closes))
@@ -119,6 +130,7 @@ final class ExecuteCall {
         && (!request.continues && !hasSentRows || onlyReadsSnapshot):
         result = .notLeader
         pending.notLeader = service.notLeader
+        pending.notLeader.isUnproposed = !mayHaveCommitted
       case .failure(let failure):
         // Errors of data and constraints tell of rows, and writes have not confirmed the leadership.
         if failure.sqlState.hasPrefix("2"), fragments.contains(where: \.isWrite), await !service.leadsStill() {
@@ -156,7 +168,12 @@ final class ExecuteCall {
       && fragments.allSatisfy { !$0.isWrite && $0.rowLocks.isEmpty }
   }
 
-  private var isAdvisory: Bool { fragments.first?.advisoryLock != nil }
+  var isAdvisory: Bool { fragments.first?.advisoryLock != nil }
+
+  /// Questions for the clock come from no session.
+  private func checkEpoch() throws(Stop) {
+    if service.epochs.hasEnded(epoch), !request.hasClockQuestion { throw .failure(ShardEpochs.refusal(of: epoch)) }
+  }
 
   private func validate() throws(Stop) {
     guard id.bytes.count <= 64 else { throw protocolViolation("the transaction's name is longer than 64 bytes") }
@@ -164,6 +181,9 @@ final class ExecuteCall {
     guard !writes || !id.bytes.isEmpty else { throw protocolViolation("a write needs a transaction's name") }
     guard !fragments.contains(where: \.namesFormerTablet) || readAt != nil && !request.readsNewest else {
       throw protocolViolation("a tablet that has moved can only be read as of a snapshot")
+    }
+    guard ticket.map({ $0.sequence > 0 && $0.slot < CommitSlots.maximum }) ?? true else {
+      throw protocolViolation("a commit needs a valid ticket")
     }
     guard request.savepoints.count <= 1 << 12 else { throw protocolViolation("too many savepoints are open") }
     for fragment in fragments {
@@ -288,8 +308,9 @@ final class ExecuteCall {
     service.writesAtWork.insert(id)
     defer { service.writesAtWork.remove(id) }
     let fragment = fragments[0]
+    mayHaveCommitted = true
     let outcome = await service.batcher.submit(
-      EngineStatement(fragment: fragment, session: session), on: fragment.tablets[0].id, id: id,
+      EngineStatement(fragment: fragment, session: session), on: fragment.tablets[0].id, id: id, ticket: ticket,
       lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds), isCancelled: { [context] in context.isCancelled })
     switch outcome {
     case .committed(let outcome, let index):
@@ -300,14 +321,17 @@ final class ExecuteCall {
       try await replanWhereMoved(failure)
       throw .failure(Failures.message(failure, fragment: 0))
     case .tooLarge: try await runInTransaction()
+    case .replica(.failed(let reason)): throw .failure(service.replicaFailure(ReplicaError.failed(reason)).failure)
     case .replica(let error): throw stop(error)
     case .abandoned: throw .gone
     }
   }
 
-  /// Answers a retry of a request that is already committed; false if it is none.
+  /// Below feature level 18: answers a retry of a request that is already committed; false if it is none.
   private func answerFromMemory() -> Bool {
-    guard request.commit, !request.continues, let done = service.machine.state.recent[id] else { return false }
+    guard epoch == 0, request.commit, !request.continues, let done = service.machine.state.recent[id] else {
+      return false
+    }
     guard fragments.allSatisfy({ $0.resultColumns == 0 }) else {
       pending.failure = Failures.message(
         SQLError(
@@ -328,30 +352,35 @@ final class ExecuteCall {
     }
     if answerFromMemory() { return }
     let entry = try await openTransaction()
-    entry.isBusy = true
+    (entry.isBusy, entry.epoch, entry.isBrief) = (true, epoch, request.commit && !request.continues)
     entry.outlivesLeader = isAdvisory || onlyReadsSnapshot && (entry.outlivesLeader || !request.continues)
-    if request.commit, !request.continues { service.briefTransactions.insert(id) }
+    if entry.isBrief { service.briefTransactions.insert(id) }
     defer { service.briefTransactions.remove(id) }
     let transactions = service.transactions
     let commits = request.commit
     context.onCancel {
       // A cancelled statement is undone alone, and its transaction stays open for the session. If the compute node is
       // gone, the whole transaction is rolled back.
-      if commits || !entry.isConnected() {
+      if commits || !entry.isConnected() && !entry.outlivesSilence {
         Task { await transactions.rollback(entry) }
       } else {
         transactions.stop(entry)
       }
     }
     do throws(Stop) {
-      if fragments.contains(where: { !$0.isWrite }) { try await confirmLeadership() }
+      if fragments.contains(where: { !$0.isWrite || !commits && $0.resultColumns > 0 }) {
+        try await confirmLeadership()
+      }
       try applySavepoints()
       let affected = try await runFragments(id)
+      // The locks have gone to another shard, which may have freed this one.
+      if entry.outlivesSilence, !service.advisoryLocks.isRestored { throw .failure(AdvisoryLockKeeper.unrestored) }
       guard request.commit else {
         transactions.rest(entry)
         return try await prepareIfAsked()
       }
-      pending.committed = await service.commit(entry, affected: affected)
+      mayHaveCommitted = true
+      pending.committed = await service.commit(entry, ticket, affected: affected)
       if case .notLeader = pending.committed.kind { throw .notLeader }
       if case .failure(let failure) = pending.committed.kind { throw .failure(failure) }
     } catch {
@@ -381,82 +410,6 @@ final class ExecuteCall {
     }
   }
 
-  private func applySavepoints() throws(Stop) {
-    do throws(EngineFailure) {
-      if request.rollbackToSavepoint > 0 {
-        try service.engine.rollback(id, toSavepoint: request.rollbackToSavepoint)
-      }
-      do throws(SQLError) {
-        // Requests that only read do not name the savepoints, unless they alter a tablet.
-        let namesSavepoints =
-          request.rollbackToSavepoint > 0 || fragments.contains { $0.isWrite || !$0.rowLocks.isEmpty }
-          || fragments.contains { $0.tablets.contains { TableDefinition.isProvisional($0.definitionIndex) } }
-        try service.engine.setSavepoints(namesSavepoints ? request.savepoints : nil, in: id)
-      } catch {
-        throw EngineFailure(error: error)
-      }
-    } catch {
-      throw .failure(Failures.message(error, fragment: 0))
-    }
-  }
-
-  /// Gives tablets the definitions that the transaction has made of their tables.
-  private func define() async throws(Stop) {
-    for (place, fragment) in fragments.enumerated() {
-      for tablet in fragment.tablets where TableDefinition.isProvisional(tablet.definitionIndex) {
-        guard service.engine.definitionIndexes(in: id)[tablet.id] != tablet.definitionIndex else { continue }
-        guard let definition = service.feed.redefinition(of: tablet.id, at: tablet.definitionIndex) else {
-          throw .staleRoute(tablet.id, requiredIndex: service.feed.image.index)
-        }
-        do throws(EngineFailure) {
-          try await service.engine.define(
-            tablet.id, as: TabletRedefinition(table: definition.table, indexes: definition.indexes), in: id)
-        } catch {
-          if context.isCancelled { throw .gone }
-          if !service.machine.isLeader { throw .notLeader }
-          throw .failure(Failures.message(error.forClients, fragment: place))
-        }
-      }
-    }
-  }
-
-  private func openTransaction() async throws(Stop) -> OpenTransactions.Entry {
-    // A cancelled request takes a moment to end.
-    if let stopped = service.transactions[id], stopped.isStopped { await service.transactions.rested(stopped) }
-    if let entry = service.transactions[id] {
-      guard !entry.isBusy else {
-        throw .failure(
-          Failures.message(SQLError(.objectInUse, "another request of this transaction has not ended")))
-      }
-      if request.continues {
-        entry.heard(on: context.connectionProbe)
-        service.engine.setLockTimeout(Int(request.lockTimeoutMilliseconds), of: id)
-        return entry
-      }
-      // The client repeats its first request because the answer was lost. It must not take effect twice.
-      await service.transactions.rollback(entry)
-    }
-    guard !request.continues else {
-      throw .failure(
-        Failures.message(
-          SQLError(
-            .serializationFailure,
-            "the transaction is not known to shard \(service.configuration.shardID) any more",
-            detail: "Its leader has changed, or nothing was heard of the transaction for too long.",
-            hint: "Retry the transaction."), isTransactionLost: true))
-    }
-
-    var options = TransactionOptions(
-      isReadOnly: request.readOnly, isRepeatableRead: request.repeatableRead,
-      lockTimeoutMilliseconds: Int(request.lockTimeoutMilliseconds))
-    options.isSerializable = request.serializable
-    do throws(SQLError) {
-      return try service.transactions.open(id, options: options, isConnected: context.connectionProbe)
-    } catch {
-      throw .failure(Failures.message(error))
-    }
-  }
-
   // MARK: Fragments
 
   /// Runs the request's fragments in order. Returns the number of rows that each has changed.
@@ -465,11 +418,12 @@ final class ExecuteCall {
     try await setSnapshot(of: id)
     // A statement's snapshot must not keep the history while its transaction is idle.
     defer { service.engine.setSnapshot(nil, readsNewest: false, of: id) }
-    if fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
+    if epoch == 0, fragments.contains(where: { $0.advisoryLock?.reclaims == false }) { await service.awaitReclaims() }
     if context.isCancelled { throw .gone }
     if !request.hasReplicaPoint {
       guard service.machine.isLeader else { throw .notLeader }
-      // A tablet may have moved in the meantime.
+      // A fence may have come in the meantime, or a tablet may have moved.
+      try checkEpoch()
       try checkRoutes()
     }
     try await define()

@@ -24,16 +24,18 @@ final class WriteBatcher {
 
   private final class Item {
     let id: TransactionName
+    let ticket: CommitTicket?
     let statement: EngineStatement
     let lockTimeoutMilliseconds: Int
     let submittedAt = Loop.now
     let isCancelled: @LoopActor () -> Bool
     private var continuation: UnsafeContinuation<Outcome, Never>?
     init(
-      id: TransactionName, statement: EngineStatement, lockTimeoutMilliseconds: Int,
+      id: TransactionName, ticket: CommitTicket?, statement: EngineStatement, lockTimeoutMilliseconds: Int,
       isCancelled: @escaping @LoopActor () -> Bool, continuation: UnsafeContinuation<Outcome, Never>
     ) {
       self.id = id
+      self.ticket = ticket
       self.statement = statement
       self.lockTimeoutMilliseconds = lockTimeoutMilliseconds
       self.isCancelled = isCancelled
@@ -87,12 +89,14 @@ final class WriteBatcher {
 
   /// Runs and commits the write, possibly together with others.
   func submit(
-    _ statement: EngineStatement, on tablet: TabletID, id: TransactionName, lockTimeoutMilliseconds: Int,
+    _ statement: EngineStatement, on tablet: TabletID, id: TransactionName, ticket: CommitTicket?,
+    lockTimeoutMilliseconds: Int,
     isCancelled: @escaping @LoopActor () -> Bool
   ) async -> Outcome {
     await withUnsafeContinuation { continuation in
       let item = Item(
-        id: id, statement: statement, lockTimeoutMilliseconds: lockTimeoutMilliseconds, isCancelled: isCancelled,
+        id: id, ticket: ticket, statement: statement, lockTimeoutMilliseconds: lockTimeoutMilliseconds,
+        isCancelled: isCancelled,
         continuation: continuation)
       atWork[id] = false
       if queues[tablet] != nil {
@@ -192,7 +196,9 @@ final class WriteBatcher {
         if !succeeded.isEmpty { try await confirm() }
         index = 0
       } else {
-        let members = succeeded.map { ShardEntry.Member(id: $0.item.id, affected: [$0.outcome.affected]) }
+        let members = succeeded.map {
+          ShardEntry.Member(id: $0.item.id, affected: [$0.outcome.affected], ticket: $0.item.ticket)
+        }
         let round = rounds.join()
         defer { rounds.leave(round) }
         index = try await commit(id, members, changes)

@@ -1,18 +1,24 @@
 import Coordination
 import EventLoop
 import Metadata
+import RPC
 import SQLTypes
 import StorageEngine
 
 /// The transactions that compute nodes have open at this leader. If a compute node falls silent, its transactions are
-/// rolled back.
+/// rolled back. That needs no fence: a transaction cannot commit without this shard if it has locked rows here.
 @LoopActor
 final class OpenTransactions {
   /// An open transaction.
   final class Entry {
     let id: TransactionName
     let openedAt = Loop.now
-    var lastHeard = Loop.now
+    /// That of the compute node's loop; 0: none.
+    var epoch: UInt64 = 0
+    /// Of the request that opened it.
+    var sequence: UInt64 = 0
+    /// Counted by the timer, so a pause of this process does not count.
+    fileprivate var silentMilliseconds = 0
     /// Whether the compute node's last connection is still open.
     var isConnected: @LoopActor () -> Bool
     /// When that connection was found closed.
@@ -25,6 +31,10 @@ final class OpenTransactions {
     var isCommitting = false
     /// The next leader can go on with it: it only holds a session's advisory locks, or has only read a snapshot.
     var outlivesLeader = false
+    /// It holds advisory locks, which are free only when its epoch is retired.
+    var outlivesSilence = false
+    /// It is one request, for which no signs of life are sent.
+    var isBrief = false
     /// Tablets to which all commits up to its snapshot have been applied.
     var settled: (snapshot: Timestamp, tablets: Set<TabletID>) = (.zero, [])
     /// The one that its last request has used.
@@ -37,7 +47,7 @@ final class OpenTransactions {
 
     /// Notes a sign of life from the compute node.
     func heard(on isConnected: @escaping @LoopActor () -> Bool) {
-      lastHeard = Loop.now
+      silentMilliseconds = 0
       lostAt = nil
       self.isConnected = isConnected
     }
@@ -45,6 +55,8 @@ final class OpenTransactions {
 
   /// A transaction without a request or a sign of life for this long is rolled back.
   static let silenceMilliseconds = 20_000
+  /// The same for one that may keep others waiting.
+  private static let lockingSilenceMilliseconds = 3500
   /// A transaction whose compute node has been disconnected for this long is rolled back too. A node that is alive
   /// reconnects sooner.
   private static let disconnectedMilliseconds = 1500
@@ -94,7 +106,7 @@ final class OpenTransactions {
   func rest(_ entry: Entry) {
     entry.isBusy = false
     entry.isStopped = false
-    entry.lastHeard = Loop.now
+    entry.silentMilliseconds = 0
     wake(entry)
   }
 
@@ -124,6 +136,13 @@ final class OpenTransactions {
     for entry in all where !entry.isBusy { wake(entry) }
   }
 
+  /// Rolls back the transactions of fenced loops.
+  func rollbackEnded(_ roster: EpochRoster) {
+    for entry in entries.values where !entry.outlivesSilence && roster.hasEnded(entry.epoch) {
+      Task { await rollback(entry) }
+    }
+  }
+
   func stop() { timer?.cancel() }
 
   private func wake(_ entry: Entry) {
@@ -134,10 +153,14 @@ final class OpenTransactions {
 
   private func reap() {
     let now = Loop.now
-    for entry in entries.values where !entry.isBusy {
+    for entry in entries.values where !entry.outlivesSilence && !entry.isBrief {
+      let mayLock = entry.epoch > 0 && !entry.outlivesLeader
+      guard mayLock || !entry.isBusy else { continue }
+      entry.silentMilliseconds += Self.reapMilliseconds
       if entry.isConnected() { entry.lostAt = nil } else { entry.lostAt = entry.lostAt ?? now }
       let isLost = entry.lostAt.map { now - $0 > UInt64(Self.disconnectedMilliseconds) * 1_000_000 } ?? false
-      guard isLost || now - entry.lastHeard > UInt64(Self.silenceMilliseconds) * 1_000_000 else { continue }
+      let patience = mayLock ? RoundTrip.extend(Self.lockingSilenceMilliseconds, trips: 2) : Self.silenceMilliseconds
+      guard isLost || entry.silentMilliseconds > patience else { continue }
       Task { await rollback(entry) }
     }
   }

@@ -65,7 +65,8 @@ extension StorageService {
         return .with { $0.nothingWritten = true }
       }
       let body = ShardEntry.Body(
-        members: [ShardEntry.Member(id: entry.id, affected: [])], changesets: changes, preparation: preparation)
+        members: [ShardEntry.Member(id: entry.id, affected: [], epoch: entry.epoch)], changesets: changes,
+        preparation: preparation)
       let index = try await propose(entry.id, body)
       return .with { $0.preparedIndex = index }
     } catch let error as SQLError {

@@ -1,10 +1,9 @@
 import Coordination
 import StorageEngine
 
-/// The transactions that committed last, to answer retries with the original result. Part of the replicated state, so
-/// every replica has the same. A bounded number is enough: retries come within seconds of an election, during which
-/// nothing commits.
-package struct RecentTransactions: Equatable, Sendable {
+/// The last commits of compute nodes below feature level 18, which repeat a request by its name and acknowledge nothing. Part of
+/// the replicated state. Commits with a ticket are in `CommitOutcomes` instead.
+package struct CommitsBeforeEpochs: Equatable, Sendable {
   package struct Transaction: Equatable, Sendable {
     var id: TransactionName
     /// Index of its entry in the shard's log.
@@ -19,7 +18,7 @@ package struct RecentTransactions: Equatable, Sendable {
     }
   }
 
-  package static let capacity = 8192
+  package static let keptCount = 8192
 
   /// A ring buffer; the oldest element is at `first`.
   private var ring: [Transaction] = []
@@ -29,7 +28,7 @@ package struct RecentTransactions: Equatable, Sendable {
   package subscript(id: TransactionName) -> Transaction? { places[id].map { ring[$0] } }
 
   package mutating func append(_ transaction: Transaction) {
-    let isFull = ring.count == Self.capacity
+    let isFull = ring.count == Self.keptCount
     if let place = places.updateValue(isFull ? first : ring.count, forKey: transaction.id) {
       (places[transaction.id], ring[place]) = (place, transaction)
     } else if !isFull {
@@ -37,7 +36,7 @@ package struct RecentTransactions: Equatable, Sendable {
     } else {
       places[ring[first].id] = nil
       ring[first] = transaction
-      first = (first + 1) % Self.capacity
+      first = (first + 1) % Self.keptCount
     }
   }
 
