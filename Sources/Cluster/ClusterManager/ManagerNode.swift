@@ -203,13 +203,15 @@ package final class ManagerNode {
     let probes = nodes.map { node in
       let channel = channel(to: node)
       return LoopActor.start { [configuration] in
-        (try? await RPCHealth.isServing(
-          channel, timeoutMilliseconds: RoundTrip.extend(configuration.probeIntervalMilliseconds))) ?? false
+        try? await RPCHealth.isServing(
+          channel, timeoutMilliseconds: RoundTrip.extend(configuration.probeIntervalMilliseconds))
       }
     }
     for (node, probe) in zip(nodes, probes) {
-      let serves = await probe.value
-      keeper.heard(node.id, serves)
+      let answer = await probe.value
+      let serves = answer == true
+      // A mark fences a compute node. One that answers may only be draining or busy, and its sessions go on.
+      keeper.heard(node.id, node.role == .compute ? answer != nil : serves)
       guard isServing[node.id] != serves else { continue }
       isServing[node.id] = serves
       logger.log(

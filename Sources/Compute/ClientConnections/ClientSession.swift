@@ -12,8 +12,6 @@ package protocol ClientSession: SessionClient {
 
   func start()
   func cancelStatement()
-  /// Ends the session from outside: cancels its statement and tells the client.
-  func terminate(_ error: SQLError)
 }
 
 extension ClientSession {

@@ -58,6 +58,7 @@ extension ComputeNode {
   package var unreadiness: String? {
     if isStopped { return "the node is stopping" }
     if listener == nil { return "the catalog has not been read yet" }
+    if let reason = services.membership.unreadiness { return reason }
     let silence = local.silenceMilliseconds
     guard silence >= Self.silenceMilliseconds else { return nil }
     return

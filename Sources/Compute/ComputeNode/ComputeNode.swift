@@ -77,7 +77,7 @@ package final class ComputeNode {
   let local: SQLiteLocalEngine
   package let server: RPCServer
   private let factory: SessionFactory
-  private let services: ExecutionServices
+  let services: ExecutionServices
   private let slots: ReplicationSlots
   /// nil if the node has only one.
   let loops: NodeLoops?
@@ -147,7 +147,8 @@ package final class ComputeNode {
     server.health.set("", .notServing)
     let gate = try configuration.accessFile.map { try LoginGate(file: $0) { [metadata] in metadata.image } }
     services.activity.serve(on: server, tls: configuration.nodeTLS)
-    services.tableLocks.serve(on: server, tls: configuration.nodeTLS)
+    services.peers.serve(on: server, tls: configuration.nodeTLS)
+    services.olderPeers.serve(on: server, tls: configuration.nodeTLS)
     server.handle(OperationMethods.admitImport) { [self] request, _ in try await admit(request) }
     try startServer()
     metadata.observe(withOutcomes: false) { [weak self] _ in
@@ -166,9 +167,11 @@ package final class ComputeNode {
     coordinator.abandonLeftovers(of: services.nodeID)
     // One that was leaving when it stopped may have given its ports to a successor.
     if metadata.image.nodes[configuration.nodeID]?.drainSeconds == nil {
-      await services.tableLocks.join(host: configuration.host, port: port, loop: configuration.loops.number)
+      services.membership.open(log: metadata, shards: storage)
+      await services.olderPeers.join(host: configuration.host, port: port, loop: configuration.loops.number)
       listener = try await listen(gate)
       if isFirstLoop { try await register() }
+      await services.membership.join()
       if isFirstLoop { await startLoops() }
     }
     slots.releaseFormerSlots()
@@ -383,9 +386,12 @@ package final class ComputeNode {
     while let listener, listener.connectionCount > 0, Loop.now < deadline {
       try? await loopSleep(milliseconds: 10)
     }
+    await services.membership.leave()
     await server.shutdown(graceMilliseconds: graceMilliseconds)
     services.activity.close()
     services.tableLocks.close()
+    services.peers.close()
+    services.olderPeers.close()
     slots.close()
     loopChannels.close()
     storage.close()

@@ -41,6 +41,11 @@ package struct AdvisoryHolds: Sendable {
   package var isEmpty: Bool { held.isEmpty }
   package var outlastsTransaction: Bool { held.values.contains { $0.ofSession > 0 } }
 
+  package var hasUnused: Bool { !unwanted.isEmpty || held.values.contains(where: \.isNone) }
+
+  /// Whether it holds the lock, or a stronger one.
+  package func covers(_ lock: Lock) -> Bool { held[lock] != nil || held[Lock(name: lock.name, isShared: false)] != nil }
+
   package var locks: [Lock] {
     held.keys.sorted { $0.name == $1.name ? $0.isShared && !$1.isShared : $0.name.lexicographicallyPrecedes($1.name) }
   }

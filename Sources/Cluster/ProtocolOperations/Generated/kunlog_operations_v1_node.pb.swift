@@ -199,6 +199,9 @@ package nonisolated struct Kunlog_Operations_V1_PeerMessage: Sendable {
     set {kind = .notifications(newValue)}
   }
 
+  /// It has been passed on, which happens only once.
+  package var isRelayed: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -1042,7 +1045,7 @@ nonisolated extension Kunlog_Operations_V1_RestartRequest: SwiftProtobuf.Message
 
 nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PeerMessage"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}from_epoch\0\u{3}to_epoch\0\u{3}to_loop\0\u{3}metadata_index\0\u{3}table_locks\0\u{3}list_table_locks\0\u{3}list_advisory_locks\0\u{3}watch_sender\0\u{1}notifications\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}from_epoch\0\u{3}to_epoch\0\u{3}to_loop\0\u{3}metadata_index\0\u{3}table_locks\0\u{3}list_table_locks\0\u{3}list_advisory_locks\0\u{3}watch_sender\0\u{1}notifications\0\u{3}is_relayed\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1104,6 +1107,7 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
           self.kind = .notifications(v)
         }
       }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.isRelayed) }()
       default: break
       }
     }
@@ -1149,6 +1153,9 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
     }()
     case nil: break
     }
+    if self.isRelayed != false {
+      try visitor.visitSingularBoolField(value: self.isRelayed, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1158,6 +1165,7 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
     if lhs.toLoop != rhs.toLoop {return false}
     if lhs.metadataIndex != rhs.metadataIndex {return false}
     if lhs.kind != rhs.kind {return false}
+    if lhs.isRelayed != rhs.isRelayed {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

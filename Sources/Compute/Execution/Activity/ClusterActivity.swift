@@ -14,17 +14,13 @@ package final class ClusterActivity {
   var sessions: [SessionReference: ComputeSession] = [:]
   /// nil if there is no network, in tests.
   private var channels: NodeChannels?
-  private unowned let services: ExecutionServices
+  private let services: ExecutionServices
 
   init(_ services: ExecutionServices) { self.services = services }
 
   package func serve(on server: RPCServer, tls: TLSConfiguration?) {
     channels = NodeChannels(tls: tls)
     server.handle(OperationMethods.activity) { [self] request, _ in await own(request) }
-    server.handle(OperationMethods.notify) { [self] request, _ in
-      notifyOwn(request)
-      return .init()
-    }
     server.handle(OperationMethods.stopSession) { [self] request, _ in
       if request.hasSecretKey {
         cancelOwn(request.pid, request.secretKey)
@@ -62,17 +58,11 @@ package final class ClusterActivity {
   }
 
   private var others: [NodeDefinition] {
-    ComputeLoops(services.metadata.image).all.filter { $0.id != services.nodeID }
-  }
-
-  private func notifyOwn(_ sent: Kunlog_Operations_V1_Notifications) {
-    for session in sessions.values { session.notifications.receive(sent) }
-  }
-
-  /// A node that does not answer in time may miss them.
-  func notify(_ sent: Kunlog_Operations_V1_Notifications) async {
-    notifyOwn(sent)
-    _ = await channels?.ask(others, OperationMethods.notify, sent, timeoutMilliseconds: 500)
+    let image = services.metadata.image
+    // Nobody waits for a loop that is fenced.
+    return ComputeLoops(image).all.filter {
+      $0.id != services.nodeID && (image.featureLevel < FeatureLevel.epochs || image.epochs.liveEpoch(of: $0.id) != nil)
+    }
   }
 
   private func stopOwn(_ pid: Int32, ends: Bool) {

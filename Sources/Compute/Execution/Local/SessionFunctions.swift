@@ -46,6 +46,8 @@ final class SessionFunctions: LocalSessionFunctions {
       let sequence = try await session.lockCommands.take(session.expressions.sequence(sequence))
       try session.catalog.check(.update, on: sequence.id)
       try await session.services.sequences.set(sequence.id, to: value, isCalled: isCalled, principal: session.principal)
+      // Other nodes must drop the values that they have reserved, so they hear of it as of a definition.
+      session.transaction?.definitionCount += 1
       if isCalled { session.sequences.set(value, sequence.id) }
       return value
     }

@@ -53,7 +53,7 @@ package protocol MetadataAccess: AnyObject {
   /// and the index of its record, which the local image may not include yet. nil if the log has already forgotten the
   /// decision.
   func decide(
-    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID]
+    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID], epoch: UInt64
   ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)?
 
   /// Tells the log which decisions it can forget.

@@ -95,9 +95,9 @@ package final class MetadataClientAccess: MetadataAccess {
   }
 
   package func decide(
-    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID]
+    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID], epoch: UInt64
   ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)? {
-    try await client.decide(id, outcome, participants: participants)
+    try await client.decide(id, outcome, participants: participants, loopEpoch: epoch)
   }
 
   package func appendTransactions(_ commands: [Command]) async throws(MetadataError) {
@@ -127,6 +127,8 @@ extension Event {
       false
     case .tableAltered(_, let changesTablets): changesTablets
     case .migration(.routed), .transaction(.definitionsAdded), .shard(.fullsyncSet): true
+    // A shard refuses the fenced epochs before it serves a loop that has joined without their table locks.
+    case .node(.epochBegun), .node(.epochFenced): true
     default: family == .catalog || family == .placement
     }
   }

@@ -1,4 +1,5 @@
 import EventLoop
+import Metadata
 import ProtocolOperations
 import SQLTree
 import SQLTypes
@@ -43,18 +44,48 @@ struct Notifications {
     transaction.pending.notifications.append(item)
   }
 
-  func committed(_ work: PendingWork) async {
-    session.channels = work.channels ?? session.channels
-    var seen: Set<Notification> = []
-    let items = work.notifications.filter { seen.insert($0).inserted }
-    for start in stride(from: 0, to: items.count, by: 256) {
-      await session.services.activity.notify(
-        .with {
-          ($0.databaseID, $0.pid, $0.items) = (
-            session.databaseID.rawValue, session.client?.processID ?? 0, Array(items[start...].prefix(256))
-          )
-        })
+  /// Before the commit. Throws if a listener could miss the notifications unnoticed.
+  func announce(_ transaction: SessionTransaction) async throws(SQLError) {
+    guard !transaction.pending.notifications.isEmpty, session.epoch.number > 0 else { return }
+    let services = session.services
+    let channels = Set(transaction.pending.notifications.map { ExactText($0.channel) }).map(\.text)
+    let announcement = services.notifications.begin(channels, in: session.databaseID, epoch: session.epoch.number)
+    transaction.announcement = announcement
+    try await session.waiting { () throws(SQLError) in
+      guard await services.notifications.announce(announcement) else { throw services.fences.unconfirmed }
     }
+  }
+
+  /// The commit has failed with this error.
+  func abandon(_ transaction: SessionTransaction, _ error: SQLError) {
+    guard let announcement = transaction.announcement.take() else { return }
+    session.services.notifications.abandon(
+      announcement, mayHaveCommitted: error.sqlState == .transactionResolutionUnknown)
+  }
+
+  func committed(_ transaction: SessionTransaction) async {
+    session.channels = transaction.pending.channels ?? session.channels
+    // A LISTEN that has committed just before the fence.
+    if session.epoch.hasEnded, !session.channels.isEmpty { session.epochEnded() }
+    var seen: Set<Notification> = []
+    let items = transaction.pending.notifications.filter { seen.insert($0).inserted }
+    let batches = stride(from: 0, to: items.count, by: 256).map { start in
+      NodeNotifications.Batch.with {
+        ($0.databaseID, $0.pid) = (session.databaseID.rawValue, session.client?.processID ?? 0)
+        $0.items = Array(items[start...].prefix(256))
+      }
+    }
+    let services = session.services
+    guard let announcement = transaction.announcement.take() else {
+      for batch in batches { await services.olderPeers.notify(batch) }
+      return
+    }
+    let delivery = LoopActor.start { [earlier = session.lastDelivery] in
+      await earlier?.value
+      await services.notifications.finish(announcement, batches)
+    }
+    session.lastDelivery = delivery
+    _ = await firstAnswer(withinMilliseconds: Fences.patienceMilliseconds, of: [{ await delivery.value }])
   }
 
   func receive(_ sent: Kunlog_Operations_V1_Notifications) {

@@ -1,3 +1,4 @@
+import Coordination
 import SQLTypes
 
 /// How far the running statement has come with a commit. Any error but 08007 and 40003 tells the client that there was none.
@@ -21,10 +22,5 @@ package enum CommitProgress: Sendable {
 
 extension SQLError {
   /// 08007, with this error as the cause.
-  var asUnknownCommit: SQLError {
-    guard sqlState != .transactionResolutionUnknown else { return self }
-    return SQLError(
-      .transactionResolutionUnknown, "it is unknown whether the transaction was committed", detail: message,
-      hint: "Look whether its changes are there before you repeat it.")
-  }
+  var asUnknownCommit: SQLError { sqlState == .transactionResolutionUnknown ? self : .unknownCommit(message) }
 }

@@ -7,7 +7,8 @@ import SQLTypes
 extension ComputeSession {
   /// A scope for a new statement.
   func newScope() -> StatementScope {
-    StatementScope(timeoutMilliseconds: statementSettings.timeoutMilliseconds, counter: services.counter)
+    renewEpoch()
+    return StatementScope(timeoutMilliseconds: statementSettings.timeoutMilliseconds, counter: services.counter)
   }
 
   /// Runs the body in the scope of the running statement. Between statements (such as for a commit at the end of a
@@ -91,7 +92,8 @@ extension ComputeSession {
   @discardableResult
   package func appendAtOnce(_ commands: [Command], preconditions: [Precondition] = []) async throws(SQLError) -> [Event]
   {
-    let request = AppendRequest(principal: principal, preconditions: preconditions, commands: stated(commands))
+    let request = AppendRequest(
+      principal: principal, preconditions: preconditions, loopEpoch: epoch.number, commands: stated(commands))
     let metadata = services.metadata
     return try await inScope { (scope) throws(SQLError) in
       try scope.check()

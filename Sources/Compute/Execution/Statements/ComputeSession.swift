@@ -43,6 +43,7 @@ package final class ComputeSession: SessionBackend {
   package var otherDatabaseID: ObjectID? { databaseID == WellKnown.firstDatabase ? nil : databaseID }
   /// The session as the metadata log knows it.
   package let reference: SessionReference
+  let epoch: SessionEpoch
   package var temporary = TemporaryObjects() {
     didSet {
       cachedInfo = nil
@@ -99,6 +100,8 @@ package final class ComputeSession: SessionBackend {
   /// LISTEN, and the notifications that wait for the end of the transaction.
   var channels: Set<ExactText> = []
   var unheard: [(pid: Int32, item: Notification)] = []
+  /// Ends when other loops have the session's last notifications.
+  var lastDelivery: Task<Void, Never>?
 
   /// The definition that runs, for errors: `CREATE TABLE`.
   package var definitionName = ""
@@ -147,8 +150,10 @@ package final class ComputeSession: SessionBackend {
     self.database = database.name
     databaseID = database.id
     reference = services.nextSession()
-    tableLocks = SessionTableLocks(reference, services)
+    epoch = SessionEpoch(services.membership.current)
+    tableLocks = SessionTableLocks(reference, epoch, services)
     self.client = client
+    tableLocks.onCommitsEnded = { [weak self] in if self?.scope == nil { self?.releaseUnusedLocks() } }
   }
 
   // MARK: SessionBackend
@@ -173,6 +178,7 @@ package final class ComputeSession: SessionBackend {
   }
 
   package func parse(_ sql: String, parameterTypes: [UInt32]) async throws(SQLError) -> any ParsedStatement {
+    if !isServed, transaction == nil { try await awaitEpoch() }
     defer { tieLocksToTransaction() }
     return try await plans.command(sql, declaredTypes: parameterTypes) as PreparedCommand
   }
@@ -186,6 +192,8 @@ package final class ComputeSession: SessionBackend {
     guard let tree = command.tree else { return .empty }
     try transactions.refuseWhereFailed(tree)
     let begun = scope?.rest == nil ? nil : scope
+    // COMMIT and ROLLBACK must be able to end a transaction whose epoch has ended.
+    if begun == nil, !isServed, transaction == nil || command.kind != .transaction { try await awaitEpoch() }
     if begun == nil { try admitStatement() }
     defer { tieLocksToTransaction() }
     (routines.mayCommit, routines.hasCommitted) = (tree.runsProcedure && !isInBlock, false)
@@ -480,13 +488,14 @@ extension ComputeSession {
 
   /// The session's state for functions that run on shards.
   package var shardSession: ShardSession {
+    if cachedShardSettings?.epoch != epoch.number { cachedShardSettings = nil }
     let shared =
       cachedShardSettings
       ?? ShardSession.Settings(
         timeZone: info.timeZone, user: user,
         sessionUser: settings.role != nil || settings.isInFunction ? settings.sessionUser ?? "" : "",
         database: database,
-        formats: formats, workMemoryBytes: statementSettings.workMemoryBytes)
+        formats: formats, workMemoryBytes: statementSettings.workMemoryBytes, epoch: epoch.number)
     cachedShardSettings = shared
     return ShardSession(
       transactionTimeMicroseconds: transactionMicroseconds, statementTimeMicroseconds: statementMicroseconds, shared)

@@ -29,6 +29,12 @@ package final class ExecutionServices {
   private(set) lazy var briefExpressions = BriefExpressions()
   package private(set) lazy var activity = ClusterActivity(self)
   package private(set) lazy var tableLocks = NodeTableLocks(self)
+  package private(set) lazy var membership = LoopMembership(self)
+  package private(set) lazy var peers = ComputePeers(self)
+  package private(set) lazy var olderPeers = PeersBeforeEpochs(self)
+  private(set) lazy var fences = Fences(self)
+  private(set) lazy var advisoryLocks = NodeAdvisoryLocks(self)
+  private(set) lazy var notifications = NodeNotifications(self)
   /// nil if there is no network, in tests.
   package weak var slots: (any SlotFunctions)?
   package let nodeID: NodeID

@@ -182,6 +182,9 @@ package protocol SessionClient: AnyObject {
   /// Cancels the session's statement, or ends the session with 57P01.
   func stop(ends: Bool)
 
+  /// Ends the session from outside: cancels its statement and tells the client.
+  func terminate(_ error: SQLError)
+
   /// Passes on a NOTIFY.
   func notify(_ channel: String, payload: String, from processID: Int32)
 
@@ -193,6 +196,7 @@ extension SessionClient {
   package func preparedStatement(named name: String) -> (any ParsedStatement)? { nil }
   package var preparedStatementNames: [String] { [] }
   package func stop(ends: Bool) {}
+  package func terminate(_ error: SQLError) {}
   package func notify(_ channel: String, payload: String, from processID: Int32) {}
   package func flushAndDrain() async -> Bool { true }
 }

@@ -46,6 +46,10 @@ package final class SessionFactory: SessionBackendFactory {
     guard image.clusterID != nil else {
       throw SQLError(.cannotConnectNow, "the compute node has not read the catalog yet", hint: "Try again in a moment.")
     }
+    // libpq then tries the next host of its list.
+    if services.membership.isCutOff {
+      throw LoopMembership.refusal(services.membership.unreadiness ?? "", .cannotConnectNow)
+    }
     guard let role = image.role(named: user),
       image.option(OptionName.validUntil, of: role.id).flatMap({ Int64($0) }) ?? .max > services.now
     else { return nil }

@@ -183,13 +183,15 @@ private struct ShortCommit {
     session.began(command, [], scope)
     session.scope = scope
     session.commitProgress = .sent
-    let request = ShardRequest(
+    var request = ShardRequest(
       shardID: shard, metadataIndex: 0, transactionID: block.id, isContinuation: true, fragments: [], commits: true,
       session: session.shardSession)
+    request.sender = session.epoch
     let reader = ShardReader(
       request, shards: session.services.shards, scope: scope, errors: ConstraintErrors(image: session.image))
     var refusal: SQLError?
     return reader.answerShortly(in: session, mayWaitForLocks: false, then: then) { () throws(AttemptFailure) in
+      block.commitRequest = reader
       do throws(SQLError) { return .done(.command(try await session.transactions.run(statement))) } catch {
         // A shard that has refused no longer knows the transaction.
         throw .failed(error.sqlState == .serializationFailure ? refusal ?? error : error)
@@ -237,7 +239,7 @@ extension ComputeSession {
     then: @escaping @LoopActor (ShortAnswer) -> Void
   ) -> ShortAnswer? {
     guard let command = statement as? PreparedCommand, statementsLeft == 0, statementSettings.replicaReading == nil,
-      !temporary.isOverdue
+      !temporary.isOverdue, isServed
     else { return .unfinished }
     if case .transaction(let begin)? = command.tree, begin.kind == .begin, transaction == nil {
       return runAtOnce(command) { () throws(SQLError) in try transactions.begin(begin) }

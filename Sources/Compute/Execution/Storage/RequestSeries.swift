@@ -35,6 +35,8 @@ final class RequestSeries {
     var use = Kunlog_Storage_V1_SeriesRequest()
     var plan = request
     swap(&use.metadataIndex, &plan.metadataIndex)
+    swap(&use.slot, &plan.slot)
+    swap(&use.sequence, &plan.sequence)
     swap(&use.transactionTimeMicroseconds, &plan.session.transactionTimeMicroseconds)
     swap(&use.statementTimeMicroseconds, &plan.session.statementTimeMicroseconds)
     if !plan.transactionID.isEmpty { use.transactionID = .init(exchange(&plan.transactionID, with: [])) }

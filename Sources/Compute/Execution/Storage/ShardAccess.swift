@@ -12,7 +12,12 @@ package protocol ShardAccess: AnyObject {
   /// Sends a request. The call returns its answers.
   func execute(_ request: ShardRequest) -> any ShardCall
 
-  /// Commits what a transaction wrote on a shard. Can be repeated with the same result.
+  /// Commits what a transaction wrote on a shard.
+  ///
+  /// - Throws: 08007 if the outcome is unknown. After any other failure it is not committed.
+  func commit(_ transactionID: [UInt8], on shardID: ShardID, by sender: SessionEpoch) async throws(ShardFailure)
+
+  /// The same below feature level 18. Can be repeated with the same result, as long as the shard remembers it.
   ///
   /// - Throws: `.transactionLost` if the shard does not know the transaction, because it was rolled back or the leader
   ///   failed before the commit; `.interrupted` if the outcome is unknown.
@@ -97,6 +102,9 @@ package protocol ShardCall: AnyObject {
 
   /// After the answer to a `ClockQuestion`: the last entry that the leader had applied.
   var appliedIndex: UInt64 { get }
+
+  /// Knows the outcome of a request with a `sender`, whatever becomes of the call.
+  var sentCommit: SentCommit? { get }
 }
 
 /// Fragments to run on one shard within one transaction.
@@ -123,6 +131,11 @@ package struct ShardRequest: Sendable, Equatable {
   package var fragments: [ShardFragment]
   /// Whether to commit after the last fragment.
   package var commits: Bool
+  /// Set with `commits`.
+  package var sender: SessionEpoch?
+  /// See `ExecuteRequest`.
+  var slot: UInt32 = 0
+  var sequence: UInt64 = 0
   /// Set to prepare after the last fragment.
   package var preparation: Preparation?
   package var isReadOnly: Bool

@@ -47,6 +47,8 @@ final class ShardReader: StatementResource {
     scope.take(self, .shardRequest)
   }
 
+  var sentCommit: SentCommit? { call.sentCommit }
+
   /// See `ShardCall`. The caller then either goes on with this reader, or calls `takeAnswers`.
   func whenAnswered(_ then: @escaping @LoopActor (Result<[ShardAnswer], ShardFailure>?) -> Void) -> Bool {
     call.whenAnswered(then)

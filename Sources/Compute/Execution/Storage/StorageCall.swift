@@ -39,10 +39,16 @@ final class StorageCall: ShardCall {
   private var replicas: ArraySlice<NodeID> = []
   private var lastRefusal: ShardFailure?
   private(set) var appliedIndex: UInt64 = 0
+  private(set) var sentCommit: SentCommit?
+  /// Whether an earlier try may have reached a leader.
+  private var mayHaveRun = false
 
   init(client: StorageClient, request: ShardRequest) {
     self.client = client
     self.request = request
+    if let sender = self.request.sender.take(), sender.number > 0 {
+      sentCommit = SentCommit(request.transactionID, on: request.shardID, by: sender, client)
+    }
   }
 
   func next() async throws(ShardFailure) -> ShardAnswer? {
@@ -52,6 +58,10 @@ final class StorageCall: ShardCall {
       return answer
     } catch {
       ended(isGood: false)
+      // A commit without a ticket is repeated blindly, so an earlier try may have taken effect.
+      if case .unavailable(let reason) = error, mayHaveRun, request.commits, sentCommit == nil {
+        throw .interrupted(reason)
+      }
       throw error
     }
   }
@@ -131,6 +141,7 @@ final class StorageCall: ShardCall {
     isCancelled = true
     // The transaction stays open on the shard until the session ends it.
     if case .open(let answers, _) = state { answers.reader.cancel() }
+    sentCommit?.answerLost()
   }
 
   /// Sends the request at once, so that the requests of a statement run in parallel. If no leader can be found, `next`
@@ -148,6 +159,16 @@ final class StorageCall: ShardCall {
       let link = client.watchedLink(to: node)
     else {
       return false
+    }
+    if let sentCommit {
+      guard let ticket = sentCommit.send() else {
+        finish(.failure(.statement(.fenced, nil)))
+        return true
+      }
+      (request.slot, request.sequence) = (ticket.slot, ticket.sequence)
+    } else if !request.isContinuation, !request.transactionID.isEmpty, request.fragments.first?.advisoryLock == nil {
+      client.lastSequence += 1
+      request.sequence = client.lastSequence
     }
     state = .open(link.send(request), node)
     if !request.commits, keeper == nil { client.remember(request.transactionID, on: request.shardID, at: node) }
@@ -231,6 +252,8 @@ final class StorageCall: ShardCall {
       client.askedTerms[request.shardID] = response.term
       client.askedClocks[request.shardID] = Timestamp(wire: response.clock)
     }
+    if refusal != nil { client.noteFence(in: response.failure) }
+    if refusal != nil || response.hasCommitted { sentCommit?.answered(refusal: refusal) }
     // The node may lead again, after a time in which it did not.
     if refusal == .transactionLost, request.isContinuation, prepareSecondTry() { return state = .created }
     if pending.isEmpty {
@@ -257,6 +280,7 @@ final class StorageCall: ShardCall {
     }
     state = .ended
     outcome = result
+    sentCommit?.answerLost()
   }
 
   /// Handles a node that does not lead. A transaction that was open there is lost; other requests go to another node.
@@ -264,6 +288,7 @@ final class StorageCall: ShardCall {
     _ redirect: Kunlog_Storage_V1_NotLeader, _ node: NodeID
   ) async throws(ShardFailure) {
     client.lost(node, request.shardID)
+    if try await findsCommitted(isUntouched: redirect.isUnproposed) { return }
     guard prepareSecondTry() else {
       throw request.isContinuation ? .transactionLost : .interrupted("the shard changed its leader amid the answer")
     }
@@ -281,6 +306,7 @@ final class StorageCall: ShardCall {
       client.replicaChoice.avoid(node, now: Loop.now)
       return try await tryNextReplica(after: nil)
     }
+    if try await findsCommitted(isUntouched: error.isUnsent) { return }
     switch error.code {
     case .unavailable, .cancelled, .deadlineExceeded, .aborted, .unknown, .unimplemented:
       // If the first try arrived after the second had committed, it would prepare again and find that decision.
@@ -298,6 +324,21 @@ final class StorageCall: ShardCall {
     }
   }
 
+  /// After a try without an outcome: ends the call if that try has committed. Otherwise it never will.
+  ///
+  /// - Parameter isUntouched: no leader has begun it.
+  private func findsCommitted(isUntouched: Bool) async throws(ShardFailure) -> Bool {
+    if isUntouched { sentCommit?.answered(refusal: .transactionLost) } else { mayHaveRun = true }
+    guard let affected = try await sentCommit?.outcome(unless: { isCancelled }) else { return false }
+    guard request.fragments.allSatisfy({ $0.resultColumns == 0 }), affected.count == request.fragments.count else {
+      throw .interrupted("the rows of the answer were lost")
+    }
+    pending =
+      affected.enumerated().map { .done(fragment: $0.offset, affected: Int(clamping: $0.element)) } + [.committed]
+    finish(.success(()))
+    return true
+  }
+
   /// Whether any leader gives the same rows for it.
   private var readsSnapshot: Bool {
     request.readAt != nil && !request.readsNewest && (request.transactionID.isEmpty || request.isResumable)
@@ -305,7 +346,7 @@ final class StorageCall: ShardCall {
   }
 
   /// False if the request cannot be repeated safely. The first request of a transaction can (the shard drops transactions
-  /// that it hears nothing of), and so can single reads and requests that commit, which the shard remembers. A read of a
+  /// that it hears nothing of), and so can single reads and requests that commit, after `findsCommitted`. A read of a
   /// snapshot can even after some of its rows.
   private func prepareSecondTry() -> Bool {
     guard !request.isContinuation || request.isResumable, passed.count == 0 || readsSnapshot else { return false }

@@ -11,7 +11,7 @@ import StorageWire
 /// Connects a compute node to the shards. It finds each shard's leader among the replicas in the metadata, follows
 /// redirects, and waits for elections.
 ///
-/// It repeats requests that no leader has begun, and requests that commit at once, because the shard remembers those.
+/// It repeats requests that no leader has begun, and requests that commit at once if they have had no effect (`SentCommit`).
 /// It does not repeat a request within a transaction whose leader has failed, because that transaction is lost, unless it
 /// has only read a snapshot there.
 @LoopActor
@@ -20,7 +20,7 @@ package final class StorageClient: ShardAccess {
   package static let electionPatienceMilliseconds = 15_000
   /// Time limit of a commit that the leader works on. Large transactions take long; a failed leader is noticed by its
   /// connection.
-  private static let commitPatienceMilliseconds = 600_000
+  static let commitPatienceMilliseconds = 600_000
   /// Time limit for questions whose answers would soon be stale: who waits for whom, who is still at work.
   private static var waitsMilliseconds: Int { RoundTrip.extend(200) }
   /// Time limit for a list of all transactions.
@@ -28,7 +28,7 @@ package final class StorageClient: ShardAccess {
   /// Interval of the messages that keep open transactions alive.
   private static let keepAliveMilliseconds = 500
 
-  private let clusterID: ClusterID
+  let clusterID: ClusterID
   private let tls: TLSConfiguration?
   let image: @LoopActor () -> Image
   private var links: [NodeID: StorageLink] = [:]
@@ -41,6 +41,12 @@ package final class StorageClient: ShardAccess {
   private var meeting: Set<ShardID> = []
   package let statistics = StorageCallStatistics()
   private var commitClock = CommitClock()
+  var slots = CommitSlots()
+  /// Of the last request that began a transaction.
+  var lastSequence: UInt64 = 0
+  /// Called when a shard says that an epoch of this loop has ended.
+  var onFenced: @LoopActor (UInt64) -> Void = { _ in }
+  private(set) var isClosed = false
   var replicaChoice = ReplicaChoice()
   var askedTerms: [ShardID: UInt64] = [:]
   var askedClocks: [ShardID: Timestamp] = [:]
@@ -61,6 +67,7 @@ package final class StorageClient: ShardAccess {
 
   /// Closes all connections; running requests fail.
   package func close() {
+    isClosed = true
     keepAliveTimer?.cancel()
     for link in links.values { link.channel.close() }
     links = [:]
@@ -76,21 +83,18 @@ package final class StorageClient: ShardAccess {
 
   package func commit(_ transactionID: [UInt8], on shardID: ShardID) async throws(ShardFailure) {
     defer { forget(transactionID, on: shardID) }
-    let request = Kunlog_Storage_V1_CommitRequest.with {
+    let response = try await askLeader(of: shardID, StorageMethods.commit, commitRequest(transactionID, on: shardID)) {
+      $0.isOutcome ? .answer(.success($0)) : .elsewhere($0.notLeader)
+    }
+    if let refusal = refusal(in: response) { throw refusal }
+  }
+
+  func commitRequest(_ transactionID: [UInt8], on shardID: ShardID) -> Kunlog_Storage_V1_CommitRequest {
+    .with {
       $0.clusterID = Data(clusterID.rawValue)
       $0.shardID = shardID.rawValue
       $0.transactionID = Data(transactionID)
       $0.clock = clockForCommit.wire
-    }
-    try await askLeader(of: shardID, StorageMethods.commit, request) { response in
-      observe(Timestamp(wire: response.clock))
-      return switch response.kind {
-      case .committedIndex: .answer(.success(()))
-      case .failure(let failure): .answer(.failure(.statement(StorageMessages.error(failure), nil)))
-      case .unknownTransaction: .answer(.failure(.transactionLost))
-      case .notLeader(let redirect): .elsewhere(redirect)
-      case nil: nil
-      }
     }
   }
 
@@ -195,18 +199,19 @@ package final class StorageClient: ShardAccess {
   package func askedClock(of shardID: ShardID) -> Timestamp { askedClocks[shardID] ?? .zero }
 
   /// The result of a request that only a leader answers; nil if the response is malformed.
-  private enum LeaderAnswer<Value> {
+  enum LeaderAnswer<Value> {
     case answer(Result<Value, ShardFailure>)
     case elsewhere(Kunlog_Storage_V1_NotLeader)
   }
 
   /// Sends a request to the shard's leader and repeats it if the leader changes. Only for requests that can be repeated
   /// safely.
-  private func askLeader<Request, Response, Value>(
+  func askLeader<Request, Response, Value>(
     of shardID: ShardID, _ method: RPCMethod<Request, Response>, _ request: Request,
-    patienceMilliseconds: Int = commitPatienceMilliseconds, read: (Response) -> LeaderAnswer<Value>?
+    patienceMilliseconds: Int = commitPatienceMilliseconds, searchMilliseconds: Int = electionPatienceMilliseconds,
+    read: (Response) -> LeaderAnswer<Value>?
   ) async throws(ShardFailure) -> Value {
-    let search = LeaderSearch(deadlineMilliseconds: Self.electionPatienceMilliseconds)
+    let search = LeaderSearch(deadlineMilliseconds: searchMilliseconds)
     var wasAsked = false
     while true {
       guard let node = leader(of: shardID, search), let channel = watchedLink(to: node)?.channel else {
@@ -218,10 +223,10 @@ package final class StorageClient: ShardAccess {
         response = try await channel.unary(method, request, timeoutMilliseconds: patienceMilliseconds)
       } catch {
         search.extend(byNanoseconds: Loop.now - askedAt)
-        wasAsked = wasAsked || error.code != .unavailable
+        wasAsked = wasAsked || !error.isUnsent
         search.reason = "node \(node): \(error)"
         lost(node, shardID)
-        guard await search.pause() else { throw .interrupted(search.reason) }
+        guard !isClosed, await search.pause() else { throw .interrupted(search.reason) }
         continue
       }
       switch read(response) {
@@ -229,6 +234,8 @@ package final class StorageClient: ShardAccess {
         isLeading(node, shardID)
         return try result.get()
       case .elsewhere(let redirect):
+        // A leader that is deposed while it logs the request answers this too.
+        wasAsked = true
         do throws(ShardFailure) {
           try await follow(redirect, from: node, shardID, search)
         } catch {

@@ -16,6 +16,7 @@ enum StorageMessages {
       $0.continues = request.isContinuation
       $0.fragments = request.fragments.map(\.wire)
       $0.commit = request.commits
+      ($0.slot, $0.sequence) = (request.slot, request.sequence)
       if let preparation = request.preparation { $0.prepare = preparation.wire }
       $0.readOnly = request.isReadOnly
       $0.repeatableRead = request.isRepeatableRead

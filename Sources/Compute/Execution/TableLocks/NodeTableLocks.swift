@@ -2,7 +2,6 @@ import EventLoop
 import Metadata
 import OperationsWire
 import ProtocolOperations
-import RPC
 import TableLocking
 
 /// Keeps a compute node's `TableLockQueue`, for its own sessions and for those of other nodes (guests).
@@ -10,25 +9,21 @@ import TableLocking
 package final class NodeTableLocks {
   typealias Request = TableLockQueue<SessionReference>.Request
 
-  /// A guest repeats its message this often.
-  static let renewalMilliseconds: UInt64 = 500
-  /// A guest that is silent for this long loses its locks, as its transaction does on the shards.
-  static let silenceMilliseconds: UInt64 = 20_000
-  /// It loses them sooner if its node does not accept connections.
-  private static let goneMilliseconds: UInt64 = 1500
   private static let tickMilliseconds = 100
 
-  private unowned let services: ExecutionServices
+  private let services: ExecutionServices
   private(set) var queue = TableLockQueue<SessionReference>()
-  private(set) lazy var peers = ComputePeers(services)
   /// Own sessions that wait, or whose locks other nodes keep.
   private(set) var watched: [SessionReference: SessionTableLocks] = [:]
-  /// A guest stays here for a while after it has released its locks, so that an overtaken message is recognized.
-  private var guests: [SessionReference: (sequence: UInt64, heardAt: UInt64)] = [:]
+  private var guests = GuestList<SessionReference>()
+  /// The epochs that have said that they hold advisory locks.
+  var advisoryHolders: Set<UInt64> = []
+  private var polled: Set<UInt64> = []
+  /// Of the last message or list about this loop's sessions.
+  private var sequence: UInt64 = 0
   private var waiters: [SessionReference: FirstAnswer<Bool>] = [:]
   private lazy var deadlocks = TableDeadlocks(services)
   private var timer: LoopTimer?
-  private var isProbing = false
 
   init(_ services: ExecutionServices) { self.services = services }
 
@@ -55,60 +50,81 @@ package final class NodeTableLocks {
 
   // MARK: Other nodes
 
-  package func serve(on server: RPCServer, tls: TLSConfiguration?) {
-    peers.open(tls: tls)
-    server.handle(OperationMethods.lockTables) { [self] message, _ in
-      let isGranted = await take(message)
-      return .with { $0.isGranted = isGranted }
-    }
-    server.handle(OperationMethods.join) { [self] request, _ in
-      await welcome(request)
-      return .init()
-    }
+  package func close() { timer.take()?.cancel() }
+
+  func nextSequence() -> UInt64 {
+    sequence += 1
+    return sequence
   }
 
-  /// Learns the locks of other nodes' sessions. Call it before clients are served.
-  package func join(host: String, port: Int, loop: Int) async {
-    await peers.introduce(
-      .with {
-        ($0.nodeID, $0.incarnation, $0.host, $0.port) = (
-          services.nodeID.rawValue, services.incarnation, host, UInt32(port)
-        )
-        $0.loop = UInt32(loop)
-      })
-  }
-
-  package func close() {
-    timer.take()?.cancel()
-    peers.close()
-  }
-
-  private func take(_ message: SessionLocks) async -> Bool {
-    let owner = SessionReference(message.session)
-    // A node that cannot follow the log plans with an old catalog anyway, and shards refuse what contradicts them.
-    try? await services.metadata.wait(for: message.metadataIndex)
-    guard message.sequence > guests[owner]?.sequence ?? 0 else { return false }
-    guests[owner] = (message.sequence, Loop.now)
-    startTimer()
+  func set(_ message: SessionLocks) {
     let request = Request(number: message.requestNumber, locks: .init(message.wanted), isPassive: message.isPassive)
-    set(owner, held: .init(message.held), request: request.locks.isEmpty ? nil : request)
+    set(SessionReference(message.session), held: .init(message.held), request: request.locks.isEmpty ? nil : request)
+  }
+
+  /// Whether the guest's request is granted. Its session reads the answer only if that request is still its newest.
+  func receive(_ message: SessionLocks, from epoch: UInt64) async -> Bool {
+    let owner = SessionReference(message.session)
+    if guests.accept(owner, epoch: epoch, sequence: message.sequence) { set(message) }
     return await isGranted(to: owner, withinMilliseconds: Int(message.waitMilliseconds))
   }
 
-  private func welcome(_ request: Kunlog_Operations_V1_JoinRequest) async {
-    let id = NodeID(rawValue: request.nodeID)
-    dropGuests { $0.nodeID == id && $0.incarnation != request.incarnation }
-    var node = NodeDefinition(id: id, role: .compute, name: "", host: request.host, port: Int(request.port))
-    node.loop = Int(request.loop)
-    peers.add(node)
-    for session in watched.values { await session.tell([id]) }
+  /// What all of this loop's sessions hold and want at another one.
+  func list(for epoch: UInt64) -> PeerAnswer {
+    .with {
+      if let peer = services.membership.epochs[epoch] {
+        $0.tableLocks = watched.values.filter { $0.concernsOthers && !$0.epoch.hasEnded }.map {
+          $0.nextMessage(for: peer)
+        }
+      }
+      ($0.sequence, $0.metadataIndex) = (nextSequence(), services.metadata.catalogIndex)
+      $0.holdsAdvisoryLocks = services.advisoryLocks.areHeld
+    }
   }
 
-  private func dropGuests(where isMeant: (SessionReference) -> Bool) {
-    for guest in guests.keys.filter(isMeant) {
-      guests[guest] = nil
-      set(guest, held: [], request: nil)
+  /// False if the catalog that the list needs has not arrived.
+  private func take(_ list: PeerAnswer, of epoch: UInt64) async -> Bool {
+    guard (try? await services.metadata.wait(for: list.metadataIndex)) != nil else { return false }
+    guard services.membership.epochs[epoch] != nil else { return true }
+    for message in list.tableLocks
+    where guests.accept(SessionReference(message.session), epoch: epoch, sequence: list.sequence) {
+      set(message)
     }
+    for guest in guests.endList(of: epoch, sequence: list.sequence) { set(guest, held: [], request: nil) }
+    if list.holdsAdvisoryLocks { advisoryHolders.insert(epoch) }
+    return true
+  }
+
+  /// Learns the locks of all live loops, before this one serves. False if one can be neither reached nor fenced.
+  func learnAll() async -> Bool {
+    guard let lists = await services.peers.broadcast(from: services.membership.number, { _ in .listTableLocks(true) })
+    else { return false }
+    for (peer, list) in lists where await !take(list, of: peer.number) { return false }
+    return true
+  }
+
+  /// Asks the loops that others may have to wait for. That makes up for lost messages, and fences a loop that is silent.
+  func poll() {
+    let wanted = guests.epochs.union(advisoryHolders).union(services.notifications.awaitedEpochs)
+    for epoch in wanted.subtracting(polled) {
+      let hadAdvisoryLocks = advisoryHolders.remove(epoch) != nil
+      guard let peer = services.membership.epochs[epoch] else { continue }
+      polled.insert(epoch)
+      LoopActor.start { [self] in
+        defer { polled.remove(epoch) }
+        let delivery = await services.peers.send(
+          .listTableLocks(true), to: peer, from: services.membership.number, until: .max)
+        if case .answered(let list) = delivery, await take(list, of: epoch) { return }
+        if hadAdvisoryLocks { advisoryHolders.insert(epoch) }
+      }
+    }
+  }
+
+  func epochsChanged() {
+    for guest in services.olderPeers.handOverGuests() {
+      _ = guests.accept(guest.owner, epoch: guest.epoch, sequence: guest.sequence)
+    }
+    for guest in guests.removeRetired(services.membership.epochs) { set(guest, held: [], request: nil) }
   }
 
   // MARK: Time
@@ -118,7 +134,7 @@ package final class NodeTableLocks {
     if isWatched { startTimer() }
   }
 
-  private func startTimer() {
+  func startTimer() {
     guard timer == nil else { return }
     timer = LoopTimer(afterMilliseconds: Self.tickMilliseconds, repeatMilliseconds: Self.tickMilliseconds) {
       [weak self] in self?.tick()
@@ -126,21 +142,8 @@ package final class NodeTableLocks {
   }
 
   private func tick() {
-    if watched.isEmpty, guests.isEmpty { timer.take()?.cancel() }
-    for session in watched.values { session.renew() }
+    if watched.isEmpty, !services.olderPeers.hasGuests { timer.take()?.cancel() }
     deadlocks.tick()
-    dropGuests { isSilent($0, milliseconds: queue.knows($0) ? Self.silenceMilliseconds : Self.goneMilliseconds) }
-    guard !isProbing, let suspect = guests.keys.first(where: { isSilent($0, milliseconds: Self.goneMilliseconds) })
-    else { return }
-    isProbing = true
-    LoopActor.start { [self] in
-      defer { isProbing = false }
-      guard await peers.isGone(suspect.nodeID) else { return }
-      dropGuests { $0.nodeID == suspect.nodeID && isSilent($0, milliseconds: Self.goneMilliseconds) }
-    }
-  }
-
-  private func isSilent(_ guest: SessionReference, milliseconds: UInt64) -> Bool {
-    guests[guest].map { Loop.now - $0.heardAt > milliseconds * 1_000_000 } ?? false
+    services.olderPeers.tick()
   }
 }

@@ -1,7 +1,9 @@
+import Coordination
 import EventLoop
 import Metadata
 import OperationsWire
 import ProtocolOperations
+import RPC
 import SQLTypes
 import TableLocking
 
@@ -17,36 +19,38 @@ package final class SessionTableLocks {
     /// On `Loop.now`'s clock, and in microseconds since 1970.
     var since: UInt64
     var startMicroseconds: Int64
-    var asked: Set<NodeID> = []
+    var asked: Set<LoopEpoch> = []
     var remedy: DeadlockRemedy?
   }
 
   /// How long one question to a node waits for the locks.
   private static let pollMilliseconds = 100
+  private static let answerMilliseconds = 2000
 
   let owner: SessionReference
-  private let services: ExecutionServices
+  let epoch: SessionEpoch
+  let services: ExecutionServices
   private var node: NodeTableLocks { services.tableLocks }
   private(set) var held: [TableLock] = []
   private(set) var wait: Wait?
   /// The locks up to this mark outlast transactions: those of MySQL's LOCK TABLES, and of a definition that commits
   /// several times.
   package var kept = 0
-  /// The nodes that have not confirmed the last strong request.
-  private(set) var missed: [NodeID: ComputePeers.Answer] = [:]
+  var beforeEpochs = BeforeEpochs()
   private var strongCount = 0
   /// Whether other nodes may keep something that the session no longer holds or wants.
   private var hasNews = false
-  private var sequence: UInt64 = 0
   /// The metadata index that other nodes reach before they release anything.
   private var metadataIndex: UInt64 = 0
-  private var toldAt: UInt64 = 0
-  /// This node was silent for so long that others have dropped the locks.
-  private var isLost = false
+  /// Called when locks that stayed for a commit in doubt can be released, unless a new transaction uses them.
+  var onCommitsEnded: @LoopActor () -> Void = {}
+  private var awaitsCommits = false
   /// A statement that is being stopped may still ask for locks then.
   private var hasEnded = false
 
-  init(_ owner: SessionReference, _ services: ExecutionServices) { (self.owner, self.services) = (owner, services) }
+  init(_ owner: SessionReference, _ epoch: SessionEpoch, _ services: ExecutionServices) {
+    (self.owner, self.epoch, self.services) = (owner, epoch, services)
+  }
 
   /// The present state, for `release` and `kept`.
   package var mark: Int { held.count }
@@ -77,19 +81,18 @@ package final class SessionTableLocks {
       node.watch(self, strongCount > 0)
     }
     begin(locks, isPassive: isPassive)
-    while let next = ([owner.nodeID] + (isStrong ? node.peers.ids : [])).filter({ wait?.asked.contains($0) == false })
-      .min()
-    {
+    while let next = loops(isStrong: isStrong).first(where: { wait?.asked.contains($0) == false }) {
       wait?.asked.insert(next)
       while try await !ask(next, until: deadline, scope) {
         if wait?.remedy == .fail { throw Self.deadlock }
         guard Loop.now < deadline else { return false }
         guard wait?.remedy == .stepBack else { continue }
         begin(locks, isPassive: isPassive)
-        await tell(node.peers.ids)
+        await tell()
         break
       }
     }
+    if epoch.hasEnded { throw .fenced }
     guard !isPassive, !hasEnded else { return true }
     isHeld = true
     held += locks
@@ -97,45 +100,63 @@ package final class SessionTableLocks {
     return true
   }
 
+  /// Where to ask, in order. Fenced epochs come first, so that nobody queues behind a request that waits for their retirement.
+  private func loops(isStrong: Bool) -> [LoopEpoch] {
+    let own = LoopEpoch(loop: owner.nodeID, number: epoch.number)
+    guard isStrong else { return [own] }
+    let others = epoch.number == 0 ? services.olderPeers.ids.map { LoopEpoch(loop: $0, number: 0) } : services.peers.all
+    let fences = services.membership.epochs.fences
+    return others.filter { fences[$0.number] != nil }
+      + (others.filter { fences[$0.number] == nil } + [own]).sorted { $0.loop < $1.loop }
+  }
+
   /// Replaces an earlier request by one that no node has yet.
   private func begin(_ locks: [TableLock], isPassive: Bool) {
-    sequence += 1
     wait = Wait(
-      request: .init(number: sequence, locks: locks, isPassive: isPassive), since: Loop.now,
+      request: .init(number: node.nextSequence(), locks: locks, isPassive: isPassive), since: Loop.now,
       startMicroseconds: services.clock())
-    missed = [:]
-    if strongCount == 0 { (toldAt, isLost) = (Loop.now, false) }
+    if strongCount == 0 { beforeEpochs = BeforeEpochs(toldAt: Loop.now) } else { beforeEpochs.missed = [:] }
     node.set(owner, held: held, request: nil)
     node.watch(self, true)
   }
 
-  /// Whether nothing is in the way at a node.
-  private func ask(_ id: NodeID, until deadline: UInt64, _ scope: StatementScope) async throws(SQLError) -> Bool {
+  /// Whether nothing is in the way at a loop.
+  private func ask(_ loop: LoopEpoch, until deadline: UInt64, _ scope: StatementScope) async throws(SQLError) -> Bool {
     try scope.check()
+    if epoch.hasEnded { throw .fenced }
     let milliseconds = min(Self.pollMilliseconds, Int((deadline - min(deadline, Loop.now)) / 1_000_000))
-    if id == owner.nodeID {
+    let isOwn = loop.loop == owner.nodeID && (loop.number == epoch.number || loop.number == 0)
+    if isOwn {
       node.set(owner, held: held, request: wait?.request)
       if node.queue.isGranted(to: owner) { return true }
     }
-    let answer = await scope.answer { [self] () -> ComputePeers.Answer in
-      guard id != owner.nodeID else {
-        return await node.isGranted(to: owner, withinMilliseconds: milliseconds) ? .granted : .waiting
-      }
-      var message = nextMessage(for: id)
+    // Even NOWAIT has to give the other loop time to answer.
+    let end = min(
+      max(deadline, loopTime(inMilliseconds: RoundTrip.extend(Self.answerMilliseconds))),
+      loopTime(inMilliseconds: Fences.patienceMilliseconds))
+    let answer = await scope.answer { [self] () -> Bool? in
+      if isOwn { return await node.isGranted(to: owner, withinMilliseconds: milliseconds) }
+      var message = nextMessage(for: loop)
       message.waitMilliseconds = UInt32(milliseconds)
-      return await withUnsafeContinuation { continuation in
-        node.peers.send(message, to: id) { continuation.resume(returning: $0) }
+      guard loop.number > 0 else { return await askBeforeEpochs(message, at: loop.loop) }
+      switch await services.peers.send(
+        .tableLocks(message), to: loop, from: epoch.number, index: metadataIndex, until: end)
+      {
+      case .answered(let answer): return answer.isGranted
+      case .fenced: return await services.fences.areRetired([loop.number], by: end) ? true : nil
+      case .failed: return nil
       }
     }
     try scope.check()
-    if answer == .down || answer == .unconfirmed { missed[id] = answer }
-    return answer != .waiting && answer != nil
+    if let isGranted = answer ?? nil { return isGranted }
+    guard Loop.now >= deadline else { throw epoch.hasEnded ? .fenced : services.fences.unconfirmed }
+    return false
   }
 
   /// Does not wait for the nodes: a cancel must not. The next `release` does.
   private func withdraw() {
     hasNews = true
-    for id in node.peers.ids { node.peers.send(nextMessage(for: id), to: id) }
+    LoopActor.start { await self.tell() }
   }
 
   func apply(_ remedy: DeadlockRemedy, toWaitFrom startMicroseconds: Int64?) {
@@ -153,12 +174,23 @@ package final class SessionTableLocks {
   /// catalog.
   ///
   /// - Parameter hasDefined: other nodes get the catalog even if they have no lock to release.
-  package func release(to mark: Int = 0, hasDefined: Bool = false) async {
-    if releaseHere(to: mark) || hasDefined { await publish() }
+  /// - Returns: false if a node that has neither answered nor been fenced may still use the old catalog.
+  @discardableResult
+  package func release(to mark: Int = 0, hasDefined: Bool = false) async -> Bool {
+    releaseHere(to: mark) || hasDefined ? await publish(awaitsRetirement: hasDefined) : true
   }
 
   /// Whether no other node knows of them, or has to.
-  var areAllHere: Bool { strongCount == 0 && !hasNews && (try? checkNotLost()) != nil }
+  var areAllHere: Bool { strongCount == 0 && !hasNews }
+
+  /// Whether it holds or wants a strong lock.
+  var concernsOthers: Bool { strongCount > 0 || wait?.request.locks.contains(where: \.mode.isStrong) == true }
+
+  /// The epoch has ended. Other loops release the locks when it is retired.
+  func drop() {
+    _ = releaseHere(to: 0)
+    hasNews = false
+  }
 
   /// The same without waiting for other nodes.
   func releaseSoon() {
@@ -175,6 +207,15 @@ package final class SessionTableLocks {
   private func releaseHere(to mark: Int) -> Bool {
     let mark = hasEnded ? 0 : max(mark, kept)
     guard mark < held.count else { return hasNews }
+    guard !epoch.mustKeepLocks else {
+      if !exchange(&awaitsCommits, with: true) {
+        epoch.afterCommits { [self] in
+          awaitsCommits = false
+          if hasEnded { releaseSoon() } else { onCommitsEnded() }
+        }
+      }
+      return hasNews
+    }
     let strong = strongCount == 0 ? 0 : held[mark...].count(where: \.mode.isStrong)
     held.removeLast(held.count - mark)
     node.set(owner, held: held, request: nil)
@@ -185,56 +226,36 @@ package final class SessionTableLocks {
     return true
   }
 
-  private func publish() async {
+  @discardableResult
+  private func publish(awaitsRetirement: Bool = false) async -> Bool {
     (hasNews, metadataIndex) = (false, services.metadata.catalogIndex)
-    await tell(node.peers.ids)
+    return await tell(awaitsRetirement: awaitsRetirement)
   }
 
   // MARK: Other nodes
 
-  private func nextMessage(for id: NodeID) -> SessionLocks {
-    sequence += 1
-    return .with {
-      ($0.session, $0.sequence, $0.metadataIndex) = (owner.message, sequence, metadataIndex)
+  func nextMessage(for loop: LoopEpoch) -> SessionLocks {
+    .with {
+      ($0.session, $0.sequence, $0.metadataIndex) = (owner.message, node.nextSequence(), metadataIndex)
       $0.held = held.filter(\.mode.isStrong).messages
-      guard let wait, wait.asked.contains(id) else { return }
+      guard let wait, wait.asked.contains(loop) else { return }
       ($0.wanted, $0.requestNumber, $0.isPassive) = (
         wait.request.locks.messages, wait.request.number, wait.request.isPassive
       )
     }
   }
 
-  /// Sends the present state to the nodes side by side.
-  func tell(_ ids: [NodeID]) async {
-    guard !ids.isEmpty else { return }
-    await withUnsafeContinuation { continuation in
-      var left = ids.count
-      for id in ids {
-        node.peers.send(nextMessage(for: id), to: id) { _ in
-          left -= 1
-          if left == 0 { continuation.resume() }
-        }
-      }
+  /// Sends the present state to all other loops. False if one can be neither reached nor fenced.
+  @discardableResult
+  private func tell(awaitsRetirement: Bool = false) async -> Bool {
+    guard !epoch.hasEnded else { return false }
+    guard epoch.number > 0 else {
+      await tellBeforeEpochs(services.olderPeers.ids)
+      return true
     }
-  }
-
-  /// Shows other nodes that the session is alive, if that is due.
-  func renew() {
-    guard strongCount > 0 || wait?.request.locks.contains(where: \.mode.isStrong) == true,
-      Loop.now - toldAt >= NodeTableLocks.renewalMilliseconds * 1_000_000
-    else { return }
-    (isLost, toldAt) = (mayBeLost, Loop.now)
-    for id in node.peers.ids { node.peers.send(nextMessage(for: id), to: id) }
-  }
-
-  private var mayBeLost: Bool { isLost || Loop.now - toldAt > NodeTableLocks.silenceMilliseconds * 900_000 }
-
-  /// Throws 40001 if the transaction must not commit.
-  func checkNotLost() throws(SQLError) {
-    guard strongCount > 0, mayBeLost else { return }
-    isLost = false
-    throw SQLError(
-      .serializationFailure, "the transaction was rolled back because it may have lost its table locks",
-      detail: "Its compute node did not run for a long time.", hint: "Repeat the transaction.")
+    return await services.peers.broadcast(from: epoch.number, index: metadataIndex, awaitsRetirement: awaitsRetirement)
+    {
+      .tableLocks(nextMessage(for: $0))
+    } != nil
   }
 }

@@ -63,7 +63,7 @@ package struct TableLockCommands {
         .lockNotAvailable,
         manner == .noWait ? "could not obtain lock on relation \"\(name)\"" : "canceling statement due to lock timeout")
     }
-    if manner != .passive { warnOfUnconfirmedNodes() }
+    if manner != .passive { own.warningsOfUnconfirmedNodes.forEach(session.report) }
     return session.services.metadata.imageIndex != image.index
   }
 
@@ -75,15 +75,6 @@ package struct TableLockCommands {
     while try await take(locks, manner, timeoutMilliseconds: timeoutMilliseconds) {
       let former = exchange(&locks, with: try resolve())
       if manner == .passive, locks == former { return }
-    }
-  }
-
-  private func warnOfUnconfirmedNodes() {
-    for (id, answer) in own.missed.sorted(by: { $0.key < $1.key }) where answer == .unconfirmed {
-      session.report(
-        .warning(
-          .warning, "compute node \(id) has not confirmed the table lock",
-          detail: "It does not answer, or runs an older version. Its sessions may not wait for this one."))
     }
   }
 
@@ -155,7 +146,7 @@ package struct TableLockCommands {
         continue
       }
       // The shards keep out the writers of nodes that may not know of the lock.
-      for table in tables where mode >= .share && !own.missed.isEmpty {
+      for table in tables where mode >= .share && !own.beforeEpochs.missed.isEmpty {
         try await session.writes.lock(table: table, isNoWait: isNoWait)
       }
     }

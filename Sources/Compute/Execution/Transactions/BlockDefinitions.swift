@@ -37,6 +37,9 @@ extension ComputeSession {
   @discardableResult
   package func append(_ commands: [Command], preconditions: [Precondition] = []) async throws(SQLError) -> [Event] {
     if !isSuperuser { for command in commands { try catalog.checkTypes(in: command) } }
+    if !services.membership.epochs.fences.isEmpty {
+      try await waiting { [services] () throws(SQLError) in try await services.fences.awaitRetirements() }
+    }
     let events: [Event]
     if definesInBlock, let transaction, commands.allSatisfy(\.isDefinition) {
       try await lockTables(for: commands, .queued)

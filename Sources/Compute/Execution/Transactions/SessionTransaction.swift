@@ -48,6 +48,10 @@ package final class SessionTransaction {
   /// What foreign keys have to check before its end.
   var references = DeferredReferences()
   var pending = PendingWork()
+  /// Set once other loops expect its notifications.
+  var announcement: NodeNotifications.Announcement?
+  /// Set if the short path has sent its commit, and has not had the usual answer.
+  var commitRequest: ShardReader?
   /// Whether routines have run statements in it.
   var hasNestedStatements = false
   /// Whether a statement has run that others were to follow, outside of a block: in one query, or before one Sync.

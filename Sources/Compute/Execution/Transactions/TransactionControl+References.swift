@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTree
@@ -9,21 +10,27 @@ extension TransactionControl {
   /// Carries out pending checks before a commit, and tells shards of altered tables. If that fails, the transaction is
   /// rolled back and has ended.
   func complete(_ transaction: SessionTransaction) async throws(SQLError) {
-    do {
-      if !hasTakenEffect(transaction) { try session.tableLocks.checkNotLost() }
-      guard !transaction.references.isEmpty || transaction.definitions != nil || !transaction.pending.triggers.isEmpty
-      else { return }
-      while !transaction.pending.triggers.isEmpty {
-        try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
+    // The short path has found nothing to do here, and has sent the commit.
+    guard transaction.commitRequest == nil else { return }
+    do throws(SQLError) {
+      if !hasTakenEffect(transaction) {
+        if session.epoch.hasEnded { throw .fenced }
+        try session.tableLocks.checkNotExpired()
       }
-      try await checkDeferred(nil, of: transaction)
-      try await session.defineTablets(transaction)
+      if !transaction.references.isEmpty || transaction.definitions != nil || !transaction.pending.triggers.isEmpty {
+        while !transaction.pending.triggers.isEmpty {
+          try await session.triggers.fire(exchange(&transaction.pending.triggers, with: []))
+        }
+        try await checkDeferred(nil, of: transaction)
+        try await session.defineTablets(transaction)
+      }
+      if !transaction.pending.isSilent { try await session.notifications.announce(transaction) }
     } catch {
+      let failure = hasTakenEffect(transaction) && transaction.announcement != nil ? error.asUnknownCommit : error
       session.transaction = nil
       rollback(transaction)
-      settingsAfterTransaction(isCommitted: false)
-      await releaseTableLocks(of: transaction)
-      throw error
+      await commitFailed(transaction, failure)
+      throw failure
     }
   }
 

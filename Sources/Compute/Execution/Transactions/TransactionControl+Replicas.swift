@@ -32,9 +32,13 @@ extension TransactionControl {
 
   @discardableResult
   func takeReplicaSnapshot(with shards: Set<ShardID>, _ scope: StatementScope) async throws(AttemptFailure) -> Bool {
-    guard let transaction = session.transaction, let reading = transaction.replicaReading, transaction.snapshot == nil,
-      !shards.isEmpty
-    else { return false }
+    guard let transaction = session.transaction, let reading = transaction.replicaReading, !shards.isEmpty else {
+      return false
+    }
+    try await failingAsync { () throws(SQLError) in
+      try await session.services.membership.awaitLease(of: session.epoch, scope)
+    }
+    guard transaction.snapshot == nil else { return false }
     transaction.snapshot = try await failingAsync { () throws(SQLError) in
       try await session.services.replicaSnapshots.snapshot(for: reading, with: shards, scope)
     }

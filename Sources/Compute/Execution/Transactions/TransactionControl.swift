@@ -1,3 +1,4 @@
+import Coordination
 import EventLoop
 import Metadata
 import SQLTree
@@ -32,6 +33,7 @@ package struct TransactionControl {
   }
 
   private func makeTransaction(isBlock: Bool) -> SessionTransaction {
+    session.renewEpoch()
     let transaction = SessionTransaction(
       id: session.transactionName(), isBlock: isBlock, isReadOnly: session.statementSettings.isReadOnly,
       startMicroseconds: session.services.now,
@@ -226,18 +228,35 @@ package struct TransactionControl {
     do {
       try await commit(transaction)
     } catch {
-      settingsAfterTransaction(isCommitted: false)
-      await releaseTableLocks(of: transaction)
+      await commitFailed(transaction, error)
       throw error
     }
     settingsAfterTransaction(isCommitted: true)
-    await releaseTableLocks(of: transaction)
-    if !transaction.pending.isSilent { await session.notifications.committed(transaction.pending) }
+    let isConfirmed = await releaseTableLocks(of: transaction)
+    if !transaction.pending.isSilent { await session.notifications.committed(transaction) }
     await transactionEnded()
+    guard isConfirmed || transaction.definitionCount == 0 else {
+      throw SQLError(
+        .transactionResolutionUnknown,
+        "the transaction is committed, but its definitions may not hold on every compute node yet",
+        detail: session.epoch.hasEnded
+          ? "Its own compute node was fenced." : session.services.fences.unconfirmed.detail,
+        hint: "Do not repeat it. The definitions hold once the next one succeeds; see kunlog cluster status.")
+    }
   }
 
-  /// Before the client hears of the end, every compute node knows what the transaction has defined.
-  func releaseTableLocks(of transaction: SessionTransaction) async {
+  /// Cleans up after a commit that has failed, or whose outcome is unknown.
+  func commitFailed(_ transaction: SessionTransaction, _ error: SQLError) async {
+    settingsAfterTransaction(isCommitted: false)
+    session.notifications.abandon(transaction, error)
+    await releaseTableLocks(of: transaction)
+    try? await session.usedAdvisoryLocks?.transactionEnded()
+  }
+
+  /// Before the client hears of the end, every compute node knows what the transaction has defined, or is fenced. False if
+  /// that is not certain.
+  @discardableResult
+  func releaseTableLocks(of transaction: SessionTransaction) async -> Bool {
     await session.tableLocks.release(hasDefined: transaction.definitionCount > 0)
   }
 
@@ -290,19 +309,20 @@ package struct TransactionControl {
     }
     transaction.forgetShards()
     guard !written.isEmpty || definitions != nil else { return }
-    let id = transaction.id
+    let (id, epoch) = (transaction.id, session.epoch.number)
     session.commitProgress = .sent
     try await session.inScope { (scope) throws(SQLError) in
       if let shard = written.first, written.count == 1, definitions == nil {
         do throws(ShardFailure) {
-          return try await confirmCommit(id, on: shard, scope)
+          return try await confirmCommit(id, on: shard, sent: transaction.commitRequest, scope)
         } catch {
           throw commitError(error, shard: shard)
         }
       }
       try await awaitCommit(on: written.subtracting(onlyLocked), scope) { () throws(SQLError) in
         try await session.services.coordinator.commit(
-          id, on: written, locked: locked, onlyLocked: onlyLocked, definitions: definitions, failure: self.commitError)
+          id, on: written, epoch: epoch, locked: locked, onlyLocked: onlyLocked, definitions: definitions,
+          failure: self.commitError)
       }
     }
   }
@@ -311,8 +331,10 @@ package struct TransactionControl {
   func awaitCommit(
     on written: Set<ShardID>, _ scope: StatementScope, _ commit: @escaping @LoopActor () async throws(SQLError) -> Void
   ) async throws(SQLError) {
+    session.epoch.commitSent()
     let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
       () async -> Result<Void, SQLError> in
+      defer { session.epoch.commitEnded() }
       do throws(SQLError) {
         try await commit()
         return .success(try await self.awaitFullsync(on: written))
@@ -335,12 +357,21 @@ package struct TransactionControl {
 
   /// Commits on one shard, or finds out whether a commit happened there. Stops waiting when the statement is stopped,
   /// because a shard without a majority can neither commit nor roll back.
-  func confirmCommit(_ id: [UInt8], on shard: ShardID, _ scope: StatementScope) async throws(ShardFailure) {
-    let shards = session.services.shards
+  ///
+  /// - Parameter sent: the request that has already asked for the commit.
+  func confirmCommit(_ id: [UInt8], on shard: ShardID, sent: ShardReader?, _ scope: StatementScope)
+    async throws(ShardFailure)
+  {
+    let (shards, epoch) = (session.services.shards, session.epoch)
+    // The question is sent a moment later, and the session may be closed in between.
+    epoch.commitSent()
     let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
       () async -> Result<Void, ShardFailure> in
+      defer { epoch.commitEnded() }
       do throws(ShardFailure) {
-        return .success(try await shards.commit(id, on: shard))
+        if let commit = sent?.sentCommit { return .success(try await commit.confirm()) }
+        guard sent == nil, epoch.number > 0 else { return .success(try await shards.commit(id, on: shard)) }
+        return .success(try await shards.commit(id, on: shard, by: epoch))
       } catch {
         return .failure(error)
       }
@@ -363,10 +394,7 @@ package struct TransactionControl {
       return SQLError(
         .serializationFailure, "the transaction was rolled back because a table moved", hint: "Repeat the transaction.")
     case .unavailable(let reason), .interrupted(let reason):
-      return SQLError(
-        SQLState(rawValue: "08007"), "it is unknown whether the transaction was committed",
-        detail: "The connection to shard \(shard) was lost: \(reason)",
-        hint: "Look whether its changes are there before you repeat it.")
+      return .unknownCommit("The connection to shard \(shard) was lost: \(reason)")
     case .cancelled: return SQLError(.queryCanceled, "canceling statement due to user request")
     }
   }

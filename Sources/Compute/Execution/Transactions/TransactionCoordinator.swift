@@ -51,7 +51,8 @@ package final class TransactionCoordinator {
   ///   - firstPhase: writes a shard and has it prepare. False: the shard has written, and is still to be asked.
   ///   - failure: makes the client's error for a shard that cannot commit.
   func commit(
-    _ transactionID: [UInt8], on written: Set<ShardID>, locked: Set<ShardID> = [], onlyLocked: Set<ShardID> = [],
+    _ transactionID: [UInt8], on written: Set<ShardID>, epoch: UInt64, locked: Set<ShardID> = [],
+    onlyLocked: Set<ShardID> = [],
     definitions: GlobalTransactionID? = nil, firstPhase: FirstPhase? = nil,
     failure: (ShardFailure, ShardID) -> SQLError
   ) async throws(SQLError) {
@@ -71,12 +72,13 @@ package final class TransactionCoordinator {
     let run = CommitRun(
       definitions ?? ledger.next(metadata.image.transactions), transactionID, written, locked, onlyLocked,
       hasDefinitions: definitions != nil, self)
-    run.firstPhase = firstPhase
+    (run.firstPhase, run.epoch) = (firstPhase, epoch)
     watch(run)
     switch await run.outcome() {
     case .committed:
       // The session's next statement uses what it has defined.
-      if definitions != nil { try? await metadata.wait(for: run.decisionIndex) }
+      guard definitions != nil else { return }
+      do { try await metadata.wait(for: run.decisionIndex) } catch { throw error.asUnknownCommit }
     case .refused(let shard):
       throw failure(run.reasons[shard] ?? .transactionLost, shard)
     case .aborted where run.rejection != nil:
@@ -87,10 +89,7 @@ package final class TransactionCoordinator {
         detail: "A shard had waited for the decision, and the metadata log has decided to abort.",
         hint: "Repeat the transaction.")
     case nil:
-      throw SQLError(
-        SQLState(rawValue: "08007"), "it is unknown whether the transaction was committed",
-        detail: "The metadata log could not be reached while it decided transaction \(run.id).",
-        hint: "Look whether its changes are there before you repeat it.")
+      throw .unknownCommit("The metadata log could not be reached while it decided transaction \(run.id).")
     }
   }
 
@@ -135,7 +134,7 @@ package final class TransactionCoordinator {
   /// Whether nothing more is to do.
   private func abort(_ id: GlobalTransactionID) async -> Bool {
     do throws(MetadataError) {
-      guard let decision = try await metadata.decide(id, .abort, participants: []) else {
+      guard let decision = try await metadata.decide(id, .abort, participants: [], epoch: 0) else {
         unused(id)
         return true
       }
@@ -202,6 +201,8 @@ package final class TransactionCoordinator {
     private let startedAt = Loop.now
     private let timeMicroseconds: Int64
     var firstPhase: FirstPhase?
+    /// The log refuses the commit if this epoch is fenced.
+    var epoch: UInt64 = 0
     /// Whether shards are being asked if they are still at work.
     private var isAsking = false
     /// The record with the decision.
@@ -319,7 +320,10 @@ package final class TransactionCoordinator {
       var wanted = outcome
       while true {
         do throws(MetadataError) {
-          guard let decision = try await owner.metadata.decide(id, wanted, participants: participants) else {
+          guard
+            let decision = try await owner.metadata.decide(
+              id, wanted, participants: participants, epoch: wanted == .commit ? epoch : 0)
+          else {
             return tell(nil)
           }
           decisionIndex = decision.index

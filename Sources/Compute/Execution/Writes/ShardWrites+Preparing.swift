@@ -62,11 +62,13 @@ extension ShardWrites {
 
     /// False: it is aborted.
     func commit() async throws(SQLError) -> Bool {
-      let shards = Set(requests.keys)
+      let (shards, epoch) = (Set(requests.keys), session.epoch.number)
       session.commitProgress = .sent
       do throws(SQLError) {
         try await session.transactions.awaitCommit(on: shards, scope) { [self] () throws(SQLError) in
-          try await session.services.coordinator.commit(name, on: shards, firstPhase: { await self.write($0, $1) }) {
+          try await session.services.coordinator.commit(
+            name, on: shards, epoch: epoch, firstPhase: { await self.write($0, $1) }
+          ) {
             _, _ in
             SQLError(.serializationFailure, "a shard has not prepared")
           }

@@ -35,8 +35,10 @@ struct ShardWrites {
     let place = { (shard: ShardID) in (byShard[shard]![0].fragment.isCopy ? 1 : 0, shard) }
     var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
     let isSideBySide = queues.count > 1 && canGoSideBySide(fragments, outcome, transaction)
+    // Notifications are announced before the commit.
+    var mayCommit = mayCommit && transaction.pending.notifications.isEmpty
     if mayCommit, isFirst, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return }
-    let mayCommit =
+    mayCommit =
       mayCommit && queues.count == 1 && transaction.joined.isEmpty
       && (outcome.rows == nil
         || fragments.allSatisfy { $0.isInsert || $0.isLookup }
@@ -143,6 +145,7 @@ struct ShardWrites {
       isContinuation: transaction.knows(chunk.shardID), fragments: chunk.fragments, commits: commits,
       session: session.shardSession,
       lockTimeoutMilliseconds: lockTimeoutMilliseconds ?? session.statementSettings.lockTimeoutMilliseconds)
+    if commits { request.sender = session.epoch }
     request.isResumable = !transaction.written.contains(chunk.shardID)
     request.isRepeatableRead = transaction.isRepeatableRead
     request.isSerializable = transaction.isSerializable
@@ -194,7 +197,7 @@ struct ShardWrites {
         failure, request, chunk, reader, isFirst: isFirst, isComplete: finished == chunk.fragments.count)
     } catch {
       reader.close()
-      throw AttemptFailure(error)
+      throw request.commits ? .failed(.unknownCommit("Its answer could not be read: \(error)")) : AttemptFailure(error)
     }
   }
 
@@ -215,10 +218,12 @@ struct ShardWrites {
       throw .replan(atLeast: index)
     case .interrupted where request.commits, .cancelled where request.commits:
       do throws(ShardFailure) {
-        try await session.transactions.confirmCommit(request.transactionID, on: request.shardID, reader.scope)
+        try await session.transactions.confirmCommit(
+          request.transactionID, on: request.shardID, sent: reader, reader.scope)
       } catch {
         switch (failure, error) {
         case (.cancelled, .transactionLost): throw .failed(reader.sqlError(failure))
+        case (_, .transactionLost) where reader.sentCommit != nil: throw .failed(reader.sqlError(error))
         case (.cancelled, _), (_, .statement):
           throw .failed(session.transactions.commitError(error, shard: request.shardID))
         default: throw .failed(session.transactions.commitError(failure, shard: request.shardID))

@@ -58,11 +58,11 @@ final class ObservedMetadata: MetadataAccess {
   }
 
   func decide(
-    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID]
+    _ id: GlobalTransactionID, _ outcome: TransactionOutcome, participants: [ShardID], epoch: UInt64
   ) async throws(MetadataError) -> (outcome: TransactionOutcome, index: UInt64)? {
     if let decisionFailure { throw decisionFailure }
-    if let earlierDecision { _ = try await real.decide(id, earlierDecision, participants: participants) }
-    let decision = try await real.decide(id, outcome, participants: participants)
+    if let earlierDecision { _ = try await real.decide(id, earlierDecision, participants: participants, epoch: 0) }
+    let decision = try await real.decide(id, outcome, participants: participants, epoch: epoch)
     if let decision { decisions.append(decision.outcome) }
     return decision
   }

@@ -65,6 +65,13 @@ final class ObservedShards: ShardAccess {
     try await real.commit(transactionID, on: shardID)
   }
 
+  func commit(_ transactionID: [UInt8], on shardID: ShardID, by sender: SessionEpoch) async throws(ShardFailure) {
+    commits.append(shardID)
+    if let commitFailure { throw commitFailure }
+    await expectEventually { !delaysCommits }
+    try await real.commit(transactionID, on: shardID, by: sender)
+  }
+
   func prepare(
     _ transactionID: [UInt8], as preparation: ShardRequest.Preparation, keepsLocks: Bool, on shardID: ShardID
   ) async throws(ShardFailure) -> Bool {
@@ -136,4 +143,6 @@ private final class FailingCall: ShardCall {
   func cancel() { real?.cancel() }
 
   var appliedIndex: UInt64 { 0 }
+
+  var sentCommit: SentCommit? { real?.sentCommit }
 }

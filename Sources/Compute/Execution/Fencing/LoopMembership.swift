@@ -1,0 +1,226 @@
+import Coordination
+import EventLoop
+import Logging
+import Metadata
+import MetadataClient
+import RPC
+import SQLTypes
+
+/// This loop's own epoch: joins the cluster, notices when it is fenced or cut off, and joins again (docs/design/fencing.md).
+@LoopActor
+package final class LoopMembership {
+  /// How the loop reaches the metadata log and the shards.
+  struct Links {
+    let log: MetadataClient
+    let shards: StorageClient
+  }
+
+  private static let tickMilliseconds = 500
+  /// How long a statement waits for a loop that cannot serve.
+  private static let joiningMilliseconds = 3000
+  /// After so long without news of the metadata log, the loop asks whether it still belongs to the cluster.
+  private static let silenceMilliseconds: UInt64 = 1500
+  private static let questionMilliseconds = 1000
+  /// It is cut off after so many unanswered questions in a row.
+  private static let cutOffQuestions = 2
+
+  private let services: ExecutionServices
+  private let logger = Logger(label: "compute")
+  /// nil if there is no network, in tests, and after `leave`.
+  private(set) var links: Links?
+  /// The epoch of new statements. A new one takes its place only when the loop knows the table locks of all others.
+  private(set) var current = ServingEpoch(0)
+  /// The epoch under which it answers other loops; 0: none.
+  private(set) var number: UInt64 = 0
+  private(set) var epochs = EpochTable()
+  /// The metadata index of the last change of `epochs`.
+  private(set) var epochsIndex: UInt64 = 0
+  /// Woken when `epochs` or the loop's own state change.
+  let changes = WakeUp()
+  private var isJoining = false
+  private var timer: LoopTimer?
+  private var lease = EpochLease()
+  private var question: Task<Void, Never>?
+  private var unansweredQuestions = 0
+  /// The shard that answered the last question.
+  private var witness: ShardID?
+
+  init(_ services: ExecutionServices) { self.services = services }
+
+  /// It reaches neither the metadata log nor the leader of any shard.
+  var isCutOff: Bool { unansweredQuestions >= Self.cutOffQuestions }
+
+  /// Why the loop cannot serve; nil if it can.
+  package var unreadiness: String? {
+    if isCutOff { return "it reaches neither the metadata log nor a shard" }
+    return current.hasEnded ? "it has to join the cluster, for which it needs the metadata log" : nil
+  }
+
+  /// Call it once the catalog is read, before clients are accepted.
+  package func open(log: MetadataClient, shards: StorageClient) {
+    links = Links(log: log, shards: shards)
+    current.hasEnded = log.image.featureLevel >= FeatureLevel.epochs
+    shards.onFenced = { [self] in if $0 == number { fenced() } }
+  }
+
+  /// Call it once the log has the loop's address. Returns when statements can run.
+  package func join() async {
+    links?.log.observe(withOutcomes: false) { [self] _ in followLog() }
+    timer = LoopTimer(everyMilliseconds: Self.tickMilliseconds) { [self] in tick() }
+    followLog()
+    if current.hasEnded { await beginEpoch(isFirst: true) }
+  }
+
+  /// A loop that stops without commits in doubt retires its own epoch, so nobody has to fence it.
+  package func leave() async {
+    timer?.cancel()
+    let isClean = !exchange(&current.hasEnded, with: true)
+    let (links, number) = (self.links.take(), exchange(&self.number, with: 0))
+    changes.wake()
+    guard let links, isClean, number > 0, links.shards.slots.isIdle else { return }
+    _ = try? await links.log.append([.node(.retireEpoch(number))], timeoutMilliseconds: RoundTrip.extend(200))
+  }
+
+  func awaitServing() async throws(SQLError) {
+    if !isCutOff {
+      _ = await changes.wait(until: loopTime(inMilliseconds: Self.joiningMilliseconds)) {
+        !current.hasEnded || isCutOff
+      }
+    }
+    if let unreadiness { throw Self.refusal(unreadiness) }
+  }
+
+  static func refusal(_ reason: String, _ state: SQLState = .connectionFailure) -> SQLError {
+    SQLError(
+      state, "the compute node cannot serve: \(reason)", hint: "Connect to another compute node, or try again later.")
+  }
+
+  private func tick() {
+    guard let links else { return }
+    if links.log.silenceMilliseconds > Self.silenceMilliseconds { ask() } else { unansweredQuestions = 0 }
+    services.fences.tick()
+    services.peers.tick()
+  }
+
+  // MARK: Epochs
+
+  private func followLog() {
+    guard let image = links?.log.image, image.featureLevel >= FeatureLevel.epochs,
+      image.epochs != epochs || epochsIndex == 0
+    else { return }
+    (epochs, epochsIndex) = (image.epochs, image.index)
+    if current.number == 0, !current.hasEnded {
+      // The feature level has just risen.
+      guard let first = epochs.liveEpoch(of: services.nodeID) else { return fenced() }
+      (number, current.number) = (first.number, first.number)
+    } else if number > 0, epochs.state(of: number) != .live {
+      fenced()
+    }
+    services.tableLocks.epochsChanged()
+    services.notifications.epochsChanged()
+    services.peers.epochsChanged()
+    changes.wake()
+  }
+
+  private func fenced() {
+    let ended = exchange(&number, with: 0)
+    changes.wake()
+    guard !exchange(&current.hasEnded, with: true) else { return }
+    logger.warning("epoch \(ended) of this node is fenced: its transactions and locks are lost, and it joins again")
+    for session in services.activity.sessions.values { session.epochEnded() }
+    LoopActor.start { await self.beginEpoch(isFirst: false) }
+  }
+
+  private func beginEpoch(isFirst: Bool) async {
+    guard !exchange(&isJoining, with: true) else { return }
+    defer { isJoining = false }
+    while let log = links?.log, current.hasEnded {
+      do throws(MetadataError) {
+        if number == 0 {
+          if !isFirst {
+            try await log.catchUp(timeoutMilliseconds: RoundTrip.extend(Self.questionMilliseconds))
+            await services.peers.awaitAny()
+          }
+          let events = try await log.append([.node(.beginEpoch(loop: services.nodeID))]).events
+          for case .node(.epochBegun(let epoch)) in events where epochs.state(of: epoch.number) == .live {
+            number = epoch.number
+          }
+          services.fences.retire()
+        }
+        if number > 0, await services.tableLocks.learnAll(), number > 0 { serve() }
+      } catch {
+        logger.warning("cannot join the cluster, and tries again: \(error)")
+        try? await loopSleep(milliseconds: 200)
+      }
+    }
+  }
+
+  private func serve() {
+    // The manager drops the temporary tables of a node that it has marked as failed.
+    for session in services.activity.sessions.values {
+      guard let schema = session.temporary.schemaID, services.metadata.image.schemas[schema] == nil else { continue }
+      session.terminate(because: "its compute node was marked as failed")
+    }
+    (current, unansweredQuestions) = (ServingEpoch(number), 0)
+    changes.wake()
+  }
+
+  // MARK: Whether it still belongs to the cluster
+
+  /// Before a read at followers. Throws unless the epoch was live a moment ago, see `EpochLease`.
+  func awaitLease(of epoch: SessionEpoch, _ scope: StatementScope) async throws(SQLError) {
+    let start = Loop.now
+    guard epoch.number > 0, !lease.covers(epoch.number, at: start + EpochLease.nanoseconds / 2) else { return }
+    ask()
+    while !lease.covers(epoch.number, at: start) {
+      _ = await scope.answer { [task = ask()] in await task.value }
+      try scope.check()
+      if epoch.hasEnded { throw .fenced }
+      if let unreadiness { throw Self.refusal(unreadiness) }
+    }
+  }
+
+  /// Asks the metadata log whether the epoch is live, and the shards if the log is slow.
+  @discardableResult
+  private func ask() -> Task<Void, Never> {
+    if let question { return question }
+    let task = LoopActor.start { [self] in
+      let (epoch, start, patience) = (current, Loop.now, RoundTrip.extend(Self.questionMilliseconds))
+      let isAnswered = await isAnswered(about: epoch.number, withinMilliseconds: patience)
+      // Refused connections come back at once, also during a short restart.
+      if !isAnswered {
+        try? await loopSleep(milliseconds: millisecondsLeft(until: start + UInt64(patience) * 1_000_000))
+      }
+      if isAnswered, !epoch.hasEnded { lease.confirmed(epoch.number, askedAt: start) }
+      (question, unansweredQuestions) = (nil, isAnswered ? 0 : unansweredQuestions + 1)
+      if isCutOff { cutOff() } else if !isAnswered, links != nil { ask() }
+    }
+    question = task
+    return task
+  }
+
+  /// An answer that the epoch has ended leads to `fenced`.
+  private func isAnswered(about epoch: UInt64, withinMilliseconds patience: Int) async -> Bool {
+    // Shards below feature level 18 do not know the question.
+    guard let links, epochsIndex > 0 else { return true }
+    let log = LoopActor.start { (try? await links.log.catchUp(timeoutMilliseconds: patience)).map { _ in true } }
+    var questions: [@LoopActor @Sendable () async -> Bool?] = [{ await log.value }]
+    if await firstAnswer(withinMilliseconds: RoundTrip.extend(50, trips: 2), of: questions) != nil { return true }
+    for shard in witness.take().map({ [$0] }) ?? Array(links.log.image.shards.keys) {
+      questions.append { [self] in
+        guard await links.shards.fence(nil, on: shard, from: epoch, withinMilliseconds: patience) else { return nil }
+        witness = shard
+        return true
+      }
+    }
+    return await firstAnswer(withinMilliseconds: patience, of: questions) != nil
+  }
+
+  private func cutOff() {
+    changes.wake()
+    for session in services.activity.sessions.values {
+      session.scope?.stop(Self.refusal(unreadiness ?? ""))
+      if !session.channels.isEmpty { session.terminate(because: "its compute node is cut off") }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+import Coordination
+import EventLoop
+import Metadata
+import SQLTypes
+
+/// One epoch of this loop, as its sessions see it.
+@LoopActor
+final class ServingEpoch {
+  /// 0 below feature level 18. It changes once, when the level rises.
+  var number: UInt64
+  var hasEnded = false
+
+  init(_ number: UInt64) { self.number = number }
+}
+
+/// The epoch in which a session acts, and its commits that may still take effect. The session keeps its locks for those.
+@LoopActor
+package final class SessionEpoch: Equatable {
+  fileprivate var serving: ServingEpoch
+  private var openCommits = 0
+  private var postponed: [@LoopActor () -> Void] = []
+
+  init(_ serving: ServingEpoch) { self.serving = serving }
+
+  package convenience init(number: UInt64) { self.init(ServingEpoch(number)) }
+
+  var number: UInt64 { serving.number }
+  var hasEnded: Bool { serving.hasEnded }
+  /// Once the epoch has ended, other nodes keep its locks until it is retired.
+  var mustKeepLocks: Bool { openCommits > 0 && !hasEnded }
+
+  func commitSent() { openCommits += 1 }
+
+  func commitEnded() {
+    openCommits -= 1
+    if openCommits == 0, !postponed.isEmpty { for body in exchange(&postponed, with: []) { LoopActor.post(body) } }
+  }
+
+  /// Runs the body once the open commits have ended.
+  func afterCommits(_ body: @escaping @LoopActor () -> Void) { postponed.append(body) }
+
+  package nonisolated static func == (left: SessionEpoch, right: SessionEpoch) -> Bool { left === right }
+}
+
+extension ComputeSession {
+  /// Whether it has locks that outlast transactions, or listens.
+  private var hasLastingState: Bool {
+    !channels.isEmpty || tableLocks.kept > 0 || usedAdvisoryLocks?.holds.outlastsTransaction == true
+  }
+
+  /// Whether statements may run without `awaitEpoch`.
+  var isServed: Bool { !epoch.hasEnded && !services.membership.isCutOff }
+
+  /// Moves to the loop's present epoch, if nothing is left of the one that has ended.
+  func renewEpoch() {
+    guard epoch.hasEnded, transaction == nil, scope == nil, !isClosed, !hasLastingState else { return }
+    tableLocks.drop()
+    usedAdvisoryLocks?.end()
+    epoch.serving = services.membership.current
+  }
+
+  /// Before a statement: waits a moment if the loop is joining the cluster. Throws 08006 if it cannot serve, and 40001 if the
+  /// transaction belongs to an epoch that has ended.
+  func awaitEpoch() async throws(SQLError) {
+    if transaction == nil || !epoch.hasEnded { try await services.membership.awaitServing() }
+    renewEpoch()
+    if epoch.hasEnded { throw .fenced }
+  }
+
+  /// The loop has found itself fenced.
+  func epochEnded() {
+    scope?.stop(.fenced)
+    guard !hasLastingState else { return terminate(because: "its compute node was fenced") }
+    tableLocks.drop()
+  }
+
+  /// Ends a session that cannot go on as its client expects.
+  func terminate(because reason: String) {
+    client?.terminate(
+      SQLError(
+        .adminShutdown, "terminating connection because \(reason)",
+        detail: "The session's locks, LISTEN commands and temporary tables are gone.", hint: "Connect again."))
+  }
+}
