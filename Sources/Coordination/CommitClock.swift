@@ -7,7 +7,7 @@ import Metadata
 package struct CommitClock: Sendable {
   private static let maximumTerms = 64
   /// A wall clock that is further ahead is wrong, and is not followed beyond the next record.
-  private static let toleratedMicroseconds: UInt64 = 2_000_000
+  private static let toleratedMicroseconds = UInt64(SteadyClock.toleratedMicroseconds)
 
   package private(set) var last = Timestamp.zero
   /// The timestamps that leaders have given, as far as this replica has seen, by ascending term.

@@ -81,14 +81,27 @@ package final class Repository: Sendable {
 
   // MARK: Steps
 
-  /// Oldest first.
+  /// Oldest first, by their positions in the logs: a wrong clock may have named one.
   package func backups() throws -> [Backup] {
     var times: [Int64: [Int64]] = [:]
     for name in try store.names() where name.hasSuffix(".step") {
       let numbers = name.dropLast(5).split(separator: "-").compactMap { Int64($0) }
       if numbers.count == 2 { times[numbers[0], default: []].append(numbers[1]) }
     }
-    return times.map { Backup(first: $0, times: $1.sorted()) }.sorted { $0.first < $1.first }
+    let all = times.map { Backup(first: $0, times: $1.sorted()) }.sorted { $0.first < $1.first }
+    guard all.count > 1 else { return all }
+    var ordered: [(backup: Backup, base: BackupStep?)] = []
+    for backup in all {
+      let base = try? step(of: backup, at: backup.first)
+      let place = ordered.firstIndex { $0.base.flatMap { base?.precedes($0) } == true }
+      ordered.insert((backup, base), at: place ?? ordered.count)
+    }
+    return ordered.map(\.backup)
+  }
+
+  /// The `moment` of a step. It reads the step only if its name does not tell.
+  package func moment(of backup: Backup, at time: Int64) throws -> Int64 {
+    time.isMultiple(of: 1000) ? time : try step(of: backup, at: time).moment
   }
 
   package func put(_ step: BackupStep) throws {
@@ -118,8 +131,11 @@ package final class Repository: Sendable {
   }
 
   /// Deletes all but the newest backups, and the pieces that only those have used. Returns their number.
-  package func prune(keeping count: Int) throws -> Int {
-    let all = try backups()
+  ///
+  /// - Parameter newest: the backup that was just made. It stays, whatever its time says.
+  package func prune(keeping count: Int, newest: Int64) throws -> Int {
+    let listed = try backups()
+    let all = listed.filter { $0.first != newest } + listed.filter { $0.first == newest }
     let old = all.dropLast(count)
     guard !old.isEmpty else { return 0 }
     var unused = Set(old.flatMap { backup in backup.times.flatMap { (try? step(of: backup, at: $0).pieces) ?? [] } })
@@ -161,6 +177,22 @@ package final class Repository: Sendable {
 }
 
 extension BackupStep {
+  /// The chain has all that was committed before the clock showed this time.
+  package var moment: Int64 { clockTime != 0 ? clockTime : time }
+
+  /// Makes this step the next one of a backup. If the clock was set back, its `time` becomes a later one that is no whole millisecond.
+  package mutating func follow(_ last: BackupStep) {
+    (backup, previous) = (last.backup, last.time)
+    guard time <= last.time else { return }
+    (clockTime, time) = (time, last.time + (last.time % 1000 == 999 ? 2 : 1))
+  }
+
+  /// Whether the other step has more of some log, and less of none.
+  fileprivate func precedes(_ other: BackupStep) -> Bool {
+    let pairs = [(metadata, other.metadata)] + shards.compactMap { id, log in other.shards[id].map { (log, $0) } }
+    return pairs.allSatisfy { $0.through <= $1.through } && pairs.contains { $0.through < $1.through }
+  }
+
   package var logs: [Log] { [metadata] + shards.sorted { $0.key < $1.key }.map(\.value) }
   package var pieces: [Piece] { logs.flatMap { $0.snapshot + $0.entries } }
 }

@@ -95,7 +95,7 @@ final class ChangeStream {
   private func send(_ commit: CommitMerger.Commit) async throws(SQLError) {
     let (isWanted, time) = (commit.lsn >= startLSN, commit.time - Self.epochMicroseconds)
     // Clients tell the changes of a transaction apart by their LSNs.
-    var (lsn, hasBegun) = (commit.lsn - min(commit.lsn, commit.lengthBytes + 2), false)
+    var (lsn, hasBegun) = (commit.changesEnd - min(commit.changesEnd, commit.lengthBytes + 2), false)
     func add(_ messages: [LogicalMessage]) {
       if !hasBegun, !messages.isEmpty {
         send(

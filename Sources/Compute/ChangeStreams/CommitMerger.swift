@@ -11,6 +11,8 @@ final class CommitMerger {
   struct Commit {
     var timestamp: Timestamp
     var lsn: UInt64
+    /// The LSNs of its changes lie below this one.
+    var changesEnd: UInt64
     /// Microseconds since 1970.
     var time: Int64
     /// About the size of its changes.
@@ -115,9 +117,12 @@ final class CommitMerger {
     let time = isDecided ? last?.record?.timeMicroseconds ?? 0 : Int64(clamping: timestamp.microseconds)
     let before = isDecided ? last?.before ?? image : image
     defer { truncated = [] }
+    let length = tails.reduce(UInt64(0)) { $0 + ($1.firstTimestamp == timestamp ? $1.first?.commitBytes ?? 0 : 0) }
+    let range = LSNRange(image)
+    let least = max(nextLSN, range?.first ?? timestamp.lsn(recordMicroseconds: time))
+    let (lsn, changesEnd) = (isDecided ? nil : range?.commit(lengthBytes: length, from: nextLSN)) ?? (least, least)
     return Commit(
-      timestamp: timestamp, lsn: max(nextLSN, timestamp.lsn(recordMicroseconds: time)), time: time,
-      lengthBytes: tails.reduce(0) { $0 + ($1.firstTimestamp == timestamp ? $1.first?.commitBytes ?? 0 : 0) },
+      timestamp: timestamp, lsn: lsn, changesEnd: changesEnd, time: time, lengthBytes: length,
       truncated: truncated, image: image,
       writtenImage: before.transactions.definitions.isEmpty ? before : before.withTabletsOfTransactions)
   }
@@ -127,7 +132,8 @@ final class CommitMerger {
     guard truncated.isEmpty, tails.allSatisfy({ $0.first == nil }), let closed = busyTails.map(\.closed).min(),
       closed > through, closed.metadataIndex == image.index
     else { return }
-    (through, nextLSN) = (closed, max(nextLSN, closed.lsn(recordMicroseconds: last?.record?.timeMicroseconds ?? 0) + 1))
+    let passed = LSNRange(image)?.first ?? closed.lsn(recordMicroseconds: last?.record?.timeMicroseconds ?? 0)
+    (through, nextLSN) = (closed, max(nextLSN, passed + 1))
   }
 
   // MARK: Shards
@@ -178,6 +184,9 @@ final class CommitMerger {
 
   private func take(_ change: MetadataClient.Change) throws(SQLError) {
     guard change.record != nil else { throw .lostChanges("the metadata log no longer has the records that it needs") }
+    guard nextLSN <= LSNRange(change.after)?.first ?? .max else {
+      throw .lostChanges("there are more commits than LSNs before record \(change.after.index) of the metadata log")
+    }
     (image, last, truncated) = (change.after, change, change.truncatedTables)
     if !change.after.hasCatalog(of: change.before) { followShards() }
     if records.count <= Self.waitingRecords { room.wake() }

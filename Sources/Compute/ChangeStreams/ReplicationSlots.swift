@@ -71,13 +71,26 @@ package final class ReplicationSlots: SlotFunctions {
 
   /// An LSN after all acknowledged commits, and the snapshot that has those before it. Streams reach it without further commits.
   func present(_ session: ComputeSession) async throws(SQLError) -> (lsn: UInt64, snapshot: KeptSnapshot) {
-    let snapshot = try await session.transactions.keepSnapshot()
+    var snapshot = try await session.transactions.keepSnapshot()
     let needed = slots.isEmpty ? [] : shards.client.image.tabletCounts.keys.sorted()
     if let silent = needed.first(where: { !snapshot.shards.contains($0) }) {
       throw SQLError(.connectionFailure, "shard \(silent) does not answer", hint: "Retry later.")
     }
+    var lsn = snapshot.timestamp.nextLSN(now: services.clock())
+    if slots.isEmpty, let range = LSNRange(shards.client.image) {
+      // No stream can compare it, so an estimate will do.
+      let latest = shards.client.image.tree.latestTimeMicroseconds
+      lsn = range.first + 1 + UInt64(clamping: Int64(clamping: snapshot.timestamp.microseconds) - latest)
+    } else if LSNRange(shards.client.image) != nil {
+      // Only the LSN of a record is known without reading the shards' logs.
+      let image = try await session.waiting { [services] () throws(SQLError) in
+        try await services.coordinator.appendRecord()
+      }
+      snapshot = session.transactions.advance(snapshot, to: image)
+      lsn = LSNRange(image).map { $0.first + 1 } ?? lsn
+    }
     for shard in needed { try await shards.close(shard, at: snapshot.timestamp) }
-    return (snapshot.timestamp.nextLSN(now: services.clock()), snapshot)
+    return (lsn, snapshot)
   }
 
   // MARK: Using

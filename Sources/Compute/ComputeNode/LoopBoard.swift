@@ -1,4 +1,5 @@
 import EventLoop
+import Metadata
 
 /// What the loops of a node know of each other, in shared memory. Each loop writes its own row; the first one clears that of a loop
 /// which has ended.
@@ -11,6 +12,8 @@ struct LoopBoard: Sendable {
     case connections, sessions
     /// What its statements use.
     case memoryBytes
+    /// The latest timestamp that it has seen, which outlives the loop.
+    case metadataIndex, microseconds
   }
 
   /// A line of the processor's cache.
@@ -39,5 +42,19 @@ struct LoopBoard: Sendable {
 
   func clients(of loop: Int) -> Int { self[loop, .inTransit] + self[loop, .connections] }
 
-  func clear(_ loop: Int) { for column in Column.allCases { self[loop, column] = 0 } }
+  /// A reader beside a writer may get the new index with the old microseconds, but never less than the old timestamp.
+  subscript(timestampOf loop: Int) -> Timestamp {
+    get {
+      let microseconds = UInt64(self[loop, .microseconds])
+      return Timestamp(metadataIndex: UInt64(self[loop, .metadataIndex]), microseconds: microseconds)
+    }
+    nonmutating set {
+      self[loop, .metadataIndex] = Int(clamping: newValue.metadataIndex)
+      self[loop, .microseconds] = Int(clamping: newValue.microseconds)
+    }
+  }
+
+  func clear(_ loop: Int) {
+    for column in Column.allCases where column != .metadataIndex && column != .microseconds { self[loop, column] = 0 }
+  }
 }

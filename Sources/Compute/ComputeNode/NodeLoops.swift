@@ -1,5 +1,6 @@
 import ClientConnections
 import EventLoop
+import Execution
 import Glibc
 import Logging
 import Metadata
@@ -145,4 +146,12 @@ final class NodeLoops: ClientSharing {
   }
 
   func setServing(_ isServing: Bool) { board[configuration.number, .isServing] = isServing ? 1 : 0 }
+}
+
+extension NodeLoops: TimestampSharing {
+  func publish(_ timestamp: Timestamp) { board[timestampOf: configuration.number] = timestamp }
+
+  func forEachTimestamp(_ body: (Timestamp) -> Void) {
+    for loop in 0..<configuration.count { body(board[timestampOf: loop]) }
+  }
 }

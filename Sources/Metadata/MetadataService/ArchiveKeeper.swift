@@ -71,6 +71,9 @@ final class ArchiveKeeper {
   private weak var replica: Replica<MetadataMachine>?
   private var timer: LoopTimer?
   private var isBusy = false
+  private let started = (seconds: time(nil), nanoseconds: Loop.now)
+  /// The time by which files age, in seconds since 1970. A wall clock that jumps ahead must not delete them.
+  private var now: Int { min(time(nil), started.seconds + Int((Loop.now - started.nanoseconds) / 1_000_000_000) + 1) }
   /// The last entry that the chronicle has seen.
   private var chronicled: UInt64 = 0
   /// All files, in either folder.
@@ -98,7 +101,8 @@ final class ArchiveKeeper {
     isBusy = true
     LoopActor.start { [self, configuration] in
       defer { isBusy = false }
-      while let outcome = try? await worker.run({ [chronicled] in Self.keep(configuration, chronicled) }) {
+      while let outcome = try? await worker.run({ [chronicled, now] in Self.keep(configuration, chronicled, now: now) })
+      {
         take(outcome)
         guard let overflow = outcome.overflow else { return }
         await chronicle(through: overflow)
@@ -159,7 +163,7 @@ final class ArchiveKeeper {
 
   // MARK: - On the thread
 
-  private nonisolated static func keep(_ configuration: Configuration, _ chronicled: UInt64) -> Outcome {
+  private nonisolated static func keep(_ configuration: Configuration, _ chronicled: UInt64, now: Int) -> Outcome {
     var outcome = Outcome()
     var local = files(configuration.local) ?? []
     var distant: [File] = []
@@ -189,7 +193,7 @@ final class ArchiveKeeper {
       }
     }
     var all = (local + distant).sorted { ($0.index, $0.name) < ($1.index, $1.name) }
-    let limit = configuration.maximumAgeSeconds.map { time(nil) - $0 } ?? .min
+    let limit = configuration.maximumAgeSeconds.map { now - $0 } ?? .min
     while let oldest = all.first, oldest.time < limit { remove(&all, &outcome) }
     if let most = configuration.maximumBytes { remove(&all, over: most, through: chronicled, &outcome) }
     if !outcome.removed.isEmpty { configuration.chronicle.prune(toBytes: chronicleBytes, before: limit) }

@@ -1,6 +1,7 @@
 import EventLoop
 import Logging
 import Metadata
+import MetadataAudit
 import MetadataLog
 import RPC
 import Replica
@@ -13,7 +14,7 @@ final class PastImages {
   enum Moment: Sendable, Equatable {
     /// After the last record with this index or a lower one.
     case index(UInt64)
-    /// Before the first record whose time is later than this, in microseconds since 1970-01-01 UTC.
+    /// In microseconds since 1970-01-01 UTC. See `TimeLookup`.
     case time(Int64)
   }
 
@@ -62,8 +63,14 @@ final class PastImages {
     defer { end() }
     let firstEntry = replica.historyFirstIndex
     for base in candidates(for: moment) where reaches(from: base, firstEntry) || moment == .index(base.index) {
-      guard let image = await load(base), isUsable(image, moment) else { continue }
-      let made = try await fold(image, until: moment)
+      guard let image = await load(base) else { continue }
+      guard let index = try await index(of: moment, from: image) else { break }
+      let fold = ImageFold(image, through: index)
+      try await read(after: image.index, through: index, into: ()) { _, entries in
+        try fold.add(entries)
+        return true
+      }
+      let made = fold.image
       keep(made)
       replaceDamaged()
       return made
@@ -132,11 +139,11 @@ final class PastImages {
 
   private func isBefore(_ base: Base, _ time: Int64) -> Bool { base.latestTimeMicroseconds.map { $0 <= time } ?? false }
 
-  /// States known to be before the time, the latest first; then those that must be read to find out.
+  /// States known to be before the time, the latest first; then the others, the oldest first.
   private func candidates(before time: Int64) -> [Base] {
     let firstEntry = replica.historyFirstIndex
     let bases = bases.filter { reaches(from: $0, firstEntry) }
-    return bases.filter { isBefore($0, time) } + bases.filter { $0.latestTimeMicroseconds == nil }.reversed()
+    return bases.filter { isBefore($0, time) } + bases.filter { !isBefore($0, time) }.reversed()
   }
 
   /// Whether all records after the state are available.
@@ -148,12 +155,6 @@ final class PastImages {
     case .index(let index): return bases.filter { $0.index <= index }
     case .time(let time): return candidates(before: time)
     }
-  }
-
-  /// Whether a state is known not to be after the moment.
-  private func isUsable(_ image: Image, _ moment: Moment) -> Bool {
-    guard case .time(let time) = moment, image.index > 0 else { return true }
-    return Self.known(image.tree.latestTimeMicroseconds).map { $0 <= time } ?? false
   }
 
   /// nil if the file is damaged or missing; the next one is then used.
@@ -193,12 +194,42 @@ final class PastImages {
 
   // MARK: - Applying records
 
-  private func fold(_ image: Image, until moment: Moment) async throws(RPCError) -> Image {
-    let fold = ImageFold(image, until: moment)
-    var last = replica.machine.image.index
-    if case .index(let index) = moment { last = min(last, index) }
-    var next = image.index + 1
-    while next <= last, !fold.isDone {
+  /// The last index of the moment; nil if the image may be later than the moment.
+  private func index(of moment: Moment, from image: Image) async throws(RPCError) -> UInt64? {
+    let last = replica.machine.image.index
+    switch moment {
+    case .index(let index): return min(last, index)
+    case .time(let time):
+      let (now, latest) = (Loop.wallClockMicroseconds(), image.tree.latestTimeMicroseconds)
+      let isBefore = image.index == 0 || latest > 0 && latest <= time
+      var lookup = TimeLookup(time, after: image.index)
+      if isBefore { lookup.add(latest, at: image.index) }
+      lookup = try await read(after: image.index, through: last, into: lookup) { lookup, entries in
+        for entry in entries where entry.index <= last {
+          let record = try MetadataState.decode(index: entry.index, term: entry.term, body: entry.payload)
+          lookup.add(record.timeMicroseconds, at: entry.index)
+        }
+        return !lookup.isFarBeyond(now: now)
+      }
+      lookup.add(checkpoint: now...now)
+      let position = lookup.position
+      if let jump = position.jump {
+        throw RPCError(
+          .invalidArgument,
+          "that time is ambiguous, because \(jump); name an index from \(position.index) to \(position.latestIndex)")
+      }
+      return isBefore || position.index > image.index ? position.index : nil
+    }
+  }
+
+  /// Passes batches of entries to the body, on the worker's thread, until it returns false.
+  @discardableResult
+  private func read<State: Sendable>(
+    after first: UInt64, through last: UInt64, into state: State,
+    _ body: @escaping @Sendable (inout State, [CommittedEntry]) throws -> Bool
+  ) async throws(RPCError) -> State {
+    var (state, next, continues) = (state, first + 1, true)
+    while next <= last, continues {
       let entries: [CommittedEntry]
       do throws(ReplicaError) {
         entries = try await replica.entries(from: next, limitBytes: Self.batchBytes, readsArchive: true)
@@ -207,13 +238,18 @@ final class PastImages {
         throw RPCError(error)
       }
       guard let end = entries.last?.index else { break }
-      do { try await worker.run { try fold.add(entries) } } catch {
+      do {
+        (continues, state) = try await worker.run { [state] in
+          var state = state
+          return (try body(&state, entries), state)
+        }
+      } catch {
         if error is WorkerStopped { throw RPCError(.unavailable, "this meta node is shutting down") }
         throw RPCError(.dataLoss, "\(error)")
       }
       next = end + 1
     }
-    return fold.image
+    return state
   }
 
   // MARK: - One at a time

@@ -25,6 +25,20 @@ import Testing
     }
   }
 
+  @Test func backupsAndStepsKeepTheirOrderWhenTheClockIsSetBack() throws {
+    let repository = Repository(SlowStore())
+    let ahead = BackupStep.with { ($0.backup, $0.time, $0.metadata.through) = (9000, 9000, 5) }
+    var corrected = BackupStep.with { $0.time = 1000 }
+    corrected.follow(ahead)
+    let newest = BackupStep.with { ($0.backup, $0.time, $0.metadata.through) = (2000, 2000, 6) }
+    for step in [ahead, corrected, newest] { try repository.put(step) }
+    let backups = try repository.backups()
+    #expect(backups.map(\.times) == [[9000, 9001], [2000]])
+    #expect(try repository.moment(of: backups[0], at: 9001) == 1000)
+    #expect(try repository.prune(keeping: 1, newest: 2000) == 1)
+    #expect(try repository.backups().map(\.first) == [2000])
+  }
+
   @Test func piecesKeepTheirOrderAndAMissingOneIsNamedInItsTurn() throws {
     let store = SlowStore()
     let repository = Repository(store, jobs: 4)

@@ -8,6 +8,9 @@ extension FirstLane {
       "Scripts that stop or reconfigure a quick start",
       arguments: ["backups", "upgrade", "meta_loss", "history"])
     func scripts(_ name: String) throws { try Cluster().run(script: name) }
+
+    @Test("Restores and past moments after the clock has jumped", .long)
+    func clockJumps() throws { try Cluster().run(script: "clock_jumps") }
   }
 }
 

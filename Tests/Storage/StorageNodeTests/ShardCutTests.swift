@@ -14,7 +14,7 @@ struct ShardCutTests {
     let record = Record(
       index: 7, term: 1, previousIndex: 0, timeMicroseconds: 90, principal: "test", events: [],
       previousHash: empty.hash, hash: empty.hash)
-    var cut = ShardCut(empty.applying(record), timeMicroseconds: 100)
+    var cut = ShardCut(empty.applying(record), lastInTime: UInt64(entries.prefix { $0.time <= 100 }.count))
     return try zip(UInt64(1)..., entries).flatMap { index, entry in
       let logged = ShardEntry(
         origin: .init(nodeID: 1, life: 1, sequence: index), kind: entry.0, timeMicroseconds: entry.time,

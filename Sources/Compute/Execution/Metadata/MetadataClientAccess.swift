@@ -14,7 +14,7 @@ package final class MetadataClientAccess: MetadataAccess {
   private let client: MetadataClient
   package private(set) var schemaIndex: UInt64 = 0
   package private(set) var catalogIndex: UInt64 = 0
-  /// The images before the recent changes of routes, with the times of their records.
+  /// The images before the recent changes of routes, with the times of their records in microseconds on the loop's clock.
   private var beforeMoves: [(time: Int64, image: Image)] = []
   private var sequenceObservers: [@LoopActor (ObjectID?, UInt64) -> Void] = []
 
@@ -35,9 +35,12 @@ package final class MetadataClientAccess: MetadataAccess {
       for observer in sequenceObservers { observer(nil, change.after.index) }
       return
     }
-    beforeMoves.removeAll { $0.time < record.timeMicroseconds - Int64(Retention.departedSeconds) * 1_000_000 }
+    let now = Int64(Loop.now / 1000)
+    beforeMoves.removeAll { $0.time < now - Int64(Retention.departedSeconds) * 1_000_000 }
     if record.events.contains(where: { if case .migration(.routed) = $0 { true } else { false } }) {
-      beforeMoves.append((record.timeMicroseconds, change.before))
+      // If in doubt, the move was earlier: the new shard refuses a moment before it, but the old one would lack later commits.
+      let age = Loop.wallClockMicroseconds() - record.timeMicroseconds
+      beforeMoves.append((now - abs(age), change.before))
     }
     for event in record.events {
       guard let sequence = event.resetSequence else { continue }
@@ -66,7 +69,10 @@ package final class MetadataClientAccess: MetadataAccess {
     }
   }
 
-  package func imageBeforeMoves(after time: Int64) -> Image? { beforeMoves.first { $0.time > time }?.image }
+  package func imageBeforeMoves(after time: Int64) -> Image? {
+    let moment = time - Loop.wallClockMicroseconds() + Int64(Loop.now / 1000)
+    return beforeMoves.first { $0.time > moment }?.image
+  }
 
   package func searchHistory(_ query: HistoryQuery, take: @LoopActor ([FoundRecord]) async throws(SQLError) -> Void)
     async throws(SQLError)

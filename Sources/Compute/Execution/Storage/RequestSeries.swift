@@ -25,6 +25,8 @@ final class RequestSeries {
   /// - Parameter maximumFragments: what the node takes.
   static func suits(_ request: ShardRequest, maximumFragments: Int) -> Bool {
     ((request.commits ? 0 : 1)...maximumFragments).contains(request.fragments.count)
+      // The read of a past moment carries the time at which it is sent.
+      && request.replicaPoint?.timeMicroseconds == nil
       && request.fragments.allSatisfy {
         $0.beganAt == nil && $0.sql.utf8.count <= 4 << 10 && $0.parameters.count <= 64 << 10
       }

@@ -40,13 +40,13 @@ package final class StorageClient: ShardAccess {
   /// Shards whose leader is being looked up in advance.
   private var meeting: Set<ShardID> = []
   package let statistics = StorageCallStatistics()
-  private var commitClock = CommitClock()
   var slots = CommitSlots()
   /// Of the last request that began a transaction.
   var lastSequence: UInt64 = 0
   /// Called when a shard says that an epoch of this loop has ended.
   var onFenced: @LoopActor (UInt64) -> Void = { _ in }
   private(set) var isClosed = false
+  package let commitClock = SessionClock()
   var replicaChoice = ReplicaChoice()
   var askedTerms: [ShardID: UInt64] = [:]
   var askedClocks: [ShardID: Timestamp] = [:]
@@ -186,13 +186,9 @@ package final class StorageClient: ShardAccess {
 
   package func observe(_ timestamp: Timestamp) { commitClock.observe(timestamp) }
 
-  package func nextCommitMicroseconds() -> Int64 { Int64(clamping: commitClock.advance(to: wallClock).microseconds) }
+  package func nextCommitMicroseconds() -> Int64 { commitClock.nextMicroseconds(metadataIndex: image().index) }
 
-  private var clockForCommit: Timestamp { commitClock.reading(at: wallClock) }
-
-  private var wallClock: Timestamp {
-    Timestamp(metadataIndex: 0, microseconds: UInt64(clamping: Loop.wallClockMicroseconds()))
-  }
+  private var clockForCommit: Timestamp { commitClock.forCommit }
 
   package func askedTerm(of shardID: ShardID) -> UInt64? { askedTerms[shardID] }
 

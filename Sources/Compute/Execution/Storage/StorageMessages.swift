@@ -1,5 +1,6 @@
 import Coordination
 import FoundationEssentials
+import EventLoop
 import Metadata
 import ProtocolStorage
 import SQLTypes
@@ -30,6 +31,7 @@ enum StorageMessages {
         $0.replicaPoint = .with {
           ($0.firstIndex, $0.lastIndex) = (point.firstIndex, point.lastIndex)
           $0.timeMicroseconds = Int64(clamping: point.timeMicroseconds ?? 0)
+          if point.timeMicroseconds != nil { $0.sentMicroseconds = Loop.wallClockMicroseconds() }
         }
       }
       $0.isUnasked = request.isUnasked

@@ -158,6 +158,16 @@ final class ClusterSnapshots {
     return snapshot
   }
 
+  /// The snapshot at the last record of a later image. Shards keep its commits, because they keep those of the earlier one.
+  func advance(_ earlier: ClusterSnapshot, to image: Image) -> ClusterSnapshot {
+    let snapshot = ClusterSnapshot(
+      Timestamp(metadataIndex: image.index), asked: earlier.asked, terms: earlier.terms, image)
+    snapshot.laterImage = image
+    shards.observe(snapshot.timestamp)
+    keep(snapshot)
+    return snapshot
+  }
+
   /// A snapshot that any replica can read. The leaders say where it begins in their logs, then where it ends.
   func takeForReplicas() async -> ClusterSnapshot {
     let first = await ask(Set(all).subtracting(silent), ClockQuestion(), catchingUp: metadata.schemaIndex)

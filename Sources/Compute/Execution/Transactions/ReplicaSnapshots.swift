@@ -9,9 +9,8 @@ import StorageModel
 final class ReplicaSnapshots {
   private struct Taken {
     let snapshot: ClusterSnapshot
-    /// It has all that was committed before: on the loop's clock, and in microseconds since 1970.
+    /// It has all that was committed before this time on the loop's clock.
     let nanoseconds: UInt64
-    let microseconds: Int64
   }
 
   private static let refreshNanoseconds: UInt64 = 1_000_000_000
@@ -35,13 +34,16 @@ final class ReplicaSnapshots {
   func snapshot(for reading: ReplicaReading, with shards: Set<ShardID>, _ scope: StatementScope) async throws(SQLError)
     -> ClusterSnapshot
   {
-    let (now, time) = (Loop.now, try checkedTime(of: reading))
+    let (wallClock, now) = (clock(), Loop.now)
+    let time = try checkedTime(of: reading, now: wallClock)
     var staleness: UInt64?
     if case .staleness(let milliseconds) = reading { staleness = UInt64(milliseconds) * 1_000_000 }
     keep(until: now + max(staleness ?? 0, Self.idleNanoseconds))
+    // An age stays right if the wall clock has jumped since a snapshot was taken.
+    let age = time.map { UInt64(wallClock - $0) * 1000 } ?? staleness ?? 0
     while true {
       let found = taken.first { taken in
-        taken.nanoseconds + (staleness ?? now) >= now && taken.microseconds > time ?? .min
+        taken.nanoseconds + age > now
           && shards.allSatisfy { taken.snapshot.points?[$0] != nil }
       }
       if let found {
@@ -69,13 +71,12 @@ final class ReplicaSnapshots {
   }
 
   /// The moment to read, in microseconds since 1970; nil: any recent one.
-  private func checkedTime(of reading: ReplicaReading) throws(SQLError) -> Int64? {
+  private func checkedTime(of reading: ReplicaReading, now: Int64) throws(SQLError) -> Int64? {
     guard metadata.image.featureLevel >= FeatureLevel.followerReads else {
       throw SQLError(
         .featureNotSupported, "\(reading.settingName) needs feature level \(FeatureLevel.followerReads)",
         hint: "Once all nodes run this version: kunlog cluster upgrade")
     }
-    let now = clock()
     guard let time = reading.time(now: now) else { return nil }
     guard time <= now else { throw SQLError(.invalidParameterValue, "kunlog.as_of is in the future") }
     let seconds = Retention(metadata.image).seconds
@@ -94,10 +95,10 @@ final class ReplicaSnapshots {
     let task = LoopActor.start { [self] in
       // This lets the statements of one moment share it.
       try? await loopSleep(milliseconds: 1)
-      let (nanoseconds, microseconds) = (Loop.now, clock())
+      let nanoseconds = Loop.now
       let snapshot = await snapshots.takeForReplicas()
       taken.removeAll { $0.snapshot.points?.keys.allSatisfy { snapshot.points?[$0] != nil } != false }
-      taken.insert(Taken(snapshot: snapshot, nanoseconds: nanoseconds, microseconds: microseconds), at: 0)
+      taken.insert(Taken(snapshot: snapshot, nanoseconds: nanoseconds), at: 0)
       taking = nil
     }
     taking = task

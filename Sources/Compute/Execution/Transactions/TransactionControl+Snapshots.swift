@@ -132,6 +132,11 @@ extension TransactionControl {
   /// A new snapshot that belongs to no transaction.
   package func keepSnapshot() async throws(SQLError) -> KeptSnapshot { KeptSnapshot(snapshot: try await newSnapshot()) }
 
+  /// The snapshot at the last record of a later image.
+  package func advance(_ kept: KeptSnapshot, to image: Image) -> KeptSnapshot {
+    KeptSnapshot(snapshot: session.services.snapshots.advance(kept.snapshot, to: image))
+  }
+
   private func newSnapshot() async throws(SQLError) -> ClusterSnapshot {
     try await session.inScope { (scope) throws(SQLError) in try await session.services.snapshots.take(scope) }
   }

@@ -112,6 +112,19 @@ package final class TransactionCoordinator {
     preparingTimer = nil
   }
 
+  /// Appends a routine record, the abort of an empty transaction. The returned image is later than all timestamps given out before.
+  package func appendRecord() async throws(SQLError) -> Image {
+    try await metadata.checkReachable()
+    let id = beginDefinitions()
+    guard let decision = try? await metadata.decide(id, .abort, participants: []) else {
+      abandon(id)
+      throw SQLError(.connectionFailure, "the metadata log cannot be reached", hint: "Retry later.")
+    }
+    resolve(id)
+    try await metadata.wait(for: decision.index)
+    return metadata.image
+  }
+
   // MARK: Definitions
 
   /// An id for a transaction that begins to define objects. It ends with `commit` or `abandon`.

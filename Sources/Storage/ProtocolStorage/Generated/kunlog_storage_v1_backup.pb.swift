@@ -187,6 +187,12 @@ package nonisolated struct Kunlog_Storage_V1_BackupStep: Sendable {
 
   package var shards: Dictionary<UInt32,Kunlog_Storage_V1_BackupStep.Log> = [:]
 
+  /// Set if the clock was behind the step before. Then this is the step's time, and `time` only orders the steps.
+  package var clockTime: Int64 = 0
+
+  /// How long it took to fetch the logs; 0: unknown.
+  package var durationMicroseconds: Int64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Piece: Sendable {
@@ -549,7 +555,7 @@ nonisolated extension Kunlog_Storage_V1_LogEntries.Entry: SwiftProtobuf.Message,
 
 nonisolated extension Kunlog_Storage_V1_BackupStep: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".BackupStep"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}backup\0\u{1}time\0\u{1}previous\0\u{1}metadata\0\u{1}shards\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}cluster_id\0\u{1}backup\0\u{1}time\0\u{1}previous\0\u{1}metadata\0\u{1}shards\0\u{4}\"clock_time\0\u{3}duration_microseconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -563,6 +569,8 @@ nonisolated extension Kunlog_Storage_V1_BackupStep: SwiftProtobuf.Message, Swift
       case 4: try { try decoder.decodeSingularInt64Field(value: &self.previous) }()
       case 5: try { try decoder.decodeSingularMessageField(value: &self._metadata) }()
       case 6: try { try decoder.decodeMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Storage_V1_BackupStep.Log>.self, value: &self.shards) }()
+      case 40: try { try decoder.decodeSingularInt64Field(value: &self.clockTime) }()
+      case 41: try { try decoder.decodeSingularInt64Field(value: &self.durationMicroseconds) }()
       default: break
       }
     }
@@ -591,6 +599,12 @@ nonisolated extension Kunlog_Storage_V1_BackupStep: SwiftProtobuf.Message, Swift
     if !self.shards.isEmpty {
       try visitor.visitMapField(fieldType: SwiftProtobuf._ProtobufMessageMap<SwiftProtobuf.ProtobufUInt32,Kunlog_Storage_V1_BackupStep.Log>.self, value: self.shards, fieldNumber: 6)
     }
+    if self.clockTime != 0 {
+      try visitor.visitSingularInt64Field(value: self.clockTime, fieldNumber: 40)
+    }
+    if self.durationMicroseconds != 0 {
+      try visitor.visitSingularInt64Field(value: self.durationMicroseconds, fieldNumber: 41)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -601,6 +615,8 @@ nonisolated extension Kunlog_Storage_V1_BackupStep: SwiftProtobuf.Message, Swift
     if lhs.previous != rhs.previous {return false}
     if lhs._metadata != rhs._metadata {return false}
     if lhs.shards != rhs.shards {return false}
+    if lhs.clockTime != rhs.clockTime {return false}
+    if lhs.durationMicroseconds != rhs.durationMicroseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -643,6 +643,9 @@ package nonisolated struct Kunlog_Storage_V1_ReplicaPoint: Sendable {
   /// It leaves out commits after this time, in microseconds since 1970; 0: none.
   package var timeMicroseconds: Int64 = 0
 
+  /// With a time: the sender's clock; 0: unknown.
+  package var sentMicroseconds: Int64 = 0
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -2605,7 +2608,7 @@ nonisolated extension Kunlog_Storage_V1_ExecuteRequest: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ReplicaPoint"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}first_index\0\u{3}last_index\0\u{3}time_microseconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}first_index\0\u{3}last_index\0\u{3}time_microseconds\0\u{4}%sent_microseconds\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2616,6 +2619,7 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
       case 1: try { try decoder.decodeSingularUInt64Field(value: &self.firstIndex) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.lastIndex) }()
       case 3: try { try decoder.decodeSingularInt64Field(value: &self.timeMicroseconds) }()
+      case 40: try { try decoder.decodeSingularInt64Field(value: &self.sentMicroseconds) }()
       default: break
       }
     }
@@ -2631,6 +2635,9 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
     if self.timeMicroseconds != 0 {
       try visitor.visitSingularInt64Field(value: self.timeMicroseconds, fieldNumber: 3)
     }
+    if self.sentMicroseconds != 0 {
+      try visitor.visitSingularInt64Field(value: self.sentMicroseconds, fieldNumber: 40)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -2638,6 +2645,7 @@ nonisolated extension Kunlog_Storage_V1_ReplicaPoint: SwiftProtobuf.Message, Swi
     if lhs.firstIndex != rhs.firstIndex {return false}
     if lhs.lastIndex != rhs.lastIndex {return false}
     if lhs.timeMicroseconds != rhs.timeMicroseconds {return false}
+    if lhs.sentMicroseconds != rhs.sentMicroseconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -1,3 +1,4 @@
+import Coordination
 import Metadata
 import SQLTypes
 import StorageEngine
@@ -9,6 +10,9 @@ extension SQLiteEngine {
     async throws(EngineFailure) -> Fork
   {
     let history = try await opened([tablet], former: transaction.formerTablets)[0]
+    if let error = history.ambiguity(of: snapshot, point, retention) {
+      throw EngineFailure(error: error, tabletID: tablet)
+    }
     guard history.beginning.entry <= point.firstIndex, history.beginning.microseconds <= snapshot.microseconds else {
       throw EngineFailure(error: .beforeBeginning, tabletID: tablet)
     }
@@ -22,6 +26,24 @@ extension SQLiteEngine {
     let fork = view.finish(update)
     if history.schema == schema { history.keep(fork, at: snapshot) }
     return fork
+  }
+}
+
+extension TabletHistory {
+  /// The error if wrong clocks hide which commits a past moment contains.
+  fileprivate func ambiguity(of snapshot: Moment, _ point: ReplicaPoint, _ retention: Retention) -> SQLError? {
+    guard let time = point.timeMicroseconds else { return nil }
+    if let jump = ProcessClock.state.jump(affecting: Int64(clamping: time), reach: Int64(retention.seconds) * 1_000_000)
+    {
+      return .ambiguousMoment("the clock of a storage node jumped \(jump.text)")
+    }
+    guard beginning.microseconds <= snapshot.microseconds,
+      let error = labels.error(at: Int64(clamping: snapshot.microseconds))
+    else { return nil }
+    let seconds = abs(error) / 1_000_000
+    return .ambiguousMoment(
+      error > 0
+        ? "a clock jumped ahead by \(seconds) s" : "a clock jumped back by \(seconds) s, or a commit took that long")
   }
 }
 

@@ -21,7 +21,7 @@ extension SQLiteEngine {
     guard case .replica(_, let point) = snapshot else { return }
     transaction.replicaPoint = point
     transaction.snapshot?.entry = point.lastIndex
-    transaction.snapshot?.microseconds = point.timeMicroseconds ?? .max
+    transaction.snapshot?.microseconds = point.timeMicroseconds.map(ProcessClock.steady) ?? .max
   }
 
   package var retention: Retention {

@@ -94,7 +94,7 @@ final class ShardHistory {
     let tablet = changeset.tabletID
     let history = history(of: tablet, index: entry - 1)
     forgetDeparting(tablet)
-    let moment = nextMoment(changeset, entry)
+    let moment = nextMoment(changeset, entry, history, isOwn: movedRows != nil && changeset.preparedMicroseconds == 0)
     // In a replay, the file may have the entry already.
     guard history.index < entry else { return history.addUnknown(at: moment) }
     let alteration = changeset.definitions.isEmpty ? nil : alteration ?? Alteration(rows: [changeset.bytes])
@@ -117,18 +117,21 @@ final class ShardHistory {
     _ changeset: TabletChangeset, of transaction: TransactionName, preparedAt entry: UInt64, to history: TabletHistory,
     movedRows: Set<Int>
   ) {
-    history.add(changeset.bytes, at: nextMoment(changeset, entry), movedRows: movedRows)
+    history.add(changeset.bytes, at: nextMoment(changeset, entry, history, isOwn: false), movedRows: movedRows)
     history.ahead.append((transaction, changeset.bytes))
     withCommits.insert(history.tablet)
     addedBytes += changeset.bytes.count
   }
 
-  private func nextMoment(_ changeset: TabletChangeset, _ entry: UInt64) -> Moment {
+  private func nextMoment(_ changeset: TabletChangeset, _ entry: UInt64, _ history: TabletHistory, isOwn: Bool)
+    -> Moment
+  {
     sequence += 1
-    let time = max(changeset.timestamp.microseconds, changeset.preparedMicroseconds)
+    let label = Int64(clamping: max(changeset.timestamp.microseconds, changeset.preparedMicroseconds))
+    var time = ProcessClock.now()
+    if label > 0 { time = history.labels.add(label &- ProcessClock.state.offset, appliedAt: time, isOwn: isOwn) }
     return Moment(
-      timestamp: changeset.timestamp, sequence: sequence, entry: entry,
-      microseconds: time > 0 ? time : UInt64(clamping: Loop.wallClockMicroseconds()))
+      timestamp: changeset.timestamp, sequence: sequence, entry: entry, microseconds: UInt64(clamping: time))
   }
 
   /// The tablet's file contains the entries up to the index, and none is being applied.
@@ -289,7 +292,7 @@ final class ShardHistory {
     let time = bytes > Self.recentBytes ? .max : now - min(now, Self.recentNanoseconds)
     var retained = needed
     if retention.seconds > 0 {
-      let start = Loop.wallClockMicroseconds() - Int64(retention.seconds) * 1_000_000
+      let start = ProcessClock.now() - Int64(retention.seconds) * 1_000_000
       retained.microseconds = min(needed.microseconds, UInt64(clamping: start))
     }
     for history in all { history.forget(coveredBy: retained, appliedBefore: time) }

@@ -9,7 +9,7 @@ struct Moment: Sendable, Equatable {
   var timestamp: Timestamp
   /// Counts the commits that this engine has applied.
   var sequence: UInt64
-  /// The entry of the shard's log, and the time on the wall clock. Only snapshots with a `ReplicaPoint` limit them.
+  /// The entry of the shard's log, and the time by `ProcessClock`. Only snapshots with a `ReplicaPoint` limit them.
   var entry = UInt64.max
   var microseconds = UInt64.max
 
@@ -70,13 +70,14 @@ final class TabletHistory {
     var microseconds: UInt64
 
     @LoopActor
-    init(at entry: UInt64) { (self.entry, microseconds) = (entry, UInt64(clamping: Loop.wallClockMicroseconds())) }
+    init(at entry: UInt64) { (self.entry, microseconds) = (entry, UInt64(clamping: ProcessClock.now())) }
   }
 
   private static let maximumPastForks = 8
 
   let tablet: TabletID
   private(set) var beginning: Beginning
+  var labels = CommitLabels()
   /// The last entry of the shard's log that has changed the tablet.
   private(set) var index: UInt64
   /// See `Fork.schema`.
@@ -134,7 +135,7 @@ final class TabletHistory {
   func frozen() -> TabletHistory {
     let copy = TabletHistory(tablet, index: index, beginning)
     (copy.schema, copy.last, copy.horizon, copy.indexedSince) = (schema, last, horizon, indexedSince)
-    (copy.alteredSince, copy.ahead) = (alteredSince, ahead)
+    (copy.alteredSince, copy.ahead, copy.labels) = (alteredSince, ahead, labels)
     (copy.commits, copy.sizeBytes, copy.newest) = (Array(commits[first...]), sizeBytes, newest)
     return copy
   }

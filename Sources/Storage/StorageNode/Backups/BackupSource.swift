@@ -1,9 +1,11 @@
+import Coordination
 import SQLTypes
 import EventLoop
 import FoundationEssentials
 import ProtocolStorage
 import RPC
 import Replica
+import StorageEngine
 import StorageWire
 
 /// Gives the shard's state and log to backups, and keeps the entries that they have not fetched yet.
@@ -14,7 +16,7 @@ final class BackupSource {
   private static let messageBytes = 256 << 10
 
   private let service: StorageService
-  /// By backup; `until` is in microseconds on the wall clock.
+  /// By backup; `until` is in microseconds since 1970, by `ProcessClock`.
   private var holds: [Int64: (after: UInt64, until: Int64)] = [:]
   /// Has a line for each hold, so that a node that starts again does not trim its log.
   private var holdsPath: String { service.configuration.dataDirectory + "/backup-holds" }
@@ -24,7 +26,7 @@ final class BackupSource {
   init(_ service: StorageService) {
     self.service = service
     service.machine.neededIndexes.append { [weak self] in
-      self?.holds.values.filter { $0.until > Loop.wallClockMicroseconds() }.map { $0.after &+ 1 }.min()
+      self?.holds.values.filter { $0.until > ProcessClock.now() }.map { $0.after &+ 1 }.min()
     }
     for line in ((try? FileSystem.readText(holdsPath)) ?? "").split(separator: "\n") {
       let numbers = line.split(separator: " ").compactMap { Int64($0) }
@@ -53,12 +55,14 @@ final class BackupSource {
   }
 
   private func keep(after index: UInt64, for backup: Int64) {
-    let now = Loop.wallClockMicroseconds()
+    let now = ProcessClock.now()
     // A snapshot calls this for each of its parts.
     if let hold = holds[backup], hold.after == index, hold.until > now + Self.keepMicroseconds - 1_000_000 { return }
     holds = holds.filter { $0.value.until > now }
     holds[backup] = (index, now + Self.keepMicroseconds)
-    let lines = holds.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value.after) \($0.value.until)\n" }
+    let lines = holds.sorted { $0.key < $1.key }.map {
+      "\($0.key) \($0.value.after) \($0.value.until + ProcessClock.state.offset)\n"
+    }
     // Without the file, the holds last as long as the process.
     service.machine.encoder.post { [holdsPath] in try? FileSystem.atomicReplace(holdsPath, Array(lines.joined().utf8)) }
   }

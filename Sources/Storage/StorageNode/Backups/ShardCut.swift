@@ -7,22 +7,21 @@ import Replica
 /// before the first entry whose leader knew later metadata, and after the last one that the metadata rely on.
 package struct ShardCut {
   private let image: Image
-  private let timeMicroseconds: Int64
+  private let lastInTime: UInt64
   /// Entries after the time, which a later one may still bring in.
   private var late: [CommittedEntry] = []
   package private(set) var isReached = false
 
-  /// - Parameter image: the metadata at that time.
-  package init(_ image: Image, timeMicroseconds: Int64) {
-    self.image = image
-    self.timeMicroseconds = timeMicroseconds
-  }
+  /// - Parameters:
+  ///   - image: the metadata at the time of the restore.
+  ///   - lastInTime: the index of that time in the shard's log.
+  package init(_ image: Image, lastInTime: UInt64) { (self.image, self.lastInTime) = (image, lastInTime) }
 
   /// Takes the next entry, and returns those that are now known to come before the cut.
   package mutating func admit(_ entry: CommittedEntry) throws -> [CommittedEntry] {
     guard !isReached else { return [] }
     let decoded = try ShardEntry(encoded: entry.payload)
-    let isInTime = late.isEmpty && decoded.timeMicroseconds <= timeMicroseconds
+    let isInTime = entry.index <= lastInTime
     // What the last record relies on was logged before any leader knew that record.
     isReached = isInTime ? decoded.metadataIndex > image.index : decoded.metadataIndex >= image.index
     guard !isReached else { return [] }

@@ -75,8 +75,8 @@ package struct ShardEntry: Equatable {
   package var origin: Origin
   var kind: Kind
   /// The leader's clock, and the last record of the metadata log that it knew of; 0 in entries of older versions.
-  var timeMicroseconds: Int64 = 0
-  var metadataIndex: UInt64 = 0
+  package var timeMicroseconds: Int64 = 0
+  package var metadataIndex: UInt64 = 0
   /// The leader's `CommitClock.lastGiven`; nil in entries of older versions.
   package var timestamp: Timestamp?
   /// The leader's `StorageEngine.oldestSnapshot`.

@@ -138,7 +138,7 @@ extension StorageService {
   }
 
   /// Drops the parts on all replicas. If the leadership is lost, the next leader's first entry does that.
-  private func abandon(_ number: UInt64, _ leadership: UInt64) {
+  func abandon(_ number: UInt64, _ leadership: UInt64) {
     Task {
       guard let payload = try? machine.abandon(number) else { return }
       _ = try? await proposePart(payload, in: leadership)

@@ -44,6 +44,7 @@ final class StorageService {
   var heldRequests = 0
   let statistics = ExecuteStatistics()
   private var tidier: LoopTimer?
+  private var clockWatch: ClockWatch?
   private var readCounter: UInt64 = 0
   /// When this replica began to lead, on the loop's clock.
   private(set) var leadingSince: UInt64 = 0
@@ -80,6 +81,7 @@ final class StorageService {
       transactions.rollbackEnded(epochs.roster)
       advisoryLocks.releaseRetired()
     }
+    clockWatch = ClockWatch(self)
     let noteDepartures: @LoopActor () -> Void = { [weak self] in
       guard let self else { return }
       // A follower's metadata may be older than its log.
@@ -227,6 +229,7 @@ final class StorageService {
 
   func stop() async {
     tidier?.cancel()
+    clockWatch?.stop()
     transactions.stop()
     prepared.stop()
     moves.stop()

@@ -1,4 +1,5 @@
 import Coordination
+import EventLoop
 import Metadata
 import ProtocolStorage
 import SQLTypes
@@ -66,6 +67,13 @@ extension ExecuteCall {
   /// A follower that is behind asks its leader, and so learns at once what is committed.
   private func reachReplicaPoint() async throws(Stop) -> ReplicaPoint {
     let wire = request.replicaPoint
+    if wire.sentMicroseconds > 0, case let skew = abs(Loop.wallClockMicroseconds() - wire.sentMicroseconds),
+      skew > SteadyClock.toleratedMicroseconds
+    {
+      let reason =
+        "the clocks of node \(service.configuration.nodeID) and the compute node differ by \(skew / 1_000_000) s"
+      throw .failure(Failures.message(SQLError.ambiguousMoment(reason)))
+    }
     if service.machine.appliedIndex < wire.lastIndex { try? await service.replica.readIndex() }
     guard service.machine.appliedIndex >= wire.lastIndex,
       (try? await service.engine.settle(fragments.flatMap(\.tabletIDs))) != nil

@@ -62,10 +62,11 @@ extension Repository {
     }
     return all
   }
-}
 
-extension Repository.Backup {
-  var span: String { "\(AuditTime.text(first)) to \(AuditTime.text(last))" }
+  /// The last moment of a backup, for people.
+  func end(of backup: Backup) -> String { AuditTime.text((try? moment(of: backup, at: backup.last)) ?? backup.last) }
+
+  func span(of backup: Backup) -> String { "\(AuditTime.text(backup.first)) to \(end(of: backup))" }
 }
 
 /// `kunlog backup create`.
@@ -107,11 +108,11 @@ struct BackupCreate: AsyncParsableCommand {
     if let previous {
       do { try await writer.extend(previous) } catch {
         StandardStream.error.write(
-          "No moment between \(AuditTime.text(previous.last)) and this backup can be restored: \(error)\n")
+          "No moment between \(repository.end(of: previous)) and this backup can be restored: \(error)\n")
       }
       await writer.release(previous.first)
     }
-    if let keep { print("\(try repository.prune(keeping: keep)) older backups are deleted") }
+    if let keep { print("\(try repository.prune(keeping: keep, newest: step.backup)) older backups are deleted") }
   }
 }
 
@@ -138,7 +139,7 @@ struct BackupArchive: AsyncParsableCommand {
     while true {
       do {
         let step = try await writer.extend(try repository.requireBackups().last!)
-        StandardStream.output.write("archived up to \(AuditTime.text(step.time))\n")
+        StandardStream.output.write("archived up to \(AuditTime.text(step.moment))\n")
       } catch  where every != nil {
         StandardStream.error.write("Nothing was archived: \(error)\n")
       }
@@ -174,7 +175,7 @@ struct BackupList: AsyncParsableCommand {
         try repository.step(of: backup, at: backup.first), try repository.step(of: backup, at: backup.last)
       )
       return Listed(
-        from: AuditTime.text(first.time), until: AuditTime.text(last.time),
+        from: AuditTime.text(first.time), until: AuditTime.text(last.moment),
         indexes: [first.metadata.through, last.metadata.through],
         shards: first.shards.count, bytes: first.pieces.reduce(0) { $0 + $1.sizeBytes })
     }
@@ -214,10 +215,10 @@ struct BackupVerify: AsyncParsableCommand {
         }
       } catch {
         isWhole = false
-        print("\(backup.span): \(error)")
+        print("\(repository.span(of: backup)): \(error)")
         continue
       }
-      print("\(backup.span): whole")
+      print("\(repository.span(of: backup)): whole")
     }
     guard isWhole else { throw ExitCode(1) }
   }

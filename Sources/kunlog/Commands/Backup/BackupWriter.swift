@@ -55,6 +55,7 @@ final class BackupWriter {
       }
     }
     progress.finish()
+    let started = Loop.now
     var (step, image) = try await begin()
     step.backup = step.time
     let metadata = LogCopy(repository)
@@ -65,7 +66,7 @@ final class BackupWriter {
     step.shards = try await forShards(image, step.backup) {
       try await $1.entries(after: snapshots[$0] ?? BackupStep.Log())
     }
-    try repository.put(step)
+    try put(step, started: started)
     await release(holder)
     let note = "the backup of \(RecordTime.text(step.time)) is complete: \(ByteText.size(UInt64(done))) of snapshots"
     // The backup is good without it.
@@ -78,16 +79,14 @@ final class BackupWriter {
   func extend(_ backup: Repository.Backup) async throws -> BackupStep {
     let last = try repository.step(of: backup, at: backup.last)
     try requireOwn(last)
+    let started = Loop.now
     var (step, image) = try await begin()
-    guard step.time > last.time else {
-      throw CommandFailure(description: "The backup is newer than this machine's clock. Set the clock.")
-    }
-    (step.backup, step.previous) = (last.backup, last.time)
+    step.follow(last)
     step.metadata = try await records(after: last.metadata.through, through: image.index)
     step.shards = try await forShards(image, step.backup) { shard, copy in
       try await copy.entries(after: .with { $0.through = last.shards[shard]?.through ?? 0 })
     }
-    try repository.put(step)
+    try put(step, started: started)
     return step
   }
 
@@ -102,6 +101,15 @@ final class BackupWriter {
     try await client.catchUp()
     let image = client.image
     return (.with { ($0.time, $0.clusterID) = (time, Data(image.clusterID?.rawValue ?? [])) }, image)
+  }
+
+  /// - Parameter started: on the loop's clock.
+  private func put(_ step: BackupStep, started: UInt64) throws {
+    var step = step
+    if client.image.featureLevel >= FeatureLevel.loops {
+      step.durationMicroseconds = Int64((Loop.now - started) / 1000)
+    }
+    try repository.put(step)
   }
 
   private func records(after first: UInt64, through end: UInt64) async throws -> BackupStep.Log {

@@ -13,48 +13,33 @@ import StorageNode
 @LoopActor
 struct RestorePoint {
   private let repository: Repository
-  private var steps: [BackupStep]
+  private let target: RestoreTarget
+  private var steps: [BackupStep] { target.steps }
   /// The metadata of that moment.
   private(set) var contents: MetadataBackup.Contents
-  private(set) var time: Int64
+  var time: Int64 { target.time }
 
   /// The last moment that is not after the time, and not after the time at which the metadata were at the index.
   init(_ repository: Repository, time: Int64?, index: UInt64?) throws {
     self.repository = repository
-    let backups = try repository.requireBackups()
-    let unreachable = CommandFailure(
-      description: "No backup has that moment. They reach from:\n"
-        + backups.map { "  " + $0.span }.joined(separator: "\n")
-        + "\nFor a later one, run 'kunlog backup archive' first; 'kunlog backup list' shows the indexes.")
-    let found = try backups.last { backup in
-      try index.map { try repository.step(of: backup, at: backup.first).metadata.through <= $0 }
-        ?? (backup.first <= time ?? .max)
-    }
-    guard let backup = found, let end = backup.times.first(where: { $0 >= time ?? backup.last }) else {
-      throw unreachable
-    }
-    steps = try repository.chain(of: backup, to: end)
-    self.time = time ?? end
-    guard index ?? 0 <= steps.last?.metadata.through ?? 0 else { throw unreachable }
+    target = try RestoreTarget.find(in: repository, time: time, index: index)
     var reader = MetadataBackup.Reader()
-    for piece in steps[0].metadata.snapshot { try reader.add(try repository.get(piece)) }
+    for piece in target.steps[0].metadata.snapshot { try reader.add(try repository.get(piece)) }
     contents = try reader.finish()
-    try advance(to: index ?? .max)
-    let needed = steps.first { $0.time >= self.time } ?? steps[0]
+    try advance(to: target.metadataIndex)
+    let needed = steps[steps.count - 1]
     if let shard = contents.image.shards.keys.first(where: { needed.shards[$0.rawValue] == nil }) {
       throw CommandFailure(
         description:
-          "Shard \(shard) was removed before its log was archived up to that moment. Restore \(AuditTime.text(needed.time))."
+          "Shard \(shard) was removed before its log was archived up to that moment. Restore \(AuditTime.text(needed.moment))."
       )
     }
   }
 
   private mutating func advance(to index: UInt64) throws {
-    for piece in steps.flatMap(\.metadata.entries) {
+    for piece in steps.flatMap(\.metadata.entries) where contents.image.index < index {
       for record in try records(piece).map(\.record) {
-        guard record.index <= index, record.timeMicroseconds <= time else {
-          return time = min(time, record.timeMicroseconds - 1)
-        }
+        guard record.index <= index else { return }
         guard record.continues(contents.image) else {
           throw CommandFailure(
             description: "The archived metadata are broken at record \(record.index). Restore an earlier moment.")
@@ -94,7 +79,7 @@ struct RestorePoint {
     let logs = steps.compactMap { $0.shards[node.shardID.rawValue] }
     let pieces = logs.flatMap(\.entries)
     var (snapshot, later) = (repository.reader(of: logs[0].snapshot), repository.reader(of: pieces))
-    var cut = ShardCut(contents.image, timeMicroseconds: time)
+    var cut = ShardCut(contents.image, lastInTime: target.shardIndexes[node.shardID.rawValue] ?? .max)
     let (progress, all) = (ProgressBar("pieces for \(node.name)"), logs[0].snapshot.count + pieces.count)
     defer { progress.finish() }
     var done = 0

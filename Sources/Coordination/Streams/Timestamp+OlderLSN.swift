@@ -1,5 +1,6 @@
 import Metadata
 
+// The LSNs of feature levels without an `LSNRange`. They keep the order only while clocks agree.
 extension Timestamp {
   /// What each record of the metadata log adds to an LSN. Half of it, 8 s, is the skew of clocks that the order tolerates.
   private static let recordStep: UInt64 = 1 << 24

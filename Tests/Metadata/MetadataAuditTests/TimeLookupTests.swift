@@ -1,0 +1,57 @@
+import MetadataAudit
+import Testing
+
+/// Times are in seconds here, and entries have the indexes 1, 2 and so on.
+struct TimeLookupTests {
+  private func time(_ seconds: Int64) -> Int64 { (1_800_000_000 + seconds) * 1_000_000 }
+
+  /// The log has checkpoints at 0 and at the end.
+  private func position(_ seconds: Int64, _ labels: [Int64], end: Int64 = 100) -> TimeLookup.Position {
+    var lookup = TimeLookup(time(seconds))
+    lookup.add(checkpoint: time(0)...time(0))
+    for (index, label) in zip(UInt64(1)..., labels) { lookup.add(time(label), at: index) }
+    lookup.add(checkpoint: time(end)...time(end + 1))
+    return lookup.position
+  }
+
+  /// nil: ambiguous.
+  private func indexes(_ moments: [Int64], _ labels: [Int64], end: Int64 = 100) -> [UInt64?] {
+    moments.map { position($0, labels, end: end) }.map { $0.jump == nil ? $0.index : nil }
+  }
+
+  @Test func `With good clocks, a time ends before the first later entry`() {
+    #expect(indexes([1, 10, 11, 50, 100], [10, 12, 11, 60, 101]) == [0, 1, 1, 3, 4])
+  }
+
+  @Test(arguments: [90, 3600, 31_536_000, -90, -3600] as [Int64])
+  func `Only the time in which a clock was wrong is ambiguous`(error: Int64) {
+    let labels = [5, 10, 15 + error, 20 + error, 25, 30]
+    #expect(indexes([7, 17, 27, 50], labels) == [1, nil, 5, 6])
+  }
+
+  @Test(arguments: [3600, -3600] as [Int64], [3600, 7200, -3600, -7200] as [Int64])
+  func `Several jumps are told apart`(first: Int64, second: Int64) {
+    #expect(indexes([7, 22, 27, 45], [5, 10, 15 + first, 20, 25, 30 + second, 40]) == [1, 4, nil, 7])
+    #expect(indexes([7, 17, 45], [5, 10, 15 + first, 20 + second, 40]) == [1, nil, 5])
+  }
+
+  @Test(arguments: [3600, -3600] as [Int64])
+  func `A checkpoint contains the wrong labels before it`(error: Int64) {
+    #expect(indexes([50, 100], [10, 20 + error]) == [nil, 2])
+  }
+
+  @Test func `A time that the clock showed twice is ambiguous if either may have been right`() {
+    #expect(indexes([25, 60], [1, 40, 20, 30, 90]) == [nil, 4])
+    #expect(position(25, [1, 40, 20, 30, 90]).jump?.from == time(40))
+  }
+
+  @Test func `A slow commit at a checkpoint is no jump`() { #expect(indexes([5], [-4, 10]) == [1]) }
+
+  @Test func `A shard that knew a record shows that its label was ahead, unless its own clock may have been behind`() {
+    var (busy, idle) = (position(30, [10, 80]), position(30, [10, 80]))
+    busy.include((2, time(80)), knownTo: position(30, [25, 50, 75]), at: time(30))
+    idle.include((2, time(80)), knownTo: position(30, [25]), at: time(30))
+    #expect(busy.index == 2 && busy.jump == nil)
+    #expect(idle.index == 1 && idle.jump != nil)
+  }
+}
