@@ -4,6 +4,8 @@ import Metadata
 struct Cut {
   /// If writes stand for longer, the side that had them gets them back.
   static let limitMilliseconds: UInt64 = 3000
+  /// Steps that end this long after the limit show that the process was paused.
+  private static let pauseMilliseconds: UInt64 = 1000
   static let failureText = "the cut was given up: "
 
   private let run: ImportRun
@@ -37,6 +39,8 @@ struct Cut {
 
   /// Lets the source serve again.
   func undo(problem: String) throws {
+    // After this record the log refuses a report of the cut that is still on its way.
+    try run.control.report(.cutting, problem: problem)
     let source = try Sources(plan, run.sockets).primary
     let tables = try source.tables(plan)
     try source.resumeWrites(plan, tables)
@@ -63,7 +67,12 @@ struct Cut {
     if case .success = result, !isLate {
       return try run.control.advance { $0.stopMilliseconds = nowMilliseconds - began }
     }
-    try address.connect(Sockets()).resumeWrites(plan, tables)
+    let stopped = try address.connect(Sockets())
+    // This process was paused, and another manager may have completed a cut since. The log refuses a deposed manager.
+    if nowMilliseconds - began > limitMilliseconds + pauseMilliseconds {
+      try run.control.report(run.control.state.phase, problem: "the manager was interrupted")
+    }
+    try stopped.resumeWrites(plan, tables)
     if isLate { throw ImportFailure("writes would have stood for more than \(limitMilliseconds / 1000) s", .retry) }
     try result.get()
   }

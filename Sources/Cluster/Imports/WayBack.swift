@@ -46,6 +46,8 @@ struct WayBack {
       try follower.finish(at: cluster.endOfLog())
       try target.copyCounters(plan, tables, to: source)
     }
+    // The log refuses a deposed manager, whose successor may have let the cluster serve again.
+    try run.control.report(.reversing)
     // This decides it: see `settle`.
     try Bookmark(plan, in: source).drop()
     try source.resumeWrites(plan, tables)

@@ -125,8 +125,8 @@ extension DefinitionCommands {
         let isOutdated = !alteration.isRecorded && (alteration.isOutdated || error.sqlState == .objectInUse)
         guard error.sqlState == .serializationFailure || isOutdated, attemptsLeft > 0 else {
           alteration.sendNotices()
-          if !undo.isEmpty { _ = try? await session.append([.alterTable(id, undo)]) }
-          throw error
+          if undo.isEmpty { throw error }
+          throw await session.undo(with: [.alterTable(id, undo)], after: error)
         }
         attemptsLeft -= 1
         // Until this node has heard of that.

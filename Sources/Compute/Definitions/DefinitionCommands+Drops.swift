@@ -105,6 +105,7 @@ extension DefinitionCommands {
   private static func article(_ word: String) -> String { word == "index" ? "an" : "a" }
 
   private func dropSchemas(_ statement: DropStatement) async throws(SQLError) {
+    var ids: [ObjectID] = []
     for words in statement.names {
       let name = words.last ?? ""
       guard let schema = session.image.schema(named: name) else {
@@ -114,7 +115,8 @@ extension DefinitionCommands {
         continue
       }
       try session.catalog.checkOwner(schema.ownerID, "schema", name)
-      try await session.append([.dropSchema(schema.id, isCascade: statement.isCascade)])
+      if !ids.contains(schema.id) { ids.append(schema.id) }
     }
+    if !ids.isEmpty { try await session.append(ids.map { .dropSchema($0, isCascade: statement.isCascade) }) }
   }
 }

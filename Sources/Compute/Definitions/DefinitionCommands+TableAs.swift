@@ -55,11 +55,11 @@ extension DefinitionCommands {
       if statement.viewQuery != nil { try await noteRefresh(of: id, isFilled: true) }
       return "SELECT \(rows)"
     } catch {
-      let isView = statement.viewQuery != nil
-      _ = try? await session.append([
-        isView ? .materializedView(.drop([id], isCascade: false)) : .dropTables([id], isCascade: false)
-      ])
-      throw error
+      if session.definesInBlock { throw error }
+      let drop: Command =
+        statement.viewQuery != nil
+        ? .materializedView(.drop([id], isCascade: false)) : .dropTables([id], isCascade: false)
+      throw await session.undo(with: [drop], after: error)
     }
   }
 

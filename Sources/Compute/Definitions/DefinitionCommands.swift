@@ -26,6 +26,7 @@ struct DefinitionCommands {
       throw SQLError(
         .programLimitExceeded, "\(name) is longer than \(Self.maximumTextBytes) bytes")
     }
+    let isFirst = session.transaction?.hasRun != true
     session.transaction?.hasRun = true
     session.definitionName = name
     session.definitionStatement = SchemaStatement(
@@ -35,7 +36,21 @@ struct DefinitionCommands {
     defer { session.tableLocks.kept = kept }
     return try await session.withoutHolders(scope) { () throws(SQLError) in
       try await lockNamedTables(of: tree)
-      return try await define(tree, command, name, scope)
+      // A transaction of its own would also commit the earlier statements of a pipeline.
+      guard isFirst, takesSeveralSteps(tree) else { return try await define(tree, command, name, scope) }
+      var tag = name
+      try await session.atomically { () throws(SQLError) in tag = try await define(tree, command, name, scope) }
+      return tag
+    }
+  }
+
+  /// Whether a timeout could end the statement between two of its records, or between a record and its rows.
+  private func takesSeveralSteps(_ tree: Statement) -> Bool {
+    switch tree {
+    case .createTableAs(let statement): statement.isFilled && statement.onCommit == .preserveRows
+    case .createTable(let statement): !statement.likes.isEmpty && statement.onCommit == .preserveRows
+    case .refresh: true
+    default: false
     }
   }
 

@@ -32,7 +32,12 @@ struct RoleCommands {
     for option in memberships {
       guard case .names(let names) = option.value else { continue }
       let (roles, members) = option.name == "addroleto" ? (names, [name]) : ([name], names)
-      try await setMembership(of: members, in: roles, isGrant: true, hasOption: option.name == "adminmembers")
+      do {
+        try await setMembership(of: members, in: roles, isGrant: true, hasOption: option.name == "adminmembers")
+      } catch {
+        guard let role = session.image.role(named: name) else { throw error }
+        throw await session.undo(with: [.dropRole(role.id)], after: error)
+      }
     }
   }
 

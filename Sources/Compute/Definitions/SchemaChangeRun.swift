@@ -133,8 +133,14 @@ final class SchemaChangeRun {
 
   /// A shard or a manager may have ended it.
   private func checkNotFailed() throws(SQLError) {
-    guard let id, let change = image.schemaChanges.ended[id], change.outcome == .failed else { return }
-    throw failure(change)
+    guard let id, image.schemaChanges.open[id] == nil else { return }
+    guard let change = image.schemaChanges.ended[id] else {
+      throw SQLError(
+        .transactionResolutionUnknown, "it is unknown whether the schema change was completed",
+        detail: "It has ended, and the metadata log keeps only the last \(SchemaChangeTable.maximumEnded) outcomes.",
+        hint: "Look whether it is there before you repeat it.")
+    }
+    if change.outcome == .failed { throw failure(change) }
   }
 
   /// The log takes back what was recorded. Returns once it has, or after a first failure; then the attempts continue.

@@ -11,7 +11,7 @@ import SessionModel
 
 /// Runs MySQL's events when they are due. Each compute node with that protocol has one; an advisory lock says which acts.
 ///
-/// It stores nothing. A time that passes while no scheduler acts is left out, unless it is the event's only one.
+/// A time that passes while no scheduler acts is left out, unless it is the event's only one.
 @LoopActor
 final class EventScheduler: SessionClient {
   private struct Event {
@@ -24,6 +24,9 @@ final class EventScheduler: SessionClient {
   private static let pollMilliseconds = 200
   /// No function of SQL has a key of three numbers.
   private static let lockKey: [Int64] = [0, 0, 1]
+  private static let probeKey: [Int64] = [0, 0, 2]
+  /// An option of the event's function: the time of the last run that a node has claimed.
+  private static let claimOption = "claimed run"
 
   private let logins: MySQLLogins
   private weak var listener: ClientListener?
@@ -61,10 +64,30 @@ final class EventScheduler: SessionClient {
     }
     try holder?.advisoryLocks.check()
     let now = logins.factory.now
-    for (id, event) in events where event.due ?? now <= now && running[id] == nil {
-      let isDue = event.due != nil
+    let due = events.filter { $0.value.due ?? now <= now && running[$0.key] == nil }
+    // A node that takes the lock after this check leaves out the repetitions up to `now`.
+    if !due.isEmpty, try await !confirmLock() { return holder.take()?.close() ?? () }
+    for (id, event) in due {
       events[id]?.due = next(of: event, after: now)
-      start(event, runsBody: isDue, isLast: events[id]?.due == nil)
+      start(event, isLast: events[id]?.due == nil)
+    }
+  }
+
+  /// Asks the shard, because the lock may have expired while this process was paused. A second lock forces that request.
+  private func confirmLock() async throws -> Bool {
+    guard let holder, try await holder.advisoryLocks.run("pg_try_advisory_lock", Self.probeKey) else { return false }
+    try holder.advisoryLocks.check()
+    return try await holder.advisoryLocks.run("pg_advisory_unlock", Self.probeKey)
+  }
+
+  /// Whether this node may run the event. A new scheduler catches up on an event's first run, so the log decides who has that one.
+  private func claim(_ event: Event, in session: ComputeSession) async throws(SQLError) -> Bool {
+    guard let due = event.due else { return false }
+    guard due == next(of: event, after: .min / 2) else { return true }
+    let claim = Attachment(of: event.function.id, name: Self.claimOption, .option("\(due)"))
+    do { return try await !session.appendAtOnce([.attachment(.set(claim))]).isEmpty } catch {
+      if events[event.function.id]?.function == event.function { events[event.function.id] = event }
+      throw error
     }
   }
 
@@ -94,7 +117,7 @@ final class EventScheduler: SessionClient {
     }
   }
 
-  private func start(_ event: Event, runsBody: Bool, isLast: Bool) {
+  private func start(_ event: Event, isLast: Bool) {
     let (id, image) = (event.function.id, logins.factory.image)
     let name = [image.schemas[event.function.schemaID]?.name ?? "", event.definition.name.name].map {
       MySQLQuoting.name($0)
@@ -108,9 +131,10 @@ final class EventScheduler: SessionClient {
     running[id] = backend
     LoopActor.start { [self] in
       do throws(SQLError) {
-        // First, so that no other node runs it again.
+        let runsBody = try await claim(event, in: backend.session)
+        // If this fails, the next step tries again.
         if isLast {
-          try await backend.run(
+          try? await backend.run(
             MySQLText(event.definition.isPreserved == true ? "ALTER EVENT \(name) DISABLE" : "DROP EVENT \(name)"), nil)
         }
         try await backend.set([.init(name: "@@time_zone", value: .string(event.function.mysqlTimeZone))])

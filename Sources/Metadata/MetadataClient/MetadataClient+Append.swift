@@ -23,7 +23,7 @@ package struct AppendResult: Sendable, Hashable {
 /// Appends and linearizable reads.
 extension MetadataClient {
   /// Appends commands as one record; returns once the local image contains it. Retries under the same request id until
-  /// the timeout.
+  /// the timeout. After any error but `outcomeUnknown`, nothing was or will be recorded.
   package func append(
     _ commands: [Command], principal: String? = nil, cause: UInt64? = nil, preconditions: [Precondition] = [],
     timeoutMilliseconds: Int? = nil
@@ -39,7 +39,11 @@ extension MetadataClient {
   ) async throws(MetadataError) -> AppendResult {
     let deadline = Deadline(milliseconds: timeoutMilliseconds ?? configuration.appendTimeoutMilliseconds)
     let result = try await appendUnfollowed(request, deadline)
-    try await follow(to: result.index, timeoutMilliseconds: max(deadline.remainingMilliseconds, 5_000))
+    do {
+      try await follow(to: result.index, timeoutMilliseconds: max(deadline.remainingMilliseconds, 5_000))
+    } catch {
+      throw .outcomeUnknown("the log has accepted it, but \(error)")
+    }
     return result
   }
 
@@ -73,27 +77,32 @@ extension MetadataClient {
     if request.requestID == nil {
       lastSequence += 1
       request.requestID = RequestID(client: requestClient, sequence: lastSequence)
+      if !request.decidesTransactions { request.knownIndex = image.index }
     }
     let wire = request.wire(clusterID: configuration.clusterID)
-    var mayHaveHappened = false
-    let response = try await askLeader(deadline) {
-      (endpoint, milliseconds) async throws(RPCError) -> LeaderAnswer<Kunlog_Metadata_V1_AppendResponse> in
-      do throws(RPCError) {
-        let response = try await unary(MetadataMethods.append, wire, at: endpoint, milliseconds)
-        if case .notLeader(let other) = response.kind { return .elsewhere(other.leaderAddress) }
-        return .answer(response)
-      } catch {
-        // A node that is out of space says so before it does anything.
-        if error.code != .resourceExhausted { mayHaveHappened = true }
-        throw error
+    var attempts = AppendAttempts()
+    do throws(MetadataError) {
+      let response = try await askLeader(deadline) {
+        (endpoint, milliseconds) async throws(RPCError) -> LeaderAnswer<Kunlog_Metadata_V1_AppendResponse> in
+        do throws(RPCError) {
+          let response = try await unary(MetadataMethods.append, wire, at: endpoint, milliseconds)
+          if case .notLeader(let other) = response.kind { return .elsewhere(other.leaderAddress) }
+          return .answer(response)
+        } catch {
+          attempts.failed(error)
+          throw error
+        }
       }
-    } onTimeout: { reason in
-      mayHaveHappened ? .outcomeUnknown(reason) : .unavailable(reason)
-    }
-    switch response.kind {
-    case .appended(let appended): return try result(appended)
-    case .rejected(let rejected): throw .rejected(Rejection(wire: rejected))
-    case .notLeader, nil: throw .malformed("an answer of an unknown kind")
+      switch response.kind {
+      case .appended(let appended): return try result(appended)
+      case .rejected(let rejected): throw .rejected(Rejection(wire: rejected))
+      case .notLeader, nil: throw .malformed("an answer of an unknown kind")
+      }
+    } catch {
+      // The sender of a decision learns the outcome by asking again, and needs to know why this request has failed.
+      guard request.decidesTransactions else { throw attempts.outcome(after: error) }
+      if case .unavailable = error { throw attempts.outcome(after: error) }
+      throw error
     }
   }
 
@@ -108,8 +117,6 @@ extension MetadataClient {
     let response = try await askLeader(deadline) {
       (endpoint, milliseconds) async throws(RPCError) -> LeaderAnswer<Kunlog_Metadata_V1_ReadIndexResponse> in
       .answer(try await unary(MetadataMethods.readIndex, request, at: endpoint, milliseconds))
-    } onTimeout: {
-      .unavailable($0)
     }
     try await follow(to: response.index, timeoutMilliseconds: max(deadline.remainingMilliseconds, 1))
     return response.index
@@ -132,8 +139,7 @@ extension MetadataClient {
   /// Asks the leader, following redirects, until the timeout.
   private func askLeader<Response>(
     _ deadline: Deadline,
-    _ ask: @LoopActor (MetadataEndpoint, Int) async throws(RPCError) -> LeaderAnswer<Response>,
-    onTimeout: @LoopActor (String) -> MetadataError
+    _ ask: @LoopActor (MetadataEndpoint, Int) async throws(RPCError) -> LeaderAnswer<Response>
   ) async throws(MetadataError) -> Response {
     var reason = "no meta node was asked"
     // A node's lack of resources is more informative than an unknown leader.
@@ -165,7 +171,7 @@ extension MetadataClient {
       }
       try await pause(attempt, deadline)
     }
-    throw onTimeout(shortage ?? reason)
+    throw .unavailable(shortage ?? reason)
   }
 
   /// One request, watched in case the node stops answering.

@@ -10,9 +10,11 @@ extension Leadership {
   /// See `MetadataState.decide`.
   func decide(_ request: AppendRequest, timeMicroseconds: Int64) -> AppendVerdict {
     if let id = request.requestID {
-      switch speculation.requests.lookup(id) {
+      switch speculation.requests.lookup(id, knownIndex: request.knownIndex) {
       case .new: break
       case .answered(let index): return .firstResult(index: index, settlement)
+      // Deciding a transaction again is harmless, and 08007 would tell the sender that all participants have finished.
+      case .forgotten where request.decidesTransactions: break
       case .forgotten: return .settle(.rejected(Leadership.forgotten(id)), settlement)
       }
     }

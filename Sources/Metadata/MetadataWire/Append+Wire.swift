@@ -9,6 +9,7 @@ extension AppendRequest {
       $0.clusterID = .init(clusterID?.rawValue ?? [])
       $0.principal = principal
       if let requestID { $0.requestID = requestID.wire }
+      $0.knownIndex = knownIndex
       $0.cause = cause ?? 0
       $0.preconditions = preconditions.map { precondition in
         .with {
@@ -32,6 +33,7 @@ extension AppendRequest {
       },
       managerEpoch: wire.managerEpoch == 0 ? nil : wire.managerEpoch, loopEpoch: wire.loopEpoch,
       commands: try mapped(wire.commands, Command.init(wire:)))
+    knownIndex = wire.knownIndex
   }
 }
 

@@ -51,6 +51,18 @@ import Testing
     #expect(table.lookup(RequestID(client: "c0", sequence: 2)) == .answered(index: 2000))
   }
 
+  @Test func theRetryOfAForgottenClientIsNotTakenForANewRequest() {
+    var table = RequestTable()
+    let request = RequestID(client: "late", sequence: 1)
+    table.add(request, index: 11)
+    for client in 0..<1024 { table.add(RequestID(client: "c\(client)", sequence: 1), index: UInt64(client + 12)) }
+    #expect(table.lookup(request, knownIndex: 10) == .forgotten)
+    let next = RequestID(client: "late", sequence: 2)
+    #expect(table.lookup(next, knownIndex: 12) == .new)
+    table.add(next, index: 2000)
+    #expect(table.lookup(request, knownIndex: 10) == .forgotten)
+  }
+
   @Test func anExpectedVersionHasOneWinner() throws {
     var fixture = try Fixture.cluster()
     try fixture.append(.createTable(draft("t", [ColumnDraft(name: "id", type: .int4, sequence: OwnedSequenceDraft())])))

@@ -56,6 +56,19 @@ struct StreamTests {
     #expect(fixture.rejection(report(.cutting)) != nil)
   }
 
+  @Test func aLateReportNeitherConfirmsNorTakesBackACut() throws {
+    var fixture = try Fixture.cluster()
+    try fixture.append(plan(in: fixture), report(.ready), .stream(.requestImport("shop", .cut)), report(.cutting))
+    for undoing in [report(.cutting, problem: "no answer"), report(.ready, problem: "no answer")] {
+      try fixture.append(undoing)
+      #expect(fixture.rejection(report(.cut))?.sqlState == .serializationFailure)
+    }
+    try fixture.append(.stream(.requestImport("shop", .cut)), report(.cutting), report(.cut))
+    for late in [report(.ready), report(.cutting, problem: "no answer")] {
+      #expect(fixture.rejection(late)?.sqlState == .serializationFailure)
+    }
+  }
+
   @Test func aRestoredClusterHasNoSlotsAndLeavesTheSourceAlone() throws {
     var fixture = try Fixture.cluster()
     let slot = ReplicationSlot(name: "s", databaseID: WellKnown.firstDatabase, isTemporary: false, holder: nil)

@@ -88,8 +88,10 @@ package final class MetadataClientAccess: MetadataAccess {
   }
 
   package func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
-    do {
+    do throws(MetadataError) {
       let result = try await client.append(request)
+      // Callers would take the missing events to mean that nothing had to change.
+      guard !result.areEventsCompacted else { throw .outcomeUnknown("its record, \(result.index), has been compacted") }
       return (result.index, result.events)
     } catch {
       switch error {

@@ -109,6 +109,22 @@ extension ComputeSession {
     }
   }
 
+  /// Undoes what a failed statement has recorded, even if the statement was stopped. Returns the error for the client: 08007
+  /// if the log has not confirmed the undoing.
+  package func undo(with commands: [Command], after failure: SQLError) async -> SQLError {
+    let (reason, failed) = (scope?.reason(for: failure) ?? failure, scope)
+    // A scope of its own gives the undoing the full statement_timeout.
+    scope = nil
+    defer { if failed?.isOver == false { scope = failed } }
+    do { try await append(commands) } catch {
+      return SQLError(
+        .transactionResolutionUnknown, "the statement has failed, and a part of it may remain",
+        detail: "It failed with: \(reason.message). Undoing it failed with: \(error.message).",
+        hint: "Look at what is there before you repeat it.")
+    }
+    return failure
+  }
+
   /// The commands with the statement that has led to them, if they define objects.
   private func stated(_ commands: [Command]) -> [Command] {
     guard let definitionStatement, services.metadata.image.featureLevel >= FeatureLevel.alterations else {

@@ -46,7 +46,11 @@ extension ComputeSession {
       let definitions = transaction.definitions ?? BlockDefinitions(id: services.coordinator.beginDefinitions())
       transaction.definitions = definitions
       let command = Command.transaction(.addDefinitions(definitions.id, commands))
-      events = try await appendUnlessHeld([command]).flatMap(\.parts)
+      do { events = try await appendUnlessHeld([command]).flatMap(\.parts) } catch {
+        // The record may still come, after a ROLLBACK TO that is meant to undo it. So the whole transaction must end.
+        if error.sqlState == .transactionResolutionUnknown { transaction.savepoints = [] }
+        throw error
+      }
       if !events.isEmpty { definitions.isRecorded = true }
       if !transaction.altersTables { transaction.altersTables = altersTables(events) }
     } else {

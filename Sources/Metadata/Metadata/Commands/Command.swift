@@ -135,6 +135,8 @@ package struct AppendRequest: Sendable, Hashable {
   /// The requester: a role or a node.
   package var principal: String
   package var requestID: RequestID?
+  /// An index that the log had reached before the first attempt; 0: unknown. See `RequestTable.lookup`.
+  package var knownIndex: UInt64 = 0
   /// The record that caused the request.
   package var cause: UInt64?
   package var preconditions: [Precondition]

@@ -30,10 +30,16 @@ package struct RequestTable: Sendable, Equatable {
 
   package init() {}
 
-  package func lookup(_ request: RequestID) -> Lookup {
-    guard let client = clients[request.client] else { return .new }
-    if let index = client.index(of: request.sequence) { return .answered(index: index) }
-    return request.sequence <= client.forgottenTo ? .forgotten : .new
+  /// - Parameter knownIndex: a record of the request can only be after this index; 0: unknown.
+  package func lookup(_ request: RequestID, knownIndex: UInt64 = 0) -> Lookup {
+    if let client = clients[request.client] {
+      if let index = client.index(of: request.sequence) { return .answered(index: index) }
+      if request.sequence <= client.forgottenTo { return .forgotten }
+    }
+    // The records of a removed client are older than the last record of every client that is kept.
+    let mayBeRemoved =
+      knownIndex > 0 && clients.count >= Self.maximumClients && clients.values.allSatisfy { $0.lastIndex > knownIndex }
+    return mayBeRemoved ? .forgotten : .new
   }
 
   /// - Parameter kept: the number of results kept per client.

@@ -162,6 +162,11 @@ struct StreamDecider {
     guard phase == old.phase || needed == nil || old.request == needed && !old.isPaused else {
       throw Rejection(.serializationFailure, "import \(old.plan.name) is \(old.text)")
     }
+    // A report may come late. It must not confirm a cut that is being undone, nor take back one that has happened.
+    let isUndone = old.phase.isBeforeCut || old.phase == .cutting && !old.problem.isEmpty
+    if phase == .cut && isUndone || phase.isBeforeCut && [.cut, .reversing].contains(old.phase) {
+      throw Rejection(.serializationFailure, "import \(old.plan.name) is \(old.text)")
+    }
     var state = old
     (state.phase, state.problem) = (phase, String(problem.prefix(Self.maximumTextLength)))
     // A cut is tried once for each request.

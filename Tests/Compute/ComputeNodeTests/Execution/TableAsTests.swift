@@ -5,6 +5,25 @@ import SQLTypes
 import Testing
 
 @Suite(.stopsClusters) @LoopActor struct TableAsTests {
+  @Test(arguments: [
+    "create table u as select * from t", "create materialized view u as select * from t",
+    "create table u (like t including all)", "create role u in role abc",
+  ])
+  func `A definition that is cancelled after its first record leaves nothing`(sql: String) async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create table t (a int); create index on t (a); insert into t values (1)")
+    cluster.metadata.afterAppend = { cluster.session.cancel() }
+    #expect(await cluster.failure(sql)?.sqlState == .queryCanceled)
+    try await cluster.run(sql)
+  }
+
+  @Test func `DROP SCHEMA drops all of its schemas or none`() async throws {
+    let cluster = try await SQLCluster()
+    try await cluster.run("create schema a; create schema b; create table b.t (n int)")
+    #expect(await cluster.failure("drop schema a, b")?.sqlState == .dependentObjectsStillExist)
+    #expect(try await cluster.run("drop schema a, b, a cascade") == "DROP SCHEMA")
+  }
+
   @Test func `Temporary objects belong to their session`() async throws {
     let cluster = try await SQLCluster()
     try await cluster.run("create table t (a int); insert into t values (1)")

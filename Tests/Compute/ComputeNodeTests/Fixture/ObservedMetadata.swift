@@ -20,6 +20,8 @@ final class ObservedMetadata: MetadataAccess {
   var beforeAppend: (@LoopActor () async -> Void)?
   /// Thrown instead of the next append.
   var appendFailure: SQLError?
+  /// Runs after the next append only, before its caller goes on.
+  var afterAppend: (@LoopActor () -> Void)?
   /// The log gets this decision of each transaction just before the session's.
   var earlierDecision: TransactionOutcome?
   /// Thrown instead of asking for a decision.
@@ -54,6 +56,7 @@ final class ObservedMetadata: MetadataAccess {
   func append(_ request: AppendRequest) async throws(SQLError) -> (index: UInt64, events: [Event]) {
     await beforeAppend.take()?()
     if let failure = appendFailure.take() { throw failure }
+    defer { afterAppend.take()?() }
     return try await real.append(request)
   }
 
