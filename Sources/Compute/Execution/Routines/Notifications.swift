@@ -85,7 +85,7 @@ struct Notifications {
       await services.notifications.finish(announcement, batches)
     }
     session.lastDelivery = delivery
-    _ = await firstAnswer(withinMilliseconds: Fences.patienceMilliseconds, of: [{ await delivery.value }])
+    _ = await firstAnswer(withinMilliseconds: Fences.patienceMilliseconds, of: [{ @LoopActor @Sendable in await delivery.value }])
   }
 
   func receive(_ sent: Kunlog_Operations_V1_Notifications) {

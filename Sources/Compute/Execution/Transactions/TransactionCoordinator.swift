@@ -116,7 +116,7 @@ package final class TransactionCoordinator {
   package func appendRecord() async throws(SQLError) -> Image {
     try await metadata.checkReachable()
     let id = beginDefinitions()
-    guard let decision = try? await metadata.decide(id, .abort, participants: []) else {
+    guard let decision = try? await metadata.decide(id, .abort, participants: [], epoch: 0) else {
       abandon(id)
       throw SQLError(.connectionFailure, "the metadata log cannot be reached", hint: "Retry later.")
     }
