@@ -238,6 +238,9 @@ package nonisolated struct Kunlog_Operations_V1_PeerAnswer: Sendable {
 
   package var holdsAdvisoryLocks: Bool = false
 
+  /// Those whose commits have no outcome yet.
+  package var announcements: [Kunlog_Operations_V1_NotificationPart] = []
+
   /// Each is a kunlog.storage.v1.AdvisoryHolder.
   package var advisoryHolders: [Data] = []
 
@@ -1173,7 +1176,7 @@ nonisolated extension Kunlog_Operations_V1_PeerMessage: SwiftProtobuf.Message, S
 
 nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".PeerAnswer"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_behind\0\u{3}is_granted\0\u{3}table_locks\0\u{1}sequence\0\u{3}metadata_index\0\u{3}holds_advisory_locks\0\u{3}advisory_holders\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}is_behind\0\u{3}is_granted\0\u{3}table_locks\0\u{1}sequence\0\u{3}metadata_index\0\u{3}holds_advisory_locks\0\u{3}advisory_holders\0\u{1}announcements\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1188,6 +1191,7 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
       case 5: try { try decoder.decodeSingularUInt64Field(value: &self.metadataIndex) }()
       case 6: try { try decoder.decodeSingularBoolField(value: &self.holdsAdvisoryLocks) }()
       case 7: try { try decoder.decodeRepeatedBytesField(value: &self.advisoryHolders) }()
+      case 8: try { try decoder.decodeRepeatedMessageField(value: &self.announcements) }()
       default: break
       }
     }
@@ -1215,6 +1219,9 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
     if !self.advisoryHolders.isEmpty {
       try visitor.visitRepeatedBytesField(value: self.advisoryHolders, fieldNumber: 7)
     }
+    if !self.announcements.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.announcements, fieldNumber: 8)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1225,6 +1232,7 @@ nonisolated extension Kunlog_Operations_V1_PeerAnswer: SwiftProtobuf.Message, Sw
     if lhs.sequence != rhs.sequence {return false}
     if lhs.metadataIndex != rhs.metadataIndex {return false}
     if lhs.holdsAdvisoryLocks != rhs.holdsAdvisoryLocks {return false}
+    if lhs.announcements != rhs.announcements {return false}
     if lhs.advisoryHolders != rhs.advisoryHolders {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true

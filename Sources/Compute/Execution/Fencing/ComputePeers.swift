@@ -95,7 +95,8 @@ package final class ComputePeers {
     case .watchSender: services.tableLocks.advisoryHolders.insert(message.fromEpoch)
     case .notifications(let part): services.notifications.receive(part, from: message.fromEpoch)
     }
-    return answer
+    // A loop that is fenced meanwhile drops its own locks, so its grant says nothing.
+    return membership.number == message.toEpoch ? answer : .with { $0.isBehind = true }
   }
 
   // MARK: Sending

@@ -54,12 +54,6 @@ final class Fences {
     return await membership.changes.wait(until: deadline) { numbers.allSatisfy { membership.epochs[$0] == nil } }
   }
 
-  /// Before a definition is recorded, which could not be confirmed otherwise.
-  func awaitRetirements() async throws(SQLError) {
-    let deadline = loopTime(inMilliseconds: Self.patienceMilliseconds)
-    guard await areRetired(Array(membership.epochs.fences.keys), by: deadline) else { throw unconfirmed }
-  }
-
   func tick() {
     ticksWithFences = membership.epochs.fences.isEmpty ? 0 : ticksWithFences + 1
     if ticksWithFences >= Self.helpTicks { retire() }

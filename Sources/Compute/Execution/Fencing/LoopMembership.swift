@@ -131,6 +131,20 @@ package final class LoopMembership {
     LoopActor.start { await self.beginEpoch(isFirst: false) }
   }
 
+  /// A session's change may still reach the log, and must not do so after its locks are free. So it keeps them, and the loop begins
+  /// a new epoch once the log answers again.
+  func renounce(_ epoch: SessionEpoch) {
+    guard case let doubted = epoch.number, doubted > 0 else { return }
+    epoch.commitSent()
+    LoopActor.start { [self] in
+      while let log = links?.log, number == doubted {
+        if (try? await log.catchUp()) != nil, number == doubted { fenced() }
+        try? await loopSleep(milliseconds: 100)
+      }
+      epoch.commitEnded()
+    }
+  }
+
   private func beginEpoch(isFirst: Bool) async {
     guard !exchange(&isJoining, with: true) else { return }
     defer { isJoining = false }

@@ -37,7 +37,9 @@ package final class SessionEpoch: Equatable {
   }
 
   /// Runs the body once the open commits have ended.
-  func afterCommits(_ body: @escaping @LoopActor () -> Void) { postponed.append(body) }
+  func afterCommits(_ body: @escaping @LoopActor () -> Void) {
+    if openCommits == 0 { body() } else { postponed.append(body) }
+  }
 
   package nonisolated static func == (left: SessionEpoch, right: SessionEpoch) -> Bool { left === right }
 }
@@ -65,6 +67,16 @@ extension ComputeSession {
     if transaction == nil || !epoch.hasEnded { try await services.membership.awaitServing() }
     renewEpoch()
     if epoch.hasEnded { throw .fenced }
+  }
+
+  /// Waits until the epochs that are fenced now are retired.
+  func awaitRetirements() async throws(SQLError) {
+    guard case let fenced = Array(services.membership.epochs.fences.keys), !fenced.isEmpty else { return }
+    try await waiting { [fences = services.fences] () throws(SQLError) in
+      guard await fences.areRetired(fenced, by: loopTime(inMilliseconds: Fences.patienceMilliseconds)) else {
+        throw fences.unconfirmed
+      }
+    }
   }
 
   /// The loop has found itself fenced.

@@ -26,6 +26,8 @@ final class NodeNotifications {
   private var inbox = NotificationInbox<Channel>()
   private var lastTransaction: UInt64 = 0
   private var open: Set<UInt64> = []
+  /// Those of them without an outcome.
+  private var undecided: [UInt64: Announcement] = [:]
 
   init(_ services: ExecutionServices) { self.services = services }
 
@@ -35,11 +37,18 @@ final class NodeNotifications {
   func begin(_ channels: [String], in database: ObjectID, epoch: UInt64) -> Announcement {
     lastTransaction += 1
     open.insert(lastTransaction)
-    return Announcement(
+    let announcement = Announcement(
       epoch: epoch,
       first: .with {
         ($0.transaction, $0.channels, $0.notifications.databaseID) = (lastTransaction, channels, database.rawValue)
       })
+    undecided[lastTransaction] = announcement
+    return announcement
+  }
+
+  /// For a loop that joins after they were announced.
+  var announcements: [Kunlog_Operations_V1_NotificationPart] {
+    undecided.values.filter { $0.epoch == services.membership.number }.map(\.first)
   }
 
   /// False if a loop can be neither reached nor fenced.
@@ -50,6 +59,7 @@ final class NodeNotifications {
   /// The transaction is committed. Returns when every loop has the notifications or is fenced.
   func finish(_ announcement: Announcement, _ batches: [Batch]) async {
     var part = announcement.first
+    undecided[part.transaction] = nil
     for batch in batches { deliver(batch) }
     for batch in batches {
       part.part += 1
@@ -62,6 +72,7 @@ final class NodeNotifications {
   /// The transaction is rolled back, or its outcome is unknown.
   func abandon(_ announcement: Announcement, mayHaveCommitted: Bool) {
     var part = announcement.first
+    undecided[part.transaction] = nil
     (part.part, part.isLast, part.isLost) = (1, true, mayHaveCommitted)
     if mayHaveCommitted { endListeners(of: channels(part)) }
     LoopActor.start { [self, part] in

@@ -46,8 +46,10 @@ struct Notifications {
 
   /// Before the commit. Throws if a listener could miss the notifications unnoticed.
   func announce(_ transaction: SessionTransaction) async throws(SQLError) {
-    guard !transaction.pending.notifications.isEmpty, session.epoch.number > 0 else { return }
     let services = session.services
+    // A fenced loop may still commit notifications that it has not announced to this one.
+    if transaction.pending.channels?.isSubset(of: session.channels) == false { try await session.awaitRetirements() }
+    guard !transaction.pending.notifications.isEmpty, session.epoch.number > 0 else { return }
     let channels = Set(transaction.pending.notifications.map { ExactText($0.channel) }).map(\.text)
     let announcement = services.notifications.begin(channels, in: session.databaseID, epoch: session.epoch.number)
     transaction.announcement = announcement
@@ -59,8 +61,10 @@ struct Notifications {
   /// The commit has failed with this error.
   func abandon(_ transaction: SessionTransaction, _ error: SQLError) {
     guard let announcement = transaction.announcement.take() else { return }
-    session.services.notifications.abandon(
-      announcement, mayHaveCommitted: error.sqlState == .transactionResolutionUnknown)
+    // Listeners that were ended before the commit lands would come back in time to miss it.
+    session.epoch.afterCommits { [services = session.services] in
+      services.notifications.abandon(announcement, mayHaveCommitted: error.sqlState == .transactionResolutionUnknown)
+    }
   }
 
   func committed(_ transaction: SessionTransaction) async {
@@ -85,7 +89,8 @@ struct Notifications {
       await services.notifications.finish(announcement, batches)
     }
     session.lastDelivery = delivery
-    _ = await firstAnswer(withinMilliseconds: Fences.patienceMilliseconds, of: [{ @LoopActor @Sendable in await delivery.value }])
+    _ = await firstAnswer(
+      withinMilliseconds: Fences.patienceMilliseconds, of: [{ @LoopActor @Sendable in await delivery.value }])
   }
 
   func receive(_ sent: Kunlog_Operations_V1_Notifications) {

@@ -98,9 +98,13 @@ extension ComputeSession {
     return try await inScope { (scope) throws(SQLError) in
       try scope.check()
       if commitProgress == .notSent, !hasOwnCatalog { commitProgress = .sent }
+      let (epoch, holdsAdvisoryLocks) = (self.epoch, usedAdvisoryLocks?.holds.isEmpty == false)
+      epoch.commitSent()
       let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
-        () async -> Result<[Event], SQLError> in
+        [services] () async -> Result<[Event], SQLError> in
+        defer { epoch.commitEnded() }
         do throws(SQLError) { return .success(try await metadata.append(request).events) } catch {
+          if holdsAdvisoryLocks, error.sqlState == .transactionResolutionUnknown { services.membership.renounce(epoch) }
           return .failure(error)
         }
       }

@@ -79,6 +79,7 @@ package final class NodeTableLocks {
       }
       ($0.sequence, $0.metadataIndex) = (nextSequence(), services.metadata.catalogIndex)
       $0.holdsAdvisoryLocks = services.advisoryLocks.areHeld
+      $0.announcements = services.notifications.announcements
     }
   }
 
@@ -91,6 +92,7 @@ package final class NodeTableLocks {
       set(message)
     }
     for guest in guests.endList(of: epoch, sequence: list.sequence) { set(guest, held: [], request: nil) }
+    for announcement in list.announcements { services.notifications.receive(announcement, from: epoch) }
     if list.holdsAdvisoryLocks { advisoryHolders.insert(epoch) }
     return true
   }

@@ -84,10 +84,8 @@ package final class AdvisoryLocks {
       guard let isGranted = try await ask([wanted], wait, sequence: holds.beginRequest(for: lock), scope) else {
         continue
       }
-      guard isGranted || isHeld else {
-        holds.released([lock.name])
-        return false
-      }
+      // The name is released later all the same: a delayed copy of the request may still be granted.
+      guard isGranted || isHeld else { return false }
       if holds.granted(lock, isOfTransaction: isOfTransaction) { return true }
     }
   }

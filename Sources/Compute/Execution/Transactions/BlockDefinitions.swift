@@ -37,9 +37,8 @@ extension ComputeSession {
   @discardableResult
   package func append(_ commands: [Command], preconditions: [Precondition] = []) async throws(SQLError) -> [Event] {
     if !isSuperuser { for command in commands { try catalog.checkTypes(in: command) } }
-    if !services.membership.epochs.fences.isEmpty {
-      try await waiting { [services] () throws(SQLError) in try await services.fences.awaitRetirements() }
-    }
+    // It could not be confirmed otherwise.
+    try await awaitRetirements()
     let events: [Event]
     if definesInBlock, let transaction, commands.allSatisfy(\.isDefinition) {
       try await lockTables(for: commands, .queued)

@@ -26,7 +26,7 @@ extension TransactionControl {
       }
       if !transaction.pending.isSilent { try await session.notifications.announce(transaction) }
     } catch {
-      let failure = hasTakenEffect(transaction) && transaction.announcement != nil ? error.asUnknownCommit : error
+      let failure = hasTakenEffect(transaction) && !transaction.pending.isSilent ? error.asUnknownCommit : error
       session.transaction = nil
       rollback(transaction)
       await commitFailed(transaction, failure)

@@ -36,7 +36,7 @@ struct ShardWrites {
     var queues = byShard.keys.sorted { place($0) < place($1) }.map { WriteChunks(byShard[$0]!, to: $0) }
     let isSideBySide = queues.count > 1 && canGoSideBySide(fragments, outcome, transaction)
     // Notifications are announced before the commit.
-    var mayCommit = mayCommit && transaction.pending.notifications.isEmpty
+    var mayCommit = mayCommit && transaction.pending.isSilent
     if mayCommit, isFirst, isSideBySide, try await commitWithRequests(queues, transaction, &outcome) { return }
     mayCommit =
       mayCommit && queues.count == 1 && transaction.joined.isEmpty

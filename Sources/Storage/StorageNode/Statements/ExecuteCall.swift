@@ -373,6 +373,8 @@ final class ExecuteCall {
       }
       try applySavepoints()
       let affected = try await runFragments(id)
+      // A deposed leader may grant a lock that its former holder has already reported to the next one.
+      if entry.outlivesSilence { try await confirmLeadership() }
       // The locks have gone to another shard, which may have freed this one.
       if entry.outlivesSilence, !service.advisoryLocks.isRestored { throw .failure(AdvisoryLockKeeper.unrestored) }
       guard request.commit else {

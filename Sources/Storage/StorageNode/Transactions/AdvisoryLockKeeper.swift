@@ -100,7 +100,9 @@ final class AdvisoryLockKeeper {
       guard try !open(holder.owner, epoch: holder.epoch).isBusy else { continue }
       for lock in holder.locks {
         let fragment = ShardFragment(AdvisoryLock(name: lock.name, isShared: lock.isShared), .noWait)
-        _ = try await service.engine.execute(fragment, in: holder.owner, session: session) { _ in true }
+        let grants = try await service.engine.execute(fragment, in: holder.owner, session: session) { _ in true }
+        // The lock has changed hands at its former shard while the list was collected. The sender collects a new one.
+        if grants == 0 { return release(holders.map(\.owner)) }
       }
     }
     guard service.isLeading(leadership) else { return }
