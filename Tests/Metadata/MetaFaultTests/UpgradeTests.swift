@@ -59,7 +59,7 @@ extension MetaFaults {
       // The storage node of this test is a name only: it does not answer.
       let late = try await group.kunlog(["cluster", "upgrade", "--force"])
       #expect(late.code == .code(0), "\(late.errors)")
-      #expect(late.output == "the cluster is at feature level 17\n")
+      #expect(late.output == "the cluster is at feature level 18\n")
       let result = try await client.append([transaction(1)])
       #expect(result.events.map(\.kind) == ["TransactionDecided"])
       try await load.progress(50)
@@ -67,7 +67,7 @@ extension MetaFaults {
       // The compute node that was left behind ends, and says why; a newer one takes its place.
       try await group.eventually("the older compute node ends") { group.exit(21) != nil }
       #expect(group.exit(21) == .code(1))
-      #expect(log(group, 21).contains("the cluster is at feature level 17, this program understands 2"))
+      #expect(log(group, 21).contains("the cluster is at feature level 18, this program understands 2"))
       try group.startCompute(22)
       try await group.eventually("the newer compute node is ready") { log(group, 22).contains("ready") }
       try group.startCompute(23, prefix: Self.older)

@@ -105,7 +105,7 @@ struct AccessTests {
           "DecideTransaction storage", "RegisterNode compute", "UpdateNodeAddress compute",
           "DecideTransaction compute", "ResolveTransaction compute", "SettleTransactions compute",
           "AddDefinitions compute",
-          "UndoDefinitions compute", "SetNodeLoops compute",
+          "UndoDefinitions compute", "SetNodeLoops compute", "BeginEpoch compute",
           "SetSetting manager", "RegisterNode manager", "UpdateNodeAddress manager", "ElectManager manager",
         ])
     }

@@ -53,6 +53,9 @@ let goldenSamples: [Event] = {
     .shard(.drainBegun(shard, reason: "its machines go")), .shard(.drainCancelled(shard)), .shard(.removed(shard)),
     .node(.failed(node, reason: "it has not answered for 10 s")), .node(.returned(node)),
     .node(.drainBegun(node, graceSeconds: 30)), .node(.loopsSet(node, count: 4)), .shard(.classSet(shard, "cold")),
+    .node(.epochBegun(LoopEpoch(loop: node, number: 41))),
+    .node(.epochFenced(LoopEpoch(loop: node, number: 41), reason: "it does not answer")),
+    .node(.epochRetired(LoopEpoch(loop: node, number: 41))),
     .shard(.fullsyncSet(shard, Fullsync(level: 2, timeoutMilliseconds: 1500))),
     .tableOptionsChanged(object, options: ["cold_after": "90 days", "shard_class": "ssd"]),
   ]

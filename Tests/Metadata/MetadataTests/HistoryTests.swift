@@ -295,6 +295,7 @@ import Testing
       .shard(.remove(ShardID(rawValue: 3))), .shard(.removeReplica(ShardID(rawValue: 3), NodeID(rawValue: 4))),
       .node(.markFailed(NodeID(rawValue: 4), reason: "r")), .node(.markWell(NodeID(rawValue: 4))),
       .node(.drain(NodeID(rawValue: 4), graceSeconds: 5)), .node(.setLoops(NodeID(rawValue: 4), count: 3)),
+      .node(.beginEpoch(loop: NodeID(rawValue: 4))), .node(.fenceEpoch(41, reason: "r")), .node(.retireEpoch(41)),
       .shard(.setClass(ShardID(rawValue: 3), "cold")),
       .shard(.setClass(ShardID(rawValue: 3), "hot")),
       .shard(.setFullsync(ShardID(rawValue: 3), Fullsync(level: 2, timeoutMilliseconds: 500))),

@@ -37,10 +37,10 @@ import Testing
       try names(tree, "/") == [
         "cluster", "settings", "nodes", "removed_nodes", "shards", "removed_shards", "databases", "roles",
         "schemas", "tables", "sequences", "views", "types", "extensions", "functions", "tablets", "transactions",
-        "migrations", "schema_changes", "streams", "manager", "compaction_holds", "notes", "requests",
+        "migrations", "schema_changes", "streams", "epochs", "manager", "compaction_holds", "notes", "requests",
       ])
     #expect(try value(tree, "/cluster/name") == "test")
-    #expect(try value(tree, "/cluster/feature_level") == "17")
+    #expect(try value(tree, "/cluster/feature_level") == "18")
     #expect(try value(tree, "/nodes/1/port") == "7000")
     #expect(try value(tree, "shards/2/replicas/") == "2")
     #expect(try value(tree, "/shards/1/tablets") == "1")

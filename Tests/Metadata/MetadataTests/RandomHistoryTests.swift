@@ -307,8 +307,10 @@ private func randomEvent(_ chance: inout SeededChance) -> Event {
     return .shard(events.randomElement(using: &chance) ?? .removed(shard))
   case 19:
     let node = NodeID(rawValue: number())
+    let epoch = LoopEpoch(loop: node, number: number())
     let events: [NodeEvent] = [
       .failed(node, reason: "r"), .returned(node), .drainBegun(node, graceSeconds: 1), .loopsSet(node, count: 2),
+      .epochBegun(epoch), .epochFenced(epoch, reason: "r"), .epochRetired(epoch),
     ]
     return .node(events.randomElement(using: &chance) ?? .returned(node))
   default: return .migration(randomMigrationEvent(MigrationID(rawValue: number()), tablet, shard, number(), &chance))
