@@ -193,9 +193,9 @@ final class ShardFixture {
 
   func request(
     _ sql: String, _ tablet: UInt64 = 1, in id: [UInt8], rows: [[StoredValue]] = [], continues: Bool = false,
-    commits: Bool = false, write: Bool = true, columns: Int = 0, locking: WriteLocking = .tablet
+    commits: Bool = false, write: Bool = true, columns: Int = 0, locking: WriteLocking = .tablet, epoch: UInt64 = 0
   ) -> ShardRequest {
-    ShardRequest(
+    var request = ShardRequest(
       shardID: Self.shard, metadataIndex: metadata.image.index, transactionID: id, isContinuation: continues,
       fragments: [
         ShardFragment(
@@ -207,7 +207,9 @@ final class ShardFixture {
         transactionTimeMicroseconds: 0, statementTimeMicroseconds: 0,
         .init(
           timeZone: "UTC", user: "abc",
-          database: "postgres")))
+          database: "postgres", epoch: epoch)))
+    if commits { request.sender = SessionEpoch(number: epoch) }
+    return request
   }
 
   /// All answers to a request.

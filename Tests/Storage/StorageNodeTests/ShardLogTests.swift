@@ -22,6 +22,13 @@ struct ShardLogTests {
       constraint: constraint)
   }
 
+  private let ticket = CommitTicket(epoch: 5, slot: 2, sequence: 9)
+  private var roster: EpochRoster {
+    var roster = EpochRoster()
+    (roster.metadataIndex, roster.last, roster.live, roster.fenced, roster.requiresEpochs) = (40, 7, [5, 7], [6], true)
+    return roster
+  }
+
   @Test("Every kind of entry is read as it was written")
   func entries() throws {
     let kinds: [ShardEntry.Kind] = [
@@ -40,6 +47,12 @@ struct ShardLogTests {
       .part(transaction: 9, number: 3, piece: [0, 1, 255], isLast: false),
       .part(transaction: 9, number: 4, piece: [], isLast: true), .abandoned(transaction: 9), .mark(77),
       .schema(metadataIndex: 0, [.dropConflicts(TabletID(rawValue: 3), count: 2)]),
+      .roster(roster), .cancellation(ticket),
+      .transactions(
+        [
+          ShardEntry.Member(id: TransactionName([1]), affected: [1], ticket: ticket),
+          ShardEntry.Member(id: TransactionName([2]), affected: [], epoch: 7),
+        ], [TabletChangeset(tabletID: TabletID(rawValue: 7), bytes: [1])]),
     ]
     for kind in kinds {
       let entry = ShardEntry(origin: ShardEntry.Origin(nodeID: 5, life: .max, sequence: 6), kind: kind)
@@ -56,7 +69,17 @@ struct ShardLogTests {
     #expect(throws: (any Error).self) { try ShardEntry(encoded: [UInt8](repeating: 255, count: 60)) }
   }
 
-  @Test("The transactions that committed last are remembered, the oldest forgotten")
+  @Test("A snapshot has the roster and the outcomes of tickets")
+  func outcomes() throws {
+    var state = ShardState()
+    state.outcomes.apply(roster)
+    state.outcomes.apply(.init(ticket, index: 12, affected: [3, 0]))
+    state.outcomes.apply(.init(CommitTicket(epoch: 8, slot: 0, sequence: 1), index: 0))
+    #expect(state.outcomes.all.count == 2)
+    #expect(try ShardState(encoded: state.encoded()).outcomes == state.outcomes)
+  }
+
+  @Test("The last commits without tickets are remembered, the oldest forgotten")
   func recent() throws {
     var state = ShardState(metadataIndex: 9)
     for number in 1...(CommitsBeforeEpochs.keptCount + 2) {

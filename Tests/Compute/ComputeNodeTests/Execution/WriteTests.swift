@@ -10,8 +10,8 @@ import Testing
   private let two = ShardID(rawValue: 2)
 
   /// The table `t` has the value 1 on shard 1, and 2 on shard 2.
-  private func cluster() async throws -> SQLCluster {
-    let cluster = try await SQLCluster()
+  private func cluster(hasEpoch: Bool = true) async throws -> SQLCluster {
+    let cluster = try await SQLCluster(hasEpoch: hasEpoch)
     try await cluster.run("create table t (a int, b int not null default 0) partition by list (a)")
     try await cluster.run("create table t1 partition of t for values in (1) with (shard = 1)")
     try await cluster.run("create table t2 partition of t for values in (2) with (shard = 2)")
@@ -180,16 +180,17 @@ import Testing
     #expect(try await cluster.query("select a, b from t order by a") == [["1", "1"], ["2", "1"]])
   }
 
-  @Test func `A commit whose answer is lost is asked for again`() async throws {
-    let cluster = try await cluster()
+  @Test(arguments: [true, false])
+  func `A commit whose answer is lost takes effect once, and a ticket is not sent again`(hasEpoch: Bool) async throws {
+    let cluster = try await cluster(hasEpoch: hasEpoch)
     cluster.shards.requestFault = .confirmationLost
     #expect(try await cluster.run("insert into t values (1)") == "INSERT 0 1")
-    #expect(cluster.shards.commits == [one])
+    #expect(cluster.shards.commits == (hasEpoch ? [] : [one]))
     #expect(try await values(cluster) == ["1"])
   }
 
-  @Test func `A commit whose outcome stays unknown says so`() async throws {
-    let cluster = try await cluster()
+  @Test func `A commit without a ticket whose outcome stays unknown says so`() async throws {
+    let cluster = try await cluster(hasEpoch: false)
     cluster.shards.requestFault = .notSent(.interrupted("broken pipe"))
     cluster.shards.commitFailure = .interrupted("no leader")
     let error = await cluster.failure("insert into t values (1)")

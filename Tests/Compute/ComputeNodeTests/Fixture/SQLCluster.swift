@@ -22,6 +22,7 @@ final class SQLCluster {
   let services: ExecutionServices
   let factory: SessionFactory
   private let cluster: TestCluster
+  private let log: MetadataClient
   private let storage: StorageClient
   private let local = SQLiteLocalEngine(threads: 1)
   private var sessions: [any SessionBackend] = []
@@ -31,12 +32,14 @@ final class SQLCluster {
   /// The command tags of the last text's statements that succeeded.
   private(set) var tags: [String] = []
 
-  init() async throws {
+  /// - Parameter hasEpoch: false: the sessions commit and lock as below feature level 18.
+  init(hasEpoch: Bool = true) async throws {
     cluster = try await TestCluster(shards: 2)
     // The sessions take the place of the cluster's compute node.
     let node = cluster.computeNodes[0]
     await node.stop()
     let log = cluster.client(named: node.configuration.name)
+    self.log = log
     storage = StorageClient(clusterID: TestCluster.id, tls: nil) { log.image }
     metadata = ObservedMetadata(MetadataClientAccess(log))
     shards = ObservedShards(storage)
@@ -46,11 +49,23 @@ final class SQLCluster {
     factory = SessionFactory(services, dialect: .postgres)
     StopsClusters.add(self)
     try await log.wait(for: node.metadata.image.index)
+    if hasEpoch {
+      services.membership.open(log: log, shards: storage)
+      await services.membership.join()
+    }
     try await newSession()
+  }
+
+  /// Fences the sessions' epoch, and returns when their node has joined again.
+  func fence() async throws {
+    let epoch = try #require(log.image.epochs.liveEpoch(of: services.nodeID))
+    _ = try await log.append([.node(.fenceEpoch(epoch.number, reason: "a test"))])
+    await expectEventually { services.membership.unreadiness == nil }
   }
 
   func stop() async {
     for session in sessions { session.close() }
+    await services.membership.leave()
     storage.close()
     local.shutdown()
     await cluster.stop()

@@ -1,0 +1,35 @@
+import Metadata
+import TableLocking
+import Testing
+
+@Suite struct GuestListTests {
+  @Test func `A repeated or overtaken message changes nothing`() {
+    var guests = GuestList<String>()
+    #expect([2, 2, 1, 4].map { guests.accept("a", epoch: 1, sequence: $0) } == [true, false, false, true])
+    #expect(guests.accept("b", epoch: 1, sequence: 3) == true)
+  }
+
+  @Test func `A list replaces only the earlier messages of its epoch`() {
+    var guests = GuestList<String>()
+    _ = guests.accept("released", epoch: 1, sequence: 1)
+    _ = guests.accept("other loop", epoch: 2, sequence: 1)
+    _ = guests.accept("later", epoch: 1, sequence: 6)
+    _ = guests.accept("listed", epoch: 1, sequence: 5)
+    #expect(guests.endList(of: 1, sequence: 5) == ["released"])
+    #expect(guests.endList(of: 1, sequence: 2) == [])
+    #expect(guests.accept("released", epoch: 1, sequence: 4) == false)
+  }
+
+  @Test func `Locks are free when their epoch is retired, not when it is fenced`() {
+    var (guests, table) = (GuestList<String>(), EpochTable())
+    let epoch = LoopEpoch(loop: NodeID(rawValue: 101), number: 1)
+    _ = guests.accept("a", epoch: 1, sequence: 1)
+    _ = guests.accept("future", epoch: 2, sequence: 1)
+    table.apply(.epochBegun(epoch))
+    table.apply(.epochFenced(epoch, reason: "silent"))
+    #expect(guests.removeRetired(table) == [])
+    table.apply(.epochRetired(epoch))
+    #expect(guests.removeRetired(table) == ["a"])
+    #expect(guests.epochs == [2])
+  }
+}
