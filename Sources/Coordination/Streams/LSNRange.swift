@@ -20,7 +20,7 @@ package struct LSNRange: Sendable {
 
   /// The range of the image's last record; nil at an older feature level.
   package init?(_ image: Image) {
-    guard image.featureLevel >= FeatureLevel.loops else { return nil }
+    guard image.featureLevel >= FeatureLevel.epochs else { return nil }
     self.init(metadataIndex: image.index, latestMicroseconds: image.tree.latestTimeMicroseconds)
   }
 

@@ -106,7 +106,7 @@ final class BackupWriter {
   /// - Parameter started: on the loop's clock.
   private func put(_ step: BackupStep, started: UInt64) throws {
     var step = step
-    if client.image.featureLevel >= FeatureLevel.loops {
+    if client.image.featureLevel >= FeatureLevel.epochs {
       step.durationMicroseconds = Int64((Loop.now - started) / 1000)
     }
     try repository.put(step)

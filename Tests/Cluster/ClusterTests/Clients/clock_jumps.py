@@ -91,5 +91,5 @@ for rows, offset in ((0, 3600), (3, -3600)):
     run(kunlog, "backup", "archive", *HERE, *CLUSTER)
     run(*RESTORE, "--time", during, status=1, says="a clock jumped")
     assert (restored("--time", after), restored()) == (rows + 2, rows + 3)
-    run(kunlog, "log", "at", during, *CLUSTER, status=1, says="a clock jumped")
+    run(kunlog, "log", "at", "--time", during, *CLUSTER, status=1, says="a clock jumped")
     run(kunlog, "table", "list", "--at", after, *CLUSTER, says=f"after_{rows}")
