@@ -123,12 +123,37 @@ DROP DATABASE fault_f;
 --< OK, 1 affected
 
 -- Beside a YEAR column, two digits mean the year that it would store for them.
+CREATE DATABASE years;
+--> OK, 1 affected
+USE years;
+--> OK
 CREATE TABLE vintage (y year PRIMARY KEY, n int);
+--> OK
 INSERT INTO vintage VALUES (20, 20), (69, 69), (70, 70), (1999, 99), (0, 0);
+--> OK, 5 affected
 SELECT n FROM vintage WHERE y = 20;
+--> [n int]
+--> 20
 SELECT n FROM vintage WHERE '99' = y OR y = 2069 OR y = 0;
+--> [n int]
+--> 0
+--> 69
+--> 99
 SELECT n FROM vintage WHERE y IN (70, 2020, NULL);
+--> [n int]
+--> 20
+--> 70
 SELECT n FROM vintage WHERE y BETWEEN 80 AND 30;
+--> [n int]
+--> 20
+--> 99
 SELECT n FROM vintage WHERE y > 10 + 10;
+--> [n int]
+--> 69
 SELECT n FROM vintage WHERE y = n OR y + 0 = 20;
+--> [n int]
+--> 0
 DELETE FROM vintage WHERE y <=> 69;
+--> OK, 1 affected
+DROP DATABASE years;
+--> OK, 1 affected

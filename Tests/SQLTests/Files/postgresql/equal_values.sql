@@ -210,24 +210,61 @@ SELECT DISTINCT interval '1 day' FROM loan;
 
 -- In an array, -0 keeps its sign and equals 0.
 CREATE TABLE drift (id int PRIMARY KEY, wide float8[], narrow real[]);
+--> CREATE TABLE
 INSERT INTO drift VALUES (1, '{0,1}', '{0}'), (2, '{-0,1}', '{-0}'), (3, '{NaN}', '{-0}'), (4, '{NaN}', '{NULL}');
+--> INSERT 0 4
 SELECT count(DISTINCT wide), count(DISTINCT narrow) FROM drift;
+--> [count int8 | count int8]
+--> 2 | 2
 SELECT sum(id) FROM drift GROUP BY wide;
+--> [sum int8]
+--> 3
+--> 7
 SELECT count(*) FROM (SELECT DISTINCT narrow FROM drift) d;
+--> [count int8]
+--> 2
 SELECT count(*) FROM (SELECT wide FROM drift UNION SELECT '{-0,1}') d;
+--> [count int8]
+--> 2
 SELECT id FROM drift WHERE wide IN ('{0,1}', '{2}');
+--> [id int4]
+--> 1
+--> 2
 
 -- Numeric ranges are equal whatever the scales of their bounds.
 CREATE TABLE band (id int PRIMARY KEY, one numrange, many nummultirange);
+--> CREATE TABLE
 INSERT INTO band VALUES (1, '[1,2)', '{[1,2),[3,)}'), (2, '[1.0,2.00)', '{[1.0,2),[3.00,)}'), (4, 'empty', '{}'),
   (8, '[1,2]', '{[1,2)}');
+--> INSERT 0 4
 SELECT count(DISTINCT one), count(DISTINCT many) FROM band;
+--> [count int8 | count int8]
+--> 3 | 3
 SELECT sum(id) FROM band GROUP BY one, many;
+--> [sum int8]
+--> 3
+--> 4
+--> 8
 SELECT id, sum(id) OVER (PARTITION BY many) FROM band;
+--> [id int4 | sum int8]
+--> 1 | 3
+--> 2 | 3
+--> 4 | 4
+--> 8 | 8
 SELECT count(*) FROM (SELECT DISTINCT many FROM band) d;
+--> [count int8]
+--> 3
 SELECT id FROM band WHERE many IN ('{[1.000,2),[3,)}', '{}');
+--> [id int4]
+--> 1
+--> 2
+--> 4
 SELECT id FROM band WHERE many IN (SELECT many FROM band WHERE id = 2);
+--> [id int4]
+--> 1
+--> 2
 SELECT count(*) FROM (SELECT many FROM band UNION SELECT many FROM band) d;
 --> [count int8]
+--> 3
 -- differs: SQLite's UNION compares the stored bytes, so it is refused
---< ERROR 0A000
+--< ERROR 0A000: UNION over type nummultirange is not supported

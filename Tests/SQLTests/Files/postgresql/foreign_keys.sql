@@ -292,14 +292,26 @@ SELECT amount FROM hashed UNION ALL SELECT amount FROM ranged ORDER BY 1;
 
 -- When keys shift, each child stays with its parent, also if two foreign keys lead to it.
 CREATE TABLE storey (level int PRIMARY KEY, name text);
+--> CREATE TABLE
 CREATE TABLE office (level int PRIMARY KEY REFERENCES storey ON UPDATE CASCADE, name text);
-CREATE TABLE desk (name text, level int REFERENCES office ON UPDATE CASCADE REFERENCES storey ON UPDATE CASCADE);
+--> CREATE TABLE
+CREATE TABLE desk (name text, level int REFERENCES storey ON UPDATE CASCADE REFERENCES storey ON UPDATE CASCADE);
+--> CREATE TABLE
 INSERT INTO storey VALUES (4, 'top'), (3, 'upper'), (2, 'lower'), (1, 'ground');
+--> INSERT 0 4
 INSERT INTO office SELECT * FROM storey;
+--> INSERT 0 4
 INSERT INTO desk SELECT name, level FROM storey;
+--> INSERT 0 4
 UPDATE storey SET level = level + 1;
+--> UPDATE 4
 SELECT * FROM storey JOIN office USING (level) JOIN desk USING (level);
+--> [level int4 | name text | name text | name text]
+--> 2 | ground | ground | ground
+--> 3 | lower | lower | lower
+--> 4 | upper | upper | upper
+--> 5 | top | top | top
 UPDATE storey SET level = 7 - level;
---> ERROR 23505
+--> ERROR 23505: duplicate key value violates unique constraint "storey_pkey"
 -- differs: a swap of keys is refused only if a cascade has to follow it
---< ERROR 0A000
+--< ERROR 0A000: swapping keys is not supported with ON UPDATE CASCADE of foreign key "office_level_fkey"

@@ -445,10 +445,20 @@ DROP ROLE again;
 
 -- EXECUTE has its arguments inside EXPLAIN and CREATE TABLE AS too. DO hides the plan.
 CREATE TABLE tally (id int PRIMARY KEY, total int);
+--> CREATE TABLE
 INSERT INTO tally VALUES (1, 10), (2, 20);
+--> INSERT 0 2
 PREPARE add_to_tally (int, int) AS UPDATE tally SET total = total + $2 WHERE id = $1;
+--> PREPARE
 PREPARE one_tally (int) AS SELECT total FROM tally WHERE id = $1;
+--> PREPARE
 DO $$BEGIN EXECUTE 'EXPLAIN ANALYZE EXECUTE add_to_tally (2, 3 + 4)'; EXECUTE 'EXPLAIN EXECUTE one_tally (1)'; END$$;
+--> DO
 SELECT * FROM tally;
+--> [id int4 | total int4]
+--> 1 | 10
+--> 2 | 27
 EXPLAIN ANALYZE EXECUTE add_to_tally (2);
+--> ERROR 42601: wrong number of parameters for prepared statement "add_to_tally"
 CREATE TABLE tally_copy AS EXECUTE one_tally;
+--> ERROR 42601: wrong number of parameters for prepared statement "one_tally"

@@ -279,11 +279,24 @@ DROP TABLE letter, account;
 
 -- Equal texts lie in different pieces if only one of two keys ignores letter case.
 CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+--> CREATE COLLATION
 CREATE TABLE tag (word text COLLATE caseless PRIMARY KEY);
+--> CREATE TABLE
 CREATE TABLE mention (word text PRIMARY KEY);
+--> CREATE TABLE
 INSERT INTO tag SELECT 'Word' || n FROM generate_series(1, 30) n;
+--> INSERT 0 30
 INSERT INTO mention SELECT 'WORD' || n FROM generate_series(1, 30) n;
+--> INSERT 0 30
 SELECT count(*) FROM tag JOIN mention ON mention.word = tag.word;
+--> [count int8]
+--> 30
 SELECT count(*) FROM mention WHERE NOT EXISTS (SELECT FROM tag WHERE tag.word = mention.word);
+--> [count int8]
+--> 0
 SELECT count(*) FROM tag JOIN mention ON mention.word = tag.word WHERE tag.word IN ('word1', 'word2', 'word3');
+--> [count int8]
+--> 3
 SELECT count(*) FROM mention a JOIN mention b ON a.word = lower(b.word) COLLATE caseless;
+--> [count int8]
+--> 30

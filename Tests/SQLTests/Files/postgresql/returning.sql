@@ -41,5 +41,10 @@ UPDATE alarm SET id = id WHERE id > 8 RETURNING level;
 
 -- COPY gives every row of RETURNING, however many batches they fill.
 CREATE TABLE outbox (id int PRIMARY KEY);
+--> CREATE TABLE
 COPY (INSERT INTO outbox SELECT generate_series(1, 2500) RETURNING id) TO STDOUT;
+--> (2500 rows, SHA-256 837794fa2a4ba677)
+--> COPY 2500
 COPY (DELETE FROM outbox RETURNING id) TO STDOUT;
+--> (2500 rows, SHA-256 837794fa2a4ba677)
+--> COPY 2500

@@ -343,13 +343,24 @@ DROP ROLE maker, second, third;
 
 -- CREATEROLE is not enough to take over a role with REPLICATION.
 CREATE ROLE feeder REPLICATION;
+--> CREATE ROLE
 CREATE ROLE registrar CREATEROLE IN ROLE feeder;
+--> CREATE ROLE
 SET SESSION AUTHORIZATION registrar;
+--> SET
 ALTER ROLE feeder LOGIN;
+--> ERROR 42501: must be superuser to alter replication roles or change replication attribute
 ALTER ROLE feeder PASSWORD 'known';
+--> ERROR 42501: must be superuser to alter replication roles or change replication attribute
 ALTER ROLE feeder VALID UNTIL 'infinity';
+--> ERROR 42501: must be superuser to alter replication roles or change replication attribute
 SET ROLE feeder;
+--> SET
 ALTER ROLE feeder PASSWORD 'known';
+--> ERROR 42501: must be superuser to alter replication roles or change replication attribute
 RESET SESSION AUTHORIZATION;
+--> RESET
 ALTER ROLE feeder LOGIN;
+--> ALTER ROLE
 DROP ROLE feeder, registrar;
+--> DROP ROLE

@@ -288,6 +288,13 @@ DROP TABLE copied;
 -- ON COMMIT DELETE ROWS also deletes what WITH and COPY have written.
 -- unpartitioned: it is temporary
 CREATE TEMP TABLE scratch_pad (n int) ON COMMIT DELETE ROWS;
+--> CREATE TABLE
 WITH added AS (INSERT INTO scratch_pad VALUES (1) RETURNING n) SELECT n FROM added;
+--> [n int4]
+--> 1
 COPY (INSERT INTO scratch_pad VALUES (2) RETURNING n) TO STDOUT;
+--> 2
+--> COPY 1
 SELECT count(*) FROM scratch_pad;
+--> [count int8]
+--> 0
