@@ -60,6 +60,8 @@ import Testing
     _ = inbox.accept(part: 0, of: 2, from: 1, firstOpen: 1, channels: ["announced"])
     _ = inbox.accept(part: 0, of: 1, from: 2, firstOpen: 1, channels: ["other"])
     #expect(inbox.removeEnded(EpochTable(count: 2, fenced: [1])) == ["announced"])
+    // It can commit until it is retired, so listeners that have come since then are ended too.
+    #expect(inbox.removeEnded(EpochTable(count: 2, retired: [1])) == ["announced"])
     #expect(inbox.awaitedEpochs == [2])
   }
 }

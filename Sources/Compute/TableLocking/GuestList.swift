@@ -22,6 +22,8 @@ package struct GuestList<Owner: Hashable & Sendable>: Sendable {
 
   /// Whether the message is the newest about its session. Sequences rise over all sessions of a loop.
   package mutating func accept(_ owner: Owner, epoch: UInt64, sequence: UInt64) -> Bool {
+    // A session that has moved to a new epoch must not release the locks of its fenced one.
+    guard guests[owner]?.epoch ?? epoch == epoch else { return false }
     guard sequence > max(guests[owner]?.sequence ?? 0, listed[epoch] ?? 0) || mutants.contains(.obeysOvertakenRelease)
     else { return false }
     guests[owner] = Guest(epoch: epoch, sequence: sequence)

@@ -37,12 +37,13 @@ package struct NotificationInbox<Channel: Hashable & Sendable>: Sendable {
     return true
   }
 
-  /// Forgets the senders that are no longer live. Returns the channels on which they may have committed notifications.
+  /// Returns the channels on which senders that are no longer live may have committed notifications. A fenced sender can
+  /// still commit, so it is forgotten only when it is retired.
   package mutating func removeEnded(_ epochs: EpochTable) -> Set<Channel> {
     var lost: Set<Channel> = []
     for (epoch, sender) in senders where [.fenced, .retired].contains(epochs.state(of: epoch)) {
       for transaction in sender.transactions.values { lost.formUnion(transaction.channels) }
-      senders[epoch] = nil
+      if epochs.state(of: epoch) == .retired { senders[epoch] = nil }
     }
     return lost
   }

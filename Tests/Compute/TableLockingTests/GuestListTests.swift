@@ -28,6 +28,7 @@ import Testing
     table.apply(.epochBegun(epoch))
     table.apply(.epochFenced(epoch, reason: "silent"))
     #expect(guests.removeRetired(table) == [])
+    #expect(guests.accept("a", epoch: 3, sequence: 2) == false)
     table.apply(.epochRetired(epoch))
     #expect(guests.removeRetired(table) == ["a"])
     #expect(guests.epochs == [2])
