@@ -61,10 +61,12 @@ package final class MetadataClient {
   package var follower: MetadataFollower? { log?.follower }
   /// When a meta node last sent something, on `Loop.now`'s clock; 0: never.
   private(set) var lastHeard: UInt64 = 0
+  /// The same, without the bookmarks of nodes that know no leader.
+  private var lastNews: UInt64 = 0
 
   /// How long this client, or the node that it follows, has heard nothing of a leader.
   package var silenceMilliseconds: UInt64 {
-    max((Loop.now - min(lastHeard, Loop.now)) / 1_000_000, follower?.contactMilliseconds ?? 0)
+    max((Loop.now - min(lastNews, Loop.now)) / 1_000_000, follower?.contactMilliseconds ?? 0)
   }
 
   let channels: MetadataChannels
@@ -173,6 +175,10 @@ package final class MetadataClient {
 
   private func take(_ message: MetadataSubscription.Message) throws(MetadataError) {
     lastHeard = Loop.now
+    switch message {
+    case .heartbeat, .bookmark: if follower == nil || follower?.leaderID != nil { lastNews = lastHeard }
+    case .record, .image: lastNews = lastHeard
+    }
     switch message {
     case .heartbeat: break
     case .bookmark: becomeReady()
