@@ -11,7 +11,7 @@ final class ClockWatch {
   /// The least time between two notes about another machine's clock.
   private static let noteNanoseconds: UInt64 = 60_000_000_000
 
-  private unowned let service: StorageService
+  private let service: StorageService
   private var timer: LoopTimer?
   private var noted: SteadyClock.Jump?
   private var nextNote: UInt64 = 0
