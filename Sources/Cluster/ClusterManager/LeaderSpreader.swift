@@ -3,10 +3,15 @@ import EventLoop
 import Logging
 import Metadata
 import MetadataClient
+import RPC
 
 /// Hands the leadership of a shard to another replica if one machine has led too many for some time (`LeaderPlacement`).
 @LoopActor
 final class LeaderSpreader {
+  /// A round trip of this length means another region. There the leader's place decides every statement's latency, so
+  /// it is left to the operator.
+  private static let distantNanoseconds: UInt64 = 20_000_000
+
   private let tls: TLSConfiguration?
   private let logger = Logger(label: "manager")
   private var leaders: [ShardID: NodeID] = [:]
@@ -26,11 +31,17 @@ final class LeaderSpreader {
     let changes = LeaderPlacement.changes(from: leaders, image).filter {
       answering.contains($0.leader) && image.nodes[$0.leader]?.drainSeconds == nil
     }
+    let present = leaders
     (leaders, answering) = ([:], [])
     guard uneven.note(isAllowed && !changes.isEmpty, now), !isTransferring else { return }
     (uneven, isTransferring) = (Persistence(), true)
     LoopActor.start {
-      for (shard, leader) in changes { await self.transfer(shard, to: leader, image) }
+      for (shard, leader) in changes {
+        guard let old = present[shard], await self.isNear(old, image), await self.isNear(leader, image) else {
+          continue
+        }
+        await self.transfer(shard, to: leader, image)
+      }
       self.isTransferring = false
     }
   }
@@ -47,6 +58,19 @@ final class LeaderSpreader {
     } catch {
       logger.warning("shard \(shard) keeps its leader: \(error)")
     }
+  }
+
+  /// One quick answer is enough, because a busy node delays some.
+  private func isNear(_ id: NodeID, _ image: Image) async -> Bool {
+    guard let node = image.nodes[id] else { return false }
+    let channel = RPCChannel(host: node.host, port: node.port, tls: tls)
+    defer { channel.close() }
+    for _ in 0..<10 {
+      let start = Loop.now
+      guard (try? await RPCHealth.isServing(channel, timeoutMilliseconds: 3000)) != nil else { return false }
+      if Loop.now - start < Self.distantNanoseconds { return true }
+    }
+    return false
   }
 
   /// A leader that is cut off from a live replica would hand the leadership back at once.

@@ -14,6 +14,8 @@
 struct LeadersLease: Sendable {
   /// Whether a read was served since the last round, which makes the next round ask for a lease.
   var isWanted = false
+  /// Until when rounds ask for a lease without further reads. A distant client's next read takes some round trips.
+  var wantedUntil: UInt64 = 0
   /// Whether the lease needs a round now.
   var isRoundDue = false
   /// Whether a transfer has ended the leases of this term.
@@ -67,7 +69,9 @@ extension Raft {
   mutating func takeLeaseWish() -> Bool {
     defer { lease.isWanted = false }
     lease.isRoundDue = false
-    return options.leaseMilliseconds > 0 && (lease.isWanted || options.keepsIdleLeases) && !lease.isGivenUp
+    if lease.isWanted, extendsLeases { lease.wantedUntil = now + 4 * UInt64(latency.usualMilliseconds) }
+    let isWanted = lease.isWanted || now < lease.wantedUntil || options.keepsIdleLeases
+    return options.leaseMilliseconds > 0 && isWanted && !lease.isGivenUp
   }
 
   /// A follower grants its leader a lease, unless it would be longer than what a restart waits for.
