@@ -30,8 +30,14 @@ extension SecondLane {
     @Test("Commands say what has happened, and advise what works")
     func advice() throws { try Cluster().run(script: "advice") }
 
-    @Test("Table locks hold on all compute nodes, also on one that falls silent or starts again")
-    func tableLocks() throws { try Cluster().run(script: "table_locks") }
+    @Test("Locks and definitions hold on all compute nodes, also on one that falls silent or starts again")
+    func locks() throws {
+      let cluster = try Cluster()
+      for name in ["fencing", "table_locks"] { try cluster.run(script: name) }
+    }
+
+    @Test("No lock is handed on while a shard is silent, and a node that is cut off says so", .long)
+    func outages() throws { try Cluster().run(script: "outages") }
 
     @Test("The tutorial's commands do what it says")
     func tutorial() throws {

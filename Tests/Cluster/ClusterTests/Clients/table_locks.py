@@ -1,4 +1,4 @@
-"""Table locks over three compute nodes: table_locks.py KUNLOG DATA PORT. It stops and kills a compute node."""
+"""Table locks over three compute nodes: table_locks.py KUNLOG DATA PORT. It kills a compute node."""
 
 import itertools
 import sys
@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
 import pymysql
-from operating import connect, eventually, kill, paused
+from operating import connect, eventually, kill
 
 kunlog, data, port = sys.argv[1], sys.argv[2], int(sys.argv[3])
 first, second, third = (connect(port + node) for node in range(3))
@@ -143,15 +143,8 @@ with pymysql.connect(host="127.0.0.1", port=port + 4, user="abc", password="abc"
     assert selected.result() == ((1, 5, 7),)
     mysql.commit()
 
-# A node that is silent does not keep a lock from being taken, and the client is told.
-notices = []
-first.add_notice_handler(lambda notice: notices.append(notice.message_primary))
-with paused(kunlog, data, "compute-3"):
-    first.execute("begin; lock t")
-assert notices and all(notice.endswith("has not confirmed the table lock") for notice in notices), notices
-eventually("the node learns of the lock", lambda: tried(third, "access share") == "55P03")
-
 # A node that starts knows the locks before it serves. Those of a dead node's sessions go.
+first.execute("begin; lock t")
 third.execute("begin; lock u")
 kill(kunlog, data, "compute-3")
 assert value(second, "select count(*) from u") == 1
