@@ -51,5 +51,9 @@ import Testing
       error?.detail
         == "The statement ended (canceling statement due to statement timeout) before shard 1 had confirmed it.")
     #expect(cluster.session.transactionStatus == .idle)
+    // The commit may still take effect, so its locks stay until the shard has answered.
+    #expect(cluster.holdsTableLocks)
+    cluster.shards.delaysCommits = false
+    await expectEventually { !cluster.holdsTableLocks }
   }
 }

@@ -104,7 +104,7 @@ import Testing
       try await cluster.query("select name, current_setting('work_mem') = '1MB' from t where id = 1") == [["x", "f"]])
   }
 
-  @Test func `A commit that is lost, unconfirmed or cancelled takes effect once`() async throws {
+  @Test func `A commit that is lost, unconfirmed or cancelled takes effect once, or fails`() async throws {
     let cluster = try await cluster()
     let write = "begin; update t set name = name || '!' where id = 1"
     for fault in [ObservedShards.RequestFault.confirmationLost, .notSent(.interrupted("broken pipe"))] {
@@ -113,8 +113,11 @@ import Testing
       try await check(["commit": "long: COMMIT"], cluster)
     }
     try await cluster.run(write)
-    #expect(try await run("commit", cluster) { cluster.session.cancel() }.hasSuffix(": COMMIT"))
-    #expect(try await cluster.query("select name from t where id = 1") == [["Ada!!!"]])
+    // The cancel races with the commit, and the answer says which has won.
+    let answer = try await run("commit", cluster) { cluster.session.cancel() }
+    let names = ["COMMIT": "Ada!!!", "40001": "Ada!!", "57014": "Ada!!"]
+    let name = try #require(names.first { answer.hasSuffix($0.key) }?.value, "\(answer)")
+    #expect(try await cluster.query("select name from t where id = 1") == [[name]])
   }
 
   @Test func `A query without tables asks nobody`() async throws {

@@ -75,6 +75,8 @@ final class SQLCluster {
   /// The newest session, in which statements run.
   var session: any SessionBackend { sessions[sessions.count - 1] }
 
+  var holdsTableLocks: Bool { (session as? ComputeSession)?.tableLocks.mark != 0 }
+
   /// Another session of the same node.
   func newSession(user: String = "abc", database: String = "postgres") async throws(SQLError) {
     sessions.append(try await factory.makeSession(user: user, database: database, parameters: [], client: client))
@@ -88,7 +90,7 @@ final class SQLCluster {
       result = .failure(error)
     }
     await expectNothingHeld(services.counter, isInBlock: isInBlock, hasCursors: session.hasCursors)
-    #expect(isInBlock || (session as? ComputeSession)?.tableLocks.mark == 0, "table locks are left after \(sql)")
+    #expect(isInBlock || shards.delaysCommits || !holdsTableLocks, "table locks are left after \(sql)")
     return try result.get()
   }
 
