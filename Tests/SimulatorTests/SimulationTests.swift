@@ -20,7 +20,9 @@ struct SimulationTests {
     #expect(first.traceHash != other.traceHash)
   }
 
-  @Test("No invariant breaks under any profile", arguments: Profile.allCases)
+  @Test(
+    "No invariant breaks under any profile of the metadata group", arguments: Profile.allCases.filter { $0 != .fencing }
+  )
   func clean(profile: Profile) {
     for seed in UInt64(1)...3 {
       let result = World(options(seed, profile, seconds: 100)).run()

@@ -230,7 +230,7 @@ struct InvariantChecker {
     }
     if node.state.image.featureLevel > node.program {
       world.violated(
-        "18 levels",
+        "feature levels",
         "node \(node.id) goes on at feature level \(node.state.image.featureLevel), its program understands \(node.program)"
       )
     }

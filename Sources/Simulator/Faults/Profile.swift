@@ -21,6 +21,8 @@ package enum Profile: String, CaseIterable, Sendable {
   case moveStorm = "move-storm"
   /// Tablets move, with a group in which only the leader changes.
   case shuffles
+  /// Compute nodes commit, lock, define and notify while they are paused, cut off and fenced (`FencingWorld`).
+  case fencing
 
   /// The kinds that the profile allows.
   var kinds: FaultKinds {
@@ -33,6 +35,11 @@ package enum Profile: String, CaseIterable, Sendable {
     case .shuffles:
       return FaultKinds([.drop, .delay, .duplicate, .replay, .oneWay, .split, .transfer] + FaultKind.ofTransactions)
     case .commits: return Profile.shuffles.kinds.subtracting(FaultKinds([.stalledFeed, .lateRead]))
+    case .fencing:
+      return FaultKinds([
+        .drop, .duplicate, .delay, .split, .oneWay, .bridge, .pause, .clockDrift, .computeCrash, .computePause,
+        .shardCrash, .shardDeposed, .shardPause, .shardStall, .stalledFeed,
+      ])
     case .calm: return []
     case .network:
       return FaultKinds([.drop, .duplicate, .replay, .delay, .split, .oneWay, .bridge, .slowLink, .halfOpen, .reset])

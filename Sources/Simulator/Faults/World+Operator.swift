@@ -96,7 +96,7 @@ extension World {
     network.loseAll()
     survivor.disk.trouble = SimulatedDisk.Trouble()
     do throws(LogStoreError) { try force(survivor) } catch {
-      violated("17 forced", "the log of node \(survivor.id) cannot be made to go on alone: \(error)")
+      violated("forced recovery", "the log of node \(survivor.id) cannot be made to go on alone: \(error)")
     }
     add(
       .nodeStart, at: survivor.slot, after: 200_000 + faultChance.below(1_000_000), generation: survivor.generation)
@@ -122,7 +122,7 @@ extension World {
     let recovered = opened.recovered.forRaft
     invariants.checkRecovery(node, recovered)
     guard let forced = ForcedConfiguration(of: node.id, in: recovered) else {
-      return violated("17 forced", "the log of node \(node.id) does not know its own member")
+      return violated("forced recovery", "the log of node \(node.id) does not know its own member")
     }
     let writes: [LogWrite] = [.hardState(forced.hardState), .entries([forced.entry])]
     _ = try opened.writer.write(writes)
@@ -162,7 +162,7 @@ extension World {
 
   private func checkOutdated(_ node: Node, _ error: ApplyError) {
     guard case .featureLevel(let level) = error, level <= node.program else { return }
-    violated("18 levels", "node \(node.id) understands level \(node.program), and ends: \(error)")
+    violated("feature levels", "node \(node.id) understands level \(node.program), and ends: \(error)")
   }
 
   /// The operator notices the ended nodes and installs a program that understands the log.

@@ -92,6 +92,33 @@ package enum Mutant: String, CaseIterable, Sendable {
   case trustsClocks = "trusts-clocks"
   case keepsLeaseInTransfer = "keeps-lease-in-transfer"
   case checksLeaseLate = "checks-lease-late"
+  case resendsBlindly = "resends-blindly"
+  case takesForgottenForAborted = "takes-forgotten-for-aborted"
+  case commitsAfterCancellation = "commits-after-cancellation"
+  case commitsWhenFenced = "commits-when-fenced"
+  case retiresWithoutAllShards = "retires-without-all-shards"
+  case retiresWithinLease = "retires-within-lease"
+  case freesAdvisoryLocksWhenFenced = "frees-advisory-locks-early"
+  case freesTableLocksWhenFenced = "frees-table-locks-early"
+  case grantsUnrestored = "grants-unrestored"
+  case believesLateGrant = "believes-late-grant"
+  case obeysOvertakenRelease = "obeys-overtaken-release"
+  /// A loop takes the silence of another one for consent.
+  case goesOnWithoutFence = "goes-on-without-fence"
+  /// A session releases its locks while its commit may still take effect.
+  case unlocksInDoubt = "unlocks-in-doubt"
+  /// A definition whose append has timed out releases its table locks, and is recorded later.
+  case definesAfterUnlock = "defines-after-unlock"
+  /// A loop that has just dropped its table locks at its fence grants them to a waiting guest.
+  case grantsWhenFenced = "grants-when-fenced"
+  /// A session does not release a refused advisory lock, which a delayed try may still get.
+  case forgetsRefusedLock = "forgets-refused-lock"
+  /// Listeners are ended before a commit in doubt takes effect, so their successors miss it.
+  case endsListenersInDoubt = "ends-listeners-in-doubt"
+  /// A new loop does not learn which notifications were announced before.
+  case joinsWithoutAnnouncements = "joins-without-announcements"
+  /// LISTEN does not wait for fenced epochs, which may still commit.
+  case listensBeforeRetirement = "listens-before-retirement"
 
   /// The system that had the bug, or the paper that describes it.
   package var origin: String {
@@ -135,6 +162,13 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .votesDespiteLease, .campaignsDespiteLease, .forgetsLeaseAtRestart, .countsLeaseFromAnswer, .trustsClocks,
       .keepsLeaseInTransfer, .checksLeaseLate:
       "Raft thesis, section 6.4.1"
+    case .resendsBlindly, .takesForgottenForAborted, .commitsAfterCancellation, .commitsWhenFenced,
+      .retiresWithoutAllShards, .retiresWithinLease, .freesAdvisoryLocksWhenFenced, .freesTableLocksWhenFenced,
+      .grantsUnrestored, .believesLateGrant, .obeysOvertakenRelease, .goesOnWithoutFence, .unlocksInDoubt,
+      .definesAfterUnlock,
+      .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
+      .listensBeforeRetirement:
+      "own"
     case .repeatsBatchEnds, .readsBeforeApplied, .forgetsPromise, .takesDamageForTorn, .keepsSpeculation,
       .refusesBeforeFinal, .skipsUnknownEvents, .toleratesRollback, .takesForeignDisk, .keepsOldAddress,
       .forcesStaleSurvivor, .keepsUnknownPromise, .keepsFillForRetry, .trustsUnsynchronized:
@@ -176,6 +210,13 @@ package enum Mutant: String, CaseIterable, Sendable {
       .snapshotIgnoresMoves, .followsLate, .liftsUnasked, .followsAgain, .fencesOneSource, .followsOneSource,
       .sortsNoChanges:
       [.shuffles, .moves]
+    case .resendsBlindly, .takesForgottenForAborted, .commitsAfterCancellation, .commitsWhenFenced,
+      .retiresWithoutAllShards, .retiresWithinLease, .freesAdvisoryLocksWhenFenced, .freesTableLocksWhenFenced,
+      .grantsUnrestored, .believesLateGrant, .obeysOvertakenRelease, .goesOnWithoutFence, .unlocksInDoubt,
+      .definesAfterUnlock,
+      .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
+      .listensBeforeRetirement:
+      [.fencing]
     }
   }
 
@@ -269,6 +310,32 @@ package enum Mutant: String, CaseIterable, Sendable {
     case .votesDespiteLease, .campaignsDespiteLease, .forgetsLeaseAtRestart, .countsLeaseFromAnswer, .trustsClocks,
       .keepsLeaseInTransfer, .checksLeaseLate:
       break
+    case .resendsBlindly, .takesForgottenForAborted, .commitsAfterCancellation, .commitsWhenFenced,
+      .retiresWithoutAllShards, .retiresWithinLease, .freesAdvisoryLocksWhenFenced, .freesTableLocksWhenFenced,
+      .grantsUnrestored, .believesLateGrant, .obeysOvertakenRelease, .goesOnWithoutFence, .unlocksInDoubt,
+      .definesAfterUnlock,
+      .grantsWhenFenced, .forgetsRefusedLock, .endsListenersInDoubt, .joinsWithoutAnnouncements,
+      .listensBeforeRetirement:
+      // `FencingWorld` reads these from the options.
+      break
+    }
+  }
+
+  /// The switch in the real types that `FencingWorld` runs.
+  var fencingMutants: FencingMutants {
+    switch self {
+    case .resendsBlindly: .resendsBlindly
+    case .takesForgottenForAborted: .takesForgottenForAborted
+    case .commitsAfterCancellation: .commitsAfterCancellation
+    case .commitsWhenFenced: .commitsWhenFenced
+    case .retiresWithoutAllShards: .retiresWithoutAllShards
+    case .retiresWithinLease: .retiresWithinLease
+    case .freesAdvisoryLocksWhenFenced: .freesAdvisoryLocksWhenFenced
+    case .freesTableLocksWhenFenced: .freesTableLocksWhenFenced
+    case .grantsUnrestored: .grantsUnrestored
+    case .believesLateGrant: .believesLateGrant
+    case .obeysOvertakenRelease: .obeysOvertakenRelease
+    default: []
     }
   }
 

@@ -29,13 +29,13 @@ package struct MutantSearch: Sendable {
       var options = RunOptions(seed: seed, profile: mutant.profiles[Int(seed) % mutant.profiles.count])
       options.seconds = seconds
       options.mutant = mutant
-      let result = World(options).run()
+      let result = options.run()
       row.events += result.events
       guard let violation = result.violations.first else { continue }
       row.options = options
       row.violation = violation
       options.mutant = nil
-      row.isCleanWithout = World(options).run().violations.isEmpty
+      row.isCleanWithout = options.run().violations.isEmpty
       break
     }
     return row

@@ -18,7 +18,7 @@ package struct Shrinker {
     self.options.trace = nil
     self.options.stopsAtViolation = true
     // Fix the phases, which must not change when the run gets shorter.
-    self.options.cycleSeconds = options.cycleSeconds ?? min(options.seconds, 600)
+    self.options.cycleSeconds = options.effectiveCycleSeconds
     self.violation = violation
     self.maximumRuns = maximumRuns
   }
@@ -74,7 +74,7 @@ package struct Shrinker {
     var candidate = options
     change(&candidate)
     runs += 1
-    let result = World(candidate).run()
+    let result = candidate.run()
     guard let found = result.violations.first, found.invariant == violation.invariant else { return false }
     options = candidate
     violation = found

@@ -55,6 +55,8 @@ enum EventKind: UInt8, Sendable {
   case connection
   /// A timer of compute nodes, shards or managers is due; the value is its number.
   case transaction
+  /// A step of the `FencingWorld` is due; the value is its slot.
+  case step
 }
 
 /// Events in order of time: a heap with four children per node, which halves the depth of a binary one.

@@ -8,8 +8,8 @@ package struct RunOptions: Sendable {
   /// The possible faults.
   package var profile: Profile
   /// Virtual time, in seconds.
-  package var seconds: UInt64 = 3600
-  /// Duration of turmoil and calm together, in seconds; nil: ten minutes, or all of a shorter run.
+  package var seconds: UInt64
+  /// Duration of turmoil and calm together, in seconds; nil: the profile's, or all of a shorter run.
   package var cycleSeconds: UInt64?
   /// Excluded kinds of fault.
   package var without: FaultKinds = []
@@ -28,7 +28,13 @@ package struct RunOptions: Sendable {
   package init(seed: UInt64, profile: Profile) {
     self.seed = seed
     self.profile = profile
+    seconds = profile == .fencing ? 600 : 3600
   }
+
+  var effectiveCycleSeconds: UInt64 { cycleSeconds ?? min(seconds, profile == .fencing ? 150 : 600) }
+
+  /// Runs the profile's world to the end.
+  package func run() -> RunResult { profile == .fencing ? FencingWorld(self).run() : World(self).run() }
 }
 
 /// A broken invariant.
@@ -100,6 +106,8 @@ package struct RunResult: Sendable {
   package var transactions = TransactionResult()
   /// Statistics of moves, if the profile has them.
   package var moves = MoveResult()
+  /// Statistics of the profile `fencing`.
+  package var fencing = FencingResult()
   /// The number of leaders.
   package var terms: UInt64 = 0
   /// Committed membership changes.

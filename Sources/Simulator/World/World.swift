@@ -132,6 +132,7 @@ package final class World {
     case .faultBegins: beginFault(event)
     case .faultEnds: endFault(Int(event.value))
     case .transaction: transactions?.timer(event.value)
+    case .step: preconditionFailure("only the fencing world has steps")
     case .phase: event.target == 0 ? changePhase() : stewardTurn()
     }
   }
@@ -239,7 +240,7 @@ struct WorldSettings {
       replica.raft.askedLeaseMilliseconds = replica.raft.leaseMilliseconds / leases.between(1, 4)
     }
     options.mutant?.turnOn(&self)
-    let cycle = (options.cycleSeconds ?? min(options.seconds, 600)) * 1_000_000
+    let cycle = options.effectiveCycleSeconds * 1_000_000
     calmMicroseconds = min(90_000_000, cycle * 2 / 5)
     turmoilMicroseconds = cycle - calmMicroseconds
   }

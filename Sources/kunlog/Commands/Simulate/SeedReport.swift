@@ -27,6 +27,7 @@ struct SeedReport {
   private var delivered: UInt64 = 0
   private var transactions = TransactionResult()
   private var moves = MoveResult()
+  private var fencing = FencingResult()
 
   init(json: Bool) { self.json = json }
 
@@ -56,6 +57,7 @@ struct SeedReport {
     delivered += result.delivered
     transactions.add(result.transactions)
     moves.add(result.moves)
+    fencing.add(result.fencing)
     if !result.violations.isEmpty, firstFailure == nil { firstFailure = run }
     json ? printJSON(run) : printRow(run)
   }
@@ -84,7 +86,7 @@ struct SeedReport {
       "{\"seed\":\(run.options.seed),\"profile\":\"\(run.options.profile.rawValue)\","
         + "\"trace_hash\":\"\(hexadecimal(result.traceHash))\",\"events\":\(result.events),"
         + "\"faults\":\(result.faultCount),\"faults_at_once\":\(result.overlap),\"appends\":\(result.appends),"
-        + "\"reads\":\(result.reads),\"delivered\":\(result.delivered)\(json(result.transactions))\(json(result.moves)),\"terms\":\(result.terms),"
+        + "\"reads\":\(result.reads),\"delivered\":\(result.delivered)\(json(result.transactions))\(json(result.moves))\(json(result.fencing)),\"terms\":\(result.terms),"
         + "\"membership_changes\":\(result.memberships),\"restarts\":\(result.restarts),"
         + "\"calm_p50_us\":\(result.calmLatency50),\"calm_p99_us\":\(result.calmLatency99),"
         + "\"virtual_seconds\":\(result.microseconds / 1_000_000),\"cpu_seconds\":\(rounded(run.seconds)),"
@@ -104,6 +106,22 @@ struct SeedReport {
     return
       ",\"moves\":\(moves.planned),\"moved\":\(moves.routed),\"splits\":\(moves.splits),\"merges\":\(moves.merges),\"completed\":\(moves.completed),"
       + "\"rolled_back\":\(moves.rolledBack),\"reversed\":\(moves.reversed),\"expired_cuts\":\(moves.expired),\"retries\":\(moves.retries),\"replanned\":\(moves.replanned)"
+  }
+
+  private func json(_ fencing: FencingResult) -> String {
+    guard fencing.commits > 0 else { return "" }
+    return ",\"commits\":\(fencing.commits),\"lost_answers\":\(fencing.lostAnswers),"
+      + "\"unknown_outcomes\":\(fencing.unknownOutcomes),\"fences\":\(fencing.fences),"
+      + "\"exclusive_locks\":\(fencing.exclusiveLocks),\"definitions\":\(fencing.definitions),"
+      + "\"shard_reads\":\(fencing.reads),\"notifications\":\(fencing.notifications)"
+  }
+
+  private func sentence(_ fencing: FencingResult) -> String {
+    guard fencing.commits > 0 else { return "" }
+    return
+      "\(fencing.commits) commits, \(fencing.lostAnswers) lost answers, \(fencing.unknownOutcomes) unknown outcomes, "
+      + "\(fencing.fences) fences, \(fencing.exclusiveLocks) exclusive locks, \(fencing.definitions) definitions, "
+      + "\(fencing.reads) reads at shards, \(fencing.notifications) notifications\n"
   }
 
   private func sentence(_ moves: MoveResult) -> String {
@@ -140,7 +158,7 @@ struct SeedReport {
         "{\"seeds\":\(runs),\"trace_hash\":\"\(hexadecimal(hash))\",\"events\":\(events),\"faults\":\(faults),"
           + "\"violations\":\(violations),\"virtual_seconds\":\(Int(virtualSeconds)),\"cpu_seconds\":\(rounded(seconds)),"
           + "\"speed\":\(speed),\"faults_per_virtual_hour\":\(perHour),\"runs_with_faults_at_once\":\(overlapping),"
-          + "\"appends\":\(appends),\"reads\":\(reads),\"delivered\":\(delivered)\(json(transactions))\(json(moves)),\"faults_by_kind\":{\(byKind)}}"
+          + "\"appends\":\(appends),\"reads\":\(reads),\"delivered\":\(delivered)\(json(transactions))\(json(moves))\(json(fencing)),\"faults_by_kind\":{\(byKind)}}"
       )
       return
     }
@@ -154,7 +172,7 @@ struct SeedReport {
       \(speed) × real time
       \(events) events, \(faults) faults (\(perHour) per virtual hour), two or more at once in \(overlapping) runs
       \(appends) appends, \(reads) linearizable reads, \(delivered) records delivered
-      \(sentence(transactions))\(sentence(moves))trace hash \(hexadecimal(hash))
+      \(sentence(transactions))\(sentence(moves))\(sentence(fencing))trace hash \(hexadecimal(hash))
       \(violations == 0 ? "no violation" : "\(violations) VIOLATIONS")
       """)
   }

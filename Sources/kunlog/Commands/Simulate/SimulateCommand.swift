@@ -21,8 +21,8 @@ struct SimulateCommand: AsyncParsableCommand {
       "Which faults there may be: \(Profile.allCases.map(\.rawValue).joined(separator: ", ")). By turns where not given."
   )
   var profile: Profile?
-  @Option(help: "Virtual hours of each seed.")
-  var hours: Double = 1
+  @Option(help: "Virtual hours of each seed. (default: 1; ten minutes for the profile fencing)")
+  var hours: Double?
   @Option(help: "The same in seconds; takes precedence.")
   var seconds: UInt64?
   @Option(help: "Turmoil and calm take so many seconds together.")
@@ -47,6 +47,7 @@ struct SimulateCommand: AsyncParsableCommand {
   var shrink = true
 
   func validate() throws {
+    let hours = hours ?? 1
     guard seeds > 0, jobs > 0, hours > 0, hours <= 10_000, (seconds ?? 1) > 0, (cycleSeconds ?? 60) >= 10 else {
       throw ValidationError("--seeds, --jobs, --hours and --seconds must be above 0, --cycle-seconds at least 10")
     }
@@ -64,7 +65,7 @@ struct SimulateCommand: AsyncParsableCommand {
 
   private func options(_ seed: UInt64) -> RunOptions {
     var options = RunOptions(seed: seed, profile: profile ?? .rotating(seed))
-    options.seconds = seconds ?? UInt64(max(1, (hours * 3_600).rounded()))
+    options.seconds = seconds ?? hours.map { UInt64(max(1, ($0 * 3_600).rounded())) } ?? options.seconds
     options.cycleSeconds = cycleSeconds
     options.without = without?.kinds ?? []
     options.clients = clients
@@ -81,7 +82,7 @@ struct SimulateCommand: AsyncParsableCommand {
     await inOrder(seed...last, jobs: jobs) { seed in
       let options = options(seed)
       let start = processorSeconds()
-      return SeedReport.Run(options: options, result: World(options).run(), seconds: processorSeconds() - start)
+      return SeedReport.Run(options: options, result: options.run(), seconds: processorSeconds() - start)
     } then: { run in
       report.add(run)
     }
