@@ -148,6 +148,7 @@ package final class AdvisoryLocks {
   }
 
   func tick() {
+    if session.epoch.hasEnded, !holds.outlastsTransaction { return end() }
     guard !isAsking, !session.isClosed, holds.hasUnused || session.epoch.number == 0 && !holds.isEmpty else { return }
     LoopActor.start { [self, session] in
       let scope = StatementScope(timeoutMilliseconds: 10_000, counter: session.services.counter)
