@@ -59,6 +59,7 @@ extension ComputeNode {
     if isStopped { return "the node is stopping" }
     if listener == nil { return "the catalog has not been read yet" }
     if let reason = services.membership.unreadiness { return reason }
+    if storage.reach.isLost { return "it reaches the leader of no shard" }
     let silence = local.silenceMilliseconds
     guard silence >= Self.silenceMilliseconds else { return nil }
     return

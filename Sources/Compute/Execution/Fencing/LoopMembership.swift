@@ -41,7 +41,7 @@ package final class LoopMembership {
   private var timer: LoopTimer?
   private var lease = EpochLease()
   private var question: Task<Void, Never>?
-  private var unansweredQuestions = 0
+  private var unansweredQuestions = 0 { didSet { if unansweredQuestions < oldValue { changes.wake() } } }
   /// The shard that answered the last question.
   private var witness: ShardID?
 
@@ -82,11 +82,7 @@ package final class LoopMembership {
   }
 
   func awaitServing() async throws(SQLError) {
-    if !isCutOff {
-      _ = await changes.wait(until: loopTime(inMilliseconds: Self.joiningMilliseconds)) {
-        !current.hasEnded || isCutOff
-      }
-    }
+    _ = await changes.wait(until: loopTime(inMilliseconds: Self.joiningMilliseconds)) { unreadiness == nil }
     if let unreadiness { throw Self.refusal(unreadiness) }
   }
 
@@ -98,6 +94,7 @@ package final class LoopMembership {
   private func tick() {
     guard let links else { return }
     if links.log.silenceMilliseconds > Self.silenceMilliseconds { ask() } else { unansweredQuestions = 0 }
+    if number > 0 { links.shards.reach.tick(links.shards, epoch: number) }
     services.fences.tick()
     services.peers.tick()
   }
@@ -161,7 +158,7 @@ package final class LoopMembership {
           }
           services.fences.retire()
         }
-        if number > 0, await services.tableLocks.learnAll(), number > 0 { serve() }
+        if number > 0, await services.tableLocks.learnAll(), number > 0, links != nil { serve() }
       } catch {
         logger.warning("cannot join the cluster, and tries again: \(error)")
         try? await loopSleep(milliseconds: 200)
@@ -231,7 +228,6 @@ package final class LoopMembership {
   }
 
   private func cutOff() {
-    changes.wake()
     for session in services.activity.sessions.values {
       session.scope?.stop(Self.refusal(unreadiness ?? ""))
       if !session.channels.isEmpty { session.terminate(because: "its compute node is cut off") }

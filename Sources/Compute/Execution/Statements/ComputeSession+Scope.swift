@@ -95,16 +95,19 @@ extension ComputeSession {
     let request = AppendRequest(
       principal: principal, preconditions: preconditions, loopEpoch: epoch.number, commands: stated(commands))
     let metadata = services.metadata
+    // The definitions of a block take effect only with its commit.
+    let reliesOnLocks = !hasOwnCatalog && (tableLocks.concernsOthers || usedAdvisoryLocks?.holds.isEmpty == false)
+    // An unknown outcome would keep the locks for as long as the log is down.
+    if reliesOnLocks { try await waiting { () throws(SQLError) in try await metadata.checkReachable() } }
     return try await inScope { (scope) throws(SQLError) in
       try scope.check()
       if commitProgress == .notSent, !hasOwnCatalog { commitProgress = .sent }
-      let (epoch, holdsAdvisoryLocks) = (self.epoch, usedAdvisoryLocks?.holds.isEmpty == false)
       epoch.commitSent()
       let answer = await scope.answer(graceMilliseconds: StatementScope.graceMilliseconds) {
-        [services] () async -> Result<[Event], SQLError> in
+        [services, epoch] () async -> Result<[Event], SQLError> in
         defer { epoch.commitEnded() }
         do throws(SQLError) { return .success(try await metadata.append(request).events) } catch {
-          if holdsAdvisoryLocks, error.sqlState == .transactionResolutionUnknown { services.membership.renounce(epoch) }
+          if reliesOnLocks, error.sqlState == .transactionResolutionUnknown { services.membership.renounce(epoch) }
           return .failure(error)
         }
       }

@@ -14,6 +14,7 @@ package final class SentCommit {
   private let shardID: ShardID
   private let sender: SessionEpoch
   private let epoch: UInt64
+  private let start = Loop.now
   private var attempt = CommitAttempt()
   private var affected: [UInt64] = []
   /// Why the outcome is unknown.
@@ -57,6 +58,7 @@ package final class SentCommit {
           affected = response.affected
           return end(client.refusal(in: response))
         }
+        resolved?.wake()
         try? await loopSleep(milliseconds: 100)
       }
       end(.statement(.unknownCommit("Shard \(shardID) no longer keeps its outcome."), nil))
@@ -69,7 +71,7 @@ package final class SentCommit {
   func outcome(unless isCancelled: () -> Bool = { false }) async throws(ShardFailure) -> [UInt64]? {
     answerLost()
     _ = await resolved?.wait(until: loopTime(inMilliseconds: StorageClient.electionPatienceMilliseconds)) {
-      if case .inDoubt = attempt.state { isCancelled() } else { true }
+      if case .inDoubt = attempt.state { isCancelled() || client.reach.givesUp(since: start) } else { true }
     }
     switch attempt.state {
     case .committed: return affected

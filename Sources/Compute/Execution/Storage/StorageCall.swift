@@ -20,7 +20,8 @@ final class StorageCall: ShardCall {
 
   private let client: StorageClient
   private var request: ShardRequest
-  private lazy var search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds)
+  private lazy var search = LeaderSearch(
+    deadlineMilliseconds: StorageClient.electionPatienceMilliseconds, client.reach, start: startedAt)
   private var state = State.created
   /// Received answers that have not been taken.
   private var pending: [ShardAnswer] = []
@@ -353,7 +354,7 @@ final class StorageCall: ShardCall {
     request.isContinuation = false
     guard passed.count > 0, repeated?.count != 0 else { return true }
     repeated = PassedAnswers()
-    search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds)
+    search = LeaderSearch(deadlineMilliseconds: StorageClient.electionPatienceMilliseconds, client.reach)
     return true
   }
 }

@@ -40,6 +40,7 @@ package final class StorageClient: ShardAccess {
   /// Shards whose leader is being looked up in advance.
   private var meeting: Set<ShardID> = []
   package let statistics = StorageCallStatistics()
+  package let reach = ShardReach()
   var slots = CommitSlots()
   /// Of the last request that began a transaction.
   var lastSequence: UInt64 = 0
@@ -207,7 +208,7 @@ package final class StorageClient: ShardAccess {
     patienceMilliseconds: Int = commitPatienceMilliseconds, searchMilliseconds: Int = electionPatienceMilliseconds,
     read: (Response) -> LeaderAnswer<Value>?
   ) async throws(ShardFailure) -> Value {
-    let search = LeaderSearch(deadlineMilliseconds: searchMilliseconds)
+    let search = LeaderSearch(deadlineMilliseconds: searchMilliseconds, reach)
     var wasAsked = false
     while true {
       guard let node = leader(of: shardID, search), let channel = watchedLink(to: node)?.channel else {
@@ -344,7 +345,7 @@ package final class StorageClient: ShardAccess {
   func knownLeader(of shardID: ShardID) -> NodeID? { leaders[shardID] }
 
   /// Records that the node leads the shard.
-  func isLeading(_ node: NodeID, _ shardID: ShardID) { leaders[shardID] = node }
+  func isLeading(_ node: NodeID, _ shardID: ShardID) { (leaders[shardID], reach.hasAnswer) = (node, true) }
 
   /// Records that the node did not answer.
   func lost(_ node: NodeID, _ shardID: ShardID) {
@@ -384,6 +385,14 @@ package final class StorageClient: ShardAccess {
   func close(_ link: StorageLink, to node: NodeID) {
     if links[node] === link { links[node] = nil }
     link.channel.close()
+  }
+
+  var isAwaitingAnswers: Bool { links.values.contains { $0.isAwaited } }
+
+  func closeSilentLinks(forNanoseconds silence: UInt64) {
+    for (node, link) in links where link.isAwaited && link.channel.lastReceived + silence < Loop.now {
+      close(link, to: node)
+    }
   }
 
   /// The connection to a node; nil if the metadata do not know it.
@@ -463,50 +472,5 @@ package final class StorageCallStatistics {
         "kunlog_storage_call_failures_total", "Failed requests to a shard, including errors of statements.",
         shard.failures, ("shard", "\(id)"))
     }
-  }
-}
-
-/// The search for a shard's leader by one request: whom to ask next, and how long.
-@LoopActor
-final class LeaderSearch {
-  private var deadline: UInt64
-  private var place: Int?
-  private var redirects = 0
-  private var extensions = 0
-  private var pausedMilliseconds = 0
-  /// Why no leader was found, for the error.
-  var reason = "no replica has answered"
-
-  init(deadlineMilliseconds: Int) { deadline = Loop.now + UInt64(deadlineMilliseconds) * 1_000_000 }
-
-  /// Adds time that a node spent working on the request rather than searching. An unreachable node also costs time, so
-  /// this is limited to a few times.
-  func extend(byNanoseconds time: UInt64) {
-    guard extensions < 3, time > 1_000_000_000 else { return }
-    extensions += 1
-    deadline += time
-  }
-
-  /// The replicas in turn, starting with a random one.
-  func next(_ replicas: [NodeID]) -> NodeID {
-    let chosen = place.map { ($0 + 1) % replicas.count } ?? Int.random(in: 0..<replicas.count)
-    place = chosen
-    return replicas[chosen]
-  }
-
-  /// Whether to follow a redirect at once. Every fourth one waits, because replicas may name each other in a circle
-  /// until they agree.
-  func follows(_ node: NodeID) -> Bool {
-    redirects += 1
-    return redirects % 4 != 0
-  }
-
-  /// Waits, briefly as long as a quick election takes, then longer each time. Returns false when the time is over.
-  func pause() async -> Bool {
-    guard Loop.now < deadline, !Task.isCancelled else { return false }
-    let pause = pausedMilliseconds < 100 ? 4 : min(pausedMilliseconds / 8, 250)
-    pausedMilliseconds += pause
-    try? await loopSleep(milliseconds: pause)
-    return true
   }
 }
