@@ -12,7 +12,7 @@ package struct AppendAttempts: Sendable {
   /// Notes an attempt that has ended without a response.
   package mutating func failed(_ error: RPCError) {
     // A node that is out of space, or refuses the client, says so before it does anything.
-    if error.code == .resourceExhausted { return }
+    if error.isUnsent || error.code == .resourceExhausted { return }
     if case .refused = MetadataError(error) { return }
     mayBeRecorded = true
     if error.code == .deadlineExceeded || error.code == .cancelled { mayArriveLater = true }
