@@ -26,7 +26,7 @@ struct DefinitionCommands {
       throw SQLError(
         .programLimitExceeded, "\(name) is longer than \(Self.maximumTextBytes) bytes")
     }
-    let isFirst = session.transaction?.hasRun != true
+    let isFirst = session.transaction?.isUnused != false
     session.transaction?.hasRun = true
     session.definitionName = name
     session.definitionStatement = SchemaStatement(
@@ -90,13 +90,7 @@ struct DefinitionCommands {
     case .dropOwned(let names, let isCascade): try await OwnedObjects(of: names, session).drop(isCascade: isCascade)
     case .reassignOwned(let names, let heir): try await OwnedObjects(of: names, session).reassign(to: heir)
     case .alterRole(let name, let options): try await RoleCommands(session: session).alter(name, options)
-    case .dropRole(let names, let ifExists):
-      // A role goes at once. So what a query of several statements has dropped before it must be gone too.
-      if session.hasOwnCatalog, session.routines.depth == 0 {
-        try await session.commitImplicitTransaction()
-        session.transactions.beginImplicitly()
-      }
-      try await RoleCommands(session: session).drop(names, ifExists: ifExists)
+    case .dropRole(let names, let ifExists): try await RoleCommands(session: session).drop(names, ifExists: ifExists)
     default: throw SQLError(.featureNotSupported, "this statement is not supported")
     }
     return name

@@ -24,7 +24,7 @@ struct GrantCommands {
     for (id, scope) in try objects(statement) {
       for (scope, wanted) in try privileges(statement, on: id, scope).sorted(by: { $0.key < $1.key }) {
         let (allowed, grantor) = try allowed(wanted, on: id, scope, isGrant: statement.isGrant)
-        guard !allowed.isEmpty else { continue }
+        guard !allowed.isEmpty, !grantees.isEmpty else { continue }
         var grantees = grantees
         // PUBLIC has these without a grant, so it is their absence that is recorded.
         if case .new(let kind, let creator) = scope, kind.isPublicByDefault, id == session.databaseID,

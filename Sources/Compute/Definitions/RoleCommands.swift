@@ -140,7 +140,14 @@ struct RoleCommands {
       }
       commands.append(.dropRole(role.id))
     }
-    if !commands.isEmpty { try await session.append(commands) }
+    guard !commands.isEmpty else { return }
+    // A role goes at once. So what a query of several statements has dropped before it must be gone too.
+    if session.hasOwnCatalog, session.routines.depth == 0, session.transaction?.isBlock == false {
+      try await session.commitImplicitTransaction()
+      session.transactions.beginImplicitly()
+      session.report(.warning(.activeSQLTransaction, "DROP ROLE has committed the earlier statements of this query"))
+    }
+    try await session.append(commands)
   }
 
   /// A role by its name; the empty name is CURRENT_USER.

@@ -52,7 +52,7 @@ extension TableAlteration {
     let command = try await session.plans.command(tree, text: sql, declaredTypes: [])
     let (session, scope) = (session, scope)
     try await apart { () throws(SQLError) in
-      _ = try await session.runPlanned(command, tree, parameters, scope, endsTransaction: true)
+      _ = try await session.runPlanned(command, tree, parameters, scope, endsTransaction: false)
       try await session.commitImplicitTransaction()
     }
   }

@@ -33,14 +33,16 @@ struct MySQLDefinitionCommands {
     default: try await backend.end(.commit)
     }
     let former = runner.postponed
+    runner.hasCommittedStep = false
     do {
       try await backend.asStatement(usesTables: false) { () throws(SQLError) in try await define(definition) }
     } catch {
       runner.postponed = former
-      throw error
+      throw runner.hasCommittedStep ? error.afterCommittedSteps : error
     }
     switch definition {
-    case .createTable, .createView, .renameTables, .alterTable: try await catchUp()
+    case .createTable, .createView, .renameTables, .alterTable:
+      do { try await catchUp() } catch { throw error.afterCommittedSteps }
     default: break
     }
   }
@@ -102,6 +104,7 @@ struct MySQLDefinitionCommands {
       try await run(
         .alterRole(name: user ?? session.user, options: [DefinitionOption(name: "password", value: .string(password))]))
     case .grant(let statement, let passwords):
+      if !passwords.isEmpty { try await check(statement) }
       for (name, password) in passwords.sorted(by: { $0.key < $1.key }) {
         let user = name.text
         try await define(
@@ -117,12 +120,22 @@ struct MySQLDefinitionCommands {
     _ = try await session.execute(
       PreparedCommand(text: text, tree: statement, isInner: true), parameters: [], endsTransaction: true)
     try await session.commitImplicitTransaction()
+    if session.transaction == nil { runner.hasCommittedStep = true }
   }
 
   /// The same without its notices, which would tell of PostgreSQL's objects.
   func quietly(_ statement: Statement) async throws(SQLError) {
     let former = (backend.warnings, backend.completion.warnings)
     try await run(statement)
+    (backend.warnings, backend.completion.warnings) = former
+  }
+
+  /// Throws if the GRANT would fail whoever gets it. A rollback does not undo new users and passwords.
+  private func check(_ statement: GrantStatement) async throws(SQLError) {
+    var toNobody = statement
+    toNobody.grantees = []
+    let former = (backend.warnings, backend.completion.warnings)
+    try await grant(toNobody)
     (backend.warnings, backend.completion.warnings) = former
   }
 

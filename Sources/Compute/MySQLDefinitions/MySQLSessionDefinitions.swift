@@ -7,6 +7,8 @@ import SQLTypes
 @LoopActor
 package final class MySQLSessionDefinitions: MySQLDefinitionRunner {
   var postponed: [MySQLDefinitionCommands.Postponed] = []
+  /// Whether a step of the running statement has taken effect.
+  var hasCommittedStep = false
 
   package init() {}
 

@@ -13,6 +13,8 @@ extension MySQLBackend {
   package struct Bound: Sendable {
     package var command: PreparedCommand
     var parameters: [StoredValue] = []
+    /// Whether the statement may commit before its result is read.
+    var commitsEarly = true
   }
 
   /// Saves a prepared statement the look into the plan cache.

@@ -109,7 +109,8 @@ extension MySQLBackend {
       case .done(let outcome, _): try await consume(.done(outcome))
       case .failed(let error): throw error
       case .unfinished:
-        try await consume(session.execute(bound.command, parameters: bound.parameters, endsTransaction: true))
+        try await consume(
+          session.execute(bound.command, parameters: bound.parameters, endsTransaction: bound.commitsEarly))
       }
     }
     warnOfChanges(by: bound.command)
@@ -244,13 +245,20 @@ extension MySQLBackend {
   // MARK: Values
 
   /// The rows of a query that has few.
-  private func rows(of query: SelectStatement) async throws(SQLError) -> [[MySQLValue]] {
+  ///
+  /// - Parameter check: refuses a row. What the query's functions have written is then undone.
+  private func rows(of query: SelectStatement, check: ([MySQLValue]) throws(SQLError) -> Void = { _ in })
+    async throws(SQLError) -> [[MySQLValue]]
+  {
     var all: [[MySQLValue]] = []
     let found = variables.foundRows
     defer { variables.foundRows = found }
-    try await execute(plan(.select(query))) { rows, columns throws(SQLError) in
+    var bound = try await plan(.select(query))
+    bound.commitsEarly = bound.command.analyzed?.dependencies.runsRoutines != true
+    try await execute(bound) { rows, columns throws(SQLError) in
       guard all.count + rows.rowCount <= 1 else { throw SQLError(mysql: 1172, "Result consisted of more than one row") }
       for row in 0..<rows.rowCount { all.append(zip(rows[row], columns).map { kept(MySQLValue($0, $1.type)) }) }
+      if let row = all.first { try check(row) }
     }
     return all
   }
@@ -265,7 +273,9 @@ extension MySQLBackend {
         ? MySQLValue(value.value, value.type.base) : .text(value.text(session.conversionContext))
   }
 
-  package func evaluate(_ expressions: [Expression]) async throws(SQLError) -> [MySQLValue] {
+  package func evaluate(_ expressions: [Expression], check: ([MySQLValue]) throws(SQLError) -> Void = { _ in })
+    async throws(SQLError) -> [MySQLValue]
+  {
     let literals = expressions.compactMap { expression -> MySQLValue? in
       if case .constant(.string(let text), _) = expression { return .text(text) }
       if case .constant(.integer(let number), _) = expression { return .integer(number) }
@@ -273,17 +283,20 @@ extension MySQLBackend {
     }
     return literals.count == expressions.count
       ? literals
-      : try await rows(of: SelectStatement(expressions, mode: variables.mode)).first ?? expressions.map { _ in .null }
+      : try await rows(of: SelectStatement(expressions, mode: variables.mode), check: check).first
+        ?? expressions.map { _ in .null }
   }
 
   func select(_ query: SelectStatement, into names: [String]) async throws(SQLError) {
-    guard let row = try await rows(of: query).first else {
+    let found = try await rows(of: query) { row throws(SQLError) in
+      guard names.isEmpty || names.count == row.count, !names.contains(where: { $0.hasPrefix("@@") }) else {
+        throw SQLError(mysql: 1222, "INTO needs one user variable for each column")
+      }
+    }
+    guard let row = found.first else {
       return warn(SQLError(mysql: 1329, "No data - zero rows fetched, selected, or processed"), level: "Warning")
     }
     guard !names.isEmpty else { return }
-    guard names.count == row.count, !names.contains(where: { $0.hasPrefix("@@") }) else {
-      throw SQLError(mysql: 1222, "INTO needs one user variable for each column")
-    }
     for (name, value) in zip(names, row) { variables.values[name] = value }
     completion.affectedRows = 1
   }

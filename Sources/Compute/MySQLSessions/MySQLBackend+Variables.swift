@@ -23,17 +23,13 @@ extension MySQLBackend {
 
   /// All values are computed before one is assigned.
   func set(_ settings: [MySQLStatement.Setting]) async throws(SQLError) {
-    var values = try await evaluate(settings.compactMap(\.value))[...]
-    var changed = variables
-    for setting in settings {
-      let value = setting.value == nil ? nil : values.popFirst()
-      guard setting.name.hasPrefix("@@") else {
-        changed.values[setting.name] = value
-        continue
-      }
-      let name = setting.name.dropFirst(2)
-      try changed.set(name, to: value, session.conversionContext)
-      completion.changes.append(.variable(String(name), changed.shown(String(name))))
+    let values = try await evaluate(settings.compactMap(\.value)) { values throws(SQLError) in
+      _ = try assigning(values, to: settings)
+    }
+    let changed = try assigning(values, to: settings)
+    for setting in settings where setting.name.hasPrefix("@@") {
+      let name = String(setting.name.dropFirst(2))
+      completion.changes.append(.variable(name, changed.shown(name)))
     }
     if changed.isAutocommit, !variables.isAutocommit { try await end(.commit) }
     let former = exchange(&variables, with: changed)
@@ -41,6 +37,22 @@ extension MySQLBackend {
       variables = former
       throw error
     }
+  }
+
+  /// - Parameter values: of the settings that have one.
+  private func assigning(_ values: [MySQLValue], to settings: [MySQLStatement.Setting]) throws(SQLError)
+    -> MySQLVariables
+  {
+    var (values, changed) = (values[...], variables)
+    for setting in settings {
+      let value = setting.value == nil ? nil : values.popFirst()
+      if setting.name.hasPrefix("@@") {
+        try changed.set(setting.name.dropFirst(2), to: value, session.conversionContext)
+      } else {
+        changed.values[setting.name] = value
+      }
+    }
+    return changed
   }
 
   /// Gives the session the settings that variables stand for.

@@ -229,7 +229,7 @@ package final class LoopMembership {
 
   private func cutOff() {
     for session in services.activity.sessions.values {
-      session.scope?.stop(Self.refusal(unreadiness ?? ""))
+      session.scope?.stopWithCallers(Self.refusal(unreadiness ?? ""))
       if !session.channels.isEmpty { session.terminate(because: "its compute node is cut off") }
     }
   }

@@ -54,8 +54,10 @@ extension ComputeSession {
   var isServed: Bool { !epoch.hasEnded && !services.membership.isCutOff }
 
   /// Moves to the loop's present epoch, if nothing is left of the one that has ended.
-  func renewEpoch() {
-    guard epoch.hasEnded, transaction == nil, scope == nil, !isClosed, !hasLastingState else { return }
+  ///
+  /// - Parameter isChaining: the running statement only begins the next transaction, so it relies on nothing.
+  func renewEpoch(isChaining: Bool = false) {
+    guard epoch.hasEnded, transaction == nil, scope == nil || isChaining, !isClosed, !hasLastingState else { return }
     tableLocks.drop()
     usedAdvisoryLocks?.end()
     epoch.serving = services.membership.current
@@ -81,7 +83,7 @@ extension ComputeSession {
 
   /// The loop has found itself fenced.
   func epochEnded() {
-    scope?.stop(.fenced)
+    scope?.stopWithCallers(.fenced)
     guard !hasLastingState else { return terminate(because: "its compute node was fenced") }
     tableLocks.drop()
   }

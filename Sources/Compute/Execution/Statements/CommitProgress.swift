@@ -23,4 +23,12 @@ package enum CommitProgress: Sendable {
 extension SQLError {
   /// 08007, with this error as the cause.
   var asUnknownCommit: SQLError { sqlState == .transactionResolutionUnknown ? self : .unknownCommit(message) }
+
+  /// The client's error if earlier steps of the failed statement have taken effect. It must not invite a blind retry.
+  package var afterCommittedSteps: SQLError {
+    guard ["08", "40", "53", "55", "57"].contains(sqlState.rawValue.prefix(2)) else { return self }
+    return SQLError(
+      .transactionResolutionUnknown, "the statement was interrupted, and a part of it remains: \(message)",
+      hint: "Look at what is there before you repeat it.")
+  }
 }

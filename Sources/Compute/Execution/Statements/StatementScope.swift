@@ -134,9 +134,12 @@ package final class StatementScope {
   }
 
   /// Handles a cancel request.
-  func cancel() {
-    parent?.scope.cancel()
-    stop(SQLError(.queryCanceled, "canceling statement due to user request"))
+  func cancel() { stopWithCallers(SQLError(.queryCanceled, "canceling statement due to user request")) }
+
+  /// Also stops the statements that run this one, so that no routine's handler can go on.
+  func stopWithCallers(_ reason: SQLError) {
+    parent?.scope.stopWithCallers(reason)
+    stop(reason)
   }
 
   /// Calls the handler when the statement is stopped, or at once if it already was. Returns a number for `forget`.

@@ -16,7 +16,8 @@ package final class SentCommit {
   private let epoch: UInt64
   private let start = Loop.now
   private var attempt = CommitAttempt()
-  private var affected: [UInt64] = []
+  /// The rows that each fragment has changed, once the shard has been asked for the outcome.
+  private(set) var affected: [UInt64] = []
   /// Why the outcome is unknown.
   private var doubt: SQLError?
   private var resolved: WakeUp?

@@ -48,6 +48,8 @@ package final class SessionTransaction {
   /// What foreign keys have to check before its end.
   var references = DeferredReferences()
   var pending = PendingWork()
+  /// Whether its commit would make nothing take effect.
+  package var isUnused: Bool { !hasRun && pending.isSilent }
   /// Set once other loops expect its notifications.
   var announcement: NodeNotifications.Announcement?
   /// Set if the short path has sent its commit, and has not had the usual answer.

@@ -165,6 +165,7 @@ package struct TransactionControl {
     session.transaction = nil
     defer {
       if statement.isChained {
+        session.renewEpoch(isChaining: session.routines.depth == 0)
         let next = makeTransaction(isBlock: true)
         next.takeModes(of: block)
         session.transaction = next

@@ -193,8 +193,9 @@ struct ShardWrites {
       // Only the confirmation proves that the commit happened.
       if request.commits { throw ShardFailure.interrupted("the answer ended early") }
     } catch let failure as ShardFailure {
-      try await failed(
-        failure, request, chunk, reader, isFirst: isFirst, isComplete: finished == chunk.fragments.count)
+      try await failed(failure, request, chunk, reader, isFirst: isFirst)
+      do { try outcome.addLostAnswers(of: reader, from: finished, to: chunk) } catch { throw .failed(error) }
+      session.settle(reader.scope)
     } catch {
       reader.close()
       throw request.commits ? .failed(.unknownCommit("Its answer could not be read: \(error)")) : AttemptFailure(error)
@@ -203,8 +204,7 @@ struct ShardWrites {
 
   /// Decides what a failure means: the commit happened after all, the statement must be planned again, or an error.
   private func failed(
-    _ failure: ShardFailure, _ request: ShardRequest, _ chunk: WriteChunk, _ reader: ShardReader, isFirst: Bool,
-    isComplete: Bool
+    _ failure: ShardFailure, _ request: ShardRequest, _ chunk: WriteChunk, _ reader: ShardReader, isFirst: Bool
   ) async throws(AttemptFailure) {
     switch failure {
     case .staleRoute(let index) where isFirst:
@@ -229,13 +229,6 @@ struct ShardWrites {
         default: throw .failed(session.transactions.commitError(failure, shard: request.shardID))
         }
       }
-      guard isComplete else {
-        throw .failed(
-          SQLError(
-            .statementCompletionUnknown, "the statement was committed, but its result was lost",
-            detail: "The connection to shard \(request.shardID) broke."))
-      }
-      session.settle(reader.scope)
     case .statement(let error, let violation):
       if request.commits { session.services.shards.rollback(request.transactionID, on: request.shardID) }
       throw .failed(explained(error, violation, request, chunk, reader))

@@ -83,6 +83,19 @@ package struct WriteOutcome {
     }
   }
 
+  /// Completes the result of a committed request whose answer broke off. The shard remembers counts, but no rows.
+  mutating func addLostAnswers(of reader: ShardReader, from first: Int, to chunk: WriteChunk) throws(SQLError) {
+    let counts = reader.sentCommit?.affected ?? []
+    for (index, fragment) in reader.request.fragments.enumerated().dropFirst(first) {
+      guard fragment.resultColumns == 0, counts.count == reader.request.fragments.count else {
+        throw SQLError(
+          .statementCompletionUnknown, "the statement was committed, but its result was lost",
+          detail: "The answer of shard \(reader.request.shardID) broke off.")
+      }
+      try add(.done(fragment: index, affected: Int(clamping: counts[index])), to: chunk)
+    }
+  }
+
   /// Each row has the columns of RETURNING, those that foreign keys check, and its number.
   mutating func add(_ encoded: ShardReader.Rows, isNumbered: Bool) throws(SQLError) {
     let (returned, checked) = (rows?.columnCount ?? 0, keys?.checks.columnCount ?? 0)

@@ -66,6 +66,7 @@ listener, healthy_listener = postgres("listen news"), postgres("listen news", no
 heard = []
 healthy_listener.add_notify_handler(lambda notification: heard.append(notification.payload))
 idle, idle_in_mysql = postgres("set application_name = 'kept'"), mysql("set @name = 'kept'")
+chained = postgres("begin", "insert into guarded values ('chained')")
 assert answer(db, "select pg_try_advisory_lock(1), pg_try_advisory_lock(2)") == [(False, False)]
 assert answer(other, "select get_lock('job', 0)") == [(0,)]
 
@@ -91,6 +92,8 @@ eventually("the other listener hears it", lambda: answer(healthy_listener, "sele
 eventually("all six loops have epochs", lambda: run(kunlog, "meta", "image", "/epochs", "--data", data).count("loop") == 6)
 assert answer(idle, "select current_setting('application_name') from secret") == [("kept",)]
 assert answer(idle_in_mysql, "select @name from secret") == [("kept",)]
+assert answer(chained, "select n from secret") == "retry"
+after(["rollback and chain", "select n from secret", "commit"], chained)
 assert answer(idle, "select pg_try_advisory_lock(1)") == [(False,)]
 for session, _ in transaction_holders:
     assert answer(session, "set lock_timeout = 10; select from locked").sqlstate == "55P03"
