@@ -36,6 +36,9 @@ extension SecondLane {
       for name in ["fencing", "table_locks"] { try cluster.run(script: name) }
     }
 
+    @Test("A statement that fails or is cancelled has committed nothing, unless its error says otherwise")
+    func answers() throws { try Cluster().run(script: "answers") }
+
     @Test("No lock is handed on while a shard is silent, and a node that is cut off says so", .long)
     func outages() throws { try Cluster().run(script: "outages") }
 
