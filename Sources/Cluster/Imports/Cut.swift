@@ -4,8 +4,6 @@ import Metadata
 struct Cut {
   /// If writes stand for longer, the side that had them gets them back.
   static let limitMilliseconds: UInt64 = 3000
-  /// Steps that end this long after the limit show that the process was paused.
-  private static let pauseMilliseconds: UInt64 = 1000
   static let failureText = "the cut was given up: "
 
   private let run: ImportRun
@@ -24,9 +22,11 @@ struct Cut {
     try run.control.report(.cutting)
     let wayBack = plan.keepsSource ? WayBack(run) : nil
     try wayBack?.prepare(tables)
+    let spare = try sources.primary.address.connect(Sockets())
+    try run.takeOver(sources.primary, spare: spare, in: .cutting)
     try sources.primary.prepareStop(plan, tables)
     try run.follow(follower, in: .cutting) { true }
-    try Self.limited(run, stopping: sources.primary.address, tables) {
+    try Self.limited(run, spare: spare, tables) {
       try sources.primary.stopWrites(plan, tables)
       if !plan.standby.isEmpty { try (sources.reader as? MySQLDatabase)?.awaitStop(of: tables) }
       try follower.finish(at: sources.reader.endOfLog())
@@ -39,9 +39,9 @@ struct Cut {
 
   /// Lets the source serve again.
   func undo(problem: String) throws {
-    // After this record the log refuses a report of the cut that is still on its way.
-    try run.control.report(.cutting, problem: problem)
     let source = try Sources(plan, run.sockets).primary
+    // After this record the log refuses a report of the cut that is still on its way.
+    try run.takeOver(source, in: .cutting, problem: problem)
     let tables = try source.tables(plan)
     try source.resumeWrites(plan, tables)
     if run.isMySQL { try source.define(.afterRows, plan, tables, "", in: run.writer()) }
@@ -51,8 +51,10 @@ struct Cut {
 
   /// Runs the steps during which nobody can write. If they fail or take too long, that side serves again at once, whether or
   /// not the cluster answers.
+  ///
+  /// - Parameter spare: a connection to that side which the limit does not interrupt.
   static func limited(
-    _ run: ImportRun, stopping address: ServerAddress, _ tables: [ImportedTable], _ steps: () throws -> Void
+    _ run: ImportRun, spare: any Database, _ tables: [ImportedTable], _ steps: () throws -> Void
   ) throws {
     let (began, ended, plan, sockets) = (nowMilliseconds, Sockets(), run.plan, run.sockets)
     let watchdog = Awaited(onThread: { () -> Bool in
@@ -67,12 +69,7 @@ struct Cut {
     if case .success = result, !isLate {
       return try run.control.advance { $0.stopMilliseconds = nowMilliseconds - began }
     }
-    let stopped = try address.connect(Sockets())
-    // This process was paused, and another manager may have completed a cut since. The log refuses a deposed manager.
-    if nowMilliseconds - began > limitMilliseconds + pauseMilliseconds {
-      try run.control.report(run.control.state.phase, problem: "the manager was interrupted")
-    }
-    try stopped.resumeWrites(plan, tables)
+    try spare.resumeWrites(plan, tables)
     if isLate { throw ImportFailure("writes would have stood for more than \(limitMilliseconds / 1000) s", .retry) }
     try result.get()
   }

@@ -131,6 +131,8 @@ protocol Database: AnyObject {
 
   // MARK: Stopping writes
 
+  /// Takes a lock that lasts as long as the connection. If another session has it, asks the server to end that one and returns false.
+  func seizeLock(_ name: String) throws -> Bool
   /// Does what takes time before `stopWrites`.
   func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws
   /// Returns once no transaction writes the tables, and none can. Only an import's connection still may.

@@ -76,6 +76,24 @@ final class ImportRun {
     return database
   }
 
+  /// Ends the connections with which earlier runs could stop or resume a side's writes, however long they were paused. A later run
+  /// ends these in turn. Then asks the log, which refuses a deposed manager.
+  ///
+  /// - Parameter spare: a second connection to that side.
+  func takeOver(_ side: any Database, spare: (any Database)? = nil, in phase: Import.Phase, problem: String = "") throws
+  {
+    let began = nowMilliseconds
+    for (number, connection) in [side, spare ?? side].enumerated() {
+      while try !connection.seizeLock("\(plan.ownName) \(number)") {
+        guard nowMilliseconds - began < 10_000 else {
+          throw ImportFailure("a session of an earlier manager does not end", .retry)
+        }
+        try sockets.sleep(milliseconds: 20)
+      }
+    }
+    try control.report(phase, problem: problem)
+  }
+
   /// As PostgreSQL's dialect sees them in the cluster.
   func streamed(_ tables: [ImportedTable]) -> [ImportedTable] {
     tables.map { table in

@@ -39,15 +39,16 @@ struct WayBack {
     try run.follow(follower, in: .cut) { run.control.state.request != nil }
     guard run.control.state.request == .reverse else { return }
     try run.control.report(.reversing)
+    let spare = try run.targetAddress.connect(Sockets())
+    try run.takeOver(source, in: .reversing)
+    try run.takeOver(target, spare: spare, in: .reversing)
     try target.prepareStop(plan, tables)
     try run.follow(follower, in: .reversing) { true }
-    try Cut.limited(run, stopping: run.targetAddress, tables) {
+    try Cut.limited(run, spare: spare, tables) {
       try target.stopWrites(plan, tables)
       try follower.finish(at: cluster.endOfLog())
       try target.copyCounters(plan, tables, to: source)
     }
-    // The log refuses a deposed manager, whose successor may have let the cluster serve again.
-    try run.control.report(.reversing)
     // This decides it: see `settle`.
     try Bookmark(plan, in: source).drop()
     try source.resumeWrites(plan, tables)
@@ -58,7 +59,9 @@ struct WayBack {
   func settle(problem: String) throws {
     let source = try Sources(plan, run.sockets).primary
     let (tables, target) = (try source.tables(plan), try run.targetAddress.connect(run.sockets))
+    try run.takeOver(source, in: .reversing, problem: problem)
     guard try !Bookmark(plan, in: source).exists() else {
+      try run.takeOver(target, in: .reversing, problem: problem)
       try target.resumeWrites(plan, tables)
       return try run.control.report(.cut, problem: Cut.failureText + problem)
     }

@@ -202,6 +202,13 @@ final class MySQLDatabase: Database {
   /// A RENAME waits this long for a prepared XA transaction, and all writers wait for the RENAME.
   func prepareStop(_ plan: ImportPlan, _ tables: [ImportedTable]) throws { try run("SET innodb_lock_wait_timeout = 2") }
 
+  func seizeLock(_ name: String) throws -> Bool {
+    if try text("SELECT GET_LOCK(\(literal(name)), 0)") == "1" { return true }
+    // It may have ended just now.
+    if let holder = try Int(text("SELECT IS_USED_LOCK(\(literal(name)))")) { _ = try? run("KILL \(holder)") }
+    return false
+  }
+
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     // It may lose a deadlock with a writer of two tables. The cut's limit ends this.
     while true {

@@ -185,6 +185,17 @@ final class PostgresDatabase: Database {
     }
   }
 
+  func seizeLock(_ name: String) throws -> Bool {
+    // FNV-1a: the same in every process.
+    let hash = name.utf8.reduce(UInt64(0xcbf2_9ce4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
+    let (high, low) = (hash >> 33, hash & 0x7fff_ffff)
+    if try text("SELECT pg_try_advisory_lock(\(high), \(low))") == "t" { return true }
+    let holders =
+      "SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND granted AND classid = \(high) AND objid = \(low)"
+    if let holder = try Int(text(holders)) { try run("SELECT pg_terminate_backend(\(holder))") }
+    return false
+  }
+
   func stopWrites(_ plan: ImportPlan, _ tables: [ImportedTable]) throws {
     try setTrigger(plan, refuses: true)
     // One by one, so that it holds nothing for which a writer waits.
