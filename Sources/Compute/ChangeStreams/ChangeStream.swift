@@ -74,6 +74,7 @@ final class ChangeStream {
       while !isDone {
         if let commit = try merger.next() {
           try await send(commit)
+          merger.finish(commit)
           try await serve(waits: false)
         } else {
           if merger.nextLSN > toldLSN { sendKeepalive() }
@@ -96,7 +97,7 @@ final class ChangeStream {
     let (isWanted, time) = (commit.lsn >= startLSN, commit.time - Self.epochMicroseconds)
     // Clients tell the changes of a transaction apart by their LSNs.
     var (lsn, hasBegun) = (commit.changesEnd - min(commit.changesEnd, commit.lengthBytes + 2), false)
-    func add(_ messages: [LogicalMessage]) {
+    func add(_ messages: ArraySlice<EncodedMessage>) {
       if !hasBegun, !messages.isEmpty {
         send(
           .begin(commitLSN: commit.lsn, time: time, transactionID: max(3, UInt32(truncatingIfNeeded: commit.lsn))),
@@ -105,21 +106,22 @@ final class ChangeStream {
       }
       for message in messages {
         if message.isChange { lsn = min(lsn + 1, commit.lsn - 1) }
-        send(message, at: lsn)
+        send(.data(lsn: lsn, message.bytes))
       }
     }
-    if isWanted { add(try encoder.begin(commit)) }
-    var order = PieceOrder()
+    if isWanted { add(try encoder.begin(commit).map(EncodedMessage.init)[...]) }
+    let order = PieceOrder(session.services.spoolThread)
     while let (shard, piece) = try await merger.nextPiece(
       of: commit, waiting: { () throws(SQLError) in try await serve(waits: true) })
     {
       guard isWanted else { continue }
-      order.add(try await encoder.messages(piece, from: shard, in: commit), of: piece)
-      guard order.isFull else { continue }
-      add(order.take())
+      try await order.add(encoder.messages(piece, from: shard, in: commit), of: piece)
       try await serve(waits: false)
     }
-    add(order.take())
+    while let messages = try await order.next() {
+      add(messages)
+      try await serve(waits: false)
+    }
     guard hasBegun else { return }
     send(.commit(commitLSN: commit.lsn, endLSN: commit.lsn + 1, time: time), at: commit.lsn + 1)
     toldLSN = commit.lsn + 1

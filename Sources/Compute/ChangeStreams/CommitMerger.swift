@@ -63,7 +63,7 @@ final class CommitMerger {
     return StreamPosition(lsn: nextLSN, timestamp: through, places: places)
   }
 
-  /// The next commit; nil if it is not known yet. Take all its pieces before the next call.
+  /// The next commit; nil if it is not known yet. Take all its pieces and `finish` it before the next call.
   func next() throws(SQLError) -> Commit? {
     if let failure { throw failure }
     try dropRemovedShards()
@@ -97,9 +97,11 @@ final class CommitMerger {
       tail.removeFirst()
       return (tail.shard, piece)
     }
-    (through, nextLSN) = (max(through, commit.timestamp), commit.lsn + 1)
     return nil
   }
+
+  /// Call it once the commit is sent: the client may then confirm the position after it.
+  func finish(_ commit: Commit) { (through, nextLSN) = (max(through, commit.timestamp), commit.lsn + 1) }
 
   /// Whether all shards have reached the timestamp.
   private func haveReached(_ timestamp: Timestamp, closes: Bool) -> Bool {

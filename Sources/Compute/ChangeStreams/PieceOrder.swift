@@ -1,55 +1,133 @@
+import EventLoop
+import SQLTypes
 import StreamFormats
 
 /// Orders the changes of one transaction to several tablets. The logs keep only the order within each tablet. A row that moves
 /// between partitions or pieces must leave before it arrives, or a subscriber's unique index would refuse it.
-struct PieceOrder {
-  /// More than this is sent without regard to what follows.
-  private static let limitBytes = 4 << 20
+@LoopActor
+final class PieceOrder {
+  /// The messages of one piece that are left to send.
+  private struct Block {
+    let tablet: UInt64
+    var messages: ArraySlice<EncodedMessage>
+    /// Where they are instead, and the rank of the first.
+    var stored: (range: Range<Int>, rank: UInt8)?
 
-  private var queues: [(tablet: UInt64, messages: ArraySlice<LogicalMessage>)] = []
-  private var bytes = 0
+    var rank: UInt8 { stored?.rank ?? messages.first?.rank ?? 0 }
+  }
+
+  private let thread: WorkerThread
+  /// What does not fit waits in a temporary file.
+  private var roomBytes = 4 << 20
+  private var file: TemporaryFile?
+  private var fileBytes = 0
+  private var blocks: [Block] = []
+  /// The places of each tablet's blocks.
+  private var queues: [ArraySlice<Int>] = []
   /// Changes before and after a new description of their table must keep their order.
   private var isAltered = false
 
-  var isFull: Bool { bytes > Self.limitBytes }
+  init(_ thread: WorkerThread) { self.thread = thread }
 
-  mutating func add(_ messages: [LogicalMessage], of piece: ShardTail.Piece) {
-    bytes += piece.changes.count
-    isAltered = isAltered || !piece.definition.isEmpty
-    guard !messages.isEmpty else { return }
-    if queues.last?.tablet == piece.tabletID {
-      queues[queues.count - 1].messages += messages
-    } else {
-      queues.append((piece.tabletID, messages[...]))
+  /// Freeing a large file takes long.
+  deinit { if let file { thread.post { extendLifetime(file) } } }
+
+  func add(_ messages: [LogicalMessage], of piece: ShardTail.Piece) async throws(SQLError) {
+    if !piece.definition.isEmpty, !exchange(&isAltered, with: true), !blocks.isEmpty {
+      queues = [ArraySlice(blocks.indices)]
     }
+    guard !messages.isEmpty else { return }
+    var block = Block(tablet: piece.tabletID, messages: messages.map(EncodedMessage.init)[...])
+    roomBytes -= piece.changes.count
+    if roomBytes < 0 { try await store(&block) }
+    if let place = queues.lastIndex(where: { isAltered || blocks[$0[$0.startIndex]].tablet == block.tablet }) {
+      queues[place].append(blocks.count)
+    } else {
+      queues.append([blocks.count])
+    }
+    blocks.append(block)
   }
 
-  /// Of the next changes of all tablets, deletes come first, then updates.
-  mutating func take() -> [LogicalMessage] {
-    defer { self = PieceOrder() }
-    var ordered: [LogicalMessage] = []
-    guard queues.count > 1, !isAltered else { return queues.flatMap(\.messages) }
-    while let rank = queues.compactMap({ $0.messages.first?.rank }).min(),
-      let place = queues.firstIndex(where: { $0.messages.first?.rank == rank })
-    {
-      while let message = queues[place].messages.first, message.rank <= rank {
-        ordered.append(queues[place].messages.removeFirst())
-        if !message.isChange { break }
-      }
+  /// Once all pieces are added: the next messages, or nil. Of the next changes of all tablets, deletes come first, then updates.
+  func next() async throws(SQLError) -> ArraySlice<EncodedMessage>? {
+    let heads = queues.compactMap(\.first)
+    guard let place = heads.indices.min(by: { blocks[heads[$0]].rank < blocks[heads[$1]].rank }) else { return nil }
+    let head = heads[place]
+    if let range = blocks[head].stored.take()?.range {
+      let bytes = try await onThread { [file] in try file?.read(range) ?? [] }
+      blocks[head].messages = EncodedMessage.unpacked(bytes)[...]
     }
-    return ordered
+    let rank = queues.count == 1 ? .max : blocks[head].rank
+    let taken = blocks[head].messages.prefix { $0.rank <= rank }
+    blocks[head].messages = blocks[head].messages.dropFirst(taken.count)
+    if blocks[head].messages.isEmpty {
+      blocks[head].messages = []
+      queues[place].removeFirst()
+      if queues[place].isEmpty { queues.remove(at: place) }
+    }
+    return taken
+  }
+
+  private func store(_ block: inout Block) async throws(SQLError) {
+    let bytes = EncodedMessage.packed(block.messages)
+    file = try await onThread { [file] in
+      let file = try file ?? TemporaryFile()
+      try file.append(bytes)
+      return file
+    }
+    block.stored = (fileBytes..<(fileBytes + bytes.count), block.rank)
+    block.messages = []
+    fileBytes += bytes.count
+  }
+
+  private func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws(SQLError) -> Value
+  {
+    do { return try await thread.run(work) } catch {
+      throw SQLError(
+        .ioError, "the compute node cannot keep the changes of a large transaction: \(error)",
+        hint: "Free space there, or start it with another TMPDIR.")
+    }
   }
 }
 
-extension LogicalMessage {
-  var isChange: Bool { rank > 0 }
+/// A message as the client gets it.
+struct EncodedMessage {
+  /// Lower ranks are sent first.
+  fileprivate let rank: UInt8
+  let bytes: ArraySlice<UInt8>
 
-  fileprivate var rank: Int {
-    switch self {
-    case .begin, .commit, .relation, .type, .origin: 0
-    case .truncate, .delete: 1
-    case .update: 2
-    case .insert: 3
+  var isChange: Bool { rank > 0 }
+}
+
+extension EncodedMessage {
+  init(_ message: LogicalMessage) {
+    bytes = message.bytes[...]
+    switch message {
+    case .begin, .commit, .relation, .type, .origin: rank = 0
+    case .truncate, .delete: rank = 1
+    case .update: rank = 2
+    case .insert: rank = 3
     }
+  }
+
+  /// For each message its rank, its length in four bytes, and its bytes.
+  fileprivate static func packed(_ messages: ArraySlice<EncodedMessage>) -> [UInt8] {
+    var packed: [UInt8] = []
+    for message in messages {
+      packed.append(message.rank)
+      withUnsafeBytes(of: UInt32(message.bytes.count).bigEndian) { packed += $0 }
+      packed += message.bytes
+    }
+    return packed
+  }
+
+  fileprivate static func unpacked(_ packed: [UInt8]) -> [EncodedMessage] {
+    var (messages, rest) = ([EncodedMessage](), packed[...])
+    while let rank = rest.popFirst() {
+      let count = rest.prefix(4).reduce(0) { $0 << 8 | Int($1) }
+      messages.append(EncodedMessage(rank: rank, bytes: rest.dropFirst(4).prefix(count)))
+      rest = rest.dropFirst(4 + count)
+    }
+    return messages
   }
 }

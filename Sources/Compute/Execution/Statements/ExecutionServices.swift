@@ -49,7 +49,7 @@ package final class ExecutionServices {
   package let counter = HoldingCounter()
   /// Parses and plans large statements; started when the first one arrives.
   private(set) lazy var planningThread = WorkerThread(name: "planning")
-  private(set) lazy var spoolThread = WorkerThread(name: "spool")
+  package private(set) lazy var spoolThread = WorkerThread(name: "spool")
   /// Microseconds since 1970-01-01 UTC.
   package let clock: @LoopActor () -> Int64
 
