@@ -27,6 +27,8 @@ final class EventScheduler: SessionClient {
   private static let probeKey: [Int64] = [0, 0, 2]
   /// An option of the event's function: the time of the last run that a node has claimed.
   private static let claimOption = "claimed run"
+  /// Repetitions at shorter intervals would fill the log. They keep their rate by the clock of the scheduler that acts.
+  private static let claimedIntervalMicroseconds: Int64 = 60_000_000
 
   private let logins: MySQLLogins
   private weak var listener: ClientListener?
@@ -80,10 +82,12 @@ final class EventScheduler: SessionClient {
     return try await holder.advisoryLocks.run("pg_advisory_unlock", Self.probeKey)
   }
 
-  /// Whether this node may run the event. A new scheduler catches up on an event's first run, so the log decides who has that one.
+  /// Whether this node may run the event. The log decides, because a new scheduler catches up on a first run, and its clock
+  /// may be behind that of the last one.
   private func claim(_ event: Event, in session: ComputeSession) async throws(SQLError) -> Bool {
     guard let due = event.due else { return false }
-    guard due == next(of: event, after: .min / 2) else { return true }
+    let isFrequent = next(of: event, after: due).map { $0 - due < Self.claimedIntervalMicroseconds } == true
+    guard !isFrequent || due == next(of: event, after: .min / 2) else { return true }
     let claim = Attachment(of: event.function.id, name: Self.claimOption, .option("\(due)"))
     do { return try await !session.appendAtOnce([.attachment(.set(claim))]).isEmpty } catch {
       if events[event.function.id]?.function == event.function { events[event.function.id] = event }
