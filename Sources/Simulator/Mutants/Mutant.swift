@@ -221,6 +221,7 @@ package enum Mutant: String, CaseIterable, Sendable {
   }
 
   /// Turns the bug on in the code under test.
+  // Long function: one case for each mutant.
   func turnOn(_ settings: inout WorldSettings) {
     if let lease = leaseMutant {
       settings.raftMutants = lease

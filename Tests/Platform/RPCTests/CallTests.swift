@@ -183,9 +183,10 @@ struct CallTests {
 
     let large = EchoRequest.with { $0.payload = .init(repeating: 5, count: 4_000_000) }
     let expected = RPCError(.resourceExhausted, "message of 4000005 bytes exceeds the limit of 3145728")
-    await #expect(throws: expected) {
+    let refusal = await #expect(throws: RPCError.self) {
       try await fixture.channel.unary(Echo.unary, large, timeoutMilliseconds: nil)
     }
+    #expect(refusal?.description == expected.description && refusal?.isUnsent == true)
     let generous = RPCChannel(host: "127.0.0.1", port: fixture.server.port)
     await #expect(throws: expected) { try await generous.unary(Echo.unary, large, timeoutMilliseconds: nil) }
     let tooMuch = fixture.channel.serverStream(

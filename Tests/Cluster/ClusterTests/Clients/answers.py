@@ -57,19 +57,19 @@ eventually("the notification comes", lambda: value("select 1") and heard)
 assert heard == ["committed"], heard
 
 # Each statement is cancelled at ten moments of its run. Whichever wins, the answer must agree with what is there.
-for session, sql, state in [
+for client, sql, state in [
         (db, "update tally set n = n + 1", "select sum(n) from tally"),
         (mysql, "update tally set n = n + 1", "select sum(n) from tally"),
         (db, "alter table many add c{} float default random()", "select count(*) from information_schema.columns"),
         (mysql, "create index i{} on tally (n)", "select count(*) from pg_index")]:
     began = time.monotonic()
-    assert not error_of(session, sql.format(""))
+    assert not error_of(client, sql.format(""))
     seconds = time.monotonic() - began
-    cancel = db.cancel if session is db else lambda: error_of(killer, f"kill query {mysql.thread_id()}")
+    cancel = db.cancel if client != mysql else lambda: error_of(killer, f"kill query {mysql.thread_id()}")
     for step in range(10):
         before = value(state)
         (timer := threading.Timer(seconds * step / 10, cancel)).start()
-        error = error_of(session, sql.format(step))
+        error = error_of(client, sql.format(step))
         timer.join()
         if error in ("08007", 1180):
             break  # It may take effect during a later step.
