@@ -153,7 +153,7 @@ struct MySQLShow {
   }
 
   private func processes() async throws(SQLError) {
-    let rows = await session.services.activity.allSessions().filter { session.sees($0.user) }.map {
+    let rows = await session.services.activity.allSessions(for: session).filter { session.sees($0.user) }.map {
       other -> [StoredValue] in
       let isActive = other.state == "active"
       return [

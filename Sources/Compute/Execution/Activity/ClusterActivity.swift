@@ -6,6 +6,7 @@ import OperationsWire
 import ProtocolOperations
 import RPC
 import SQLTypes
+import SessionModel
 import TableLocking
 
 /// The sessions of all compute nodes: answers for those of this one, and asks the others.
@@ -87,19 +88,27 @@ package final class ClusterActivity {
     await channels?.ask(otherLoops, OperationMethods.activity, .init()).flatMap(\.answer.sessions) ?? []
   }
 
-  /// This node's first, without a definition. Nodes that do not answer are left out.
-  func all(withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0) async -> [(
-    node: NodeDefinition?, activity: NodeActivity
-  )] {
+  /// This node's first, without a definition. Nodes that do not answer are left out, and the caller is warned.
+  func all(for caller: ComputeSession?, withStatements: Bool = false, resets: Bool = false, viewsAt: UInt64 = 0) async
+    -> [(
+      node: NodeDefinition?, activity: NodeActivity
+    )]
+  {
     let request = Kunlog_Operations_V1_ActivityRequest.with {
       ($0.withStatements, $0.resets, $0.viewsAt) = (withStatements, resets, viewsAt)
     }
-
-    return [(nil, await own(request))]
-      + (await channels?.ask(others, OperationMethods.activity, request) ?? []).map { ($0.node, $0.answer) }
+    let (own, asked) = (await own(request), others)
+    guard let answers = await channels?.ask(asked, OperationMethods.activity, request) else { return [(nil, own)] }
+    for node in asked where !answers.contains(where: { $0.node.id == node.id }) {
+      caller?.report(
+        .warning(.connectionFailure, "compute node \(node.name) does not answer, so its sessions are left out"))
+    }
+    return [(nil, own)] + answers.map { ($0.node, $0.answer) }
   }
 
-  package func allSessions() async -> [NodeActivity.Session] { await all().flatMap(\.activity.sessions) }
+  package func allSessions(for caller: ComputeSession) async -> [NodeActivity.Session] {
+    await all(for: caller).flatMap(\.activity.sessions)
+  }
 
   /// Whether a session is open. If its node does not answer, it counts as ended.
   package func isOpen(_ session: SessionReference) async -> Bool {
@@ -137,7 +146,7 @@ package final class ClusterActivity {
   /// Cancels a session's statement, or ends the session; false if there is none. Throws 42501.
   package func stop(_ pid: Int64, ends: Bool, by caller: ComputeSession) async throws(SQLError) -> Bool {
     let isHere = sessions.values.contains { $0.client.map { Int64($0.processID) } == pid }
-    for (node, activity) in isHere ? [(nil, await own(.init()))] : await all() {
+    for (node, activity) in isHere ? [(nil, await own(.init()))] : await all(for: caller) {
       guard let session = activity.sessions.first(where: { $0.pid == pid }) else { continue }
       guard caller.acts(as: session.user, or: .signalBackend),
         caller.isSuperuser || caller.image.role(named: session.user)?.isSuperuser != true

@@ -14,7 +14,7 @@ package struct LockRows {
 
   package init(session: ComputeSession) { self.session = session }
 
-  /// The process that has the advisory lock with this key; NULL if none has.
+  /// The process that has the advisory lock with this key; NULL if none has, 0 if its node does not answer.
   package func holder(ofAdvisory key: [Int64]) async -> StoredValue {
     let name = key.flatMap { part in withUnsafeBytes(of: part.bigEndian, Array.init) }
     let shards = await session.services.shards.transactions(onlyBlocking: false).values
@@ -23,13 +23,15 @@ package struct LockRows {
         $0.advisoryLocks.contains { $0.name.suffix(name.count).elementsEqual(name) }
       })
     else { return .null }
-    return await session.services.activity.allSessions().session(of: holder.name).map { .integer(Int64($0.pid)) }
-      ?? .null
+    return await session.services.activity.allSessions(for: session).session(of: holder.name).map {
+      .integer(Int64($0.pid))
+    }
+      ?? .integer(0)
   }
 
   /// Values in the order of the columns.
   func all() async -> [[StoredValue]] {
-    let sessions = await session.services.activity.allSessions()
+    let sessions = await session.services.activity.allSessions(for: session)
     var rows: [[StoredValue]] = []
     for other in sessions {
       for (locks, isGranted) in [(other.heldLocks, true), (other.wantedLocks, false)] {

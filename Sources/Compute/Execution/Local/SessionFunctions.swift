@@ -87,13 +87,13 @@ final class SessionFunctions: LocalSessionFunctions {
         try session.notifications.notify(arguments[0].textValue ?? "", arguments[1].textValue ?? "")
         return .text("")
       case "pg_blocking_pids":
-        let blockers = await activity.blockers(activity.all().map(\.activity))[Int32(clamping: pid)] ?? []
+        let blockers = await activity.blockers(activity.all(for: session).map(\.activity))[Int32(clamping: pid)] ?? []
         return .text("{" + blockers.map(String.init).joined(separator: ",") + "}")
       case "pg_stat_statements_reset":
         guard session.isSuperuser else {
           throw SQLError(.insufficientPrivilege, "permission denied for function \(name)")
         }
-        _ = await activity.all(resets: true)
+        _ = await activity.all(for: session, resets: true)
         return .text("")
       default:
         let isFound = try await activity.stop(pid, ends: name == "pg_terminate_backend", by: session)

@@ -44,7 +44,7 @@ final class TableDeadlocks {
   }
 
   private func look(_ services: ExecutionServices) async {
-    let nodes = await services.activity.all().map(\.activity)
+    let nodes = await services.activity.all(for: nil).map(\.activity)
     let waits = Set(
       await services.activity.waits(nodes).map {
         TableLockWait(
