@@ -2,7 +2,8 @@
 
 import os
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
@@ -41,6 +42,19 @@ def crash(server: MariaDBServer, port: int | None = None) -> None:
     server.wait()
 
 
+@contextmanager
+def paused_manager(port: int, name: str) -> Iterator[None]:
+    """Stands for a manager that was paused in a cutover: the next one must end its connection."""
+    cursor = pymysql.connect(host="127.0.0.1", port=port, user="abc", password="abc", database=name).cursor()
+    cursor.execute(f"SELECT GET_LOCK('kunlog_import_{name} 1', 0)")
+    yield
+    try:
+        cursor.execute("SELECT 1")
+    except pymysql.Error:
+        return
+    raise Failure("the connection of the earlier manager is still open")
+
+
 def under_load(site: Site) -> None:
     source, target, url = pair(site, "sbtest")
     tables = {"sbtest1": "*", "sbtest2": "*"}
@@ -55,14 +69,16 @@ def under_load(site: Site) -> None:
         for disturb in (lambda: site.kill("manager-1"), lambda: site.kill_leader(1), lambda: crash(site.mariadb)):
             disturb()
             site.pause()
-        site.hand_over("cut", "sbtest")
+        with paused_manager(site.mariadb.port, "sbtest"):
+            site.hand_over("cut", "sbtest")
         expect_same(source, target, tables)
     before = target("SELECT sum(k) FROM sbtest1")
     with load(sysbench(site.port + 3, "--rate=100", "run")):
         site.pause()
         site.kill_leader(2)
         site.pause()
-        site.hand_over("reverse", "sbtest")
+        with paused_manager(site.port + 4, "sbtest"):
+            site.hand_over("reverse", "sbtest")
         expect_same(target, source, tables)
     expect("rows were written meanwhile", source("SELECT sum(k) FROM sbtest1") != before, True)
 

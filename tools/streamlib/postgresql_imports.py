@@ -3,8 +3,11 @@
 import os
 import signal
 import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
 
-from benchlib.common import run
+import psycopg
+from benchlib.common import Failure, run
 from benchlib.postgresql import Database, newest_postgresql, scratch_postgresql
 
 from .site import Site, expect, expect_failure, load, other_database, wait_until
@@ -41,6 +44,21 @@ def pair(site: Site, name: str) -> tuple[Database, Database, str]:
     return other_database(site.postgresql, name), other_database(site.cluster, name), url
 
 
+@contextmanager
+def paused_manager(side: Database) -> Iterator[None]:
+    """Stands for a manager that was paused in a cutover: the next one must end its connection."""
+    connection = psycopg.connect(
+        host=side.host, port=side.port, user=side.user, password=side.password, dbname=side.database, autocommit=True)
+    # The hash of "kunlog_import_bench 1".
+    connection.execute("SELECT pg_advisory_lock(1095685294, 1575196973)")
+    yield
+    try:
+        connection.execute("SELECT 1")
+    except psycopg.OperationalError:
+        return
+    raise Failure("the connection of the earlier manager is still open")
+
+
 def under_load(site: Site) -> None:
     source, target, url = pair(site, "bench")
     run(["pgbench", "-i", "-q"], env=source.environment())
@@ -53,7 +71,8 @@ def under_load(site: Site) -> None:
         for disturb in (lambda: site.kill_leader(1), lambda: crash(source), lambda: site.kill("manager-1")):
             disturb()
             site.pause()
-        site.hand_over("cut", "bench")
+        with paused_manager(source):
+            site.hand_over("cut", "bench")
         expect_same(source, target, PGBENCH)
     expect_failure("has moved", lambda: source.psql("DELETE FROM pgbench_history"))
     before = target.psql("SELECT count(*) FROM pgbench_history")
@@ -61,7 +80,8 @@ def under_load(site: Site) -> None:
         site.pause()
         site.kill_leader(2)
         site.pause()
-        site.hand_over("reverse", "bench")
+        with paused_manager(target):
+            site.hand_over("reverse", "bench")
         expect_same(source, target, PGBENCH)
     expect("new rows have come back", source.psql(f"SELECT count(*) > {before} FROM pgbench_history"), "t")
     expect_failure("has moved", lambda: target.psql("DELETE FROM pgbench_history"))

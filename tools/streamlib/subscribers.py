@@ -179,6 +179,23 @@ def messages(site: Site) -> None:
     expect("all messages are equal", streams[1] == streams[0], True)
 
 
+def moved_rows(site: Site) -> None:
+    """Rows that change their partition leave before they arrive, also in a transaction that does not fit in memory."""
+    site.cluster.psql("CREATE DATABASE moved")
+    database = other_database(site.cluster, "moved")
+    database.psql("""
+        CREATE TABLE parts (id int, side int, filler text, PRIMARY KEY (id, side)) PARTITION BY LIST (side);
+        CREATE TABLE one PARTITION OF parts FOR VALUES IN (1) WITH (shard = 1);
+        CREATE TABLE two PARTITION OF parts FOR VALUES IN (2) WITH (shard = 2); CREATE PUBLICATION everything FOR ALL TABLES""")
+    database.psql("INSERT INTO parts SELECT g, 2, repeat('x', 2000) FROM generate_series(1, 4000) g")
+    database.psql("SELECT pg_create_logical_replication_slot('moved', 'pgoutput')")
+    database.psql("UPDATE parts SET side = 1")
+    lines = receive(database, "moved", database.psql("SELECT pg_current_wal_lsn()"))
+    wait_until("the slot is dropped", lambda: database.psql("SELECT 1 FROM pg_drop_replication_slot('moved')"))
+    expect("deletes come first", "".join(line[0] for line in lines) == "B" + "D" * 4000 + "I" * 4000 + "C", True)
+    expect("the rows are whole", set(lines[4001:-1]) == {f"I one N{key},1,{'x' * 2000}" for key in range(1, 4001)}, True)
+
+
 def slots(site: Site) -> None:
     """A slot that falls behind shows its lag, and is invalidated at the limit."""
     site.cluster.psql("CREATE DATABASE slots")
