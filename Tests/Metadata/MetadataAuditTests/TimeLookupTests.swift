@@ -6,11 +6,14 @@ struct TimeLookupTests {
   private func time(_ seconds: Int64) -> Int64 { (1_800_000_000 + seconds) * 1_000_000 }
 
   /// The log has checkpoints at 0 and at the end.
-  private func position(_ seconds: Int64, _ labels: [Int64], end: Int64 = 100) -> TimeLookup.Position {
+  private func position(_ seconds: Int64, _ labels: [Int64], end: Int64 = 100, notes: [Int64] = [])
+    -> TimeLookup.Position
+  {
     var lookup = TimeLookup(time(seconds))
     lookup.add(checkpoint: time(0)...time(0))
     for (index, label) in zip(UInt64(1)..., labels) { lookup.add(time(label), at: index) }
     lookup.add(checkpoint: time(end)...time(end + 1))
+    lookup.notedJumps = notes.map(time)
     return lookup.position
   }
 
@@ -43,6 +46,16 @@ struct TimeLookupTests {
   @Test func `A time that the clock showed twice is ambiguous if either may have been right`() {
     #expect(indexes([25, 60], [1, 40, 20, 30, 90]) == [nil, 4])
     #expect(position(25, [1, 40, 20, 30, 90]).jump?.from == time(40))
+  }
+
+  @Test func `An earlier pause is not taken for a jump if the correction has a note, or just the size of the fall`() {
+    for (labels, notes) in [([20, 22, 24, 19, 21, 23, 25, 27, 40], [40]), ([20, 22, 24, 19, 21, 23, 25, 27, 33], [])]
+      as [([Int64], [Int64])]
+    {
+      let (before, during) = (position(21, labels, notes: notes), position(26, labels, notes: notes))
+      #expect(before.index == 1 && before.jump == nil)
+      #expect(during.jump != nil)
+    }
   }
 
   @Test func `A slow commit at a checkpoint is no jump`() { #expect(indexes([5], [-4, 10]) == [1]) }

@@ -1,8 +1,11 @@
+import Metadata
+
 /// Finds the position of a time in a log whose entries are labelled by wall clocks that may have jumped.
 ///
 /// Labels that fall prove a jump. Either the entries before the fall were ahead, and an earlier gap is where the clock went wrong, or
 /// the entries after it were behind, and a later gap is the correction. The lookup ignores the labels between the fall and the nearest
-/// gap that is large enough. Times are in microseconds since 1970.
+/// gap that is large enough. If both sides have one, the nodes' notes of their jumps decide.
+/// Times are in microseconds since 1970.
 package struct TimeLookup: Sendable {
   /// A fall of the labels.
   package struct Jump: Sendable, Equatable, CustomStringConvertible {
@@ -65,6 +68,17 @@ package struct TimeLookup: Sendable {
   private var runs: [Run] = []
   /// The label from which on no correction can lead back to the time.
   private var horizon: Int64?
+  /// The labels of the records in which nodes have noted that their clocks jumped ahead.
+  package var notedJumps: [Int64] = []
+
+  /// Whether the record belongs to `notedJumps`.
+  package static func notesJump(_ record: Record) -> Bool {
+    record.events.contains { event in
+      guard case .noteRecorded("clock", let content) = event else { return false }
+      return content.split(separator: UInt8(ascii: " ")).suffix(5).starts(
+        with: ["jumped", "ahead"].map { ArraySlice($0.utf8) })
+    }
+  }
 
   /// - Parameter index: the entry before the first one that will be added.
   package init(_ time: Int64, after index: UInt64 = 0) { (self.time, lastIndex) = (time, index) }
@@ -137,7 +151,7 @@ package struct TimeLookup: Sendable {
         continue
       }
       let isRepeated = (jump.to..<jump.from).contains(time)
-      var (start, end) = (gap(before: jump, trusted), gap(after: jump, next))
+      var (start, end) = gaps(around: jump, trusted, next)
       if let start, let end, isRepeated, !runs[end...].contains(where: { Self.falls(jump.from, $0.first) }) {
         overlap = overlap ?? (jump, runs[trusted[start]].indexBefore)
       } else if start == nil, end == nil {
@@ -178,21 +192,38 @@ package struct TimeLookup: Sendable {
     return Jump(from: last.last, to: label)
   }
 
+  /// The gaps that may explain a fall. Those with a note come first, then a correction that has just the size of the fall.
+  private func gaps(around jump: Jump, _ trusted: [Int], _ next: Int) -> (start: Int?, end: Int?) {
+    let noted = (gap(before: jump, trusted, needsNote: true), gap(after: jump, next, needsNote: true))
+    let (start, end) = noted == (nil, nil) ? (gap(before: jump, trusted), gap(after: jump, next)) : noted
+    guard let first = start, let last = end else { return (start, end) }
+    func fits(_ left: Int, _ right: Int) -> Bool {
+      !Self.falls(runs[right].start - runs[left].last, jump.from - jump.to)
+    }
+    return (fits(last - 1, last) && !fits(trusted[first - 1], trusted[first]) ? nil : start, end)
+  }
+
+  private func hasNote(between left: Run, _ right: Run) -> Bool {
+    notedJumps.contains { $0 >= left.last && !Self.falls($0, right.start) }
+  }
+
   /// The place in `trusted` from which on the clock may have been ahead.
-  private func gap(before jump: Jump, _ trusted: [Int]) -> Int? {
+  private func gap(before jump: Jump, _ trusted: [Int], needsNote: Bool = false) -> Int? {
     for place in trusted.indices.dropFirst().reversed() {
       let (left, right) = (runs[trusted[place - 1]], runs[trusted[place]])
       if right.isCheckpoint { break }
+      if needsNote, !hasNote(between: left, right) { continue }
       if right.start - left.last >= jump.from - jump.to, !Self.falls(left.last, jump.to) { return place }
     }
     return nil
   }
 
   /// The run from which on a clock that was behind may have been right again.
-  private func gap(after jump: Jump, _ first: Int) -> Int? {
+  private func gap(after jump: Jump, _ first: Int, needsNote: Bool = false) -> Int? {
     for place in first + 1..<runs.count {
       let (left, right) = (runs[place - 1], runs[place])
       if left.isCheckpoint { break }
+      if needsNote, !hasNote(between: left, right) { continue }
       if right.start - left.last >= jump.from - jump.to, !Self.falls(jump.from, right.start) { return place }
     }
     return nil

@@ -30,6 +30,7 @@ final class ClockWatch {
     if let jump = ProcessClock.state.lastJump, jump != noted {
       noted = jump
       if machine.isLeader { service.abandon(machine.newPartsNumber(), machine.leadership) }
+      // `TimeLookup.notesJump` reads this text.
       note("the clock of \(name) jumped \(jump.text)")
     } else if machine.isLeader, ahead > SteadyClock.toleratedMicroseconds, Loop.now >= nextNote {
       nextNote = Loop.now + Self.noteNanoseconds

@@ -11,6 +11,12 @@ struct RestoreTarget {
   private static let longestStepMicroseconds: Int64 = 600_000_000
   private static let usualStepMicroseconds: Int64 = 3_000_000
 
+  /// Trusted moments of other backups, in place of those of a first or last step that was made under a wrong clock.
+  private struct Outside {
+    var start: Int64?
+    var end: Int64?
+  }
+
   /// From the backup's snapshots to a step that contains the target.
   let steps: [BackupStep]
   let time: Int64
@@ -19,6 +25,7 @@ struct RestoreTarget {
   private(set) var shardIndexes: [UInt32: UInt64] = [:]
   /// Why the time is ambiguous.
   private var ambiguity: String?
+  private var outside = Outside()
 
   /// Without a time and an index, the last moment.
   static func find(in repository: Repository, time: Int64?, index: UInt64?) throws -> RestoreTarget {
@@ -26,7 +33,9 @@ struct RestoreTarget {
     var found: RestoreTarget?
     if let time {
       for place in backups.indices.reversed() where found == nil {
-        found = try find(time: time, in: backups[place], after: backups[..<place].last, repository)
+        found = try find(
+          time: time, in: backups[place], after: backups[..<place].last, before: backups.dropFirst(place + 1).first,
+          repository)
       }
     } else if let index {
       found = try backups.last { try repository.step(of: $0, at: $0.first).metadata.through <= index }
@@ -47,28 +56,64 @@ struct RestoreTarget {
   }
 
   private static func find(
-    time: Int64, in backup: Repository.Backup, after previous: Repository.Backup?, _ repository: Repository
+    time: Int64, in backup: Repository.Backup, after previous: Repository.Backup? = nil,
+    before next: Repository.Backup? = nil, _ repository: Repository
   ) throws -> RestoreTarget? {
     let moments = try backup.times.map { try repository.moment(of: backup, at: $0) }
     if let place = moments.lastIndex(of: time) {
       return try RestoreTarget(endOf: repository.chain(of: backup, to: backup.times[place]), repository)
     }
-    // Backups overlap by much only if a clock has jumped between them.
-    var earlier: [Int64] = []
-    if let previous, previous.last > backup.first + longestStepMicroseconds {
-      earlier = previous.times.compactMap { try? repository.moment(of: previous, at: $0) }
-    }
+    let earlier = previous.flatMap { momentsAroundJump($0, backup, repository) }?.earlier ?? []
+    let toNext = next.flatMap { momentsAroundJump(backup, $0, repository) }
+    let all = earlier + (toNext.map { $0.earlier + $0.later } ?? moments)
     var lookup = TimeLookup(time)
-    for (number, moment) in zip(UInt64(1)..., earlier + moments) { lookup.add(moment, at: number) }
+    for (number, moment) in zip(UInt64(1)..., all) { lookup.add(moment, at: number) }
     let position = lookup.position
     let (before, after) = (Int(position.index) - earlier.count - 1, Int(position.latestIndex) - earlier.count)
-    guard before >= 0, after < moments.count else {
-      guard let jump = position.jump, after > 0 else { return nil }
-      return RestoreTarget([], time: time, metadataIndex: 0, ambiguity: "between two steps of the backups, \(jump)")
+    let isEnclosed = before >= 0 && after < moments.count
+    guard isEnclosed || position.jump != nil && after > 0 && before < moments.count else { return nil }
+    let steps = try repository.chain(of: backup, to: backup.times[min(after, moments.count - 1)])
+    let first = before < 0 ? 0 : steps.lastIndex { $0.time <= backup.times[before] } ?? 0
+    guard !isEnclosed, let jump = position.jump else {
+      return try RestoreTarget(time, in: steps, from: first, repository)
     }
-    let steps = try repository.chain(of: backup, to: backup.times[after])
-    return try RestoreTarget(
-      time, in: steps, from: steps.lastIndex { $0.time <= backup.times[before] } ?? 0, repository)
+    // The backup began or ended under a wrong clock. Only its entries can show that it contains the time.
+    if Int(position.latestIndex) < all.count {
+      let outside = Outside(
+        start: before < 0 ? all[..<Int(position.index)].last ?? 0 : nil,
+        end: after < moments.count ? nil : all[Int(position.latestIndex)])
+      let target = try RestoreTarget(time, in: steps, from: first, outside: outside, repository)
+      if before >= 0 || target.isAfterFirstStep, after < moments.count || target.isBeforeLastStep { return target }
+    }
+    guard before >= 0 || earlier.isEmpty else { return nil }
+    return RestoreTarget([], time: time, metadataIndex: 0, ambiguity: "between two steps of the backups, \(jump)")
+  }
+
+  /// The moments of two consecutive backups, if they show a jump: they fall within one, or the two overlap by much.
+  private static func momentsAroundJump(
+    _ first: Repository.Backup, _ second: Repository.Backup, _ repository: Repository
+  )
+    -> (earlier: [Int64], later: [Int64])?
+  {
+    var moments = [first, second].map { backup in backup.times.compactMap { try? repository.moment(of: backup, at: $0) }
+    }
+    guard first.last > second.first + longestStepMicroseconds || moments.contains(where: { $0 != $0.sorted() }) else {
+      return nil
+    }
+    // The first one is closed after the second has begun. That overlap is no jump.
+    if first.last <= second.first + longestStepMicroseconds, let closing = moments[0].popLast() {
+      moments[0].append(min(closing, second.first))
+    }
+    return (moments[0], moments[1])
+  }
+
+  private var isAfterFirstStep: Bool {
+    metadataIndex > steps[0].metadata.through || shardIndexes.contains { $1 > steps[0].shards[$0]?.through ?? .max }
+  }
+
+  private var isBeforeLastStep: Bool {
+    let last = steps[steps.count - 1]
+    return metadataIndex < last.metadata.through || shardIndexes.contains { $1 < last.shards[$0]?.through ?? 0 }
   }
 
   /// The moment just before the next record. If clocks do not tell when that was, each shard's log ends where its leader learned of it.
@@ -87,8 +132,8 @@ struct RestoreTarget {
       for entry in try LogEntries(serializedBytes: repository.get(piece)).entries {
         defer { last = entry.index }
         guard entry.index > index else { continue }
-        let time = try label(ofRecord: entry) - 1
-        let target = try find(time: time, in: backup, after: nil, repository)
+        let time = try record(entry).timeMicroseconds - 1
+        let target = try find(time: time, in: backup, repository)
         if let target, target.ambiguity == nil, target.metadataIndex == last { return target }
         return RestoreTarget(Array(steps[...place]), time: time, metadataIndex: index)
       }
@@ -106,17 +151,30 @@ struct RestoreTarget {
   }
 
   /// - Parameter first: the place of the last step that surely began before the time.
-  private init(_ time: Int64, in steps: [BackupStep], from first: Int, _ repository: Repository) throws {
+  private init(
+    _ time: Int64, in steps: [BackupStep], from first: Int, outside: Outside = Outside(), _ repository: Repository
+  ) throws {
     self.init(steps, time: time, metadataIndex: 0)
+    self.outside = outside
+    var (labels, notedJumps) = ([(index: UInt64, label: Int64)](), [Int64]())
+    var records = try lookUp(in: steps.map(\.metadata), from: first, repository) { entry in
+      let record = try Self.record(entry)
+      labels.append((entry.index, record.timeMicroseconds))
+      if TimeLookup.notesJump(record) { notedJumps.append(record.timeMicroseconds) }
+      return record.timeMicroseconds
+    }
+    records.notedJumps = notedJumps
     // The last record that a shard knew of at the time.
     var known: (record: UInt64, shard: TimeLookup.Position)?
     for shard in steps[steps.count - 1].shards.keys.sorted() {
       var learned: [(entry: UInt64, record: UInt64)] = []
-      let position = try lookUp(in: steps.map { $0.shards[shard] }, from: first, repository) { entry in
+      var entries = try lookUp(in: steps.map { $0.shards[shard] }, from: first, repository) { entry in
         let decoded = try ShardEntry(encoded: Array(entry.payload))
         if decoded.metadataIndex > learned.last?.record ?? 0 { learned.append((entry.index, decoded.metadataIndex)) }
         return decoded.timeMicroseconds
       }
+      entries.notedJumps = notedJumps
+      let position = entries.position
       let index = isAtStep ? position.latestIndex : position.index
       shardIndexes[shard] = index
       if let record = learned.last(where: { $0.entry <= index })?.record, record > known?.record ?? 0 {
@@ -124,12 +182,8 @@ struct RestoreTarget {
       }
       if let jump = position.jump, !isAtStep { ambiguity = "in the log of shard \(shard), \(jump)" }
     }
-    var record: (index: UInt64, label: Int64)?
-    var position = try lookUp(in: steps.map(\.metadata), from: first, repository) { entry in
-      let label = try Self.label(ofRecord: entry)
-      if entry.index <= known?.record ?? 0 { record = (entry.index, label) }
-      return label
-    }
+    let record = labels.last { $0.index <= known?.record ?? 0 }
+    var position = records.position
     if let known, let record { position.include(record, knownTo: known.shard, at: time) }
     metadataIndex = isAtStep ? max(position.latestIndex, record?.index ?? 0) : position.index
     if let jump = position.jump, !isAtStep { ambiguity = "in the metadata log after index \(position.index), \(jump)" }
@@ -137,15 +191,16 @@ struct RestoreTarget {
 
   private var isAtStep: Bool { steps.last?.moment == time }
 
-  private static func label(ofRecord entry: LogEntries.Entry) throws -> Int64 {
-    try Record(body: Array(entry.payload), index: entry.index, term: entry.term).timeMicroseconds
+  private static func record(_ entry: LogEntries.Entry) throws -> Record {
+    try Record(body: Array(entry.payload), index: entry.index, term: entry.term)
   }
 
   /// - Parameter logs: one log's part of each step.
   private func lookUp(
     in logs: [BackupStep.Log?], from first: Int, _ repository: Repository, label: (LogEntries.Entry) throws -> Int64
-  ) throws -> TimeLookup.Position {
+  ) throws -> TimeLookup {
     var lookup = TimeLookup(time, after: (first > 0 ? logs[first - 1]?.through : logs[0]?.snapshotIndex) ?? 0)
+    if let start = outside.start { lookup.add(checkpoint: start...start) }
     for place in first..<steps.count {
       var reader = repository.reader(of: logs[place]?.entries ?? [])
       do {
@@ -156,11 +211,12 @@ struct RestoreTarget {
         // Damage long after the moment does not prevent its restore.
       }
       // The steps in between were made with a wrong clock.
-      guard place == first || place == steps.count - 1 else { continue }
+      guard place == first && outside.start == nil || place == steps.count - 1 && outside.end == nil else { continue }
       let (moment, duration) = (steps[place].moment, steps[place].durationMicroseconds)
       let assumed = isAtStep ? Self.usualStepMicroseconds : Self.longestStepMicroseconds
       lookup.add(checkpoint: moment...moment + (duration > 0 ? duration : assumed))
     }
-    return lookup.position
+    if let end = outside.end { lookup.add(checkpoint: end...end) }
+    return lookup
   }
 }
