@@ -35,6 +35,7 @@ final class EventScheduler: SessionClient {
   private let log = Logger(label: "events")
   private var events: [ObjectID: Event] = [:]
   private var readIndex: UInt64?
+  private var lastStep = Int64.min
   private var running: [ObjectID: MySQLBackend] = [:]
   /// The session that has the lock.
   private var holder: ComputeSession?
@@ -66,6 +67,10 @@ final class EventScheduler: SessionClient {
     }
     try holder?.advisoryLocks.check()
     let now = logins.factory.now
+    if exchange(&lastStep, with: now) > now + 2_000_000 {
+      // The clock has gone back.
+      for (id, event) in events where event.due ?? now > now { events[id]?.due = next(of: event, after: now) }
+    }
     let due = events.filter { $0.value.due ?? now <= now && running[$0.key] == nil }
     // A node that takes the lock after this check leaves out the repetitions up to `now`.
     if !due.isEmpty, try await !confirmLock() { return holder.take()?.close() ?? () }
