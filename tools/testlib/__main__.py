@@ -23,7 +23,8 @@ BACKGROUND = [
      "RaftTests", "ReplicaCoreTests", "SQLParserTests", "SQLPlanTests", "SQLTypesTests", "SegmentedLogTests", "SimulatorTests",
      "StreamFormatsTests", "TableLockingTests", "sessions-checker", "joins"}]
 # The usual run has no time for the other checks of streams.
-USUAL_STREAMS = ["subscription", "messages", "slots", "postgresql", "postgresql-values", "mariadb", "mariadb-values"]
+USUAL_STREAMS = [
+    "subscription", "messages", "slots", "moved-rows", "postgresql", "postgresql-values", "mariadb", "mariadb-values"]
 
 
 def scripts(program: str) -> dict[str, list[str]]:

@@ -35,7 +35,10 @@ struct MySQLDefinitionCommands {
     let former = runner.postponed
     runner.hasCommittedStep = false
     do {
-      try await backend.asStatement(usesTables: false) { () throws(SQLError) in try await define(definition) }
+      try await backend.asStatement(usesTables: false) { () throws(SQLError) in
+        try await session.awaitEpoch()
+        try await define(definition)
+      }
     } catch {
       runner.postponed = former
       throw runner.hasCommittedStep ? error.afterCommittedSteps : error

@@ -23,6 +23,9 @@ package final class LoopMembership {
   private static let questionMilliseconds = 1000
   /// It is cut off after so many unanswered questions in a row.
   private static let cutOffQuestions = 2
+  private static let cutOffReason = "it reaches neither the metadata log nor a shard"
+  /// The lease is renewed for so many ticks after a statement.
+  private static let renewalsAfterUse = 20
 
   private let services: ExecutionServices
   private let logger = Logger(label: "compute")
@@ -40,6 +43,7 @@ package final class LoopMembership {
   private var isJoining = false
   private var timer: LoopTimer?
   private var lease = EpochLease()
+  private var renewalsLeft = 0
   private var question: Task<Void, Never>?
   private var unansweredQuestions = 0 { didSet { if unansweredQuestions < oldValue { changes.wake() } } }
   /// The shard that answered the last question.
@@ -52,7 +56,7 @@ package final class LoopMembership {
 
   /// Why the loop cannot serve; nil if it can.
   package var unreadiness: String? {
-    if isCutOff { return "it reaches neither the metadata log nor a shard" }
+    if isCutOff { return Self.cutOffReason }
     return current.hasEnded ? "it has to join the cluster, for which it needs the metadata log" : nil
   }
 
@@ -93,7 +97,10 @@ package final class LoopMembership {
 
   private func tick() {
     guard let links else { return }
-    if links.log.silenceMilliseconds > Self.silenceMilliseconds { ask() } else { unansweredQuestions = 0 }
+    let isSilent = links.log.silenceMilliseconds > Self.silenceMilliseconds
+    if !isSilent { unansweredQuestions = 0 }
+    if isSilent || renewalsLeft > 0 { ask() }
+    renewalsLeft = max(0, renewalsLeft - 1)
     if number > 0 { links.shards.reach.tick(links.shards, epoch: number) }
     services.fences.tick()
     services.peers.tick()
@@ -178,16 +185,20 @@ package final class LoopMembership {
 
   // MARK: Whether it still belongs to the cluster
 
-  /// Before a read at followers. Throws unless the epoch was live a moment ago, see `EpochLease`.
-  func awaitLease(of epoch: SessionEpoch, _ scope: StatementScope) async throws(SQLError) {
-    let start = Loop.now
-    guard epoch.number > 0, !lease.covers(epoch.number, at: start + EpochLease.nanoseconds / 2) else { return }
-    ask()
-    while !lease.covers(epoch.number, at: start) {
-      _ = await scope.answer { [task = ask()] in await task.value }
-      try scope.check()
-      if epoch.hasEnded { throw .fenced }
-      if let unreadiness { throw Self.refusal(unreadiness) }
+  /// Whether the epoch cannot have been retired by that time, see `EpochLease`. Followers and the loop's own catalog know no fences.
+  func hasLease(of epoch: UInt64, at time: UInt64 = Loop.now) -> Bool {
+    guard epoch > 0 else { return true }
+    renewalsLeft = Self.renewalsAfterUse
+    return lease.covers(epoch, at: time)
+  }
+
+  /// Returns when the epoch has a lease or has ended. Throws 08006 if the loop is cut off.
+  func awaitLease(of epoch: ServingEpoch) async throws(SQLError) {
+    let (start, deadline) = (Loop.now, loopTime(inMilliseconds: Fences.patienceMilliseconds))
+    while !epoch.hasEnded, !hasLease(of: epoch.number, at: start) {
+      let isLast = Loop.now > deadline
+      await ask().value
+      if isCutOff || isLast && !lease.covers(epoch.number, at: start) { throw Self.refusal(Self.cutOffReason) }
     }
   }
 
@@ -229,7 +240,7 @@ package final class LoopMembership {
 
   private func cutOff() {
     for session in services.activity.sessions.values {
-      session.scope?.stopWithCallers(Self.refusal(unreadiness ?? ""))
+      session.scope?.stopWithCallers(Self.refusal(Self.cutOffReason))
       if !session.channels.isEmpty { session.terminate(because: "its compute node is cut off") }
     }
   }

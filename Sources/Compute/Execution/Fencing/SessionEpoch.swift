@@ -51,7 +51,7 @@ extension ComputeSession {
   }
 
   /// Whether statements may run without `awaitEpoch`.
-  var isServed: Bool { !epoch.hasEnded && !services.membership.isCutOff }
+  package var isServed: Bool { !epoch.hasEnded && services.membership.hasLease(of: epoch.number) }
 
   /// Moves to the loop's present epoch, if nothing is left of the one that has ended.
   ///
@@ -65,9 +65,19 @@ extension ComputeSession {
 
   /// Before a statement: waits a moment if the loop is joining the cluster. Throws 08006 if it cannot serve, and 40001 if the
   /// transaction belongs to an epoch that has ended.
-  func awaitEpoch() async throws(SQLError) {
-    if transaction == nil || !epoch.hasEnded { try await services.membership.awaitServing() }
+  package func awaitEpoch() async throws(SQLError) {
+    let membership = services.membership
+    if !membership.isCutOff { try await membership.awaitLease(of: membership.current) }
+    if transaction == nil || !epoch.hasEnded { try await membership.awaitServing() }
     renewEpoch()
+    try await membership.awaitLease(of: epoch.serving)
+    if epoch.hasEnded { throw .fenced }
+  }
+
+  /// Before a read at followers, which may come long after its statement began.
+  func awaitLease() async throws(SQLError) {
+    guard !isServed else { return }
+    try await waiting { [self] () throws(SQLError) in try await services.membership.awaitLease(of: epoch.serving) }
     if epoch.hasEnded { throw .fenced }
   }
 

@@ -36,7 +36,7 @@ extension TransactionControl {
       return false
     }
     try await failingAsync { () throws(SQLError) in
-      try await session.services.membership.awaitLease(of: session.epoch, scope)
+      try await session.awaitLease()
     }
     guard transaction.snapshot == nil else { return false }
     transaction.snapshot = try await failingAsync { () throws(SQLError) in

@@ -120,6 +120,7 @@ extension ComputeSession {
   package func executeTogether(_ statement: any ParsedStatement, runs: [[StoredValue]]) async throws(SQLError)
     -> [ShortAnswer]?
   {
+    if !isServed { try await awaitEpoch() }
     guard let command = statement as? PreparedCommand, let writes = PipelinedWrites(command, self) else { return nil }
     try admitStatement()
     transactions.beginImplicitly()

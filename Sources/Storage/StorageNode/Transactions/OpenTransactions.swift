@@ -136,9 +136,9 @@ final class OpenTransactions {
     for entry in all where !entry.isBusy { wake(entry) }
   }
 
-  /// Rolls back the transactions of fenced loops.
+  /// Rolls back the transactions of fenced loops. Those from before feature level 18 have no epoch.
   func rollbackEnded(_ roster: EpochRoster) {
-    for entry in entries.values where !entry.outlivesSilence && roster.hasEnded(entry.epoch) {
+    for entry in entries.values where !entry.outlivesSilence && entry.epoch > 0 && roster.hasEnded(entry.epoch) {
       Task { await rollback(entry) }
     }
   }

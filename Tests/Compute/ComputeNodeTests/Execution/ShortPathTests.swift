@@ -23,6 +23,8 @@ import Testing
   /// Runs a statement as a protocol's session does. Returns the way that it has taken, its tag or error, and its values.
   private func run(_ sql: String, _ cluster: SQLCluster, meanwhile: () -> Void = {}) async throws -> String {
     let (session, parsed) = (cluster.session, try await cluster.session.parse(sql, parameterTypes: []))
+    // A busy machine may have let the lease run out.
+    while !session.isServed { try await session.awaitEpoch() }
     var way = "short"
     let answer: ShortAnswer = await withCheckedContinuation { continuation in
       let known = session.runShort(parsed, parameters: [], endsTransaction: true) { continuation.resume(returning: $0) }
