@@ -78,10 +78,11 @@ run(kunlog, "quickstart", "--detach", *CLUSTER, env=FAKED)
 db = connect(port)
 db.execute("create table ticks (n int)")
 run(kunlog, "backup", "create", *HERE, *CLUSTER)
-for rows, offset in ((0, 3600), (3, -3600)):
+ROUNDS = [(0, 3600, "archive"), (3, -3600, "create"), (6, 3600, "create"), (9, -3600, "archive")]
+for rows, offset, step in ROUNDS if os.getenv("KUNLOG_LONG_TESTS") else ROUNDS[:2]:
     jump(offset)
     during = tick()
-    run(kunlog, "backup", "archive", *HERE, *CLUSTER, env=FAKED)
+    run(kunlog, "backup", step, *HERE, *CLUSTER, env=FAKED)
     jump(0)
     db.execute(f"create table after_{rows} (n int)")
     after = tick()

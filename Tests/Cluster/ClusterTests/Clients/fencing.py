@@ -70,8 +70,11 @@ chained = postgres("begin", "insert into guarded values ('chained')")
 assert answer(db, "select pg_try_advisory_lock(1), pg_try_advisory_lock(2)") == [(False, False)]
 assert answer(other, "select get_lock('job', 0)") == [(0,)]
 
+db.execute("create view constant as select 1 as n")
+viewer = postgres("table constant")
+
 cases = session_holders + transaction_holders + writers + readers
-with ThreadPoolExecutor(len(cases)) as pool, paused(kunlog, data, "compute-3"):
+with ThreadPoolExecutor(len(cases) + 1) as pool, paused(kunlog, data, "compute-3"):
     late = {session: pool.submit(answer, session, sql) for session, sql in cases}
     db.execute("revoke select on secret from clerk")
     db.execute("create trigger stamp before insert on stamped for each row execute function stamp()")
@@ -79,7 +82,10 @@ with ThreadPoolExecutor(len(cases)) as pool, paused(kunlog, data, "compute-3"):
     db.execute("select pg_advisory_lock(1), pg_advisory_lock(2)")
     assert answer(other, "select get_lock('job', 90)") == [(1,)]
     after(["lock tables locked_in_mysql write", "unlock tables"], other)
+    db.execute("create or replace view constant as select 2 as n")
+    needs_no_shard = pool.submit(answer, viewer, "table constant")
     db.execute("begin; lock locked")
+assert needs_no_shard.result() == [(2,)], needs_no_shard.result()
 
 # Sessions with lasting locks end, and so does the listener that has missed something.
 for session, sql in session_holders + transaction_holders:
