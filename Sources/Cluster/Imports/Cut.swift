@@ -24,6 +24,7 @@ struct Cut {
     try wayBack?.prepare(tables)
     let spare = try sources.primary.address.connect(Sockets())
     try run.takeOver(sources.primary, spare: spare, in: .cutting)
+    try run.takeOver(target, in: .cutting)
     try sources.primary.prepareStop(plan, tables)
     try run.follow(follower, in: .cutting) { true }
     try Self.limited(run, spare: spare, tables) {
