@@ -24,7 +24,7 @@ import Testing
   private func run(_ sql: String, _ cluster: SQLCluster, meanwhile: () -> Void = {}) async throws -> String {
     let (session, parsed) = (cluster.session, try await cluster.session.parse(sql, parameterTypes: []))
     // A busy machine may have let the lease run out.
-    while !session.isServed { try await session.awaitEpoch() }
+    while let session = session as? ComputeSession, !session.isServed { try await session.awaitEpoch() }
     var way = "short"
     let answer: ShortAnswer = await withCheckedContinuation { continuation in
       let known = session.runShort(parsed, parameters: [], endsTransaction: true) { continuation.resume(returning: $0) }
