@@ -187,6 +187,8 @@ package final class GRPCTransport: RaftTransport {
     inbound[peer] = stream
     streams[stream] = reader
     noteCaller(first.hello)
+    // The end of either stream counts as a disconnection. Without this, a follower would go on doubting its leader.
+    if isConnected(to: peer) { receiver?.connected(to: peer) }
     defer {
       streams[stream] = nil
       if inbound[peer] == stream {

@@ -130,6 +130,32 @@ struct GRPCTransportTests {
     await stop(group)
   }
 
+  @Test("A member whose own stream returns counts as connected again")
+  func returningStream() async throws {
+    let group = try await makeGroup()
+    let (server, receiver) = (RPCServer(host: "127.0.0.1", port: 0), Connections())
+    try server.start()
+    let transport = GRPCTransport(clusterID: Array(1...16), groupID: "grpc", nodeID: 4, server: server)
+    transport.start(receiver)
+    transport.setMembers([group.members[0]])
+    _ = try await eventually("the outgoing stream") { receiver.isConnected ? true : nil }
+    for _ in 0..<2 {
+      let channel = RPCChannel(host: "127.0.0.1", port: server.port)
+      let (writer, reader) = channel.bidirectional(RaftService.exchange)
+      try await writer.send(
+        .with {
+          $0.hello = .with { ($0.clusterID, $0.groupID, $0.from, $0.to) = (.init(Array<UInt8>(1...16)), "grpc", 1, 4) }
+        })
+      _ = try await reader.next()
+      #expect(receiver.isConnected)
+      channel.close()
+      _ = try await eventually("the end of the incoming stream") { receiver.isConnected ? nil : true }
+    }
+    await transport.stop()
+    await server.shutdown()
+    await stop(group)
+  }
+
   @Test("Who belongs to another cluster, or calls the wrong member, is refused")
   func strangers() async throws {
     let group = try await makeGroup()
@@ -153,4 +179,17 @@ struct GRPCTransportTests {
     channel.close()
     await stop(group)
   }
+}
+
+@LoopActor
+private final class Connections: RaftReceiver {
+  let disk: UInt64 = 1
+  var isConnected = false
+
+  func connected(to member: UInt64) { isConnected = true }
+  func disconnected(from member: UInt64) { isConnected = false }
+  func receive(_ message: Message) {}
+  func beginSnapshot(_ offer: SnapshotOffer) -> Int { 0 }
+  func receiveSnapshot(_ offer: SnapshotOffer, _ bytes: [UInt8], at offset: Int) {}
+  func finishSnapshot(_ offer: SnapshotOffer) {}
 }
