@@ -32,9 +32,10 @@ struct RestoreTarget {
     let backups = try repository.requireBackups()
     var found: RestoreTarget?
     if let time {
+      let timeline = timeline(of: backups, repository)
       for place in backups.indices.reversed() where found == nil {
         found = try find(
-          time: time, in: backups[place], after: backups[..<place].last, before: backups.dropFirst(place + 1).first,
+          time: time, in: backups[place], timeline: timeline.map { ($0.flatMap(\.self), $0[..<place].joined().count) },
           repository)
       }
     } else if let index {
@@ -55,21 +56,19 @@ struct RestoreTarget {
         + "Restore a moment before the clock went wrong or after its correction, or use --index.")
   }
 
+  /// - Parameter timeline: the moments of all backups, and how many of them come before this one's.
   private static func find(
-    time: Int64, in backup: Repository.Backup, after previous: Repository.Backup? = nil,
-    before next: Repository.Backup? = nil, _ repository: Repository
+    time: Int64, in backup: Repository.Backup, timeline: (all: [Int64], earlier: Int)? = nil, _ repository: Repository
   ) throws -> RestoreTarget? {
     let moments = try backup.times.map { try repository.moment(of: backup, at: $0) }
     if let place = moments.lastIndex(of: time) {
       return try RestoreTarget(endOf: repository.chain(of: backup, to: backup.times[place]), repository)
     }
-    let earlier = previous.flatMap { momentsAroundJump($0, backup, repository) }?.earlier ?? []
-    let toNext = next.flatMap { momentsAroundJump(backup, $0, repository) }
-    let all = earlier + (toNext.map { $0.earlier + $0.later } ?? moments)
+    let (all, earlier) = timeline ?? (moments, 0)
     var lookup = TimeLookup(time)
     for (number, moment) in zip(UInt64(1)..., all) { lookup.add(moment, at: number) }
     let position = lookup.position
-    let (before, after) = (Int(position.index) - earlier.count - 1, Int(position.latestIndex) - earlier.count)
+    let (before, after) = (Int(position.index) - earlier - 1, Int(position.latestIndex) - earlier)
     let isEnclosed = before >= 0 && after < moments.count
     guard isEnclosed || position.jump != nil && after > 0 && before < moments.count else { return nil }
     let steps = try repository.chain(of: backup, to: backup.times[min(after, moments.count - 1)])
@@ -85,26 +84,21 @@ struct RestoreTarget {
       let target = try RestoreTarget(time, in: steps, from: first, outside: outside, repository)
       if before >= 0 || target.isAfterFirstStep, after < moments.count || target.isBeforeLastStep { return target }
     }
-    guard before >= 0 || earlier.isEmpty else { return nil }
+    guard before >= 0 || earlier == 0 else { return nil }
     return RestoreTarget([], time: time, metadataIndex: 0, ambiguity: "between two steps of the backups, \(jump)")
   }
 
-  /// The moments of two consecutive backups, if they show a jump: they fall within one, or the two overlap by much.
-  private static func momentsAroundJump(
-    _ first: Repository.Backup, _ second: Repository.Backup, _ repository: Repository
-  )
-    -> (earlier: [Int64], later: [Int64])?
-  {
-    var moments = [first, second].map { backup in backup.times.compactMap { try? repository.moment(of: backup, at: $0) }
+  /// The moments of each backup, if they show a jump of the clock anywhere.
+  private static func timeline(of backups: [Repository.Backup], _ repository: Repository) -> [[Int64]]? {
+    // A damaged step of another backup must not prevent the restore.
+    var moments = backups.map { backup in backup.times.map { (try? repository.moment(of: backup, at: $0)) ?? $0 } }
+    for (place, next) in backups.dropFirst().enumerated() where moments[place].count > 1 {
+      // A backup is closed after the next one has begun. That overlap is no jump.
+      let last = moments[place].count - 1
+      if (0...longestStepMicroseconds).contains(moments[place][last] - next.first) { moments[place][last] = next.first }
     }
-    guard first.last > second.first + longestStepMicroseconds || moments.contains(where: { $0 != $0.sorted() }) else {
-      return nil
-    }
-    // The first one is closed after the second has begun. That overlap is no jump.
-    if first.last <= second.first + longestStepMicroseconds, let closing = moments[0].popLast() {
-      moments[0].append(min(closing, second.first))
-    }
-    return (moments[0], moments[1])
+    let all = moments.flatMap(\.self)
+    return all == all.sorted() ? nil : moments
   }
 
   private var isAfterFirstStep: Bool {
@@ -200,7 +194,8 @@ struct RestoreTarget {
     in logs: [BackupStep.Log?], from first: Int, _ repository: Repository, label: (LogEntries.Entry) throws -> Int64
   ) throws -> TimeLookup {
     var lookup = TimeLookup(time, after: (first > 0 ? logs[first - 1]?.through : logs[0]?.snapshotIndex) ?? 0)
-    if let start = outside.start { lookup.add(checkpoint: start...start) }
+    // As a label: unlike after a checkpoint, no entry with an earlier one can have been on its way.
+    if let start = outside.start { lookup.add(start, at: logs[0]?.snapshotIndex ?? 0) }
     for place in first..<steps.count {
       var reader = repository.reader(of: logs[place]?.entries ?? [])
       do {
