@@ -36,6 +36,8 @@ final class EventScheduler: SessionClient {
   private var events: [ObjectID: Event] = [:]
   private var readIndex: UInt64?
   private var lastStep = Int64.min
+  /// The clock's time minus the steady time, when the scheduler started.
+  private let origin: Int64
   private var running: [ObjectID: MySQLBackend] = [:]
   /// The session that has the lock.
   private var holder: ComputeSession?
@@ -43,6 +45,7 @@ final class EventScheduler: SessionClient {
   @discardableResult
   init(_ logins: MySQLLogins, _ listener: ClientListener) {
     (self.logins, self.listener) = (logins, listener)
+    origin = logins.factory.now - Int64(Loop.now / 1000)
     LoopActor.start { [self] in
       while self.listener?.isAccepting == true {
         do { try await step() } catch { holder.take()?.close() }
@@ -68,8 +71,9 @@ final class EventScheduler: SessionClient {
     try holder?.advisoryLocks.check()
     let now = logins.factory.now
     if exchange(&lastStep, with: now) > now + 2_000_000 {
-      // The clock has gone back.
-      for (id, event) in events where event.due ?? now > now { events[id]?.due = next(of: event, after: now) }
+      // The clock has gone back. That undoes a jump ahead, but repeats no time that has really passed.
+      let passed = max(now, origin + Int64(Loop.now / 1000))
+      for (id, event) in events where event.due ?? passed > passed { events[id]?.due = next(of: event, after: passed) }
     }
     let due = events.filter { $0.value.due ?? now <= now && running[$0.key] == nil }
     // A node that takes the lock after this check leaves out the repetitions up to `now`.
