@@ -98,7 +98,11 @@ extension ComputeSession {
     // The definitions of a block take effect only with its commit.
     let reliesOnLocks = !hasOwnCatalog && (tableLocks.concernsOthers || usedAdvisoryLocks?.holds.isEmpty == false)
     // An unknown outcome would keep the locks for as long as the log is down.
-    if reliesOnLocks { try await waiting { () throws(SQLError) in try await metadata.checkReachable() } }
+    if reliesOnLocks, let log = services.membership.links?.log {
+      try await waiting { () throws(SQLError) in
+        do { _ = try await log.catchUp() } catch { throw error.sqlError }
+      }
+    }
     return try await inScope { (scope) throws(SQLError) in
       try scope.check()
       if commitProgress == .notSent, !hasOwnCatalog { commitProgress = .sent }
