@@ -151,6 +151,8 @@ package final class MySQLBackend {
   /// - Parameter bound: the result of `sharedPlan`.
   func run(_ text: MySQLText, _ bound: Bound?) async throws(SQLError) {
     kind = bound?.command.kind ?? .unknown
+    // CALL and SHOW read the catalog by themselves.
+    if !session.isServed, session.transaction == nil { try await session.awaitEpoch() }
     defer { session.releaseUnusedLocks() }
     if let bound {
       try await run(bound)

@@ -33,7 +33,11 @@ extension MySQLSession {
   func logIn(_ request: LoginRequest) async throws(SQLError) {
     do throws(SQLError) {
       let database = logins.factory.image.databases[WellKnown.firstDatabase]?.name ?? ""
-      if try !listener.gate.trusts(self, user: request.user, database: database), try await !authenticate(request) {
+      let verifier = logins.factory.image.role(named: request.user)?.verifier
+      let isAccepted =
+        try listener.gate.trusts(self, user: request.user, database: database) ? true : try await authenticate(request)
+      // The password may have changed during the exchange.
+      guard isAccepted, verifier == logins.factory.image.role(named: request.user)?.verifier else {
         throw SQLError(mysql: 1045, "Access denied for user '\(request.user)'@'\(host)' (using password: YES)")
       }
       try await logins.factory.checkLimitOfNode(user: request.user)

@@ -81,6 +81,7 @@ extension PostgresSession {
     do {
       if try listener.gate.trusts(self, user: user, database: startup.request.database) { return startup.trusted() }
       let text = try await logins.factory.authenticationVerifier(user: user)
+      checkedVerifier = text
       return startup.verifierFound(
         text.flatMap { SCRAMVerifier($0) }, serverNonce: SecureRandom.bytes(18))
     } catch {
@@ -92,6 +93,10 @@ extension PostgresSession {
     _ request: StartupMachine.Request, _ startup: inout StartupMachine
   ) async -> StartupMachine.Step {
     do throws(SQLError) {
+      if let checkedVerifier, try await logins.factory.authenticationVerifier(user: request.user) != checkedVerifier {
+        throw SQLError(
+          .invalidAuthorizationSpecification, "the password of \"\(request.user)\" has changed during the login")
+      }
       let backend = try await logins.factory.makeSession(
         user: request.user, database: request.database,
         parameters: request.settings.map { ($0.name, $0.value) }, client: self)

@@ -35,6 +35,8 @@ final class PostgresSession: ClientSession {
   var simpleStatements: [StatementText] = []
   /// The only one of them, if it has not had to be parsed.
   var knownStatement: (any ParsedStatement)?
+  /// What the client's password was checked against.
+  var checkedVerifier: String?
   var pipeline = Pipeline()
   var copy: CopyInProgress?
   /// Set if the client has asked for a replication connection.

@@ -67,7 +67,7 @@ extension MetaFaults {
       // The compute node that was left behind ends, and says why; a newer one takes its place.
       try await group.eventually("the older compute node ends") { group.exit(21) != nil }
       #expect(group.exit(21) == .code(1))
-      #expect(log(group, 21).contains("the cluster is at feature level 18, this program understands 2"))
+      #expect(log(group, 21).contains("run a newer version of kunlog"))
       try group.startCompute(22)
       try await group.eventually("the newer compute node is ready") { log(group, 22).contains("ready") }
       try group.startCompute(23, prefix: Self.older)

@@ -72,9 +72,13 @@ assert answer(other, "select get_lock('job', 0)") == [(0,)]
 
 db.execute("create view constant as select 1 as n")
 viewer = postgres("table constant")
+db.execute("create user leaver password 'abc'")
+leaver = postgres(user="leaver")
+after(["create procedure stale() insert into guarded values ('dropped procedure')"], other)
+caller = mysql()
 
 cases = session_holders + transaction_holders + writers + readers
-with ThreadPoolExecutor(len(cases) + 1) as pool, paused(kunlog, data, "compute-3"):
+with ThreadPoolExecutor(len(cases) + 2) as pool, paused(kunlog, data, "compute-3"):
     late = {session: pool.submit(answer, session, sql) for session, sql in cases}
     db.execute("revoke select on secret from clerk")
     db.execute("create trigger stamp before insert on stamped for each row execute function stamp()")
@@ -83,6 +87,9 @@ with ThreadPoolExecutor(len(cases) + 1) as pool, paused(kunlog, data, "compute-3
     assert answer(other, "select get_lock('job', 90)") == [(1,)]
     after(["lock tables locked_in_mysql write", "unlock tables"], other)
     db.execute("create or replace view constant as select 2 as n")
+    db.execute("alter user leaver password 'other'")
+    after(["drop procedure stale"], other)
+    pool.submit(answer, caller, "call stale()")
     needs_no_shard = pool.submit(answer, viewer, "table constant")
     db.execute("begin; lock locked")
 assert needs_no_shard.result() == [(2,)], needs_no_shard.result()
@@ -90,7 +97,7 @@ assert needs_no_shard.result() == [(2,)], needs_no_shard.result()
 # Sessions with lasting locks end, and so does the listener that has missed something.
 for session, sql in session_holders + transaction_holders:
     assert late[session].result() in ("retry", "unknown", "ended"), (sql, late[session].result())
-for session in [listener] + [session for session, _ in session_holders]:
+for session in [listener, leaver] + [session for session, _ in session_holders]:
     eventually("the session ends", lambda session=session: answer(session, "select 1") == "ended")
 eventually("the other listener hears it", lambda: answer(healthy_listener, "select 1") and heard == ["during"])
 
