@@ -1,5 +1,6 @@
 import EventLoop
 import Metadata
+import MetadataClient
 import SQLRoutines
 import SQLTypes
 
@@ -100,7 +101,7 @@ extension ComputeSession {
     // An unknown outcome would keep the locks for as long as the log is down.
     if reliesOnLocks, let log = services.membership.links?.log {
       try await waiting { () throws(SQLError) in
-        do { _ = try await log.catchUp() } catch { throw error.sqlError }
+        do throws(MetadataError) { _ = try await log.catchUp() } catch { throw error.sqlError }
       }
     }
     return try await inScope { (scope) throws(SQLError) in
