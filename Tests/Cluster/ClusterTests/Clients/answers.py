@@ -33,7 +33,7 @@ db.execute("create table tally (id int primary key, n int); insert into tally va
 db.execute("create table many as select generate_series(1, 500) as id")
 assert not error_of(mysql, "create function bump() returns int begin update tally set n = n + 1; return 1; end")
 for session, sql, expected in [
-        (db, "update tally set n = 1; create table early (); drop role nobody", "42704"),
+        (db, "update tally set n = 1; create table early (n int); drop role nobody", "42704"),
         (mysql, "select bump() into @a, @b", 1222),
         (mysql, "select bump() from many where id < 3 into @a", 1172),
         (mysql, "set @a = bump(), sql_mode = 'bad'", 1231),
